@@ -13,6 +13,11 @@ enum Files {
 
   static func executable(_ name: String) -> String { products.appending(path: name).path }
 
+  /// A file below `Examples`.
+  static func example(_ path: String) -> String {
+    nodes.appending(path: "../../../Examples/\(path)").standardizedFileURL.path
+  }
+
   /// A node that runs if `python3` is on PATH, which the nodes' first lines ask for.
   static func node(_ name: String) -> String { nodes.appending(path: "\(name).py").path }
 }

@@ -15,7 +15,7 @@ import textwrap
 CHAPTERS = pathlib.Path(__file__).resolve().parents[2] / "docs" / "tutorial"
 BLOCK = re.compile(r"^```([^\n]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 # What differs from run to run, or from machine to machine.
-VOLATILE = re.compile(r"((replay|digest|Page|reproducible|Seed|seed \d+): |Its log |$)")
+VOLATILE = re.compile(r"((replay|digest|Page|depends on|reproducible|Seed|seed \d+): |Its log |$)")
 PROGRESS = re.compile(r"^(shrinking: |running, |starting |finished · |Repeating |[\d.]+ s of virtual).*\n", re.MULTILINE)
 WIDTH = 118
 

@@ -45,7 +45,7 @@ struct CompareCommand: ParsableCommand {
       if output == nil { try FileSystem.makeDirectories(store) }
       try FileSystem.replace(path, with: comparison.html)
     } catch {
-      throw ValidationError("\(path) could not be written: \(error)")
+      throw FileProblem("\(path) could not be written: \(error)")
     }
     console.report("Page: \(path)")
   }

@@ -108,7 +108,7 @@ struct DiagramCommand: ParsableCommand {
     do throws(Errno) {
       try write(export.text, to: path)
     } catch {
-      throw ValidationError("\(path) could not be written: \(error)")
+      throw FileProblem("\(path) could not be written: \(error)")
     }
     var remarks = ["\(isPiped ? "standard output" : path): \(export.messageCount.counted("message"))"]
     remarks += (stored.recording.notes + export.notes).map { "  \($0)" }

@@ -14,3 +14,10 @@ extension ExitCode {
   /// The code of a run that was interrupted by a signal.
   init(interruptedBy signal: Signal) { self.init(128 + signal.rawValue) }
 }
+
+/// A file that the arguments name cannot be read or written. It has the exit code of bad arguments, and no line on usage.
+struct FileProblem: Error, CustomStringConvertible {
+  let description: String
+
+  init(_ description: String) { self.description = description }
+}

@@ -44,7 +44,7 @@ struct NewCommand: ParsableCommand {
       throw ValidationError(
         "\(folder) has files already; name another folder, as in: eddy new \(workload) FOLDER")
     } catch {
-      throw ValidationError("\(folder) could not be written: \(error)")
+      throw FileProblem("\(folder) could not be written: \(error)")
     }
     let console = Console()
     console.report("\(folder): \(template.files.map(\.name).joined(separator: ", "))")

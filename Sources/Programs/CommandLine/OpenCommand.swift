@@ -36,7 +36,7 @@ struct OpenCommand: ParsableCommand {
       let hasHistory = ["history.jsonl", "history.edn"].contains {
         (try? FileSystem.length(of: "\(directory)/\($0)")) ?? 0 > 0
       }
-      throw ValidationError(
+      throw FileProblem(
         "\(directory) has no page: \(error). "
           + (hasHistory
             ? "'eddy check \(directory.shellQuoted)' writes one"
@@ -48,7 +48,7 @@ struct OpenCommand: ParsableCommand {
     do throws(Errno) {
       try System.execute("/usr/bin/env", command + [page])
     } catch {
-      throw ValidationError("the browser could not be started: \(error)")
+      throw FileProblem("the browser could not be started: \(error)")
     }
   }
 

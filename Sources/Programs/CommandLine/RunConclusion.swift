@@ -60,6 +60,7 @@ struct RunConclusion {
     console.report(String(results.consoleText.dropLast()))
     if let missing = run.history.missingFaults(among: run.options.faults) { console.report(missing) }
     files.write(results, of: recording, notes: notes, edn: writesEDN)
+    if let dependencies = reproducibility?.dependencies { console.report("depends on: \(dependencies)") }
     console.report(lastLine(files))
     if let reproducibility { console.report("reproducible: \(reproducibility)") }
     return ExitCode(results.validity)
@@ -145,7 +146,8 @@ extension RunConclusion {
   /// The page's addition to the command: whether it repeats the run, as a comment of the shell.
   private static func comment(_ reproducibility: Reproducibility?) -> String {
     guard let reproducibility else { return "" }
-    return "\nreproducible: \(reproducibility)".replacing("\n", with: "\n# ")
+    let dependencies = reproducibility.dependencies.map { "\ndepends on: \($0)" } ?? ""
+    return "\(dependencies)\nreproducible: \(reproducibility)".replacing("\n", with: "\n# ")
   }
 
   /// Concludes a simulated run, whether it finished or failed.

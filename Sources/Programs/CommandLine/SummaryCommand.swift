@@ -23,7 +23,7 @@ struct SummaryCommand: ParsableCommand {
     for path in files {
       let file: SweepFile
       do throws(SweepFile.Problem) { file = try SweepFile(path: path) } catch {
-        throw ValidationError("\(error)")
+        throw FileProblem("\(error)")
       }
       let name = "\(file.title.command) (eddy \(file.title.version))"
       if let index = sweeps.firstIndex(where: { $0.command == name }) {

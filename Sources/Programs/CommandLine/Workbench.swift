@@ -55,7 +55,8 @@ public enum Workbench {
       // Help and version go to standard output.
       if code.isSuccess { program.exit(withError: error) }
       Console().print(program.fullMessage(for: error))
-      program.exit(withError: code == .validationFailure ? ExitCode.badArguments : .notCarriedOut)
+      let isOfArguments = code == .validationFailure || error is FileProblem
+      program.exit(withError: isOfArguments ? ExitCode.badArguments : .notCarriedOut)
     }
   }
 }

@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 package import EddyHistory
 package import EddyNetwork
+import EddyProcess
 package import EddyRun
 package import EddySimulation
 package import EddyTiming
@@ -185,6 +186,8 @@ extension ProcessHost {
     case .failed(let cause): fail(cause, node)
     case .uncertain(let reason): audit.add(reason: reason)
     case .refused(let remark): audit.add(remark: remark)
+    case .executed(let path):
+      audit.executables[path] = audit.executables[path] ?? (try? FileSystem.length(of: path))
     }
   }
 

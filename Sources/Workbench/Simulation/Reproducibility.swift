@@ -1,3 +1,4 @@
+import EddyHistory
 public import EddyNode
 
 /// Whether another run of the same programs from the same seed gives the same messages, as far as this run can tell.
@@ -8,6 +9,8 @@ public struct Reproducibility: Equatable, Sendable {
   public private(set) var reasons: [(text: String, count: Int)] = []
   /// The requests of programs that were refused, in words. They make no difference between two runs.
   public private(set) var remarks: [String] = []
+  /// The executables that ran, by path, with their lengths in bytes. With other versions the seed gives another run.
+  package var executables: [String: Int] = [:]
 
   public init() {}
 
@@ -40,12 +43,22 @@ extension Reproducibility: CustomStringConvertible {
 }
 
 extension Reproducibility {
+  /// What must be the same elsewhere for the seed to give this run, the largest executables first; nil if none ran.
+  package var dependencies: String? {
+    let largest = executables.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+    guard !largest.isEmpty else { return nil }
+    let names = largest.map { "\($0.key) (\($0.value.grouped) bytes)" }.enumerated(limit: 4)
+    return "the versions of \(names), of the libraries in use, and of Eddy (\(EddyVersion.current))"
+  }
+
   /// The member `reproducible` of `results.json`.
   public var json: JSONValue {
     var object: JSONObject = ["certain": .bool(isCertain)]
     object["reasons"] = .array(
       reasons.map { .object(["reason": .string($0.text), "count": .integer($0.count)]) })
     object["remarks"] = .array(remarks.map { .string($0) })
+    object["executables"] = .object(
+      JSONObject(executables.sorted { $0.key < $1.key }.map { ($0.key, .integer($0.value)) }))
     return .object(object)
   }
 }

@@ -28,10 +28,12 @@ struct GradeCommand: ParsableCommand {
   var plan: String
 
   @Argument(
-    help:
-      "The submissions, each a path that takes the place of {submission} in --bin and in the program's arguments."
-  )
-  var submissions: [String] = []
+    help: ArgumentHelp(
+      """
+      The submissions, each a path that takes the place of {submission} in --bin and in the program's arguments. These \
+      follow after --.
+      """, valueName: "submissions"))
+  var positionals: [String] = []
 
   @Option(
     help: ArgumentHelp(
@@ -49,8 +51,9 @@ struct GradeCommand: ParsableCommand {
   @Flag(help: "Run in real time, one run after the other.")
   var realTime = false
 
-  @Argument(parsing: .postTerminator, help: "The program's arguments.")
-  var arguments: [String] = []
+  /// The program's arguments. The parser allows only one list of positional arguments.
+  private var arguments: [String] { Array(HostProgram.arguments.drop { $0 != "--" }.dropFirst()) }
+  private var submissions: [String] { positionals.dropLast(arguments.count) }
 
   func validate() throws {
     let usesName = (bin + arguments).contains { $0.contains(Self.submissionWord) }
@@ -112,7 +115,7 @@ struct GradeCommand: ParsableCommand {
       try FileSystem.replace(probe, with: "")
       try FileSystem.remove(probe)
     } catch {
-      throw ValidationError("--output: \(output) cannot be written to: \(error)")
+      throw FileProblem("--output: \(output) cannot be written to: \(error)")
     }
   }
 
@@ -120,7 +123,7 @@ struct GradeCommand: ParsableCommand {
     do {
       return try GradePlan(String(decoding: FileSystem.contents(of: plan, limit: 1 << 20), as: UTF8.self))
     } catch {
-      throw ValidationError("\(plan): \(error)")
+      throw FileProblem("\(plan): \(error)")
     }
   }
 
@@ -152,7 +155,7 @@ struct GradeCommand: ParsableCommand {
         try FileSystem.makeDirectories(String(path.dropLast(path.split(separator: "/").last?.count ?? 0)))
         try FileSystem.replace(path, with: text)
       } catch {
-        throw ValidationError("\(path) could not be written: \(error)")
+        throw FileProblem("\(path) could not be written: \(error)")
       }
     }
   }

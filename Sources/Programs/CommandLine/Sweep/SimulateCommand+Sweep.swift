@@ -67,7 +67,7 @@ extension SimulateCommand {
     let words = [HostProgram.name] + arguments.map(\.shellQuoted)
     let title = SweepFile.Title(command: words.joined(separator: " "), seeds: seeds, part: part)
     do throws(SweepFile.Problem) { return try SweepRecorder(path: path, title) } catch {
-      throw ValidationError("--findings: \(error)")
+      throw FileProblem("--findings: \(error)")
     }
   }
 

@@ -14,6 +14,8 @@ enum NodeEvent {
   case uncertain(String)
   /// Something that the program was refused.
   case refused(String)
+  /// A process runs the executable at this path.
+  case executed(String)
 }
 
 /// Lines that a node has printed at one instant: a node may print very many.

@@ -310,6 +310,7 @@ extension ProgramNode {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
+    if let path = try? FileSystem.targetOfLink("/proc/\(process.id)/exe") { report(.executed(path)) }
   }
 
   /// Hides from a program that the processor has random numbers: it then takes those of the kernel.

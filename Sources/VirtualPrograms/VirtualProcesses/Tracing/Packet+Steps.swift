@@ -120,7 +120,7 @@ extension RunFailure.Cause: Transferable {
 }
 
 extension NodeEvent: Transferable {
-  private enum Kind: Int { case printed, logged, transmitted, failed, uncertain, refused }
+  private enum Kind: Int { case printed, logged, transmitted, failed, uncertain, refused, executed }
 
   func write(to packet: inout Packet) {
     func put(_ kind: Kind) { packet.put(kind.rawValue) }
@@ -146,6 +146,9 @@ extension NodeEvent: Transferable {
     case .refused(let text):
       put(.refused)
       packet.put(text)
+    case .executed(let path):
+      put(.executed)
+      packet.put(path)
     }
   }
 
@@ -161,6 +164,7 @@ extension NodeEvent: Transferable {
     case .failed: self = .failed(packet.take())
     case .uncertain: self = .uncertain(packet.take())
     case .refused: self = .refused(packet.take())
+    case .executed: self = .executed(packet.take())
     }
   }
 }

@@ -64,7 +64,8 @@ extension TransactionChecker {
       return explainer.explain(cycles.filter { $0.kind == cycle && $0.order == order })
     }
     let unconditional = explainer.explain(altered: index.altered) + others(explainer)
-    if reported.isEmpty, let conflict = conflict(of: versions.unread, in: graph) {
+    var unread = reported.isEmpty ? search(among: versions.unread, in: graph) : nil
+    if let conflict = unread?.conflict() {
       (reported, anomalies) = ([conflict.anomaly], explainer.explain(conflict))
       found.insert(conflict.anomaly)
     }
@@ -81,7 +82,7 @@ extension TransactionChecker {
           ? "no transaction depends on another."
           : "no read ever saw a write of another transaction, so that nothing was tested."),
       needsMore: doubt == nil && graph.edgeCount == 0)
-    if result.validity == .valid { result.remark = remark(on: index, graph) }
+    if result.validity == .valid { result.remark = remark(on: index, graph) ?? unread?.remark }
     return result
   }
 
@@ -93,9 +94,8 @@ extension TransactionChecker {
     }
   }
 
-  /// Two writes that no read orders and that no order of theirs would allow.
-  private func conflict(of writes: [UnreadWrites.Group], in graph: DependencyGraph) -> UnreadWrites.Conflict?
-  {
+  /// The search for two writes that no read orders and that no order of theirs would allow; nil if there can be none.
+  private func search(among writes: [UnreadWrites.Group], in graph: DependencyGraph) -> UnreadWrites? {
     // Without cycles of any kind, all can write in the order in which they depend on each other.
     guard !writes.isEmpty, !isRuledOut(.cycle(.g2Item, orders.last ?? .data)) else { return nil }
     var rules: [UnreadWrites.Rule] = isSoughtApart(.missedConflict) ? [.conflict] : []
@@ -107,8 +107,9 @@ extension TransactionChecker {
       let weakest = kinds.filter { kind in !kinds.contains { $0 != kind && kind.implies($0) } }
       rules += weakest.map { .cycle($0, order) }
     }
-    var search = UnreadWrites(graph, writes, rules)
-    return search.conflict()
+    // So can they if no rule is about anti-dependencies.
+    let isFree = rules.allSatisfy { $0.anomaly == .cycle(.g1c, .data) }
+    return isFree ? nil : UnreadWrites(graph, writes, rules)
   }
 
   /// A sentence on what a verdict of valid does not prove; nil if the verdict is certain.

@@ -63,6 +63,11 @@ struct UnreadWrites {
   /// Whether the search was given up: there may be conflicts that it has not found.
   var isIncomplete: Bool { budget <= 0 }
 
+  /// A sentence on a search that was given up; nil for others.
+  var remark: String? {
+    isIncomplete ? "So many appends were never read that not all of their orders were tried." : nil
+  }
+
   init(_ graph: DependencyGraph, _ groups: [Group], _ rules: [Rule]) {
     self.graph = graph
     walks = rules.map { RuledWalk($0, graph) }
@@ -88,6 +93,7 @@ struct UnreadWrites {
   mutating func conflict() -> Conflict? {
     var isOpen = true
     while isOpen {
+      guard !isIncomplete else { return nil }
       isOpen = false
       var rest: [Pair] = []
       for pair in pairs {

@@ -1,0 +1,142 @@
+import Foundation
+import Testing
+
+/// Verdicts and advice where a run is short, slow or odd, or a file is in the way.
+@Suite final class BorderlineRunTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws {
+    let files = FileManager.default
+    try files.createDirectory(at: directory, withIntermediateDirectories: true)
+    try files.createSymbolicLink(atPath: directory.path + "/odd", withDestinationPath: Files.node("odd"))
+    try files.createSymbolicLink(
+      atPath: directory.path + "/Python", withDestinationPath: Files.example("Nodes/Python"))
+  }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func run(_ line: String) throws -> (code: Int32, text: String) {
+    try output(of: Files.executable("eddy"), line.split(separator: " ").map(String.init), in: directory)
+  }
+
+  private func write(_ text: String, to name: String) throws {
+    try Data(text.utf8).write(to: directory.appending(path: name))
+  }
+
+  private static let runs: [(String, Int32, String)] = [
+    ("-w lin-kv --time-limit 2 --seeds 1..2 --bin ./odd -- refuses", 1, "2 seeds, 2 failing"),
+    ("-w lin-kv --concurrency 2 --time-limit 1 --seed 1", 0, "legal answers"),
+    ("-w unique-ids --operations 1", 2, "fewer than two ids"),
+    ("-w unique-ids --operations 1 --seeds 1..2", 2, "2 seeds, 0 failing, 2 undecided"),
+    (
+      "-w txn-rw-register --consistency-models read-uncommitted --time-limit 5 --bin ./odd -- forgets", 2,
+      "no read ever saw a write"
+    ),
+    (
+      "-w kafka --concurrency 1 --time-limit 30 --rate 0.5 --latency 200 --latency-dist exponential --seed 3 --bin Python/kafka.py",
+      0, "Valid"
+    ),
+    (
+      "-w txn-list-append --rate 1000 --time-limit 1 --latency 300 --bin Python/txn-list-append.py", 2,
+      "increase --concurrency"
+    ),
+    ("-w g-counter --time-limit 10 --latency 2000 --bin Python/g-counter.py", 2, "latency"),
+    ("-w echo --time-limit 1 --seeds 1..2 --test-count 2", 0, "--test-count has no effect"),
+    ("-w echo --time-limit 2 --bin ./odd -- null-id", 1, "msg_id"),
+    ("-w echo --time-limit 2 --bin ./odd -- needs-id", 0, "Valid"),
+    ("-w echo --time-limit 2 --bin ./odd -- text-behind", 0, "Note: "),
+    ("-w echo --time-limit 2 --bin ./odd -- blank-line", 0, "Note: "),
+    ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
+  ]
+
+  @Test(arguments: runs) func aRunOfOneNodeEndsSo(flags: String, code: Int32, words: String) throws {
+    let end = try run("simulate --node-count 1 " + flags)
+    #expect(end.code == code && end.text.contains(words), "\(end.text)")
+  }
+
+  @Test func aRunNamesTheExecutablesThatItDependsOn() throws {
+    let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
+    #expect(end.text.contains(/\ndepends on: the versions of \/.* bytes\)/), "\(end.text)")
+    let results = try String(
+      contentsOf: directory.appending(path: "store/latest/results.json"), encoding: .utf8)
+    #expect(results.contains(/"executables": \{[^}]*python3[^"]*": \d+/))
+  }
+
+  @Test func anInterruptedSimulationSaysSo() throws {
+    // The program cannot know the process outside its namespace, so the shell waits for its sign of life.
+    try write("#!/bin/sh\n: > \(directory.path)/started\nexec ./odd plain\n", to: "node")
+    let script = """
+      chmod +x node; "$0" simulate -w echo --time-limit 100000 --bin ./node &
+      for _ in $(seq 600); do [ -e started ] || sleep 0.1; done; kill $!; wait $!
+      """
+    let end = try output(of: "/bin/bash", ["-c", script, Files.executable("eddy")], in: directory)
+    #expect(end.code == 143 && end.text.contains("The run was interrupted by signal 15"), "\(end.text)")
+  }
+
+  // MARK: Histories
+
+  /// - Parameter operations: For each process the function, the value, and more members of both entries.
+  private func check(_ flags: String, _ operations: [String]) throws -> (code: Int32, text: String) {
+    let entries = operations.enumerated().flatMap { process, members in
+      ["invoke", "ok"].map { "{:process \(process) :type :\($0) \(members)}\n" }
+    }
+    try write(entries.joined(), to: "history.edn")
+    return try run("check history.edn " + flags)
+  }
+
+  @Test func timesAgainstTheOrderOfLinesAreNamed() throws {
+    let end = try check("-w lin-kv", [":f :write :value 1 :time 5", ":f :read :value nil :time 0"])
+    #expect(end.text.contains("the times contradict the order of the lines"), "\(end.text)")
+  }
+
+  @Test func transactionsMayBeNamedByWhatTheyDo() throws {
+    let end = try check("-w txn-rw-register", [":f :write :value [[:w 1 1]]", ":f :read :value [[:r 1 1]]"])
+    #expect(end.code == 0, "\(end.text)")
+  }
+
+  @Test func aReadOfNullIsTheEmptySet() throws {
+    let end = try check(
+      "-w g-set", [":f :read :value nil", ":f :add :value 1", ":f :read :value [1] :final? true"])
+    #expect(end.code == 0, "\(end.text)")
+  }
+
+  @Test func aCheckAdvisesNoFlagThatItLacks() throws {
+    let end = try check("-w txn-rw-register", [":f :txn :value [[:w 1 1]]"])
+    #expect(end.code == 2 && !end.text.contains("--rate"), "\(end.text)")
+  }
+
+  /// Each transaction misses the append of the next, and all append to one key that nobody reads.
+  @Test(arguments: [("cursor-stability", true), ("read-committed", false)])
+  func aSearchAmongUnreadAppendsThatIsGivenUpSaysSo(model: String, isGivenUp: Bool) throws {
+    let count = 600
+    let ring = (0..<count).map { "[[:r \(($0 + 1) % count) []] [:append \($0) 1] [:append \(count) \($0)]]" }
+    let end = try check(
+      "-w txn-list-append --consistency-models \(model)",
+      (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
+    #expect(
+      end.code == 0 && end.text.contains("not all of their orders were tried") == isGivenUp, "\(end.text)")
+  }
+
+  // MARK: Files
+
+  @Test(arguments: [
+    "new echo file/x", "diagram latest --output file/x.svg", "compare latest latest --output file/x.html",
+    "summary file/x", "simulate -w echo --seeds 1..2 --findings file/x", "grade file/x --bin ./odd",
+    "grade file --bin ./odd --output file/x",
+  ])
+  func aFileThatCannotBeUsedIsNamedWithoutALineOnUsage(command: String) throws {
+    try write(#"{"challenges": [{"challenge": "1", "points": 1}]}"#, to: "file")
+    if command.contains("latest") { _ = try run("simulate -w echo --time-limit 1") }
+    let end = try run(command)
+    #expect(end.code == 254 && end.text.contains("file/x") && !end.text.contains("Usage"), "\(end.text)")
+    #expect(!end.text.contains("seed 1"), "nothing is run in vain")
+  }
+
+  @Test func aRunWithoutAHistoryIsNotToBeChecked() throws {
+    _ = try run("simulate -w echo --time-limit 1")
+    try FileManager.default.removeItem(at: directory.appending(path: "store/latest/index.html"))
+    #expect(try run("open").text.contains("eddy check"))
+    try write("", to: "store/latest/history.jsonl")
+    #expect(try run("open").text.contains("repeat the run"))
+  }
+}
