@@ -11,12 +11,12 @@ import Testing
   /// Faults of one kind in clusters of up to nine nodes, each written as an entry for its start and one for
   /// its end.
   private func drawn(_ fault: Fault, count: Int = 60) -> [(
-    record: any FaultRecord, entries: [EddyHistory.Operation]
+    record: FaultRecord, entries: [EddyHistory.Operation]
   )] {
     var random = SeededGenerator(seed: 7)
     return (0..<count).map { number in
-      let cluster = FaultScope(nodes: TestOptions.nodeNames(1 + random.below(9)))
-      let record = fault.injectable.draw(in: cluster, &random).record
+      let cluster = RandomFaults(nodes: TestOptions.nodeNames(1 + random.below(9)))
+      let record = cluster.draw(fault, &random)
       let start = 10 * number
       return (
         record, [FaultCodec.start(of: record, at: start.ms), FaultCodec.stop(of: record, at: (start + 5).ms)]
@@ -24,8 +24,10 @@ import Testing
     }
   }
 
-  private func expectSame<Record: FaultRecord>(_ record: Record, _ other: any FaultRecord) {
-    #expect(other as? Record == record)
+  /// A history has shares in whole per cent.
+  private func expectSame(_ record: FaultRecord, _ other: FaultRecord) {
+    let share = record.share.map { ($0 * 100).rounded() / 100 }
+    #expect(other == FaultRecord(record.fault, links: record.links, victims: record.victims, share: share))
   }
 
   @Test(arguments: Fault.allCases) func aFaultIsReadAsItWasWritten(fault: Fault) {
@@ -74,17 +76,18 @@ import Testing
 
   @Test(arguments: [
     (
-      PartitionFault(
-        kind: "one", isolated: [.init(node: "n0", unheard: ["n1"]), .init(node: "n1", unheard: ["n0"])])
-        as any FaultRecord,
+      FaultRecord(
+        .partition,
+        links: CutLinks(
+          kind: "one", isolated: [.init(node: "n0", unheard: ["n1"]), .init(node: "n1", unheard: ["n0"])])),
       #"start-partition {"kind":"one","isolated":{"n0":["n1"],"n1":["n0"]}}"#, "stop-partition"
     ),
-    (KillFault(victims: ["n0", "n2"]), #"kill ["n0","n2"]"#, #"start ["n0","n2"]"#),
-    (PauseFault(victims: ["n1"]), #"pause ["n1"]"#, #"resume ["n1"]"#),
-    (LossFault(probability: 0.1249), #"start-loss "12 %""#, "stop-loss"),
-    (DuplicationFault(probability: 0.296), #"start-duplicate "30 %""#, "stop-duplicate"),
+    (FaultRecord(.kill, victims: ["n0", "n2"]), #"kill ["n0","n2"]"#, #"start ["n0","n2"]"#),
+    (FaultRecord(.pause, victims: ["n1"]), #"pause ["n1"]"#, #"resume ["n1"]"#),
+    (FaultRecord(.loss, share: 0.1249), #"start-loss "12 %""#, "stop-loss"),
+    (FaultRecord(.duplicate, share: 0.296), #"start-duplicate "30 %""#, "stop-duplicate"),
   ])
-  func entriesAreWrittenSo(record: any FaultRecord, start: String, stop: String) {
+  func entriesAreWrittenSo(record: FaultRecord, start: String, stop: String) {
     func text(_ entry: EddyHistory.Operation) -> String {
       ([entry.function] + (entry.value.map { [$0.description] } ?? [])).joined(separator: " ")
     }
@@ -95,10 +98,10 @@ import Testing
   /// Of two kills in force each start names the nodes whose kill it ends; one of the same nodes replaces another.
   @Test func faultsOfDifferentNodesAreInForceAtOneTime() {
     func start(_ victims: String..., at time: Int) -> EddyHistory.Operation {
-      FaultCodec.start(of: KillFault(victims: victims), at: time.ms)
+      FaultCodec.start(of: FaultRecord(.kill, victims: victims), at: time.ms)
     }
     func stop(_ victims: String..., at time: Int) -> EddyHistory.Operation {
-      FaultCodec.stop(of: KillFault(victims: victims), at: time.ms)
+      FaultCodec.stop(of: FaultRecord(.kill, victims: victims), at: time.ms)
     }
     func intervals(_ entries: [EddyHistory.Operation]) -> [String] {
       History(entries).faults.map {
@@ -121,17 +124,18 @@ import Testing
   @Test(arguments: [
     (
       "start-partition", #""majority""#, #"["isolated",{"n1":["n0"],"n0":["n1"]}]"#,
-      PartitionFault(
-        kind: "majority",
-        isolated: [.init(node: "n1", unheard: ["n0"]), .init(node: "n0", unheard: ["n1"])])
-        as any FaultRecord
+      FaultRecord(
+        .partition,
+        links: CutLinks(
+          kind: "majority",
+          isolated: [.init(node: "n1", unheard: ["n0"]), .init(node: "n0", unheard: ["n1"])]))
     ),
-    ("kill", #""majority""#, #"{"n1":"killed","n2":"killed"}"#, KillFault(victims: ["n1", "n2"])),
-    ("kill", #"["n1"]"#, #"{"n1":"killed"}"#, KillFault(victims: ["n1"])),
-    ("pause", "null", #"{"n3":""}"#, PauseFault(victims: ["n3"])),
+    ("kill", #""majority""#, #"{"n1":"killed","n2":"killed"}"#, FaultRecord(.kill, victims: ["n1", "n2"])),
+    ("kill", #"["n1"]"#, #"{"n1":"killed"}"#, FaultRecord(.kill, victims: ["n1"])),
+    ("pause", "null", #"{"n3":""}"#, FaultRecord(.pause, victims: ["n3"])),
   ])
   func jepsensTwoEntriesAreOneFault(
-    function: String, order: String, outcome: String, record: any FaultRecord
+    function: String, order: String, outcome: String, record: FaultRecord
   ) throws {
     let stop = FaultCodec.stop(of: record, at: 3.ms).function
     let faults = History([
@@ -165,9 +169,9 @@ import Testing
 
   /// An entry is found by its function alone.
   @Test func noTwoFaultsShareANameOrAFunction() {
-    let records = Fault.allCases.map(\.record)
-    #expect(Set(records.map { $0.name }).count == records.count)
-    #expect(Set(records.flatMap { [$0.functions.start, $0.functions.stop] }).count == 2 * records.count)
+    let faults = Fault.allCases
+    #expect(Set(faults.map { $0.rawValue }).count == faults.count)
+    #expect(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count == 2 * faults.count)
     for fault in Fault.allCases { #expect(Fault(rawValue: fault.rawValue) == fault) }
   }
 }

@@ -24,7 +24,7 @@ import Testing
     #expect(history.faults.count == starts / 2)
     for (index, fault) in history.faults.enumerated() {
       #expect(fault.record.isEffective)
-      #expect((fault.record as? PartitionFault)?.kind != nil)
+      #expect(fault.record.links.kind != nil)
       let isOpen = Self.cutOff.contains(run.name) && index == history.faults.count - 1
       #expect(fault.end.map { fault.start < $0 } == (isOpen ? nil : true))
     }

@@ -19,12 +19,12 @@ import Testing
       for directive in directives {
         switch directive {
         case .setPartition(let partition): self.partition = partition
-        case .setLoss(let probability): loss = probability
-        case .setDuplication(let probability): duplication = probability
-        case .kill(let node): #expect(down.insert(node).inserted)
-        case .start(let node): #expect(down.remove(node) != nil)
-        case .pause(let node): #expect(paused.insert(node).inserted)
-        case .resume(let node): #expect(paused.remove(node) != nil)
+        case .setShare(.lost, let probability): loss = probability
+        case .setShare(.duplicated, let probability): duplication = probability
+        case .order(.kill, let node): #expect(down.insert(node).inserted)
+        case .order(.start, let node): #expect(down.remove(node) != nil)
+        case .order(.pause, let node): #expect(paused.insert(node).inserted)
+        case .order(.resume, let node): #expect(paused.remove(node) != nil)
         case .record: Issue.record("a fault says what is recorded, and whoever starts it records that")
         }
       }
@@ -36,11 +36,13 @@ import Testing
     var random = SeededGenerator(seed: 3)
     for _ in 0..<200 {
       let nodes = 1 + random.below(9)
-      let drawn = fault.injectable.draw(in: FaultScope(nodes: TestOptions.nodeNames(nodes)), &random)
+      let names = TestOptions.nodeNames(nodes)
+      let drawn = RandomFaults(nodes: names).draw(fault, &random)
+      let state = ClusterState(drawn, among: names)
       var cluster = Cluster(nodes: nodes)
-      cluster.take(drawn.start)
-      #expect((cluster != Cluster(nodes: nodes)) == drawn.record.isEffective)
-      cluster.take(drawn.stop)
+      cluster.take(ClusterState().directives(to: state, count: nodes))
+      #expect((cluster != Cluster(nodes: nodes)) == drawn.isEffective)
+      cluster.take(state.directives(to: ClusterState(), count: nodes))
       #expect(cluster == Cluster(nodes: nodes))
     }
   }
@@ -50,21 +52,26 @@ import Testing
     var random = SeededGenerator(seed: 5)
     for count in 1...9 {
       let nodes = TestOptions.nodeNames(count)
-      let drawn = PartitionFault.draw(in: FaultScope(nodes: nodes), &random)
-      guard case .setPartition(let partition)? = drawn.start.first else {
-        Issue.record("no partition")
-        continue
-      }
+      let partition = Partition.random(.majoritiesRing, nodes: count, &random)
       let numbers = Dictionary(uniqueKeysWithValues: zip(nodes, nodes.indices))
-      let record = try #require(drawn.record as? PartitionFault)
+      let record = CutLinks("ring", partition, of: nodes)
       #expect(record.partition(of: numbers) == partition)
     }
   }
 
-  /// Whoever depends on the package has such a file, and no catalogue to add a line to.
-  @Test func aRunHasFaultsThatAreNotInTheCatalogue() throws {
+  @Test func aNodeThatTwoFaultsHoldIsReleasedByTheLast() {
+    let names = TestOptions.nodeNames(3)
+    let second = ClusterState(FaultRecord(.blackout, victims: ["n1", "n2"]), among: names)
+    var both = ClusterState(FaultRecord(.pause, victims: ["n0", "n1"]), among: names)
+    both.formUnion(second)
+    var cluster = Cluster(nodes: 3)
+    cluster.take(ClusterState().directives(to: both, count: 3) + both.directives(to: second, count: 3))
+    #expect(cluster.paused == [1, 2])
+  }
+
+  @Test func aKindOfFaultIsOneRow() throws {
     let options = TestOptions(
-      workload: "echo", nodes: TestOptions.nodeNames(3), timeLimit: .seconds(20), rate: 10,
+      workload: "echo", nodes: TestOptions.nodeNames(1), timeLimit: .seconds(20), rate: 10,
       faults: [.blackout], nemesisInterval: .seconds(2))
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
     SimulatedCluster(run) { _ in Parrot() }.runToEnd()
@@ -72,7 +79,7 @@ import Testing
 
     let faults = run.history.faults(FaultCodec(Fault.allCases + [.blackout]))
     #expect(faults.count > 2)
-    #expect(faults.allSatisfy { $0.fault == .blackout && $0.record is BlackoutFault })
+    #expect(faults.allSatisfy { $0.fault == .blackout && $0.record.effect(on: []) == "n0 was paused (dark)" })
     #expect(run.history.faults.isEmpty, "for who does not know it, it is no fault")
     let isPaused = { (instant: Instant) in
       faults.contains { $0.start < instant && instant < $0.end ?? Instant(nanoseconds: .max) }
@@ -91,22 +98,6 @@ import Testing
 }
 
 extension Fault {
-  fileprivate static let blackout = Fault(BlackoutFault.self)
-}
-
-/// All nodes stand still.
-private struct BlackoutFault: VictimFault, InjectableFault {
-  static let name = "blackout"
-  static let functions = (start: "start-blackout", stop: "stop-blackout")
-  static let tint = FaultTint.paused
-  static let condition = "dark"
-  static let legend = "dark"
-
-  var victims: [String]
-
-  static func draw(in cluster: FaultScope, _ random: inout SeededGenerator) -> InjectedFault {
-    InjectedFault(
-      record: BlackoutFault(victims: cluster.nodes), start: cluster.nodes.indices.map { .pause(node: $0) },
-      stop: cluster.nodes.indices.map { .resume(node: $0) })
-  }
+  fileprivate static let blackout = Fault(
+    "blackout", .nodes(.paused, "dark"), entries: ("start-blackout", "stop-blackout"), ending: "light")
 }

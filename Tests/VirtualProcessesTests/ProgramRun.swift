@@ -21,7 +21,7 @@ final class ProgramRun {
       names: ["n0"], seed: seed, order: order)
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
     host.failed = { [unowned self] cause, _ in failure = cause }
-    host.start(0)
+    host.carryOut(.start, on: 0, at: .zero)
   }
 
   /// Runs until the program ends, or until so much virtual time has passed.

@@ -47,6 +47,8 @@ package final class ProcessHost: VirtualNodes {
 
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
   package private(set) var lines: [PrintedLine] = []
+  /// The calls before the next of these lines.
+  private var calls: [SystemCall] = []
 
   /// - Parameters:
   ///   - names: The nodes' names.
@@ -97,10 +99,7 @@ extension ProcessHost {
 // MARK: - Commands
 
 extension ProcessHost {
-  package func start(_ node: Int) { tell(node, .start) }
-  package func kill(_ node: Int) { tell(node, .kill) }
-  package func pause(_ node: Int) { tell(node, .pause) }
-  package func resume(_ node: Int, at now: Instant) { tell(node, .resume) }
+  package func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) { tell(node, .order(order)) }
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
@@ -108,9 +107,11 @@ extension ProcessHost {
     for node in nodes.indices { tell(node, .clockJumps(largest)) }
   }
 
-  private func tell(_ node: Int, _ command: NodeCommand) { nodes[node].commands.append(command) }
+  private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {
+    nodes[node].commands.append(NodeCommand(kind: kind, bytes: bytes))
+  }
 
-  package func deliver(_ line: [UInt8], to node: Int, at now: Instant) { tell(node, .line(line)) }
+  package func deliver(_ line: [UInt8], to node: Int, at now: Instant) { tell(node, .line, line) }
 
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {
     nodes[node].segments.append(line)
@@ -137,7 +138,7 @@ extension ProcessHost {
     var step = GroupStep(time: now)
     for (number, node) in nodes.enumerated() {
       let isDue = node.state.nextDeadline.map { $0 <= now } ?? false
-      let commands = node.commands + node.segments.map { .segment($0) }
+      let commands = node.commands + node.segments.map { NodeCommand(kind: .segment, bytes: $0) }
       guard isDue || !commands.isEmpty else { continue }
       step.steps.append(NodeStep(node: number, commands: commands))
       nodes[number].commands = []
@@ -166,27 +167,31 @@ extension ProcessHost {
   /// Passes a node's report on.
   private func take(_ report: NodeReport) {
     guard !hasFailed else { return }
-    let (time, node) = (now, report.node)
-    switch report.event {
-    case .printed(let text, let calls):
-      text.visit { line in
+    let (time, node, event) = (now, report.node, report.event)
+    switch event.kind {
+    case .called(let call): calls.append(call)
+    case .printed:
+      defer { calls = [] }
+      event.forEachLine { line in
         if recordsLines {
           lines.append(PrintedLine(time: time, node: node, text: Array(line), calls: calls))
         }
         printed(line, node)
       }
-    case .logged(let text):
-      text.visit { line in
+    case .logged:
+      event.forEachLine { line in
         logged?(line, node)
         let line = LogLine(time: time, node: node, text: String(decoding: line, as: UTF8.self))
         logs.append(line, limit: limits.logsInMemory)
       }
-    case .transmitted(let line, let destination, let isLossy):
-      transmitted(SocketTransmission(line: line, source: node, destination: destination, isLossy: isLossy))
-    case .failed(let cause): fail(cause, node)
-    case .uncertain(let reason): audit.add(reason: reason)
-    case .refused(let remark): audit.add(remark: remark)
-    case .executed(let path):
+    case .transmitted(let destination, let isLossy):
+      transmitted(
+        SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: isLossy))
+    case .failed: if let cause = event.failure { fail(cause, node) }
+    case .uncertain: audit.add(reason: event.text)
+    case .refused: audit.add(remark: event.text)
+    case .executed:
+      let path = event.text
       audit.executables[path] = audit.executables[path] ?? (try? FileSystem.length(of: path))
     }
   }

@@ -1,4 +1,5 @@
 public import EddyEventLoop
+import EddyHistory
 import EddyProcess
 public import EddyRun
 import EddyTiming
@@ -158,7 +159,7 @@ extension ProcessCluster {
   private func settle() {
     isSettling = false
     run.advance(to: loop.now)
-    for action in run.takeActions() { carryOut(action) }
+    for action in run.takeCommands() { carryOut(action) }
     for segment in run.takeSegments() { hosts?.deliver(segment.line, to: segment.node) }
     onProgress?()
     if run.isFinished { end() } else { armTimer() }
@@ -194,9 +195,9 @@ extension ProcessCluster {
 // MARK: - Nodes
 
 extension ProcessCluster {
-  private func carryOut(_ action: TestRun.Action) {
+  private func carryOut(_ action: TestRun.Command) {
     switch action {
-    case .start(let node): start(node)
+    case .order(.start, let node): start(node)
     // A message to a node that is down is lost.
     case .deliver(let line, let node):
       nodes[node]?.send(line)
@@ -205,12 +206,12 @@ extension ProcessCluster {
       if unread > run.limits.unreadInput / run.options.nodes.count, unreadCount > run.limits.unreadInput {
         fail(.unreadInput(bytes: unread), node)
       }
-    case .kill(let node):
+    case .order(.kill, let node):
       nodes[node]?.kill()
       nodes[node] = nil
       hosts?.host(of: node).clear()
-    case .pause(let node): nodes[node]?.signal(.stop)
-    case .resume(let node): nodes[node]?.signal(.continue)
+    case .order(.pause, let node): nodes[node]?.signal(.stop)
+    case .order(.resume, let node): nodes[node]?.signal(.continue)
     }
   }
 

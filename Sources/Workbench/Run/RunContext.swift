@@ -3,7 +3,7 @@ import EddyNetwork
 import EddyTiming
 import EddyWire
 
-/// The state shared by the parts of a run: clock, timers, network, history and the actions for the driver.
+/// The state shared by the parts of a run: clock, timers, network, history and the commands for the driver.
 ///
 /// ``TestRun`` owns it and passes it to ``Setup`` and ``ClientPool``, whose own state is private.
 struct RunContext {
@@ -42,7 +42,7 @@ struct RunContext {
   /// The source of randomness, except for latencies and faults, which have their own.
   var random: SeededGenerator
   private(set) var timers = TimerQueue<Timer>()
-  private var actions: [TestRun.Action] = []
+  private var commands: [TestRun.Command] = []
   private let requestWriter = LineWriter()
   /// Deliveries to the hosts of nodes.
   var segments: [(line: [UInt8], node: Int)] = []
@@ -61,13 +61,13 @@ struct RunContext {
   /// The current time on the history's clock.
   var relativeNow: Instant { Instant(nanoseconds: now.nanoseconds - origin.nanoseconds) }
 
-  /// Adds an action for the driver.
-  mutating func perform(_ action: TestRun.Action) { actions.append(action) }
+  /// Adds a command for the driver.
+  mutating func perform(_ command: TestRun.Command) { commands.append(command) }
 
-  /// Removes and returns the actions for the driver, in order.
-  mutating func takeActions() -> [TestRun.Action] {
-    defer { actions.removeAll(keepingCapacity: true) }
-    return actions
+  /// Removes and returns the commands for the driver, in order.
+  mutating func takeCommands() -> [TestRun.Command] {
+    defer { commands.removeAll(keepingCapacity: true) }
+    return commands
   }
 
   @discardableResult

@@ -18,20 +18,6 @@ package import EddyWire
 /// `Setup` initializes nodes, `ClientPool` invokes operations, and `FaultInjector` chooses faults. Each has
 /// its own state. The run passes events to them and moves from phase to phase.
 public final class TestRun {
-  /// A request to the driver.
-  public enum Action {
-    /// Start a node's program. Its `init` follows.
-    case start(node: Int)
-    /// Write a line, given without newline, to a node's standard input.
-    case deliver(line: [UInt8], node: Int)
-    /// Kill a node, as with SIGKILL.
-    case kill(node: Int)
-    /// Pause a node, as with SIGSTOP.
-    case pause(node: Int)
-    /// Resume a paused node, as with SIGCONT.
-    case resume(node: Int)
-  }
-
   /// A phase of a run.
   public enum Phase: Sendable, Equatable {
     /// Phases in order. A run without final operations has neither a `recovering` nor a `final` phase; one without a
@@ -197,8 +183,8 @@ extension TestRun {
     }
   }
 
-  /// Removes and returns the actions for the driver, in order.
-  public func takeActions() -> [Action] { context.takeActions() }
+  /// Removes and returns the commands for the driver, in order.
+  package func takeCommands() -> [Command] { context.takeCommands() }
 
   /// Makes ``takeRecords()`` return messages as they complete, so that the run does not keep them in memory.
   /// Call it before the run begins. The driver must then call ``takeRecords()`` regularly.

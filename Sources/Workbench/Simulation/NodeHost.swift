@@ -189,13 +189,7 @@ final class NodeHost: VirtualNodes {
       let line = LogLine(time: now, node: index, text: text)
       logs.append(line, limit: limits.logsInMemory)
     }
-    node.drainOutput { output in
-      var rest = output
-      while let end = rest.firstIndex(ofByte: UInt8(ascii: "\n")) {
-        printed(UnsafeRawBufferPointer(rebasing: rest[..<end]), index)
-        rest = UnsafeRawBufferPointer(rebasing: rest[(end + 1)...])
-      }
-    }
+    node.drainOutput { output in _ = output.forEachLine { printed($0, index) } }
     if node.hasStopped { return crash(index, node.storageFailure ?? "", at: now) }
     passStorageWork(of: index, at: now)
     guard stateRecorder != nil else { return }
@@ -208,6 +202,15 @@ final class NodeHost: VirtualNodes {
 // MARK: - Faults
 
 extension NodeHost {
+  func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
+    switch order {
+    case .start: start(node)
+    case .kill: kill(node)
+    case .pause: pause(node)
+    case .resume: resume(node, at: now)
+    }
+  }
+
   /// Starts a new incarnation of a node, with nothing of the previous one but its disk.
   func start(_ node: Int) {
     stateRecorder?.end(node)

@@ -95,18 +95,15 @@ public final class SimulatedCluster {
   }
 
   private func carryOut(at now: Instant) {
-    var actions = run.takeActions()
-    while !actions.isEmpty {
-      for action in actions {
-        switch action {
-        case .start(let node): nodes.start(node)
+    var commands = run.takeCommands()
+    while !commands.isEmpty {
+      for command in commands {
+        switch command {
+        case .order(let order, let node): nodes.carryOut(order, on: node, at: now)
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
-        case .kill(let node): nodes.kill(node)
-        case .pause(let node): nodes.pause(node)
-        case .resume(let node): nodes.resume(node, at: now)
         }
       }
-      actions = run.takeActions()
+      commands = run.takeCommands()
     }
     for segment in run.takeSegments() { nodes.deliver(segment: segment.line, to: segment.node, at: now) }
   }

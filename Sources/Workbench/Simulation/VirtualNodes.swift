@@ -32,12 +32,8 @@ package protocol VirtualNodes: AnyObject {
   /// Delivers what another node's host has sent to this one's. At one instant this comes after all lines.
   func deliver(segment line: [UInt8], to node: Int, at now: Instant)
 
-  func start(_ node: Int)
-  /// Ends a node at once.
-  func kill(_ node: Int)
-  /// Pauses a node: its input and its timers wait.
-  func pause(_ node: Int)
-  func resume(_ node: Int, at now: Instant)
+  /// Starts, kills, pauses or resumes a node.
+  func carryOut(_ order: NodeOrder, on node: Int, at now: Instant)
 
   func setClock(_ clock: SkewedClock, of node: Int)
   /// Sets the largest delay before a node processes a line.

@@ -57,14 +57,12 @@ private struct Lines {
   }
 
   mutating func take(_ bytes: UnsafeRawBufferPointer) {
-    var bytes = bytes
-    while let end = bytes.firstIndex(ofByte: UInt8(ascii: "\n")) {
-      rest += bytes[..<end]
+    let unfinished = bytes.forEachLine { line in
+      rest += line
       takeLine()
       number += 1
-      bytes = UnsafeRawBufferPointer(rebasing: bytes[(end + 1)...])
     }
-    rest += bytes
+    rest += unfinished
   }
 
   mutating func finish() throws(StoredRunError) {

@@ -78,10 +78,7 @@ extension StoredRun {
       let logged = [0, 1].lazy.map(nodesWithLogs).first { !$0.isEmpty }
       if let logged { return logged }
       var names = Set(history.entryLabels.compactMap(\.node))
-      for fault in history.faults {
-        guard let partition = fault.record as? PartitionFault else { continue }
-        names.formUnion(partition.isolated.map(\.node))
-      }
+      for fault in history.faults { names.formUnion(fault.record.links.isolated.map(\.node)) }
       return names.sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
     }
 

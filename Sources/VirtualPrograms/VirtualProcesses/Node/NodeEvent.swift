@@ -1,21 +1,67 @@
+import EddyHistory
 import EddyRun
 import EddyVirtualKernel
 
 /// Something that a program does and that the run, or its reader, learns of.
-enum NodeEvent {
-  /// Lines of standard output, and the last calls of the thread that ran, if they are recorded.
-  case printed(PrintedLines, after: [SystemCall])
-  /// Lines of standard error.
-  case logged(PrintedLines)
-  /// A line for another node's host: what programs say to each other by sockets.
-  case transmitted([UInt8], to: Int, isLossy: Bool)
-  case failed(RunFailure.Cause)
-  /// Something that depends on more than the seed.
-  case uncertain(String)
-  /// Something that the program was refused.
-  case refused(String)
-  /// A process runs the executable at this path.
-  case executed(String)
+struct NodeEvent {
+  /// Without references: see ``Packet``.
+  enum Kind {
+    /// The bytes are lines of standard output, or of standard error.
+    case printed, logged
+    /// One of the last calls of the thread whose lines follow, if they are recorded.
+    case called(SystemCall)
+    /// The bytes are a line for another node's host: what programs say to each other by sockets.
+    case transmitted(to: Int, isLossy: Bool)
+    /// The text says what depends on more than the seed, or what the program was refused.
+    case uncertain, refused
+    /// The text is the path of an executable that a process runs.
+    case executed
+    case failed(Failure, amount: Int = 0, limit: Int = 0)
+  }
+
+  /// The causes of a failure that a program has by itself. Others the run finds, from the lines.
+  enum Failure { case ended, crashed, closed, notStarted, overlongLine, log, processes, memory }
+
+  let kind: Kind
+  let bytes: [UInt8]
+  var text: String { String(decoding: bytes, as: UTF8.self) }
+
+  init(_ kind: Kind, bytes: [UInt8] = []) { (self.kind, self.bytes) = (kind, bytes) }
+  init(_ kind: Kind, _ text: String) { self.init(kind, bytes: Array(text.utf8)) }
+
+  init(failure: RunFailure.Cause) {
+    switch failure {
+    case .ended: self.init(.failed(.ended))
+    case .crashed(let status): self.init(.failed(.crashed), status)
+    case .closed(let stream): self.init(.failed(.closed), stream)
+    case .notStarted(let reason): self.init(.failed(.notStarted), reason)
+    case .overlongLine(let length, let limit): self.init(.failed(.overlongLine, amount: length, limit: limit))
+    case .log(let bytes, let limit): self.init(.failed(.log, amount: bytes, limit: limit))
+    case .processes(let count): self.init(.failed(.processes, amount: count))
+    case .memory(let bytes, let limit): self.init(.failed(.memory, amount: bytes, limit: limit))
+    default: preconditionFailure("a program does not fail by itself with \(failure)")
+    }
+  }
+
+  /// The cause of a failure; nil for other events.
+  var failure: RunFailure.Cause? {
+    guard case .failed(let failure, let amount, let limit) = kind else { return nil }
+    return switch failure {
+    case .ended: .ended
+    case .crashed: .crashed(status: text)
+    case .closed: .closed(stream: text)
+    case .notStarted: .notStarted(reason: text)
+    case .overlongLine: .overlongLine(length: amount, limit: limit)
+    case .log: .log(bytes: amount, limit: limit)
+    case .processes: .processes(count: amount)
+    case .memory: .memory(bytes: amount, limit: limit)
+    }
+  }
+
+  /// Calls `body` with each line of the bytes, without newline.
+  func forEachLine(_ body: (UnsafeRawBufferPointer) -> Void) {
+    bytes.withUnsafeBytes { _ = $0.forEachLine(body) }
+  }
 }
 
 /// Lines that a node has printed at one instant: a node may print very many.
@@ -23,24 +69,10 @@ struct PrintedLines {
   /// Each line ends with a newline.
   private(set) var bytes: [UInt8] = []
 
-  init() {}
-  init(bytes: [UInt8]) { self.bytes = bytes }
-
   mutating func add(_ line: UnsafeRawBufferPointer) {
     bytes += line
     bytes.append(UInt8(ascii: "\n"))
   }
 
   mutating func add(_ line: String) { Array(line.utf8).withUnsafeBytes { add($0) } }
-
-  /// Calls `body` with each line, without newline.
-  func visit(_ body: (UnsafeRawBufferPointer) -> Void) {
-    bytes.withUnsafeBytes { bytes in
-      var start = 0
-      while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
-        body(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
-        start = end + 1
-      }
-    }
-  }
 }

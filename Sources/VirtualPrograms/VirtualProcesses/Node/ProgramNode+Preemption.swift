@@ -102,7 +102,7 @@ extension ProgramNode {
   /// Stops a thread that computes. It waits as long as it has computed.
   private func preempt(_ thread: VirtualThread) -> Tracer.Stop? {
     if let other = stop(thread) { return other }
-    report(.uncertain("a thread was preempted: it computed without a call"))
+    report(NodeEvent(.uncertain, "a thread was preempted: it computed without a call"))
     _ = park(thread, nil, for: execution.strain.countComputation(at: now))
     return nil
   }
@@ -112,7 +112,7 @@ extension ProgramNode {
     if let other = stop(thread) { return other }
     // A full pipe depends on what was written and read, not on real time.
     if !Self.writes.contains(call) {
-      report(.uncertain("system call \(call) of thread \(thread.id) waited in the kernel"))
+      report(NodeEvent(.uncertain, "system call \(call) of thread \(thread.id) waited in the kernel"))
     }
     _ = park(thread, nil, for: Strain.pause(afterWaits: thread.kernelWaits))
     thread.kernelWaits += 1

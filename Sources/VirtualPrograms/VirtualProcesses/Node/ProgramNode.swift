@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyHistory
 import EddyProcess
 import EddyRun
 import EddySimulation
@@ -103,14 +104,15 @@ final class ProgramNode {
     queue = RunQueue(setup.order, seed: random.next())
     kernel.enqueue = { [unowned self] in enqueue($0) }
     kernel.signalled = { [unowned self] in execution.hasSignalled = true }
-    kernel.remark = { report(.refused($0)) }
-    kernel.sendLine = { report(.transmitted($0, to: $1, isLossy: $2)) }
+    kernel.remark = { report(NodeEvent(.refused, $0)) }
+    kernel.sendLine = { report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
     // No two machines start a program at the same nanosecond, with which many programs seed their random numbers.
     var chance = SeededGenerator(seed: seed ^ 0xC10C)
     kernel.clock.wall += chance.below(1_000_000)
     if world == nil {
-      report(.uncertain("process ids are the machine's, as no namespace for them may be made here"))
+      report(
+        NodeEvent(.uncertain, "process ids are the machine's, as no namespace for them may be made here"))
     }
   }
 
@@ -149,7 +151,8 @@ final class ProgramNode {
     var isAny = false
     for process in execution.processes where !hasFailed {
       while let thread = kernel.overdueThread(of: process), let call = thread.hold?.call.number {
-        report(.uncertain("a thread was held by \(call) beyond its time, which is a mistake of Eddy's"))
+        report(
+          NodeEvent(.uncertain, "a thread was held by \(call) beyond its time, which is a mistake of Eddy's"))
         kernel.wake(thread)
         isAny = true
       }
@@ -179,7 +182,7 @@ final class ProgramNode {
   func fail(_ cause: RunFailure.Cause) {
     guard !hasFailed else { return }
     hasFailed = true
-    report(.failed(cause))
+    report(NodeEvent(failure: cause))
   }
 }
 
@@ -232,9 +235,12 @@ extension ProgramNode {
         }
       })
     guard !hasFailed else { return hasPrinted }
-    if !logged.bytes.isEmpty { report(.logged(logged)) }
+    if !logged.bytes.isEmpty { report(NodeEvent(.logged, bytes: logged.bytes)) }
     if !printed.bytes.isEmpty {
-      report(.printed(printed, after: setup.recordsCalls ? execution.lastThread?.lastCalls.list ?? [] : []))
+      for call in setup.recordsCalls ? execution.lastThread?.lastCalls.list ?? [] : [] {
+        report(NodeEvent(.called(call)))
+      }
+      report(NodeEvent(.printed, bytes: printed.bytes))
     }
     if let excess { fail(excess) }
     // The run fails when it takes the lines.
@@ -248,16 +254,16 @@ extension ProgramNode {
 extension ProgramNode {
   func carryOut(_ command: NodeCommand, at now: Instant) {
     move(to: now)
-    switch command {
-    case .start: start()
-    case .kill: kill()
-    case .pause:
+    switch command.kind {
+    case .order(.start): start()
+    case .order(.kill): kill()
+    case .order(.pause):
       isPaused = true
       parked += queue.removeAll()
-    case .resume: resume()
-    case .line(let line): deliver(line)
-    case .segment(let line):
-      kernel.receive(line)
+    case .order(.resume): resume()
+    case .line: deliver(command.bytes)
+    case .segment:
+      kernel.receive(command.bytes)
       recheck()
     case .clock(let clock): kernel.clock.monotonic = clock
     case .clockJumps(let largest):
@@ -310,7 +316,9 @@ extension ProgramNode {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
-    if let path = try? FileSystem.targetOfLink("/proc/\(process.id)/exe") { report(.executed(path)) }
+    if let path = try? FileSystem.targetOfLink("/proc/\(process.id)/exe") {
+      report(NodeEvent(.executed, path))
+    }
   }
 
   /// Hides from a program that the processor has random numbers: it then takes those of the kernel.
@@ -321,7 +329,8 @@ extension ProgramNode {
     if thread.process.hasClockPage, eddy_trace_refuse_cpuid(thread.id) == 0 { return }
     if eddy_program_asks_processor(thread.process.id) {
       report(
-        .uncertain("std::random_device may ask the processor, which cannot be prevented on this machine"))
+        NodeEvent(
+          .uncertain, "std::random_device may ask the processor, which cannot be prevented on this machine"))
     }
   }
 

@@ -11,7 +11,7 @@ enum Channel {
 
     func send(_ packet: Packet) throws {
       var whole = Packet()
-      whole.put(packet.bytes)
+      whole.put(bytes: packet.bytes)
       try whole.bytes.withUnsafeBytes { try pipe.writeAll($0) }
     }
   }
@@ -25,7 +25,7 @@ enum Channel {
     func receive() throws -> Packet? {
       guard let length = try read(MemoryLayout<Int>.size) else { return nil }
       var header = Packet(length)
-      return try read(header.takeInteger()).map(Packet.init)
+      return try read(header.take()).map { Packet($0) }
     }
 
     private func read(_ count: Int) throws -> [UInt8]? {

@@ -29,13 +29,11 @@ final class ForkedGroup {
   }
 
   func carryOut(_ step: GroupStep) -> GroupReport {
-    var packet = Packet()
-    packet.put(step)
     // If the process has ended, there is no report.
-    try? steps.send(packet)
-    if var packet = try? reports.receive() { return GroupReport(from: &packet) }
+    try? steps.send(Packet(step))
+    if var packet = try? reports.receive() { return packet.takeReport() }
     let cause = RunFailure.Cause.crashed(status: "the process that traces it has ended")
-    return GroupReport(reports: [NodeReport(node: step.steps[0].node, event: .failed(cause))])
+    return GroupReport(reports: [NodeReport(node: step.steps[0].node, event: NodeEvent(failure: cause))])
   }
 
   /// Main loop of the new process: it carries out steps until an empty packet comes.
@@ -43,8 +41,7 @@ final class ForkedGroup {
     _ steps: Channel.Receiver, _ reports: Channel.Sender, _ group: NodeGroup
   ) -> Never {
     while var packet = try? steps.receive(), !packet.bytes.isEmpty {
-      var report = Packet()
-      report.put(group.carryOut(GroupStep(from: &packet)))
+      let report = Packet(group.carryOut(packet.takeStep()))
       guard (try? reports.send(report)) != nil else { break }
     }
     group.end()

@@ -1,5 +1,7 @@
 import CEddyVirtualProcess
+import EddyRun
 import EddyTiming
+import EddyVirtualKernel
 import EddyWire
 
 /// All nodes of a run, which run one after the other on one processor.
@@ -50,4 +52,17 @@ final class NodeGroup {
       node: node.number, nextDeadline: node.nextDeadline, unreadCount: node.unreadCount,
       unfinishedLine: node.unfinishedLine)
   }
+}
+
+/// Settings that all nodes of a run share.
+struct NodeSetup {
+  let program: NodeProgram
+  let hosts: Hosts
+  /// The order in which threads run.
+  let order: RunQueue.Order
+  /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
+  var date: Int?
+  var limits = ResourceLimits()
+  /// Whether printed lines are reported with the last calls of their thread.
+  var recordsCalls = false
 }

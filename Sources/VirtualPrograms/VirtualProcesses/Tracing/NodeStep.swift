@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyTiming
 
 /// The next steps of several nodes, all at one instant.
@@ -10,6 +11,26 @@ struct GroupStep {
 struct NodeStep {
   var node: Int
   var commands: [NodeCommand]
+}
+
+/// A command to one node.
+struct NodeCommand {
+  /// Without references: see ``Packet``.
+  enum Kind {
+    case order(NodeOrder)
+    /// The bytes are a line for its standard input, without newline.
+    case line
+    /// The bytes are a line with a segment from another node's host.
+    case segment
+    case clock(SkewedClock)
+    /// The largest jump of its wall clock from now on.
+    case clockJumps(Duration)
+    /// The largest delay before it processes a line from now on.
+    case processingDelay(Duration)
+  }
+
+  var kind: Kind
+  var bytes: [UInt8] = []
 }
 
 /// The reports and states of the nodes after a step.

@@ -1,76 +1,89 @@
-import EddyRun
 import EddyTiming
 
-/// Values as bytes, for a process that was forked from this one: both have the same code and the same machine.
+/// Values as bytes, for a process that was forked from this one. Both have the same code and the same machine, so a value
+/// without references travels as it lies in memory.
 struct Packet {
   private(set) var bytes: [UInt8] = []
   private var position = 0
 
-  init() {}
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
+  init(_ bytes: [UInt8] = []) { self.bytes = bytes }
 
-  mutating func put(_ value: Int) { withUnsafeBytes(of: value) { bytes.append(contentsOf: $0) } }
-
-  mutating func takeInteger() -> Int {
-    defer { position += MemoryLayout<Int>.size }
-    return bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: position, as: Int.self) }
+  /// Appends a value without references.
+  mutating func put<Plain>(_ value: Plain) {
+    precondition(_isPOD(Plain.self), "a reference means nothing in another process")
+    withUnsafeBytes(of: value) { bytes += $0 }
   }
 
-  mutating func put(_ value: [UInt8]) {
+  mutating func take<Plain>(_ type: Plain.Type = Plain.self) -> Plain {
+    defer { position += MemoryLayout<Plain>.size }
+    return bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: position, as: Plain.self) }
+  }
+
+  mutating func put(bytes value: [UInt8]) {
     put(value.count)
     bytes += value
   }
 
   mutating func takeBytes() -> [UInt8] {
-    let count = takeInteger()
+    let count: Int = take()
     defer { position += count }
     return Array(bytes[position..<position + count])
   }
+
+  mutating func put<Element>(list: [Element], _ write: (inout Packet, Element) -> Void) {
+    put(list.count)
+    for element in list { write(&self, element) }
+  }
+
+  mutating func takeList<Element>(_ read: (inout Packet) -> Element) -> [Element] {
+    (0..<take(Int.self)).map { _ in read(&self) }
+  }
 }
 
-/// A value that a packet can have.
-protocol Transferable {
-  func write(to packet: inout Packet)
-  init(from packet: inout Packet)
-}
+// Each type is read in the order in which it is written.
 
 extension Packet {
-  mutating func put(_ value: some Transferable) { value.write(to: &self) }
-  mutating func take<Value: Transferable>() -> Value { Value(from: &self) }
-}
-
-extension Int: Transferable {
-  func write(to packet: inout Packet) { packet.put(self) }
-  init(from packet: inout Packet) { self = packet.takeInteger() }
-}
-
-extension String: Transferable {
-  func write(to packet: inout Packet) { packet.put(Array(utf8)) }
-  init(from packet: inout Packet) { self = String(decoding: packet.takeBytes(), as: UTF8.self) }
-}
-
-extension Instant: Transferable {
-  func write(to packet: inout Packet) { packet.put(nanoseconds) }
-  init(from packet: inout Packet) { self.init(nanoseconds: packet.take()) }
-}
-
-extension Duration: Transferable {
-  func write(to packet: inout Packet) { packet.put(nanoseconds) }
-  init(from packet: inout Packet) { self = .nanoseconds(packet.takeInteger()) }
-}
-
-extension Optional: Transferable where Wrapped: Transferable {
-  func write(to packet: inout Packet) {
-    packet.put(self == nil ? 0 : 1)
-    if let self { packet.put(self) }
+  init(_ group: GroupStep) {
+    put(group.time)
+    put(list: group.steps) { packet, step in
+      packet.put(step.node)
+      packet.put(list: step.commands) { $0.put($1.kind, $1.bytes) }
+    }
   }
-  init(from packet: inout Packet) { self = packet.takeInteger() == 0 ? nil : packet.take() as Wrapped }
-}
 
-extension Array: Transferable where Element: Transferable {
-  func write(to packet: inout Packet) {
-    packet.put(count)
-    for element in self { packet.put(element) }
+  mutating func takeStep() -> GroupStep {
+    GroupStep(
+      time: take(),
+      steps: takeList {
+        NodeStep(
+          node: $0.take(), commands: $0.takeList { NodeCommand(kind: $0.take(), bytes: $0.takeBytes()) })
+      })
   }
-  init(from packet: inout Packet) { self = (0..<packet.takeInteger()).map { _ in packet.take() } }
+
+  init(_ group: GroupReport) {
+    put(list: group.reports) { packet, report in
+      packet.put(report.node)
+      packet.put(report.event.kind, report.event.bytes)
+    }
+    put(list: group.states) { packet, state in
+      packet.put(state.node)
+      packet.put(state.nextDeadline)
+      packet.put(state.unreadCount, state.unfinishedLine)
+    }
+  }
+
+  mutating func takeReport() -> GroupReport {
+    GroupReport(
+      reports: takeList { NodeReport(node: $0.take(), event: NodeEvent($0.take(), bytes: $0.takeBytes())) },
+      states: takeList {
+        NodeState(
+          node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
+          unfinishedLine: $0.takeBytes())
+      })
+  }
+
+  private mutating func put<Plain>(_ value: Plain, _ bytes: [UInt8]) {
+    put(value)
+    put(bytes: bytes)
+  }
 }

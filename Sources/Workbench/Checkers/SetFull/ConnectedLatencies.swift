@@ -67,17 +67,15 @@ private struct Connectivity {
   var wasEverCut: Bool { epochs.count > 1 }
 
   init(_ history: History) {
-    let partitions = history.faults.compactMap { interval in
-      (interval.record as? PartitionFault).map { (interval: interval, partition: $0) }
-    }
+    let partitions = history.faults.filter { $0.fault.effect == .links }
     var names = Set(history.entryLabels.compactMap(\.node))
-    for fault in partitions { names.formUnion(fault.partition.isolated.map(\.node)) }
+    for fault in partitions { names.formUnion(fault.record.links.isolated.map(\.node)) }
     let indices = Dictionary(uniqueKeysWithValues: names.sorted().enumerated().map { ($1, $0) })
     self.indices = indices
     let whole = Array(repeating: 0, count: names.count)
     epochs = [Epoch(start: Instant(nanoseconds: .min), component: whole)]
-    for (interval, partition) in partitions {
-      let component = partition.partition(of: indices).componentNumbers
+    for interval in partitions {
+      let component = interval.record.links.partition(of: indices).componentNumbers
       epochs.append(Epoch(start: interval.start, component: component))
       if let end = interval.end { epochs.append(Epoch(start: end, component: whole)) }
     }

@@ -5,7 +5,7 @@ package import EddyWire
 package struct FaultCodec: Sendable {
   /// The meaning of an entry of the nemesis.
   package enum Entry {
-    case start(any FaultRecord)
+    case start(FaultRecord)
     /// The end of a fault of this kind, with the entry's value.
     case stop(Fault, JSONValue?)
   }
@@ -16,18 +16,18 @@ package struct FaultCodec: Sendable {
   package init(_ faults: [Fault] = Fault.allCases) { self.faults = faults }
 
   /// The entry for the start of a fault.
-  package static func start(of record: some FaultRecord, at time: Instant) -> Operation {
-    entry(type(of: record).functions.start, record.startValue, at: time)
+  package static func start(of record: FaultRecord, at time: Instant) -> Operation {
+    entry(record.fault.entries.start, record.value, at: time)
   }
 
   /// The entry for the end of a fault.
   ///
   /// - Parameter isAlone: Whether no other fault of its kind is in force.
   package static func stop(
-    of record: some FaultRecord, isAlone: Bool = true, at time: Instant
+    of record: FaultRecord, isAlone: Bool = true, at time: Instant
   ) -> Operation {
-    let value = isAlone && !type(of: record).isAlwaysNamed ? nil : record.stopValue
-    return entry(type(of: record).functions.stop, value, at: time)
+    let value = if case .nodes = record.fault.effect { record.value } else { isAlone ? nil : record.value }
+    return entry(record.fault.entries.stop, value, at: time)
   }
 
   private static func entry(_ function: String, _ value: JSONValue?, at time: Instant) -> Operation {
@@ -40,11 +40,10 @@ package struct FaultCodec: Sendable {
   package func decode(_ entry: Operation) -> Entry? {
     guard !entry.isClient else { return nil }
     for fault in faults {
-      let functions = fault.record.functions
-      if entry.function == functions.start {
-        return .start(fault.record.init(started: entry.value?.decoded()))
+      if entry.function == fault.entries.start {
+        return .start(FaultRecord(fault, started: entry.value?.decoded()))
       }
-      if entry.function == functions.stop { return .stop(fault, entry.value?.decoded()) }
+      if entry.function == fault.entries.stop { return .stop(fault, entry.value?.decoded()) }
     }
     return nil
   }
@@ -54,11 +53,13 @@ package struct FaultCodec: Sendable {
     let own = entry.value ?? RawJSON.null
     switch decode(entry) {
     case .start(let record):
-      guard let values = record.jepsenStart else { return [own, own] }
-      return [RawJSON(encoding: values.order), RawJSON(encoding: values.outcome)]
+      guard let kind = record.links.kind else { return [own, own] }
+      return [
+        RawJSON(string: kind), RawJSON(encoding: JSONValue.array(["isolated", record.links.isolatedValue])),
+      ]
     case .stop(let fault, _):
-      guard case .null = own.decoded(), let outcome = fault.record.jepsenStop else { return [own, own] }
-      return [own, RawJSON(encoding: outcome)]
+      guard case .null = own.decoded(), fault.effect == .links else { return [own, own] }
+      return [own, RawJSON(string: "network-healed")]
     case nil: return [own, own]
     }
   }

@@ -2,12 +2,12 @@ package import EddyTiming
 
 /// A fault from its start to its end, from the entries of the nemesis in a history.
 package struct FaultInterval: Sendable {
-  package fileprivate(set) var record: any FaultRecord
+  package fileprivate(set) var record: FaultRecord
   package let start: Instant
   /// The end; nil if the fault was in force when the history ended.
   package fileprivate(set) var end: Instant?
 
-  package var fault: Fault { Fault(type(of: record)) }
+  package var fault: Fault { record.fault }
 
   package func overlaps(_ window: ClosedRange<Instant>) -> Bool {
     start <= window.upperBound && (end.map { $0 >= window.lowerBound } ?? true)
@@ -25,7 +25,7 @@ extension History {
     for entry in entries(where: { !$0.isClient }) {
       switch codec.decode(entry) {
       case .start(let record):
-        let fault = Fault(type(of: record))
+        let fault = record.fault
         if let index = open[fault]?.last, intervals[index].record.absorb(record) { continue }
         // A fault replaces those in force that exclude it.
         open[fault]?.removeAll { index in
@@ -38,7 +38,7 @@ extension History {
       case .stop(let fault, let value):
         // Of several in force, the entry's value names the one that ends; else all do.
         let ending = open[fault, default: []]
-        let named = ending.filter { value != nil && intervals[$0].record.stopValue == value }
+        let named = ending.filter { value != nil && intervals[$0].record.value == value }
         let ended = named.isEmpty ? ending : named
         for index in ended { intervals[index].end = entry.time }
         open[fault]?.removeAll { ended.contains($0) }

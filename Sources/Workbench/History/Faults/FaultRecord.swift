@@ -1,107 +1,71 @@
-package import EddyWire
+import EddyWire
 
-/// The record of a fault in a history, with its texts and its appearance in pictures.
+/// One fault: drawn, scripted, or read from a history.
 ///
-/// A fault has two entries: one when it starts, one when it stops. ``FaultCodec`` writes and reads them.
-package protocol FaultRecord: Sendable, Equatable {
-  /// The name in `--nemesis`.
-  static var name: String { get }
-  /// The functions of the two entries, unique among the faults.
-  static var functions: (start: String, stop: String) { get }
+/// The fault's effect says which of `links`, `victims` and `share` it has. What a history does not say stays empty.
+package struct FaultRecord: Equatable, Sendable {
+  package let fault: Fault
+  package private(set) var links: CutLinks
+  /// The names of the nodes concerned.
+  package private(set) var victims: [String]
+  /// The probability with which a message is concerned.
+  package private(set) var share: Double?
 
-  /// The fault that an entry with this value starts. Fields that the value lacks stay empty.
-  ///
-  /// Jepsen's histories have two entries for one of Eddy's: the request and its outcome. Both are read by
-  /// this initializer and combined by ``take(outcome:)``.
-  init(started value: JSONValue?)
-  /// Adds the fields of Jepsen's second entry that the first one lacks. Returns false, without a change, if
-  /// there are none.
-  mutating func take(outcome: Self) -> Bool
-  /// The value of the start entry.
-  var startValue: JSONValue? { get }
-  /// The value of the stop entry if it must name the fault that ends.
-  var stopValue: JSONValue? { get }
-  /// Whether the stop entry names the fault even if no other one of its kind is in force.
-  static var isAlwaysNamed: Bool { get }
-  /// Whether the other fault cannot be in force beside this one.
-  func excludes(_ other: any FaultRecord) -> Bool
-  /// The values of Jepsen's two start entries; nil if both are ``startValue``.
-  var jepsenStart: (order: JSONValue, outcome: JSONValue)? { get }
-  /// The value of Jepsen's second stop entry; nil if it is ``stopValue``.
-  static var jepsenStop: JSONValue? { get }
+  package init(_ fault: Fault, links: CutLinks = CutLinks(), victims: [String] = [], share: Double? = nil) {
+    (self.fault, self.links, self.victims, self.share) = (fault, links, victims, share)
+  }
 
-  /// The name with its parameters, such as `partition (majority)`.
-  var title: String { get }
-  /// The title with the nodes concerned, if any; written on the fault's bar in a picture.
-  var label: String { get }
   /// Whether it affects any node. A partition that separates no nodes does not.
-  var isEffective: Bool { get }
-  /// The nodes concerned, for a table cell.
-  func scope(among nodes: [String]) -> String
-  /// Additional lines for the tooltip of its bar; nil if there are none.
-  func details(among nodes: [String]) -> String?
-  /// The effect on the first of these nodes that it concerned, or on the cluster if `nodes` is empty, as the
-  /// end of a sentence such as "From 1 s to 2 s n0 was paused". Nil if it had no effect on them.
-  func effect(on nodes: [String]) -> String?
-  /// The tints of nodes' lanes while it is in force.
-  func marks(among nodes: [String]) -> [FaultMark]
-  /// The meanings of its tints, for a legend.
-  func legend(among nodes: [String]) -> [FaultLegend]
+  package var isEffective: Bool { fault.effect != .links || !links.isolated.isEmpty }
+
+  /// Whether the other fault cannot be in force beside this one: it is of the same kind, and neither about other nodes nor
+  /// another partition of a script.
+  package func excludes(_ other: FaultRecord) -> Bool {
+    guard fault == other.fault else { return false }
+    if links.kind == CutLinks.scripted, other.links.kind == CutLinks.scripted { return self == other }
+    return victims.isEmpty || other.victims.isEmpty || !Set(victims).isDisjoint(with: other.victims)
+  }
+
+  /// The share in whole per cent, such as `12 %`.
+  var percentage: String? { share.map { "\(Int(($0 * 100).rounded())) %" } }
 }
+
+// MARK: - In a history
 
 extension FaultRecord {
-  package mutating func take(outcome: Self) -> Bool { false }
-
-  /// Whether another entry belongs to this fault. If so, adds its fields.
-  package mutating func absorb(_ second: any FaultRecord) -> Bool {
-    guard let second = second as? Self else { return false }
-    return second == self || take(outcome: second)
+  /// The fault that an entry with this value starts.
+  init(_ fault: Fault, started value: JSONValue?) {
+    self.init(fault)
+    switch (fault.effect, value) {
+    case (.links, _): links = CutLinks(value)
+    // Jepsen maps the nodes to outcomes.
+    case (.nodes, .object(let nodes)?): victims = nodes.keys
+    case (.nodes, _): victims = value?.strings ?? []
+    case (.messages, .string(let text)?) where text.hasSuffix(" %"):
+      share = UInt8(text.dropLast(2)).map { Double($0) / 100 }
+    case (.messages, _): break
+    }
   }
 
-  /// Faults of the same kind exclude each other, unless both are about different nodes.
-  package func excludes(_ other: any FaultRecord) -> Bool {
-    guard other is Self else { return false }
-    guard let mine = (self as? any VictimFault)?.victims, let others = (other as? any VictimFault)?.victims,
-      !mine.isEmpty, !others.isEmpty
-    else { return true }
-    return !Set(mine).isDisjoint(with: others)
+  /// Whether another entry of its kind belongs to this fault. If so, adds its fields.
+  ///
+  /// Jepsen's histories have two entries for one of Eddy's: the request and its outcome.
+  mutating func absorb(_ outcome: FaultRecord) -> Bool {
+    // In a small cluster a partition may separate no nodes, so an empty field may be complete.
+    if fault.effect == .links, links.isolated.isEmpty, outcome.links.kind == nil {
+      links.isolated = outcome.links.isolated
+      return true
+    }
+    if victims.isEmpty { victims = outcome.victims }
+    return outcome == self
   }
 
-  package var stopValue: JSONValue? { nil }
-  package static var isAlwaysNamed: Bool { true }
-  package var jepsenStart: (order: JSONValue, outcome: JSONValue)? { nil }
-  package static var jepsenStop: JSONValue? { nil }
-  package var label: String { title }
-  package var isEffective: Bool { true }
-  package func scope(among nodes: [String]) -> String { "all" }
-  package func details(among nodes: [String]) -> String? { nil }
-  package func marks(among nodes: [String]) -> [FaultMark] { [] }
-}
-
-/// A tint of a fault, in the order of legends.
-package enum FaultTint: Hashable, Comparable, Sendable {
-  /// A side of a partition, by its number.
-  case side(Int)
-  /// A node that does not hear all other nodes.
-  case deaf
-  /// A node that is down.
-  case down
-  /// A node that is paused.
-  case paused
-  /// The bar of any fault, beside the time axis.
-  case bar
-}
-
-/// The tint of a node's lane.
-package struct FaultMark: Equatable, Sendable {
-  package var node: String
-  package var tint: FaultTint
-  /// The condition of the node, such as `is down`.
-  package var text: String
-}
-
-/// The meaning of a tint.
-package struct FaultLegend: Hashable, Sendable {
-  package var tint: FaultTint
-  package var text: String
+  /// The value of the entry that starts it. In an entry that ends one of several faults it says which.
+  var value: JSONValue? {
+    switch fault.effect {
+    case .links: ["kind": links.kind.map { .string($0) } ?? .null, "isolated": links.isolatedValue]
+    case .nodes: JSONValue(strings: victims)
+    case .messages: percentage.map { .string($0) }
+    }
+  }
 }

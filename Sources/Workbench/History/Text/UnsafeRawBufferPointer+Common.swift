@@ -1,3 +1,5 @@
+import EddyWire
+
 extension UnsafeRawBufferPointer {
   /// The number of first bytes that are the same in both.
   ///
@@ -24,5 +26,18 @@ extension UnsafeRawBufferPointer {
 
   private func block(at offset: Int) -> SIMD4<UInt64> {
     loadUnaligned(fromByteOffset: offset, as: SIMD4<UInt64>.self)
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  /// Calls `body` with each line, without its newline. Returns what follows the last newline.
+  @discardableResult @inline(__always)
+  package func forEachLine(_ body: (UnsafeRawBufferPointer) -> Void) -> UnsafeRawBufferPointer {
+    var rest = self
+    while let end = rest.firstIndex(ofByte: UInt8(ascii: "\n")) {
+      body(UnsafeRawBufferPointer(rebasing: rest[..<end]))
+      rest = UnsafeRawBufferPointer(rebasing: rest[(end + 1)...])
+    }
+    return rest
   }
 }

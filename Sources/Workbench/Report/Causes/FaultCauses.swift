@@ -98,14 +98,13 @@ struct FaultCauses {
         recording.message(id)?.dropped.contains { $0.reason == reason && isDuring($0.time) } ?? false
       }
     }
-    switch fault.record {
-    case is PartitionFault: return took(.partition)
-    case is LossFault: return took(.loss)
-    case is DuplicationFault:
+    switch fault.fault.effect {
+    case .links: return took(.partition)
+    case .messages(.lost): return took(.loss)
+    case .messages(.duplicated):
       return recording.messages.contains { $0.received.count > 1 && $0.received.contains(where: isDuring) }
     // A pause loses nothing.
-    case is PauseFault: return !isOfValue
-    default: return true
+    case .nodes(let condition, _): return condition != .paused || !isOfValue
     }
   }
 }

@@ -337,19 +337,6 @@ extension Journal.DropReason {
   }
 }
 
-extension FaultTint {
-  /// The name by which the page's script chooses a colour.
-  fileprivate var name: String {
-    switch self {
-    case .side(let number): "side\(number)"
-    case .deaf: "deaf"
-    case .down: "down"
-    case .paused: "paused"
-    case .bar: "bar"
-    }
-  }
-}
-
 extension Instant {
   /// Whole microseconds, rounded down.
   fileprivate var microseconds: Int { nanoseconds >= 0 ? nanoseconds / 1000 : -((999 - nanoseconds) / 1000) }

@@ -208,12 +208,6 @@ extension FaultInterval {
 extension FaultTint {
   /// The class in the style sheet.
   var style: String {
-    switch self {
-    case .side(let number): "side\(number % Theme.light.sides.count)"
-    case .deaf: "deaf"
-    case .down: "down"
-    case .paused: "paused"
-    case .bar: "bar"
-    }
+    if case .side(let number) = self { Self.side(number % Theme.light.sides.count).name } else { name }
   }
 }

@@ -1,26 +1,6 @@
-package import EddyHistory
+import EddyHistory
 import EddyTiming
 import EddyWire
-
-/// A single action of a fault.
-package enum FaultDirective: Sendable {
-  /// Drop messages between nodes in this way, and no others.
-  case setPartition(Partition)
-  /// Lose messages between nodes with this probability.
-  case setLoss(Double)
-  /// Deliver messages between nodes twice with this probability.
-  case setDuplication(Double)
-  /// Kill a node; what is in its memory is lost.
-  case kill(node: Int)
-  /// Start a node that was killed.
-  case start(node: Int)
-  /// Pause a node.
-  case pause(node: Int)
-  /// Resume a paused node.
-  case resume(node: Int)
-  /// Append this to the history.
-  case record(Operation)
-}
 
 /// The nemesis: decides when faults start and end.
 ///
@@ -36,7 +16,7 @@ package enum FaultDirective: Sendable {
 struct FaultInjector {
   /// A fault that has started and has not ended.
   private struct StartedFault {
-    let fault: InjectedFault
+    let fault: FaultRecord
     /// Whether it has an effect, and an entry in the history.
     var isInForce: Bool
   }
@@ -61,7 +41,7 @@ struct FaultInjector {
     var next: Instant? { start ?? (started == nil ? nil : end) }
   }
 
-  private var cluster: FaultScope
+  private var cluster: RandomFaults
   private let interval: Duration
   /// The instant at which operations began: the zero of the history's times.
   private let origin: Instant
@@ -74,15 +54,15 @@ struct FaultInjector {
   private let skipped: Set<Int>
   /// The number of faults that have started, including skipped ones.
   private(set) var startedCount = 0
-  private var paused: Set<Int> = []
-  /// The partitions in force. A message is dropped if any of them drops it.
-  private var partitions: [Partition] = []
+  /// The faults that have an effect now, each with that effect, and what they do together.
+  private var inForce: [(record: FaultRecord, effect: ClusterState)] = []
+  private var state = ClusterState()
   /// The scripted faults that had no effect, because no node led when they were to begin.
   private(set) var withoutAim: [ScriptedFault] = []
 
   /// - Parameter start: When operations begin.
   init(_ options: TestOptions, random: SeededGenerator, start: Instant) {
-    cluster = FaultScope(
+    cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     interval = options.nemesisInterval
     origin = start
@@ -102,17 +82,10 @@ struct FaultInjector {
   }
 
   /// The kinds of the faults in force now.
-  var activeFaults: [Fault] {
-    let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started)
-    var kinds: [Fault] = []
-    for started in allStarted where started.isInForce && !kinds.contains(started.fault.kind) {
-      kinds.append(started.fault.kind)
-    }
-    return kinds
-  }
+  var activeFaults: [Fault] { inForce.map(\.record.fault).uniqued() }
 
   /// Whether a node is paused: it cannot be blamed for not answering.
-  func isPaused(_ node: Int) -> Bool { paused.contains(node) }
+  func isPaused(_ node: Int) -> Bool { state.nodes(.paused).contains(node) }
 
   /// Starts and stops what is due at `now`.
   ///
@@ -140,8 +113,8 @@ struct FaultInjector {
   }
 
   private mutating func draw(_ index: Int, at now: Instant) -> [FaultDirective] {
-    let fault = schedules[index].fault.injectable.draw(in: cluster, &random)
-    if script.contains(where: { $0.started?.fault.record.excludes(fault.record) == true }) {
+    let fault = cluster.draw(schedules[index].fault, &random)
+    if script.contains(where: { $0.started?.fault.excludes(fault) == true }) {
       schedules[index].started = StartedFault(fault: fault, isInForce: false)
       return []
     }
@@ -164,14 +137,14 @@ struct FaultInjector {
       script[index].start = nil
       let leader = cluster.leader.map { cluster.nodes[$0] }
       guard
-        let fault = script[index].fault.resolved(among: cluster.nodes, leader: leader)?.injected(in: cluster),
-        !script.contains(where: { $0.started?.fault.record.excludes(fault.record) == true })
+        let fault = script[index].fault.record(among: cluster.nodes, leader: leader),
+        !script.contains(where: { $0.started?.fault.excludes(fault) == true })
       else {
         startedCount += 1
         withoutAim.append(script[index].fault)
         continue
       }
-      directives += endConflicting(with: fault.record, at: now)
+      directives += endConflicting(with: fault, at: now)
       let (started, beginning) = begin(fault, at: now)
       script[index].started = started
       directives += beginning
@@ -180,58 +153,38 @@ struct FaultInjector {
   }
 
   /// Ends the effect of those faults of the nemesis that exclude a scripted one.
-  private mutating func endConflicting(with record: any FaultRecord, at now: Instant) -> [FaultDirective] {
+  private mutating func endConflicting(with record: FaultRecord, at now: Instant) -> [FaultDirective] {
     var directives: [FaultDirective] = []
     for index in schedules.indices {
-      guard let started = schedules[index].started, started.fault.record.excludes(record) else { continue }
+      guard let started = schedules[index].started, started.fault.excludes(record) else { continue }
       directives += stop(started, at: now)
       schedules[index].started?.isInForce = false
     }
     return directives
   }
 
-  private mutating func begin(_ fault: InjectedFault, at now: Instant) -> (StartedFault, [FaultDirective]) {
+  private mutating func begin(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
     defer { startedCount += 1 }
     guard !skipped.contains(startedCount) else { return (StartedFault(fault: fault, isInForce: false), []) }
-    for case .setPartition(let partition) in fault.start { partitions.append(partition) }
-    let start = combined(fault.start)
-    note(start)
-    return (
-      StartedFault(fault: fault, isInForce: true),
-      start + [.record(FaultCodec.start(of: fault.record, at: time(now)))]
-    )
+    inForce.append((fault, ClusterState(fault, among: cluster.nodes)))
+    let entry = FaultCodec.start(of: fault, at: time(now))
+    return (StartedFault(fault: fault, isInForce: true), follow() + [.record(entry)])
   }
 
   private mutating func stop(_ started: StartedFault, at now: Instant) -> [FaultDirective] {
-    guard started.isInForce else { return [] }
-    let fault = started.fault
-    for case .setPartition(let partition) in fault.start {
-      partitions.firstIndex(of: partition).map { _ = partitions.remove(at: $0) }
+    guard started.isInForce, let index = inForce.firstIndex(where: { $0.record == started.fault }) else {
+      return []
     }
-    let stop = combined(fault.stop)
-    note(stop)
-    let entry = FaultCodec.stop(of: fault.record, isAlone: partitions.isEmpty, at: time(now))
-    return stop + [.record(entry)]
+    let record = inForce.remove(at: index).record
+    let isAlone = !inForce.contains { $0.record.fault == record.fault }
+    return follow() + [.record(FaultCodec.stop(of: record, isAlone: isAlone, at: time(now)))]
   }
 
-  /// The directives with all partitions in force in place of one.
-  private func combined(_ directives: [FaultDirective]) -> [FaultDirective] {
-    directives.map { directive in
-      guard case .setPartition = directive else { return directive }
-      var all = Partition(nodes: cluster.nodes.count)
-      for partition in partitions { all.formUnion(partition) }
-      return .setPartition(all)
-    }
-  }
-
-  private mutating func note(_ directives: [FaultDirective]) {
-    for directive in directives {
-      switch directive {
-      case .pause(let node): paused.insert(node)
-      case .resume(let node): paused.remove(node)
-      default: break
-      }
-    }
+  /// Makes the state that of the faults in force. Returns what leads there.
+  private mutating func follow() -> [FaultDirective] {
+    let next = inForce.reduce(into: ClusterState()) { $0.formUnion($1.effect) }
+    defer { state = next }
+    return state.directives(to: next, count: cluster.nodes.count)
   }
 
   /// The instant on the clock of the history.

@@ -35,7 +35,12 @@ extension ScriptedFault {
     }
     let times = try FaultTimes(parsing: Array(rest[first...]), of: fault)
     let subject = try Self.joined(rest[..<first])
-    self.init(try Self.effect(of: fault, subject, in: text), from: times.start, to: times.end)
+    self.init(kind: fault, from: times.start, to: times.end)
+    switch fault.effect {
+    case .links: (groups, isOneWay) = try Self.partition(subject)
+    case .nodes: groups = [try Self.names(subject, in: text)]
+    case .messages: percent = try Self.percentage(subject)
+    }
   }
 
   private static let example = "partition n0,n1|n2 2..5"
@@ -61,21 +66,7 @@ extension ScriptedFault {
 
   private static let joints: Set<Character> = [",", "|", ">"]
 
-  private static func effect(
-    of fault: Fault, _ subject: String, in text: String
-  ) throws(Refusal) -> Effect {
-    switch fault {
-    case .partition: return try partition(subject)
-    case .kill: return .kill(try names(subject, in: text))
-    case .pause: return .pause(try names(subject, in: text))
-    case .loss: return .loss(percent: try percentage(subject))
-    case .duplicate: return .duplicate(percent: try percentage(subject))
-    default:
-      throw Refusal("\(fault.rawValue) has no form for fixed times; --nemesis \(fault.rawValue) injects it")
-    }
-  }
-
-  private static func partition(_ subject: String) throws(Refusal) -> Effect {
+  private static func partition(_ subject: String) throws(Refusal) -> (groups: [[String]], isOneWay: Bool) {
     let isOneWay = subject.contains(">")
     let separator: Character = isOneWay ? ">" : "|"
     guard !isOneWay || !subject.contains("|") else {
@@ -90,11 +81,10 @@ extension ScriptedFault {
       throw Refusal(
         "\"\(subject)\" is one group; a partition has several, such as n0,n1|n2, or a direction, n0>n1")
     }
-    guard isOneWay else { return .partition(groups) }
-    guard groups.count == 2 else {
+    guard !isOneWay || groups.count == 2 else {
       throw Refusal("\"\(subject)\" has more than one >; give each direction a fault of its own")
     }
-    return .oneWay(from: groups[0], to: groups[1])
+    return (groups, isOneWay)
   }
 
   /// Names of nodes, separated by commas.
@@ -141,11 +131,6 @@ private struct FaultTimes {
     end = rest.isEmpty ? nil : try Self.time(rest, in: words[0])
   }
 
-  /// The words that end each fault.
-  private static let endings: [Fault: String] = [
-    .partition: "heal", .kill: "restart", .pause: "resume", .loss: "stop", .duplicate: "stop",
-  ]
-
   private init(clauses: [String], of fault: Fault) throws(ScriptedFault.Refusal) {
     let text = clauses.joined(separator: " ")
     let parts = text.split(separator: ",", omittingEmptySubsequences: false).map {
@@ -156,7 +141,7 @@ private struct FaultTimes {
     }
     start = try Self.time(parts[0][1], in: text)
     guard parts.count > 1 else { return }
-    let ending = Self.endings[fault] ?? ""
+    let ending = fault.ending
     guard parts.count == 2, parts[1].count == 3, parts[1][0] == ending, parts[1][1] == "at" else {
       let found = parts[1...].map { $0.joined(separator: " ") }.joined(separator: ", ")
       throw .init("after the comma must come \"\(ending) at\" and a time, not \"\(found)\"")
@@ -178,14 +163,7 @@ extension ScriptedFault: CustomStringConvertible {
   /// The text that ``init(parsing:)`` reads, in its short form: `kill n2 3..4`.
   public var description: String {
     let times = "\(FaultTimes.text(start))..\(end.map(FaultTimes.text) ?? "")"
-    func list(_ names: [String]) -> String { names.joined(separator: ",") }
-    let subject =
-      switch effect {
-      case .partition(let groups): groups.map(list).joined(separator: "|")
-      case .oneWay(let senders, let receivers): "\(list(senders))>\(list(receivers))"
-      case .kill(let names), .pause(let names): list(names)
-      case .loss(let percent), .duplicate(let percent): "\(percent)%"
-      }
-    return "\(fault) \(subject) \(times)"
+    let names = groups.map { $0.joined(separator: ",") }.joined(separator: isOneWay ? ">" : "|")
+    return "\(fault) \(percent.map { "\($0)%" } ?? names) \(times)"
   }
 }

@@ -26,8 +26,13 @@ public struct ScriptedFault: Sendable, Hashable {
     case duplicate(percent: Int)
   }
 
-  /// The effect, which lasts from ``start`` to ``end``.
-  public var effect: Effect
+  /// The kind of fault.
+  public private(set) var fault: Fault
+  /// The nodes that it names: the sides of a partition, the senders and the receivers of one direction, or its victims.
+  var groups: [[String]] = []
+  var isOneWay = false
+  /// The share of the messages that it concerns.
+  var percent: Int?
   /// When it begins, in time since the beginning of operations.
   public var start: Duration
   /// When it ends; nil if it lasts until all faults end.
@@ -35,72 +40,45 @@ public struct ScriptedFault: Sendable, Hashable {
 
   /// Creates a fault. `end` must be after `start`, and `start` not negative.
   public init(_ effect: Effect, from start: Duration, to end: Duration? = nil) {
-    precondition(start >= .zero && end.map { $0 > start } ?? true, "a fault ends after its beginning")
+    self.init(kind: .partition, from: start, to: end)
     self.effect = effect
-    self.start = start
-    self.end = end
   }
 
-  /// The kind of fault.
-  public var fault: Fault {
-    switch effect {
-    case .partition, .oneWay: .partition
-    case .kill: .kill
-    case .pause: .pause
-    case .loss: .loss
-    case .duplicate: .duplicate
+  /// A fault that concerns nothing yet.
+  init(kind: Fault, from start: Duration, to end: Duration?) {
+    precondition(start >= .zero && end.map { $0 > start } ?? true, "a fault ends after its beginning")
+    (fault, self.start, self.end) = (kind, start, end)
+  }
+
+  /// The effect, which lasts from ``start`` to ``end``.
+  public var effect: Effect {
+    get {
+      switch fault.effect {
+      case .links: isOneWay ? .oneWay(from: groups[0], to: groups[1]) : .partition(groups)
+      case .nodes(let condition, _): condition == .paused ? .pause(nodes) : .kill(nodes)
+      case .messages(let fate):
+        fate == .lost ? .loss(percent: percent ?? 0) : .duplicate(percent: percent ?? 0)
+      }
+    }
+    set {
+      (groups, isOneWay, percent) = ([], false, nil)
+      switch newValue {
+      case .partition(let sides): (fault, groups) = (.partition, sides)
+      case .oneWay(let senders, let receivers):
+        (fault, groups, isOneWay) = (.partition, [senders, receivers], true)
+      case .kill(let victims): (fault, groups) = (.kill, [victims])
+      case .pause(let victims): (fault, groups) = (.pause, [victims])
+      case .loss(let share): (fault, percent) = (.loss, share)
+      case .duplicate(let share): (fault, percent) = (.duplicate, share)
+      }
     }
   }
 
   /// The names of the affected nodes, in the order of the text.
-  public var nodes: [String] {
-    switch effect {
-    case .partition(let groups): groups.flatMap(\.self)
-    case .oneWay(let senders, let receivers): senders + receivers
-    case .kill(let victims), .pause(let victims): victims
-    case .loss, .duplicate: []
-    }
-  }
+  public var nodes: [String] { groups.flatMap(\.self) }
 
   /// The probability of loss and duplication if the text gives none, in per cent.
   static let standardPercentage = 20
-}
-
-// MARK: - As the injector knows it
-
-extension ScriptedFault {
-  /// The fault's record and its effects. Its nodes must be in the cluster.
-  func injected(in cluster: FaultScope) -> InjectedFault {
-    var numbers: [String: Int] = [:]
-    for (number, name) in cluster.nodes.enumerated() { numbers[name] = number }
-    func indices(_ names: [String]) -> [Int] { names.compactMap { numbers[$0] }.sorted() }
-    switch effect {
-    case .partition(let groups): return cut(groups.map(indices), in: cluster)
-    case .oneWay(let senders, let receivers):
-      var partition = Partition(nodes: cluster.nodes.count)
-      for sender in indices(senders) {
-        for receiver in indices(receivers) { partition.drop(from: sender, to: receiver) }
-      }
-      return .partition(partition, kind: Self.kind, in: cluster)
-    case .kill(let names): return .kill(indices(names), in: cluster)
-    case .pause(let names): return .pause(indices(names), in: cluster)
-    case .loss(let percent): return .loss(Double(percent) / 100)
-    case .duplicate(let percent): return .duplication(Double(percent) / 100)
-    }
-  }
-
-  private func cut(_ groups: [[Int]], in cluster: FaultScope) -> InjectedFault {
-    var partition = Partition(nodes: cluster.nodes.count)
-    for (number, group) in groups.enumerated() {
-      for (other, others) in groups.enumerated() where other != number {
-        for receiver in group { for sender in others { partition.drop(from: sender, to: receiver) } }
-      }
-    }
-    return .partition(partition, kind: Self.kind, in: cluster)
-  }
-
-  /// The kind of partition in the history.
-  private static let kind = PartitionFault.scripted
 }
 
 // MARK: - Names that stand for nodes
@@ -120,27 +98,27 @@ extension ScriptedFault {
   }
 
   /// The fault with nodes in place of ``leader`` and ``others``; nil if it is aimed at a leader and there is none.
-  func resolved(among nodes: [String], leader: String?) -> ScriptedFault? {
+  func record(among nodes: [String], leader: String?) -> FaultRecord? {
     let isAimed = Self.needsLeader([self], among: nodes)
     if isAimed, leader == nil { return nil }
     let named = self.nodes.map { isAimed && $0 == Self.leader ? leader ?? $0 : $0 }
     let rest = nodes.filter { !named.contains($0) }
-    func resolve(_ names: [String]) -> [String] {
-      names.flatMap { name in
-        if nodes.contains(name) { return [name] }
-        return name == Self.others ? rest : [leader ?? name]
-      }.uniqued()
+    let members = groups.map { names in
+      let resolved = Set(
+        names.flatMap { nodes.contains($0) ? [$0] : $0 == Self.others ? rest : [leader ?? $0] })
+      return nodes.indices.filter { resolved.contains(nodes[$0]) }
     }
-    var fault = self
-    switch effect {
-    case .partition(let groups): fault.effect = .partition(groups.map(resolve))
-    case .oneWay(let senders, let receivers):
-      fault.effect = .oneWay(from: resolve(senders), to: resolve(receivers))
-    case .kill(let victims): fault.effect = .kill(resolve(victims))
-    case .pause(let victims): fault.effect = .pause(resolve(victims))
-    case .loss, .duplicate: break
+    guard fault.effect == .links else {
+      return FaultRecord(
+        fault, victims: members.joined().map { nodes[$0] }, share: percent.map { Double($0) / 100 })
     }
-    return fault
+    var partition = Partition(nodes: nodes.count)
+    for (from, senders) in members.enumerated() {
+      for (to, receivers) in members.enumerated() where isOneWay ? from < to : from != to {
+        for sender in senders { for receiver in receivers { partition.drop(from: sender, to: receiver) } }
+      }
+    }
+    return FaultRecord(fault, links: CutLinks(CutLinks.scripted, partition, of: nodes))
   }
 }
 
@@ -164,7 +142,7 @@ extension TestOptions {
       for other in script[..<index] where fault.collides(with: other) {
         return
           "\"\(other)\" and \"\(fault)\" are in force at one time, and a run has one \(fault.fault) at a time"
-          + (fault.nodes.isEmpty ? "" : fault.fault == .partition ? " of each form" : " of each node")
+          + (fault.nodes.isEmpty ? "" : fault.fault.effect == .links ? " of each form" : " of each node")
       }
     }
     return nil
@@ -176,7 +154,7 @@ extension ScriptedFault {
     guard fault == other.fault else { return false }
     if let end, end <= other.start { return false }
     if let end = other.end, end <= start { return false }
-    if fault == .partition { return effect == other.effect }
+    if fault.effect == .links { return effect == other.effect }
     return nodes.isEmpty || !Set(nodes).isDisjoint(with: other.nodes)
   }
 }

@@ -88,7 +88,7 @@ struct Setup {
     while awaited.count < Self.nodesAtATime, let node = queue.popFirst() {
       switch step {
       case .initialize:
-        context.perform(.start(node: node))
+        context.perform(.order(.start, node: node))
         initialize(node, in: &context)
       case .setUp:
         guard let request else { return }

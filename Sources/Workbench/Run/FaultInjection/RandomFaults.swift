@@ -1,20 +1,54 @@
 package import EddyHistory
 package import EddyWire
 
-extension PartitionFault: InjectableFault {
-  package static func draw(in cluster: FaultScope, _ random: inout SeededGenerator) -> InjectedFault {
-    let kind = random.pick(cluster.partitions) ?? .majority
-    let partition = Partition.random(kind, nodes: cluster.nodes.count, first: cluster.aim, &random)
-    return .partition(partition, kind: kind.rawValue, in: cluster)
-  }
+/// Which nodes the faults of the nemesis hit: `--nemesis-target`.
+public enum NemesisTarget: String, CaseIterable, Sendable {
+  /// Nodes drawn at random.
+  case any
+  /// The node that leads, as long as one is known to: it is killed or paused, and on the smaller side of a partition.
+  case leader
 }
 
-extension InjectedFault {
-  /// Messages between nodes are dropped in this way.
-  static func partition(_ partition: Partition, kind: String, in cluster: FaultScope) -> InjectedFault {
-    InjectedFault(
-      record: PartitionFault(kind, partition, of: cluster.nodes), start: [.setPartition(partition)],
-      stop: [.setPartition(Partition(nodes: cluster.nodes.count))])
+/// Draws faults at random, from the nodes and the kinds of partition of a run.
+package struct RandomFaults {
+  /// The names of all nodes.
+  package let nodes: [String]
+  /// The kinds of partition to choose from.
+  package let partitions: [Partition.Kind]
+  /// The node that leads; nil if none is known to.
+  package var leader: Int?
+  private let target: NemesisTarget
+
+  package init(
+    nodes: [String], partitions: [Partition.Kind] = Partition.Kind.allCases, target: NemesisTarget = .any
+  ) {
+    self.nodes = nodes
+    self.partitions = partitions
+    self.target = target
+  }
+
+  /// The node that faults are aimed at; nil if they hit any.
+  private var aim: Int? { target == .leader ? leader : nil }
+
+  /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
+  package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
+    switch fault.effect {
+    case .links:
+      let kind = random.pick(partitions) ?? .majority
+      let partition = Partition.random(kind, nodes: nodes.count, first: aim, &random)
+      return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: nodes))
+    case .nodes: return FaultRecord(fault, victims: drawVictims(&random).map { nodes[$0] })
+    case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
+    }
+  }
+
+  /// The node that faults are aimed at; else one node, a minority, a majority or all nodes, with equal probability, in
+  /// ascending order. The draws are the same.
+  private func drawVictims(_ random: inout SeededGenerator) -> [Int] {
+    let sizes = [1, max(1, (nodes.count - 1) / 2), nodes.count / 2 + 1, nodes.count]
+    let size = random.pick(sizes)!
+    let victims = random.shuffle(Array(nodes.indices)).prefix(size).sorted()
+    return aim.map { [$0] } ?? victims
   }
 }
 

@@ -1,14 +1,9 @@
-package import EddyWire
+import EddyWire
 
-extension Fault {
-  /// Messages between some nodes are dropped.
-  public static let partition = Fault(PartitionFault.self)
-}
-
-/// Nodes that do not hear other nodes.
-package struct PartitionFault: FaultRecord {
-  package static let name = "partition"
-  package static let functions = (start: "start-partition", stop: "stop-partition")
+/// A partition by the names of its nodes, as a history has it.
+package struct CutLinks: Equatable, Sendable {
+  /// The kind of the partitions at fixed times, of which several may be in force.
+  package static let scripted = "scripted"
 
   /// A node, and the nodes whose messages it does not receive.
   package struct Isolation: Hashable, Sendable {
@@ -24,9 +19,9 @@ package struct PartitionFault: FaultRecord {
   /// The kind, such as `majority`: one of ``Partition/Kind``, or another of Jepsen's.
   package var kind: String?
   /// The nodes that do not hear some other nodes.
-  package private(set) var isolated: [Isolation]
+  package var isolated: [Isolation]
 
-  package init(kind: String?, isolated: [Isolation]) {
+  package init(kind: String? = nil, isolated: [Isolation] = []) {
     self.kind = kind
     self.isolated = isolated
   }
@@ -56,77 +51,40 @@ package struct PartitionFault: FaultRecord {
 
 // MARK: - In a history
 
-extension PartitionFault {
+extension CutLinks {
   /// Reads Eddy's value, `{"kind":KIND,"isolated":{NODE:[NODE,…],…}}`, or one of Jepsen's two, `KIND` and
   /// `["isolated",{NODE:[NODE,…],…}]`.
-  package init(started value: JSONValue?) {
-    self.init(kind: nil, isolated: [])
+  init(_ value: JSONValue?) {
+    self.init()
     if case .string(let name)? = value?["kind"] ?? value { kind = name }
     if case .object(let nodes)? = value?["isolated"] ?? value?[1] {
       isolated = nodes.map { Isolation(node: $0.key, unheard: $0.value.strings ?? []) }
     }
   }
 
-  package mutating func take(outcome: Self) -> Bool {
-    // In a small cluster a partition may separate no nodes, so an empty field may be complete.
-    guard isolated.isEmpty, outcome.kind == nil else { return false }
-    isolated = outcome.isolated
-    return true
-  }
-
-  private var isolatedValue: JSONValue {
+  var isolatedValue: JSONValue {
     .object(JSONObject(isolated.map { ($0.node, JSONValue(strings: $0.unheard)) }))
   }
-
-  package var startValue: JSONValue? {
-    ["kind": kind.map { .string($0) } ?? .null, "isolated": isolatedValue]
-  }
-
-  package var stopValue: JSONValue? { startValue }
-  package static var isAlwaysNamed: Bool { false }
-
-  /// The kind of the partitions at fixed times, of which several may be in force.
-  package static let scripted = "scripted"
-
-  package func excludes(_ other: any FaultRecord) -> Bool {
-    guard let other = other as? PartitionFault else { return false }
-    return self == other || kind != Self.scripted || other.kind != Self.scripted
-  }
-
-  package var jepsenStart: (order: JSONValue, outcome: JSONValue)? {
-    kind.map { (order: .string($0), outcome: ["isolated", isolatedValue]) }
-  }
-
-  package static var jepsenStop: JSONValue? { "network-healed" }
 }
 
 // MARK: - In words and pictures
 
-extension PartitionFault {
-  package var title: String { kind.map { "\(Self.name) (\($0))" } ?? Self.name }
-
-  package var isEffective: Bool { !isolated.isEmpty }
-
-  package func scope(among nodes: [String]) -> String {
+extension CutLinks {
+  func scope(among nodes: [String]) -> String {
     let sides = sides(among: nodes)
     guard sides.isEmpty else { return sides.map { $0.joined(separator: " ") }.joined(separator: " | ") }
     return "\(isolated.count) nodes each do not hear some"
   }
 
-  package func details(among nodes: [String]) -> String? {
+  func details(among nodes: [String]) -> String? {
     let sides = sides(among: nodes)
     guard sides.isEmpty else { return sides.map { $0.joined(separator: " ") }.joined(separator: "\n   |\n") }
     return isolated.map { "\($0.node) does not hear \($0.unheard.joined(separator: " "))" }
       .joined(separator: "\n")
   }
 
-  package func effect(on nodes: [String]) -> String? {
-    if nodes.isEmpty { return "the cluster was split by a \(label)" }
-    return nodes.lazy.compactMap(cut).first.map { "\($0): \(label)" }
-  }
-
   /// The effect on a node; nil if there is none.
-  private func cut(_ node: String) -> String? {
+  func effect(on node: String) -> String? {
     let unheard = isolated.first { $0.node == node }?.unheard ?? []
     let deaf = isolated.filter { $0.unheard.contains(node) }.map(\.node)
     if unheard.isEmpty, deaf.isEmpty { return nil }
@@ -138,7 +96,7 @@ extension PartitionFault {
     return halves.compactMap(\.self).joined(separator: ", and ")
   }
 
-  package func marks(among nodes: [String]) -> [FaultMark] {
+  func marks(among nodes: [String]) -> [FaultMark] {
     let sides = sides(among: nodes)
     guard sides.isEmpty else {
       return sides.enumerated().flatMap { number, side in
@@ -152,7 +110,7 @@ extension PartitionFault {
     }
   }
 
-  package func legend(among nodes: [String]) -> [FaultLegend] {
+  func legend(among nodes: [String]) -> [FaultLegend] {
     if sides(among: nodes).isEmpty { return [FaultLegend(tint: .deaf, text: "does not hear all nodes")] }
     return [
       FaultLegend(tint: .side(0), text: "one side of a partition"),
@@ -162,7 +120,7 @@ extension PartitionFault {
 
   /// The sets of nodes that hear each other and no other node; empty if the partition does not divide the
   /// nodes into such sets, as a ring of majorities does not.
-  package func sides(among nodes: [String]) -> [[String]] {
+  private func sides(among nodes: [String]) -> [[String]] {
     var deaf: [String: Set<String>] = [:]
     for isolation in isolated { deaf[isolation.node] = Set(isolation.unheard) }
     var sides: [[String]] = []

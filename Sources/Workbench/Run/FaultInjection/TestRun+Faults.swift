@@ -1,6 +1,39 @@
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyWire
+
+extension TestRun {
+  /// Carries out what the nemesis decided, in order.
+  func apply(_ directives: [FaultDirective]) {
+    for directive in directives { apply(directive) }
+  }
+
+  private func apply(_ directive: FaultDirective) {
+    switch directive {
+    case .setPartition(let partition): context.network.partition = partition
+    case .setShare(.lost, let share): context.network.loss = share
+    case .setShare(.duplicated, let share): context.network.duplication = share
+    case .order(let order, let node): give(order, to: node)
+    case .record(let operation): context.history.append(operation)
+    }
+  }
+
+  private func give(_ order: NodeOrder, to node: Int) {
+    context.perform(.order(order, node: node))
+    switch order {
+    case .kill:
+      if leader == node { leader = nil }
+      context.network.kill(node, at: context.now)
+      setup.abandon(node, in: &context)
+    case .start:
+      context.network.start(node)
+      oddLines.resumeReading(node)
+      setup.initialize(node, isRestart: true, in: &context)
+    case .pause, .resume: break
+    }
+  }
+}
 
 extension TestRun {
   /// The number of faults that have started, those that the options skip included.

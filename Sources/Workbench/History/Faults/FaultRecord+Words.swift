@@ -1,0 +1,100 @@
+// A fault in sentences, tables and pictures.
+
+extension FaultRecord {
+  /// The name with its parameters, such as `partition (majority)`.
+  package var title: String {
+    [fault.rawValue, links.kind.map { "(\($0))" }, percentage].compactMap(\.self).joined(separator: " ")
+  }
+
+  /// The title with the nodes concerned, if any; written on the fault's bar in a picture.
+  package var label: String { ([title] + victims).joined(separator: " ") }
+
+  /// The nodes concerned, for a table cell.
+  package func scope(among nodes: [String]) -> String {
+    if fault.effect == .links { return links.scope(among: nodes) }
+    return victims.isEmpty ? "all" : victims.joined(separator: " ")
+  }
+
+  /// Additional lines for the tooltip of its bar; nil if there are none.
+  package func details(among nodes: [String]) -> String? {
+    fault.effect == .links ? links.details(among: nodes) : nil
+  }
+
+  /// The effect on those of these nodes that it concerned, or on the cluster if `nodes` is empty, as the
+  /// end of a sentence such as "From 1 s to 2 s n0 was paused". Nil if it had no effect on them.
+  package func effect(on nodes: [String]) -> String? {
+    switch fault.effect {
+    case .links:
+      if nodes.isEmpty { return "the cluster was split by a \(label)" }
+      return nodes.lazy.compactMap(links.effect).first.map { "\($0): \(label)" }
+    case .nodes(let condition, let word):
+      let concerned = nodes.isEmpty ? victims : nodes.filter(victims.contains)
+      guard !concerned.isEmpty else { return nil }
+      let state = word == condition.rawValue ? word : "\(condition.rawValue) (\(word))"
+      return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
+    case .messages(let fate): return "messages between nodes were \(fate.rawValue) at random (\(label))"
+    }
+  }
+
+  /// The tints of nodes' lanes while it is in force.
+  package func marks(among nodes: [String]) -> [FaultMark] {
+    switch fault.effect {
+    case .links: links.marks(among: nodes)
+    case .nodes(let condition, _):
+      victims.map { FaultMark(node: $0, tint: condition.tint, text: "is \(condition.rawValue)") }
+    case .messages: []
+    }
+  }
+
+  /// The meanings of its tints, for a legend.
+  package func legend(among nodes: [String]) -> [FaultLegend] {
+    switch fault.effect {
+    case .links: links.legend(among: nodes)
+    case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word)]
+    case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]
+    }
+  }
+}
+
+extension NodeCondition {
+  fileprivate var tint: FaultTint { self == .paused ? .paused : .down }
+}
+
+/// A tint of a fault, in the order of legends.
+package enum FaultTint: Hashable, Comparable, Sendable {
+  /// A side of a partition, by its number.
+  case side(Int)
+  /// A node that does not hear all other nodes.
+  case deaf
+  /// A node that is down.
+  case down
+  /// A node that is paused.
+  case paused
+  /// The bar of any fault, beside the time axis.
+  case bar
+
+  /// The name by which style sheets and scripts choose a colour.
+  package var name: String {
+    switch self {
+    case .side(let number): "side\(number)"
+    case .deaf: "deaf"
+    case .down: "down"
+    case .paused: "paused"
+    case .bar: "bar"
+    }
+  }
+}
+
+/// The tint of a node's lane.
+package struct FaultMark: Equatable, Sendable {
+  package var node: String
+  package var tint: FaultTint
+  /// The condition of the node, such as `is down`.
+  package var text: String
+}
+
+/// The meaning of a tint.
+package struct FaultLegend: Hashable, Sendable {
+  package var tint: FaultTint
+  package var text: String
+}

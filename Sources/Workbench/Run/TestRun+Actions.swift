@@ -1,0 +1,37 @@
+package import EddyHistory
+
+extension TestRun {
+  /// A request to one of Eddy's own drivers.
+  package enum Command {
+    /// Write a line, given without newline, to a node's standard input.
+    case deliver(line: [UInt8], node: Int)
+    case order(NodeOrder, node: Int)
+  }
+
+  /// A request to the driver. The cases are fixed, so that a driver can switch over them.
+  public enum Action {
+    /// Start a node's program. Its `init` follows.
+    case start(node: Int)
+    /// Write a line, given without newline, to a node's standard input.
+    case deliver(line: [UInt8], node: Int)
+    /// Kill a node, as with SIGKILL.
+    case kill(node: Int)
+    /// Pause a node, as with SIGSTOP.
+    case pause(node: Int)
+    /// Resume a paused node, as with SIGCONT.
+    case resume(node: Int)
+  }
+
+  /// Removes and returns what the driver is to do, in order.
+  public func takeActions() -> [Action] {
+    takeCommands().map { command in
+      switch command {
+      case .deliver(let line, let node): .deliver(line: line, node: node)
+      case .order(.start, let node): .start(node: node)
+      case .order(.kill, let node): .kill(node: node)
+      case .order(.pause, let node): .pause(node: node)
+      case .order(.resume, let node): .resume(node: node)
+      }
+    }
+  }
+}
