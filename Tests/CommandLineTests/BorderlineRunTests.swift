@@ -54,6 +54,14 @@ import Testing
     #expect(end.code == code && end.text.contains(words), "\(end.text)")
   }
 
+  @Test func seedsWhosePlansDoNotFitTheFlagsAreCounted() throws {
+    let flags = [
+      "-w", "echo", "--swarm", "--seeds", "1..40", "--time-limit", "1", "--fault", "pause n1 0..1",
+    ]
+    let end = try output(of: Files.executable("eddy"), ["simulate"] + flags, in: directory)
+    #expect(end.text.contains(/undecided \d+: not run: .* has no node n1/), "\(end.text)")
+  }
+
   @Test func aRunNamesTheExecutablesThatItDependsOn() throws {
     let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
     #expect(end.text.contains(/\ndepends on: the versions of \/.* bytes\)/), "\(end.text)")

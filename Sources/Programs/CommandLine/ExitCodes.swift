@@ -21,3 +21,14 @@ struct FileProblem: Error, CustomStringConvertible {
 
   init(_ description: String) { self.description = description }
 }
+
+extension Validity {
+  /// Maelstrom's exit code.
+  var exitCode: Int32 {
+    switch self {
+    case .valid: 0
+    case .invalid: 1
+    case .unknown: 2
+    }
+  }
+}

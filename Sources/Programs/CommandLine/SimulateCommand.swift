@@ -130,18 +130,17 @@ struct SimulateCommand: ParsableCommand {
   }
 
   func runOnce(_ plan: SimulationPlan) throws {
-    var trap: NodeCalls.Trap?
-    // Without a fork, as where a process may start no other, a trap ends this process.
-    if flags.programs.bin == nil, let end = try? guardian.fork(isQuiet: false) {
-      switch end {
-      case .isFork: break
-      case .exited(let code): throw ExitCode(code)
-      case .crashed(let signal, _):
-        Console().print("The run was interrupted by signal \(signal).")
-        throw ExitCode(interruptedBy: signal)
-      case .trapped(let found): trap = self.trap(of: plan) ?? found
-      }
+    switch try inFork(isQuiet: false, { try runHere(plan).rawValue }) {
+    case nil: throw try runHere(plan)
+    case .exited(let code): throw ExitCode(code)
+    case .trapped(let found): throw try runHere(plan, trap: trap(of: plan) ?? found)
+    case .crashed(let signal, _):
+      Console().print("The run was interrupted by signal \(signal).")
+      throw ExitCode(interruptedBy: signal)
     }
+  }
+
+  private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     let console = Console()
     var outcome = try carryOut(plan, recordsStates: true, trap: trap)
     if flags.simulation.shrink { outcome = try shrink(outcome, console) }
@@ -159,9 +158,14 @@ struct SimulateCommand: ParsableCommand {
       directory = try RunDirectory(
         store: store, workload: plan.options.workload, time: System.wallClockNow)
     } catch {
-      throw concludeWithoutFiles(outcome, error, console)
+      return concludeWithoutFiles(outcome, error, console)
     }
-    throw RunConclusion(
+    defer {
+      if logs.batch {
+        console.pass(RunReceipt(directory: directory.path, command: outcome.plan.command).json)
+      }
+    }
+    return RunConclusion(
       simulated: outcome, directory: directory, store: store, console: console,
       notes: notes(on: outcome.plan) + outcome.unusedChanges
         + [noteOnUnusedWithout(outcome)].compactMap(\.self),
@@ -247,15 +251,15 @@ struct SimulateCommand: ParsableCommand {
 // MARK: - Traps
 
 extension SimulateCommand {
+  /// See ``TrapGuard/run(isQuiet:_:)``. Programs need no fork.
+  func inFork(isQuiet: Bool = true, _ body: () throws -> Int32) rethrows -> TrapGuard.End? {
+    flags.programs.bin == nil ? try guardian.run(isQuiet: isQuiet, body) : nil
+  }
+
   /// The call of a run that traps; nil if none does.
   private func trap(of plan: SimulationPlan) -> NodeCalls.Trap? {
-    guard flags.programs.bin == nil, let end = try? guardian.fork(isQuiet: true) else { return nil }
-    if case .isFork = end {
-      _ = try? carryOut(plan, recordsStates: true)
-      System.exit(0)
-    }
-    if case .trapped(let trap) = end { return trap }
-    return nil
+    let end = inFork { (try? carryOut(plan, recordsStates: true)) == nil ? 1 : 0 }
+    return if case .trapped(let trap) = end { trap } else { nil }
   }
 
   /// The outcome of a smaller run; nil if it does not fail in the way of the session's run, or by another trap.
@@ -264,11 +268,8 @@ extension SimulateCommand {
   private func candidate(_ plan: SimulationPlan, _ session: ShrinkSession, trap: String?)
     -> SimulationOutcome?
   {
-    guard flags.programs.bin == nil, let end = try? guardian.fork(isQuiet: true) else {
-      return try? carryOut(plan)
-    }
-    switch end {
-    case .isFork: System.exit((try? carryOut(plan)).map(session.isLike) == true ? 1 : 0)
+    switch inFork({ (try? carryOut(plan)).map(session.isLike) == true ? 1 : 0 }) {
+    case nil: return try? carryOut(plan)
     case .exited(let code): return code == 1 ? try? carryOut(plan) : nil
     case .trapped(let found): return found.reason == trap ? try? carryOut(plan, trap: found) : nil
     case .crashed: return nil
@@ -281,16 +282,5 @@ extension TestRun {
   var hasNotStarted: Bool {
     guard case .failed(let failure) = phase, case .notStarted = failure.cause else { return false }
     return true
-  }
-}
-
-extension Validity {
-  /// Maelstrom's exit code.
-  var exitCode: Int32 {
-    switch self {
-    case .valid: 0
-    case .invalid: 1
-    case .unknown: 2
-    }
   }
 }

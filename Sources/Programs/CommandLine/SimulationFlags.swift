@@ -38,9 +38,6 @@ struct SimulationFlags: ParsableArguments {
       valueName: "number"), transform: FlagValue.positive)
   var jobs: Int?
 
-  /// Whether this process is one of those that run the seeds of a range.
-  @Flag(help: .hidden) var batch = false
-
   /// The number of a call into the nodes' code that traps, for tests of what becomes of a trap.
   @Option(help: .hidden) var plantedTrap: Int64?
 

@@ -25,6 +25,9 @@ struct LogFlags: ParsableArguments {
 
   @Flag(name: [.short, .long], help: "Show no progress.")
   var quiet = false
+
+  /// Whether this process is a ``Job`` of another one.
+  @Flag(help: .hidden) var batch = false
 }
 
 struct TestCommand: ParsableCommand {
@@ -140,6 +143,9 @@ struct TestCommand: ParsableCommand {
       command: command(seed: options.seed), isCheckedForDefault: flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageFile()),
       history: directory.makeHistoryStream())
+    defer {
+      if logs.batch { console.pass(RunReceipt(directory: directory.path, command: conclusion.command).json) }
+    }
     return try carryOut(run, program, conclusion)
   }
 
@@ -156,6 +162,7 @@ struct TestCommand: ParsableCommand {
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
   private func command(seed: UInt64) -> String {
     var words = HostProgram.arguments
+    if logs.batch, let index = words.firstIndex(of: "--batch") { words.remove(at: index) }
     if flags.seed?.text != String(seed) {
       words.insert(contentsOf: ["--seed", "\(seed)"], at: words.firstIndex(of: "--") ?? words.endIndex)
     }

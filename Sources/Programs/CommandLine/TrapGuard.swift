@@ -10,8 +10,6 @@ import EddySimulation
 /// like one whose node has crashed.
 struct TrapGuard {
   enum End {
-    /// This process is the fork.
-    case isFork
     /// The fork has exited with this code.
     case exited(Int32)
     /// The fork has ended in the code of a node.
@@ -46,14 +44,18 @@ struct TrapGuard {
     number.map { NodeCalls(number: $0, trap: trap, planted: planted) }
   }
 
-  /// Forks this process and waits for the fork's end. In the fork it returns at once.
+  /// Calls `body` in a fork of this process, which exits with its result, and waits for that.
   ///
   /// - Parameter isQuiet: Whether nothing of what the fork writes on standard error is shown.
-  func fork(isQuiet: Bool) throws(Errno) -> End {
+  /// - Returns: Nil, without calling `body`, where a process may start no other.
+  func run(isQuiet: Bool, _ body: () throws -> Int32) rethrows -> End? {
     // Without memory to share, a fork could not tell how it ended.
-    guard let number, seedNumber != nil else { throw .wouldBlock }
+    guard let number, seedNumber != nil else { return nil }
     number.pointee = 0
-    guard let end = try System.fork(isQuiet: isQuiet) else { return .isFork }
+    guard case .success(let fork) = Result(catching: { try System.fork(isQuiet: isQuiet) }) else {
+      return nil
+    }
+    guard let end = fork else { System.exit(try body()) }
     switch end.exit {
     case .code(let code): return .exited(code)
     case .unknown: return .exited(ExitCode.notCarriedOut.rawValue)

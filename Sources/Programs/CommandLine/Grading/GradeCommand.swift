@@ -89,22 +89,44 @@ struct GradeCommand: ParsableCommand {
     let plan = try readPlan()
     try checkOutput()
     let paths = submissions.isEmpty ? [""] : submissions
-    let jobs = zip(names, paths).flatMap { name, path in
+    let runs = zip(names, paths).flatMap { name, path in
       plan.tasks.flatMap { task in
-        task.seeds.map { GradingQueue.Job(name: name, path: path, task: task, seed: $0) }
+        task.seeds.map { GradedRun(name: name, path: path, task: task, seed: $0) }
       }
     }
-    let queue = try GradingQueue(jobs, plan.bounds, atOnce: realTime ? 1 : System.processorCount, console) {
-      words(for: $0)
-    }
-    let results = try queue.run()
+    let results = try carryOut(runs, within: plan.bounds, console)
     let grades = names.map { name in
-      Grade(submission: name, runs: results.filter { $0.name == name }.map(\.run))
+      Grade(submission: name, runs: runs.indices.filter { runs[$0].name == name }.compactMap { results[$0] })
     }
     try write(grades, plan)
     console.report(String(grades.markdown.dropLast()))
     console.report("Results: \(output)/index.html, grades.json, junit.xml, summary.md")
     if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(1) }
+  }
+
+  /// Carries out the runs, several at a time in virtual time. Returns their results by index.
+  private func carryOut(_ runs: [GradedRun], within bounds: Job.Bounds, _ console: Console) throws -> [Int:
+    Grade.Run]
+  {
+    var (waiting, results) = (runs.indices, [Int: Grade.Run]())
+    let queue = try JobQueue(atOnce: realTime ? 1 : System.processorCount) { _ in
+      console.show("\(results.count) of \(runs.count) runs")
+      guard let index = waiting.popFirst() else { return nil }
+      var run = runs[index]
+      let arguments = words(for: run)
+      return Job(
+        arguments: arguments, bounds: bounds, reported: { run.receipt = RunReceipt($0) ?? run.receipt },
+        ended: {
+          let result = run.judge($0, arguments: arguments)
+          results[index] = result
+          console.print(
+            "\(run.name), \(result.challenge), seed \(result.seed): \(result.problem == nil ? "passed" : "failed")"
+          )
+        })
+    }
+    defer { console.clear() }
+    if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
+    return results
   }
 
   /// Refuses a folder that cannot be written to, before the runs that take hours.
@@ -128,7 +150,7 @@ struct GradeCommand: ParsableCommand {
   }
 
   /// The arguments of the run of a job.
-  private func words(for job: GradingQueue.Job) -> [String] {
+  private func words(for job: GradedRun) -> [String] {
     func filled(_ text: String) -> String {
       text.replacing(Self.submissionWord, with: job.path).replacing("{workload}", with: job.task.workload)
     }

@@ -29,18 +29,9 @@ struct GradePlan {
     var workload: String
   }
 
-  /// What a run may use of the machine.
-  struct Bounds {
-    /// In seconds.
-    var time = 300.0
-    /// In bytes.
-    var memory = 4_000_000_000
-    var processes = 500
-  }
-
   var name: String
   var tasks: [Task]
-  var bounds = Bounds()
+  var bounds = Job.Bounds()
   /// The points that a submission needs; nil for all.
   var pass: Double?
 

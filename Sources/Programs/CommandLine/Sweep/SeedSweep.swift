@@ -20,17 +20,12 @@ final class SeedSweep {
   private let recorder: SweepRecorder?
   private let jobs: Int
   private let console: Console
-  private let loop: EventLoop
   /// Small enough that each job gets several batches, so that the last batch does not delay the end for long.
   private let batchSize: UInt64
   /// Whether each job and its programs keep to one processor.
   private let isPinned: Bool
-  private var freeSlots: [Int]
-  private var running = 0
   private var finished = 0
   private var findings: SweepFindings
-  private var children: [UInt64: ChildProcess] = [:]
-  private var signals: SourceID?
   /// The signal that interrupted the sweep; nil if none did.
   private(set) var interruption: Signal?
 
@@ -44,17 +39,15 @@ final class SeedSweep {
   init(
     _ arguments: [String], seeds: ClosedRange<UInt64>, jobs: Int, isPinned: Bool, console: Console,
     recorder: SweepRecorder? = nil
-  ) throws(Errno) {
+  ) {
     let jobs = min(jobs, seeds.count)
     self.arguments = Self.withoutSweep(arguments)
     self.seeds = seeds
     self.isPinned = isPinned
-    freeSlots = Array((0..<jobs).reversed())
     let largest = isPinned ? Self.largestBatchOfPrograms : Self.largestBatch
     batchSize = max(1, min(largest, UInt64(seeds.count / jobs / 4)))
     self.jobs = jobs
     self.console = console
-    loop = try EventLoop()
     findings = SweepFindings(from: seeds.lowerBound)
     self.recorder = recorder
     let done = recorder?.earlier?.done ?? SeedRanges()
@@ -88,57 +81,22 @@ final class SeedSweep {
 
   /// Runs all batches, or until a signal interrupts them. Prints the findings as they come. No process is left.
   func run() throws(Errno) {
-    signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in interrupt($0) }
     showProgress()
-    while running < jobs, !waiting.ranges.isEmpty { try startBatch() }
-    if running > 0 { try loop.run() }
-    restoreSignals()
-    console.clear()
-    for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
+    defer {
+      console.clear()
+      for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
+    }
+    interruption = try JobQueue(atOnce: jobs, next: nextBatch).run()
   }
 
-  /// Kills the batches. The loop goes on until they have ended and all that they printed is read.
-  private func interrupt(_ signal: Signal) {
-    restoreSignals()
-    interruption = signal
-    waiting = SeedRanges()
-    for (_, child) in children.sorted(by: { $0.key < $1.key }) { child.signalGroup(.kill) }
-  }
-
-  /// From now on signals have their default effect: one also ends the run that follows a sweep.
-  private func restoreSignals() {
-    signals.map(loop.remove)
-    signals = nil
-  }
-
-  private func startBatch() throws(Errno) {
-    guard let batch = waiting.takeFirst(batchSize) else { return }
-    let (first, last) = (batch.lowerBound, batch.upperBound)
-    running += 1
-    let slot = freeSlots.removeLast()
+  private func nextBatch(in slot: Int) -> Job? {
+    guard let batch = waiting.takeFirst(batchSize) else { return nil }
     let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
-    let pipe = try Pipe()
-    let input = try FileSystem.open("/dev/null", for: .read)
-    let errors = try Descriptor(duplicating: 2)
-    // Not its path, where another version may be by now.
-    let child = try ChildProcess(
-      "/proc/self/exe",
-      [arguments[0], "--seeds", "\(first)..\(last)", "--batch"] + pin + arguments.dropFirst(),
-      standardInput: input, standardOutput: pipe.writeEnd, standardError: errors)
-    children[first] = child
-    let output = try LineInput(pipe.readEnd, on: loop) { [self] event in
-      if case .line(let bytes) = event, let finding = SweepFields(bytes).flatMap(SweepFinding.init) {
-        take(finding, of: batch)
-      }
-    }
-    try child.onExit(on: loop) { [self] exit in
-      // All output is already in the pipe; it is read earlier in this turn or now.
-      loop.atEndOfTurn { [self] in
-        _ = output
-        freeSlots.append(slot)
-        end(batch, exit)
-      }
-    }
+    return Job(
+      arguments: [arguments[0], "--seeds", "\(batch.lowerBound)..\(batch.upperBound)"] + pin
+        + arguments.dropFirst(),
+      reported: { if let finding = SweepFinding($0) { self.take(finding, of: batch) } },
+      ended: { self.end(batch, $0) })
   }
 
   private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
@@ -148,25 +106,17 @@ final class SeedSweep {
     showProgress()
   }
 
-  private func end(_ batch: ClosedRange<UInt64>, _ exit: ChildProcess.Exit) {
-    running -= 1
-    children[batch.lowerBound] = nil
-    let isWhole = exit == .code(0) || exit == .code(1)
+  private func end(_ batch: ClosedRange<UInt64>, _ end: Job.End) {
+    let isWhole = end.exit == .code(0) || end.exit == .code(1)
     // A batch that the interruption killed has neither crashed nor run all its seeds.
-    if isWhole || interruption == nil { finished += batch.count }
-    if !isWhole, interruption == nil {
-      let text = "seeds \(batch.lowerBound)..\(batch.upperBound): \(exit)"
+    if isWhole || !end.wasStopped { finished += batch.count }
+    if !isWhole, !end.wasStopped {
+      let text = "seeds \(batch.lowerBound)..\(batch.upperBound): \(end.exit)"
       take(SweepFinding(seed: batch.lowerBound, kind: .ended, text: text), of: batch)
     }
     findings.end(batch)
     if isWhole { recorder?.append(done: batch) }
     showProgress()
-    do throws(Errno) {
-      if !waiting.ranges.isEmpty { try startBatch() } else if running == 0 { loop.stop() }
-    } catch {
-      console.print("a batch could not be started: \(error)")
-      loop.stop()
-    }
   }
 
   /// Prints the findings that may be shown, and below them, on a terminal, how far the sweep is.

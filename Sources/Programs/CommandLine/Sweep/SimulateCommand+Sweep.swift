@@ -11,13 +11,13 @@ extension SimulateCommand {
   /// Runs the seeds in other processes, or in this one if it is such a process. Then repeats the first run that fails, and
   /// keeps its files.
   func runSweep(_ seeds: ClosedRange<UInt64>, _ console: Console) throws {
-    if flags.simulation.batch {
+    if logs.batch {
       let code = try sweepHere(seeds, console)
       throw code
     }
     let part = try part(of: seeds)
     let recorder = try recorder(of: part, seeds)
-    let sweep = try SeedSweep(
+    let sweep = SeedSweep(
       HostProgram.arguments, seeds: part,
       jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
       console: console, recorder: recorder)
@@ -86,25 +86,24 @@ extension SimulateCommand {
   /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
   private func sweepHere(_ seeds: ClosedRange<UInt64>, _ console: Console) throws -> ExitCode {
     var (next, code) = (seeds.lowerBound, ExitCode.success)
-    while flags.programs.bin == nil {
+    while true {
       // The fork may end before it has begun a run.
       guardian.seed = next
-      guard let end = try? guardian.fork(isQuiet: true) else { break }
-      if case .isFork = end { System.exit(try sweep(next...seeds.upperBound, console).rawValue) }
-      if case .exited(let status) = end { return status == 0 ? code : ExitCode(1) }
-      let plan = try flags.plan(seed: guardian.seed)
-      if case .trapped(let trap) = end { _ = try report(on: carryOut(plan, trap: trap), console) }
-      if case .crashed(_, let reason) = end {
-        let seed = plan.options.seed
+      switch try inFork({ try sweep(next...seeds.upperBound, console).rawValue }) {
+      case nil: return try sweep(next...seeds.upperBound, console) == .success ? code : ExitCode(1)
+      case .exited(let status): return status == 0 ? code : ExitCode(status)
+      case .trapped(let trap):
+        _ = try report(on: carryOut(flags.plan(seed: guardian.seed), trap: trap), console)
+      case .crashed(_, let reason):
+        let command = try flags.plan(seed: guardian.seed).command
         console.pass(
-          SweepFinding(seed: seed, kind: .failing, text: "eddy crashed: \(reason)", command: plan.command)
+          SweepFinding(seed: guardian.seed, kind: .failing, text: "eddy crashed: \(reason)", command: command)
             .json)
       }
       code = ExitCode(1)
       if guardian.seed == seeds.upperBound { return code }
       next = guardian.seed + 1
     }
-    return try sweep(next...seeds.upperBound, console) == .success ? code : ExitCode(1)
   }
 
   private func sweep(_ seeds: ClosedRange<UInt64>, _ console: Console) throws -> ExitCode {
@@ -112,7 +111,12 @@ extension SimulateCommand {
     let texts = try flags.texts()
     for seed in seeds {
       guardian.seed = seed
-      if try report(on: carryOut(flags.plan(seed: seed, texts)), console) { code = ExitCode(1) }
+      do {
+        if try report(on: carryOut(flags.plan(seed: seed, texts)), console) { code = ExitCode(1) }
+      } catch let error as ValidationError {
+        // The flags may not fit the plan that this seed draws.
+        console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
+      }
     }
     return code
   }

@@ -41,7 +41,7 @@ struct SweepFile {
     let text = TextDecoder.utf8(bytes)
     isUTF8 = bytes.suffix(text.count).elementsEqual(text)
     let lines = text.split(separator: UInt8(ascii: "\n"))
-    guard let first = lines.first.flatMap(SweepFields.init), let title = Title(first) else {
+    guard let first = lines.first.flatMap(JSONFields.init), let title = Title(first) else {
       throw Problem(
         description: "\(path) is not a file of --findings: its first line does not say what was run")
     }
@@ -49,7 +49,7 @@ struct SweepFile {
     var (done, findings) = ([ClosedRange<UInt64>](), [SweepFinding]())
     for (number, line) in lines.enumerated().dropFirst() {
       // A line that was cut off says nothing that the seeds run again do not say.
-      guard let fields = SweepFields(line) else { continue }
+      guard let fields = JSONFields(line) else { continue }
       if let range = fields.range("done") {
         done.append(range)
       } else if let finding = SweepFinding(fields) {
@@ -68,7 +68,7 @@ struct SweepFile {
 }
 
 extension SweepFile.Title {
-  fileprivate init?(_ fields: SweepFields) {
+  fileprivate init?(_ fields: JSONFields) {
     guard let command = fields.text("sweep"), let version = fields.text("version"),
       let seeds = fields.range("seeds"), let part = fields.range("part")
     else { return nil }

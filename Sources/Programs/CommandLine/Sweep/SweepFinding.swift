@@ -45,41 +45,11 @@ extension SweepFinding {
   }
 
   /// Reads what ``json`` has written; nil for anything else.
-  init?(_ fields: SweepFields) {
+  init?(_ fields: JSONFields) {
     guard let seed = fields.number("seed"),
       let kind = fields.text("kind").flatMap({ $0 == "silent" ? .undecided : Kind(rawValue: $0) }),
       let text = fields.text("text")
     else { return nil }
     self.init(seed: seed, kind: kind, text: text, command: fields.text("command") ?? "")
-  }
-}
-
-/// The members of an object of a sweep's file.
-struct SweepFields {
-  private var members: [String: RawJSON] = [:]
-
-  /// Reads a line. Nil unless it is one object.
-  init?(_ line: some Sequence<UInt8>) {
-    var reader = JSONReader(Array(line))
-    do throws(JSONError) {
-      try reader.beginObject()
-      while let key = try reader.nextKey() { members[key] = try reader.readRaw() }
-      try reader.finish()
-    } catch {
-      return nil
-    }
-  }
-
-  func text(_ name: String) -> String? { try? members[name]?.decoded(as: String.self) }
-
-  /// A seed: a number of up to 64 bits.
-  func number(_ name: String) -> UInt64? { members[name].flatMap { UInt64($0.description) } }
-
-  /// A range of seeds: an array of its first and its last one.
-  func range(_ name: String) -> ClosedRange<UInt64>? {
-    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), ends.count == 2,
-      let first = UInt64(ends[0].description), let last = UInt64(ends[1].description), first <= last
-    else { return nil }
-    return first...last
   }
 }

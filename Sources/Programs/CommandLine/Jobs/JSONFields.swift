@@ -1,0 +1,51 @@
+import EddyWire
+
+/// The members of an object on one line: a job's report, or a line of a sweep's file.
+struct JSONFields {
+  private var members: [String: RawJSON] = [:]
+
+  /// Reads a line. Nil unless it is one object.
+  init?(_ line: some Sequence<UInt8>) {
+    var reader = JSONReader(Array(line))
+    do throws(JSONError) {
+      try reader.beginObject()
+      while let key = try reader.nextKey() { members[key] = try reader.readRaw() }
+      try reader.finish()
+    } catch {
+      return nil
+    }
+  }
+
+  func text(_ name: String) -> String? { try? members[name]?.decoded(as: String.self) }
+
+  /// A seed: a number of up to 64 bits.
+  func number(_ name: String) -> UInt64? { members[name].flatMap { UInt64($0.description) } }
+
+  /// A range of seeds: an array of its first and its last one.
+  func range(_ name: String) -> ClosedRange<UInt64>? {
+    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), ends.count == 2,
+      let first = UInt64(ends[0].description), let last = UInt64(ends[1].description), first <= last
+    else { return nil }
+    return first...last
+  }
+}
+
+/// What a job with a single run reports last.
+struct RunReceipt {
+  /// The directory of its files.
+  var directory: String
+  /// The command that repeats it.
+  var command: String
+
+  var json: String {
+    JSONValue.object(["directory": .string(directory), "command": .string(command)]).description
+  }
+}
+
+extension RunReceipt {
+  /// Reads what ``json`` has written; nil for anything else.
+  init?(_ fields: JSONFields) {
+    guard let directory = fields.text("directory"), let command = fields.text("command") else { return nil }
+    self.init(directory: directory, command: command)
+  }
+}

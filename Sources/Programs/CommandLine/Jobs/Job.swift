@@ -1,0 +1,123 @@
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyTiming
+
+/// A command of this program that runs as a child process. With `--batch` it reports in lines of JSON.
+struct Job {
+  /// What a job may use of the machine.
+  struct Bounds {
+    /// In seconds.
+    var time = 300.0
+    /// In bytes.
+    var memory = 4_000_000_000
+    var processes = 500
+  }
+
+  struct End {
+    var exit = ChildProcess.Exit.unknown
+    /// Whether it was made to end.
+    var wasStopped = false
+    /// The bound that it went beyond, in a sentence; nil if none.
+    var excess: String?
+    /// What it printed for people.
+    var lines: [String] = []
+    var duration = Duration.zero
+  }
+
+  /// The command and its flags.
+  var arguments: [String]
+  /// With bounds, standard error is kept in ``End/lines`` instead of shown.
+  var bounds: Bounds?
+  var reported: (JSONFields) -> Void
+  var ended: (End) -> Void
+}
+
+/// The process of a job.
+final class RunningJob {
+  /// The time between two looks at what it uses.
+  private static let interval = Duration.milliseconds(100)
+  /// The time that it has to end its nodes, and that its descendants have to close its output.
+  private static let grace = Duration.seconds(5)
+
+  private unowned let loop: EventLoop
+  private let job: Job
+  private let child: ChildProcess
+  private let start = System.monotonicNow
+  private var end = Job.End()
+  /// Nil once all is read.
+  private var output: LineInput?
+  private var timer: TimerID?
+  private var then: (() -> Void)?
+
+  /// - Parameter then: Called after ``Job/ended``.
+  init(_ job: Job, on loop: EventLoop, then: @escaping () -> Void) throws(Errno) {
+    (self.loop, self.job, self.then) = (loop, job, then)
+    let pipe = try Pipe()
+    let input = try FileSystem.open("/dev/null", for: .read)
+    let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : pipe.writeEnd.number)
+    // Not its path, where another version may be by now.
+    child = try ChildProcess(
+      "/proc/self/exe", [job.arguments[0], "--batch"] + job.arguments.dropFirst(), standardInput: input,
+      standardOutput: pipe.writeEnd, standardError: errors)
+    output = try LineInput(pipe.readEnd, on: loop) { self.take($0) }
+    try child.onExit(on: loop) { _ in
+      if self.output == nil { self.finish() } else { self.after(Self.grace, self.finish) }
+    }
+    if let bounds = job.bounds { watch(bounds) }
+  }
+
+  /// Ends it, and its nodes. A job with bounds may store its run first.
+  func stop() {
+    guard child.exit == nil else { return }
+    end.wasStopped = true
+    guard job.bounds != nil else { return child.signalGroup(.kill) }
+    child.signal(.terminate)
+    after(Self.grace) { self.child.signalGroup(.kill) }
+  }
+
+  private func take(_ event: LineInput.Event) {
+    switch event {
+    case .line(let bytes):
+      if let fields = JSONFields(bytes) { return job.reported(fields) }
+      if job.bounds != nil { end.lines.append(String(decoding: bytes, as: UTF8.self)) }
+    case .overlong: break
+    case .end:
+      output = nil
+      if child.exit != nil { finish() }
+    }
+  }
+
+  private func finish() {
+    if let timer = timer.take() { loop.cancel(timer) }
+    output.take()?.close()
+    (end.exit, end.duration) = (child.exit ?? .unknown, System.monotonicNow - start)
+    job.ended(end)
+    then.take()?()
+  }
+
+  /// Replaces the timer.
+  private func after(_ delay: Duration, _ action: @escaping () -> Void) {
+    if let timer { loop.cancel(timer) }
+    timer = loop.schedule(after: delay, action)
+  }
+
+  private func watch(_ bounds: Job.Bounds) {
+    after(Self.interval) { [self] in
+      end.excess = excess(over: bounds)
+      if end.excess == nil { watch(bounds) } else { stop() }
+    }
+  }
+
+  private func excess(over bounds: Job.Bounds) -> String? {
+    if System.monotonicNow - start > .nanoseconds(Int(bounds.time * 1e9)) {
+      return "It was stopped after \(bounds.time.shortest) s."
+    }
+    guard let tree = try? ProcessTree(below: child.id) else { return nil }
+    if tree.count > bounds.processes {
+      return "It was stopped because its nodes had more than \(bounds.processes) processes."
+    }
+    guard tree.residentMemory > bounds.memory else { return nil }
+    return "It was stopped because its nodes used more than \(bounds.memory / 1_000_000) MB of memory."
+  }
+}

@@ -1,0 +1,55 @@
+import EddyEventLoop
+import EddyProcess
+
+/// Runs this program as child processes, several at a time, and passes on what they report.
+final class JobQueue {
+  private let loop: EventLoop
+  private let next: (_ slot: Int) -> Job?
+  /// By slot: the job that runs there.
+  private var running: [RunningJob?]
+  private var signals: SourceID?
+  private var interruption: Signal?
+  private var problem: Errno?
+
+  /// - Parameter next: The job for a free slot, from 0 to `atOnce - 1`; nil if there is none.
+  init(atOnce: Int, next: @escaping (_ slot: Int) -> Job?) throws(Errno) {
+    loop = try EventLoop()
+    running = Array(repeating: nil, count: atOnce)
+    self.next = next
+  }
+
+  /// Runs all jobs. Returns the signal that interrupted them; nil if none did. No process is left.
+  func run() throws(Errno) -> Signal? {
+    signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in
+      interruption = $0
+      stopAll()
+    }
+    defer { signals.take().map(loop.remove) }
+    for slot in running.indices { fill(slot) }
+    if !isIdle { try loop.run() }
+    if let problem { throw problem }
+    return interruption
+  }
+
+  private var isIdle: Bool { running.allSatisfy { $0 == nil } }
+
+  /// From now on signals have their default effect. The loop goes on until all that the jobs printed is read.
+  private func stopAll() {
+    signals.take().map(loop.remove)
+    for job in running { job?.stop() }
+  }
+
+  private func fill(_ slot: Int) {
+    running[slot] = nil
+    guard interruption == nil, problem == nil, let job = next(slot) else { return }
+    do throws(Errno) {
+      running[slot] = try RunningJob(job, on: loop) { [unowned self] in
+        fill(slot)
+        if isIdle { loop.stop() }
+      }
+    } catch {
+      problem = error
+      stopAll()
+    }
+  }
+}
