@@ -73,7 +73,6 @@ struct RunConclusion {
     console.print(reason)
     files.write(failure: reason, of: recording)
     console.print(lastLine(files))
-    console.updateIndex(of: store)
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code
   }
@@ -87,9 +86,7 @@ struct RunConclusion {
 
   /// The end of the log of a node that had stopped answering: an exception in one of its threads does not end it.
   private func noteOnSilence(_ results: Results) -> String? {
-    guard results.validity != .valid, let nodes = results.silence?.details["nodes"],
-      case .string(let node)? = nodes[0]?["node"]
-    else { return nil }
+    guard results.validity != .valid, let node = results.silent?.nodes.first else { return nil }
     let end = directory.log(of: node).suffix(4)
     return end.isEmpty ? nil : (["The log of \(node) ends with:"] + end).joined(separator: "\n  ")
   }

@@ -22,11 +22,9 @@ public struct AvailabilityChecker: Checker {
 
   public func check(_ history: History) -> CheckResult {
     var (invoked, failed) = (0, [Int]())
-    for index in history.indices {
-      let entry = history.outline(of: index)
-      guard entry.isClient, entry.kind == .invoke else { continue }
+    for span in history.spans {
       invoked += 1
-      if entry.partner.map({ history.outline(of: $0).kind }) != .ok { failed.append(index) }
+      if span.outcome != .ok { failed.append(span.invocation) }
     }
     let ok = invoked - failed.count
     let fraction = invoked == 0 ? 1 : Double(ok) / Double(invoked)

@@ -80,7 +80,7 @@ public struct CounterChecker: Checker {
     var sums = IntegerRanges(0)
     var found: [ImpossibleRead] = []
     for entry in history.clientOperations {
-      if entry.kind == .invoke, entry.function == add, history.completion(of: entry)?.kind != .fail {
+      if entry.kind == .invoke, entry.function == add, history.span(at: entry.index).outcome != .fail {
         sums.formUnion(shiftedBy: entry.integer ?? 0)
       } else if entry.kind == .ok, entry.function == read, !finals.contains(entry.index),
         let sum = entry.integer, !sums.contains(sum)
@@ -132,7 +132,7 @@ private struct Adds {
 
   init(_ history: History, function: String) {
     for add in history.clientOperations where add.function == function && add.kind == .invoke {
-      switch history.completion(of: add)?.kind {
+      switch history.span(at: add.index).outcome {
       case .ok:
         definiteSum += Int128(add.integer ?? 0)
         definiteCount += 1

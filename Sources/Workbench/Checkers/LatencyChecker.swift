@@ -46,16 +46,11 @@ package struct Latencies {
   package init(_ history: History) {
     let labels = history.entryLabels
     var byLabel = labels.map { _ in [Operation.Kind: [Int]]() }
-    var hasCompleted = labels.map { _ in false }
-    for index in history.indices {
-      let entry = history.outline(of: index)
-      guard entry.isClient, entry.kind != .invoke else { continue }
-      hasCompleted[entry.label] = true
-      guard let invocation = entry.partner else { continue }
-      byLabel[entry.label][entry.kind, default: []].append(
-        entry.time.nanoseconds - history.outline(of: invocation).time.nanoseconds)
+    for span in history.spans {
+      guard let end = span.end else { continue }
+      byLabel[span.label][span.outcome, default: []].append(end.nanoseconds - span.start.nanoseconds)
     }
-    functions = Set(labels.indices.filter { hasCompleted[$0] }.map { labels[$0].function }).sorted()
+    functions = Set(labels.indices.filter { !byLabel[$0].isEmpty }.map { labels[$0].function }).sorted()
     for (label, outcomes) in zip(labels, byLabel) {
       // Any order: each kind has its own key.
       for (kind, found) in outcomes {

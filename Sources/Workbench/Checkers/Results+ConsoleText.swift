@@ -9,7 +9,7 @@ extension Results {
   /// The last line begins with `Valid`, `Invalid` or `Unknown`.
   public var consoleText: String {
     let lines =
-      anomalies.flatMap(\.lines) + [malformedReplies, silentNodes, summary, conclusion].compactMap(\.self)
+      anomalies.flatMap(\.lines) + [malformedReplies, silentNodes, figures, conclusion].compactMap(\.self)
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -30,17 +30,16 @@ extension Results {
 
   /// The main figures, such as "2013 operations, 2013 ok; 1.07 messages per operation between servers;
   /// stable after 392 ms (median), 512 ms (longest)."
-  private var summary: String {
+  private var figures: String {
+    let summary = summary
     var facts: [String] = []
-    if let count = stats.details["count"], let ok = stats.details["ok-count"] {
+    if let count = summary.operations, let ok = summary.okOperations {
       facts.append("\(count) \(count == 1 ? "operation" : "operations"), \(ok) ok")
     }
-    if case .double(let perOperation)? = net.details["servers"]?["msgs-per-op"] {
+    if let perOperation = summary.messagesPerOperation {
       facts.append("\(perOperation.short(2)) messages per operation between servers")
     }
-    if let latencies = workload.details["stable-latencies"],
-      let median = latencies["0.5"], let longest = latencies["1"]
-    {
+    if let median = summary.medianLatency?.short(3), let longest = summary.longestLatency?.short(3) {
       facts.append("stable after \(median) ms (median), \(longest) ms (longest)")
     }
     return facts.joined(separator: "; ") + "."

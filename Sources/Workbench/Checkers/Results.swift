@@ -19,6 +19,7 @@ public struct Results: Sendable {
   public private(set) var liveness: CheckResult?
   /// The nodes that had stopped answering when the run ended; nil if there is none.
   public private(set) var silence: CheckResult?
+  package let silent: SilentNodes?
   /// Message counts of the network.
   public private(set) var net: CheckResult
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
@@ -45,7 +46,9 @@ public struct Results: Sendable {
     self.stats = stats.check(history)
     self.availability = AvailabilityChecker(availability).check(history)
     liveness = LivenessChecker().check(history)
-    silence = SilenceChecker().check(history)
+    let found = SilenceChecker().check(history)
+    silence = found?.result
+    silent = found?.finding
     self.net = net
     self.workload = workload.check(history)
   }
@@ -75,10 +78,7 @@ public struct Results: Sendable {
 
   /// A sentence about silent nodes, for a verdict that does not say it; nil if there are none.
   package var silentNodes: String? {
-    guard validity != .unknown, case .string(let explanation)? = silence?.details["explanation"] else {
-      return nil
-    }
-    return "Note: \(explanation)"
+    validity == .unknown ? nil : silent.map { "Note: \($0.explanation)" }
   }
 
   /// The worst verdict of all checkers.
@@ -130,6 +130,9 @@ public struct Results: Sendable {
     object["valid?"] = validity.json
     return .object(object)
   }
+
+  /// The verdict and the main figures.
+  public var summary: RunSummary { RunSummary(json) }
 
   /// The text of `results.json`.
   public var text: String { json.prettyPrinted + "\n" }

@@ -19,7 +19,7 @@ struct SilenceChecker {
   /// Judges a history; nil if every node answered to the end.
   ///
   /// - Complexity: O(n log n) in the operations.
-  func check(_ history: History) -> CheckResult? {
+  func check(_ history: History) -> (result: CheckResult, finding: SilentNodes)? {
     let nodes = nodes(of: history)
     let withFinals = nodes.filter { $0.finals > 0 }
     let unread = withFinals.filter { $0.finalAnswers == 0 }
@@ -43,7 +43,8 @@ struct SilenceChecker {
         }),
       "explanation": .string(reason),
     ]
-    return CheckResult(isUnknown ? .unknown : .valid, details: details, reason: reason)
+    let result = CheckResult(isUnknown ? .unknown : .valid, details: details, reason: reason)
+    return (result, SilentNodes(nodes: concerned.compactMap(\.name), explanation: reason))
   }
 
   private func names(_ nodes: [NodeAnswers]) -> String {
@@ -82,6 +83,12 @@ struct SilenceChecker {
       ($0.name?.utf8.count ?? 0, $0.name ?? "") < ($1.name?.utf8.count ?? 0, $1.name ?? "")
     }
   }
+}
+
+/// The nodes that had stopped answering, and a sentence about them.
+package struct SilentNodes: Sendable {
+  package let nodes: [String]
+  let explanation: String
 }
 
 /// The answers of one node.

@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -46,24 +47,15 @@ public enum StoreIndex {
     let path = options["bin"] ?? options["program"]?[1]
     if case .string(let path)? = path { entry.program = path.split(separator: "/").last.map(String.init) }
     entry.nodes = options["nodes"]?.strings?.count
-    entry.seed = options["seed"].map(text)
+    entry.seed = options["seed"].map { $0.text ?? $0.description }
     entry.faults = [options["nemesis"], options["fault"]].flatMap { $0?.strings ?? [] }
-    let results = members(["valid?", "failure", "stats", "net"], of: "\(directory)/results.json")
-    if !results.isEmpty {
-      entry.verdict = StoredVerdict(.object(results)).text
+    var reader = JSONReader((try? FileSystem.contents(of: "\(directory)/results.json")) ?? [])
+    if let summary = try? RunSummary(reading: &reader) {
+      (entry.verdict, entry.anomaly) = (summary.verdict, summary.anomalies.first?.name)
+      (entry.operations, entry.messagesPerOperation) = (summary.operations, summary.messagesPerOperation)
     }
-    if entry.verdict == "invalid" { entry.anomaly = firstAnomaly(in: "\(directory)/results.json") }
-    if case .integer(let count)? = results["stats"]?["count"] { entry.operations = Int(count) }
-    entry.messagesPerOperation = number(results["net"]?["servers"]?["msgs-per-op"])
     entry.hasPage = (try? FileSystem.realPath("\(directory)/index.html")) != nil
     return entry
-  }
-
-  /// The name of the first anomaly of a run; nil if there is none. Reads no further than that.
-  private static func firstAnomaly(in path: String) -> String? {
-    guard let bytes = try? FileSystem.contents(of: path) else { return nil }
-    var reader = JSONReader(bytes)
-    return try? reader.firstAnomaly()
   }
 
   /// The members of an object in a file that have one of these names; none if there is no such file or it is no
@@ -88,42 +80,5 @@ public enum StoreIndex {
       // A file that another process is writing.
     }
     return members
-  }
-
-  private static func text(_ value: JSONValue) -> String {
-    if case .string(let text) = value { text } else { value.description }
-  }
-
-  private static func number(_ value: JSONValue?) -> Double? {
-    switch value {
-    case .integer(let number)?: Double(number)
-    case .double(let number)?: number
-    default: nil
-    }
-  }
-}
-
-extension JSONReader {
-  /// In an object of results, each of which may have an array `anomalies`: the name of the first one.
-  fileprivate mutating func firstAnomaly() throws(JSONError) -> String? {
-    try beginObject()
-    while try nextKey() != nil {
-      guard peek() == .object else {
-        try skip()
-        continue
-      }
-      try beginObject()
-      while let key = try nextKey() {
-        guard key == "anomalies", peek() == .array else {
-          try skip()
-          continue
-        }
-        try beginArray()
-        while try nextElement() {
-          if case .string(let name)? = try readValue()["name"] { return name }
-        }
-      }
-    }
-    return nil
   }
 }

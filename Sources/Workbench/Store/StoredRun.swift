@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 public import EddyNetwork
@@ -49,10 +50,11 @@ public struct StoredRun: Sendable {
     workload = Self.workload(.object(self.options), path)
     let (results, warning) = location.results()
     if let warning { warnings.append(warning) }
-    verdict = results?["valid?"]
-    interruption = Self.interruption(options, results)
+    let summary = results.map { RunSummary($0) }
+    verdict = summary?.validity?.json
+    interruption = Self.interruption(options, summary)
     network = results?["net"].flatMap(NetworkStatistics.init)
-    anomalies = results.map(Self.anomalies) ?? []
+    anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []
     ownDirectory = options == nil ? nil : location.directory
     isMaelstroms = options == nil && (network != nil || log?.isMaelstroms == true)
 
@@ -89,8 +91,8 @@ public struct StoredRun: Sendable {
   }
 
   /// Why a run ended before its end, in a sentence; nil if it did not.
-  private static func interruption(_ options: JSONValue?, _ results: JSONValue?) -> String? {
-    if case .string(let failure)? = results?["failure"] { return failure }
+  private static func interruption(_ options: JSONValue?, _ results: RunSummary?) -> String? {
+    if let failure = results?.failure { return failure }
     // The options are written again, with the start of operations, when a run is over.
     let isOver = results != nil || options == nil || options?["origin"] != nil
     return isOver ? nil : "The process that ran it was killed."
@@ -106,17 +108,6 @@ public struct StoredRun: Sendable {
   private static func origin(_ options: JSONValue?) -> Instant? {
     guard case .integer(let nanoseconds)? = options?["origin"] else { return nil }
     return try? Instant(recorded: nanoseconds)
-  }
-
-  /// The entries of each anomaly in all parts of the results, the workload's first.
-  private static func anomalies(_ results: JSONValue) -> [[Int]] {
-    guard case .object(let parts) = results else { return [] }
-    let workload = parts["workload"].map { [$0] } ?? []
-    let all = workload + parts.filter { $0.key != "workload" }.map(\.value)
-    return all.flatMap { part in
-      guard case .array(let anomalies)? = part["anomalies"] else { return [[Int]]() }
-      return anomalies.compactMap { $0["operations"]?.integers }
-    }.filter { !$0.isEmpty }
   }
 }
 
@@ -138,14 +129,4 @@ extension NetworkStatistics {
     guard let clients = counts("clients"), let servers = counts("servers") else { return nil }
     self.init(clients: clients, servers: servers)
   }
-}
-
-extension JSONValue {
-  /// The integers of an array.
-  fileprivate var integers: [Int] {
-    guard case .array(let elements) = self else { return [] }
-    return elements.compactMap(\.integer)
-  }
-
-  fileprivate var integer: Int? { if case .integer(let integer) = self { Int(integer) } else { nil } }
 }

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyReport
 import EddyWire
 
@@ -169,10 +170,6 @@ struct GradePlan {
       flags.firstIndex { $0 == "-w" || $0 == "--workload" }.flatMap { flags.dropFirst($0 + 1).first }
     }
   }
-}
-
-extension JSONValue {
-  fileprivate var elements: [JSONValue] { if case .array(let elements) = self { elements } else { [] } }
 }
 
 extension Challenge.Figure {

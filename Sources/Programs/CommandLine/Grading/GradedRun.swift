@@ -19,16 +19,15 @@ struct GradedRun {
   /// - Parameter arguments: Those of `eddy` with which it ran.
   func judge(_ run: Job.End, arguments: [String]) -> Grade.Run {
     let text = run.lines.joined(separator: "\n")
-    let row = receipt.flatMap { try? StoredResults.read($0.directory) }.map { results in
-      (figures: RunFigures(results: results), anomaly: StoredVerdict(results).explanation)
-    }
+    let figures = receipt.flatMap { try? StoredResults.read($0.directory) }.map(RunFigures.init)
+    let explanation = figures?.summary.explanation
     var problem: String? = run.excess
     if problem == nil {
-      switch (run.exit, row?.figures.validity) {
+      switch (run.exit, figures?.validity) {
       case (.code(0), .valid?): problem = nil
-      case (.code(1), _): problem = row?.anomaly ?? text
+      case (.code(1), _): problem = explanation ?? text
       case (.code(2), _):
-        problem = "It is not known whether it is right: \(row?.anomaly ?? "too little happened to judge it.")"
+        problem = "It is not known whether it is right: \(explanation ?? "too little happened to judge it.")"
       default:
         // Of an error in the arguments, the reason.
         let reason =
@@ -43,7 +42,7 @@ struct GradedRun {
       command: command,
       seconds: seconds)
     for figure in Challenge.Figure.allCases {
-      guard let limit = task.limits[figure], let figures = row?.figures else { continue }
+      guard let limit = task.limits[figure], let figures else { continue }
       let line = figure.comparison(figures[figure], with: limit)
       result.figures.append(line)
       if !limit.isMet(by: figures[figure]), result.problem == nil {

@@ -88,7 +88,7 @@ struct CausalKnowledge {
     let history = recording.history
     let unknown = history.clientOperations.filter { add in
       add.kind == .invoke && add.function == "add" && add.value?.description != "0"
-        && history.completion(of: add)?.kind == .ok
+        && history.span(at: add.index).outcome == .ok
         && trace.eventOfEntry[add.index].map { !past[$0] } ?? false
     }
     var account = AnomalyAccount()
@@ -109,11 +109,11 @@ struct CausalKnowledge {
   private func difference(to read: Call, besides unknown: [Operation]) -> Int? {
     let history = recording.history
     let adds = history.clientOperations.filter { $0.kind == .invoke && $0.function == "add" }
-    guard adds.allSatisfy({ [.ok, .fail].contains(history.completion(of: $0)?.kind) }),
+    guard adds.allSatisfy({ [.ok, .fail].contains(history.span(at: $0.index).outcome) }),
       let result = history[read.number].value?.integer
     else { return nil }
     func sum(_ adds: [Operation]) -> Int { adds.reduce(0) { $0 &+ ($1.value?.integer ?? 0) } }
-    return sum(adds.filter { history.completion(of: $0)?.kind == .ok }) &- sum(unknown) &- result
+    return sum(adds.filter { history.span(at: $0.index).outcome == .ok }) &- sum(unknown) &- result
   }
 
   private func losses(to node: String) -> AnomalyAccount {

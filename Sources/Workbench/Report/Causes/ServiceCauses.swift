@@ -92,7 +92,7 @@ struct ServiceCauses {
   private var acknowledgedSum: Int? {
     var sum = 0
     for add in history.clientOperations where add.kind == .invoke && add.function == "add" {
-      switch history.completion(of: add)?.kind {
+      switch history.span(at: add.index).outcome {
       case .ok: sum &+= add.value?.integer ?? 0
       case .fail: continue
       default: return nil

@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyTiming
 import EddyWire
@@ -47,9 +48,12 @@ struct ComparisonPage {
       page.element("h2", ["id": "runs"], text: "The runs")
       table(["A", "B"], corner: "", &page) { page in
         row("directory", comparison.runs.map(\.name), &page)
-        row("verdict", comparison.runs.map { StoredVerdict($0.results).text }, &page)
+        row("verdict", comparison.runs.map { RunSummary($0.results).verdict }, &page)
         row(
-          "anomalies", comparison.runs.map { StoredVerdict($0.results).anomalies.joined(separator: ", ") },
+          "anomalies",
+          comparison.runs.map {
+            RunSummary($0.results).anomalies.map(\.name).uniqued().joined(separator: ", ")
+          },
           &page)
         row(
           "command",

@@ -125,20 +125,18 @@ extension ReportPage {
   /// The main figures.
   private func writeFigures(_ page: inout Markup) {
     var figures: [(value: String, name: String)] = []
-    if let results = report.results, case .integer(let count)? = results.stats.details["count"],
-      case .integer(let ok)? = results.stats.details["ok-count"]
-    {
+    let summary = report.results?.summary
+    if let count = summary?.operations, let ok = summary?.okOperations {
       let share = count == 0 ? "" : ", \((100 * Double(ok) / Double(count)).short(2)) % ok"
-      figures.append((Int(count).grouped, "operations\(share)"))
+      figures.append((count.grouped, "operations\(share)"))
     }
-    if case .double(let messages)? = report.results?.net.details["servers"]?["msgs-per-op"] {
+    if let messages = summary?.messagesPerOperation {
       figures.append((messages.short(2), "messages per operation"))
     }
-    if let stable = report.results?.workload.details["stable-latencies"],
-      let median = stable["0.5"], let longest = stable["1"]
-    {
-      figures.append(("\(median.inWords) ms", "until stable, median"))
-      figures.append(("\(longest.inWords) ms", "until stable, longest"))
+    if let median = summary?.medianLatency, let longest = summary?.longestLatency {
+      for (time, name) in [(median, "median"), (longest, "longest")] {
+        figures.append(("\(Int(exactly: time)?.grouped ?? time.short(3)) ms", "until stable, \(name)"))
+      }
     } else if let quantiles = Quantiles(latencies.functions.flatMap { latencies.of($0, .ok) }) {
       figures.append((Duration.nanoseconds(quantiles.median).short, "latency, median"))
       figures.append((Duration.nanoseconds(quantiles.maximum).short, "latency, longest"))

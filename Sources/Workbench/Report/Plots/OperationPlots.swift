@@ -52,14 +52,12 @@ struct OperationPlots {
   }
 
   private static func forEachPoint(_ history: History, _ functionOfLabel: [Int], _ body: (Point) -> Void) {
-    for index in history.indices {
-      let end = history.outline(of: index)
-      guard end.isClient, end.kind != .invoke, let invocation = end.partner else { continue }
-      let start = history.outline(of: invocation).time
+    for span in history.spans {
+      guard let end = span.end else { continue }
       body(
         Point(
-          seconds: start.inSeconds, milliseconds: (end.time - start).milliseconds,
-          function: functionOfLabel[end.label], outcome: end.kind))
+          seconds: span.start.inSeconds, milliseconds: (end - span.start).milliseconds,
+          function: functionOfLabel[span.label], outcome: span.outcome))
     }
   }
 

@@ -1,0 +1,87 @@
+import EddyHistory
+public import EddyWire
+
+/// The verdict and the main figures of a run's results, Eddy's or Maelstrom's. What the results lack is nil.
+///
+/// Console, pages, challenges and grades read them here.
+public struct RunSummary: Sendable {
+  /// An anomaly without its examples.
+  public struct Finding: Sendable {
+    public let name: String
+    public let explanation: String?
+    /// Indices of the history's entries that prove its first example.
+    public let operations: [Int]
+  }
+
+  /// Nil if the run was not checked.
+  public let validity: Validity?
+  /// Why the run could not be carried out.
+  public let failure: String?
+  /// Why the verdict is unknown.
+  public let reason: String?
+  /// The anomalies of all checkers, the workload's first.
+  public let anomalies: [Finding]
+  /// The number of operations that completed, and of those that succeeded.
+  public let operations, okOperations: Int?
+  /// The messages between servers for each operation, and the fraction of the operations that succeeded.
+  public let messagesPerOperation, okFraction: Double?
+  /// The time until a value was stable, in milliseconds.
+  public let medianLatency, longestLatency: Double?
+
+  /// - Parameter results: Those of `results.json`.
+  public init(_ results: JSONValue) {
+    let verdict = results["valid?"]
+    validity = verdict.map { $0 == true ? .valid : $0 == false ? .invalid : .unknown }
+    failure = results["failure"]?.text
+    let parts: JSONObject = if case .object(let parts) = results { parts } else { [:] }
+    reason = parts.compactMap { $0.value["reason"]?.text }.first
+    let ordered = parts.filter { $0.key == "workload" } + parts.filter { $0.key != "workload" }
+    anomalies = ordered.flatMap { $0.value["anomalies"]?.elements ?? [] }.map {
+      Finding(
+        name: $0["name"]?.text ?? "", explanation: $0["explanation"]?.text,
+        operations: $0["operations"]?.elements.compactMap(\.integer) ?? [])
+    }
+    (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
+    messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number
+    okFraction = results["availability"]?["ok-fraction"]?.number
+    let latencies = results["workload"]?["stable-latencies"]
+    (medianLatency, longestLatency) = (latencies?["0.5"]?.number, latencies?["1"]?.number)
+  }
+
+  /// The members of a checker's results in which ``init(_:)`` looks.
+  private static let keys: Set = [
+    "reason", "anomalies", "count", "ok-count", "servers", "ok-fraction", "stable-latencies",
+  ]
+
+  /// Reads `results.json`. Skips what it does not need: a list of lost values may be long.
+  public init(reading reader: inout JSONReader) throws(JSONError) {
+    var results = JSONObject()
+    try reader.beginObject()
+    while let name = try reader.nextKey() {
+      guard reader.peek() == .object else {
+        results[name] = try reader.readValue()
+        continue
+      }
+      var part = JSONObject()
+      try reader.beginObject()
+      while let key = try reader.nextKey() {
+        if Self.keys.contains(key) { part[key] = try reader.readValue() } else { try reader.skip() }
+      }
+      results[name] = .object(part)
+    }
+    self.init(.object(results))
+  }
+
+  /// `valid`, `invalid`, `unknown` or `no results`; with the reason if the run could not be carried out.
+  package var verdict: String {
+    switch validity {
+    case .valid: "valid"
+    case .invalid: "invalid"
+    case .unknown: failure.map { "unknown: \($0)" } ?? "unknown"
+    case nil: "no results"
+    }
+  }
+
+  /// Why the run is not valid.
+  package var explanation: String? { failure ?? anomalies.first?.explanation ?? reason }
+}
