@@ -22,11 +22,11 @@ struct ContentSecurityPolicyTests {
   }
 
   @Test func aPolicyNamesWhatMayRun() {
-    let policy = ContentSecurityPolicy(styles: ["p{}"], scripts: ["alert(1)"])
-    #expect(policy.element.contains("default-src 'none'"))
-    #expect(policy.element.contains("style-src 'sha256-"))
-    #expect(policy.element.contains("script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='"))
-    #expect(!ContentSecurityPolicy(styles: ["p{}"]).element.contains("script-src"))
-    #expect(!policy.element.contains("unsafe"))
+    let policy = PageShell(title: "", stylesheet: "p{}", script: "alert(1)").text { _ in }
+    #expect(policy.contains("default-src 'none'"))
+    #expect(policy.contains("style-src 'sha256-"))
+    #expect(policy.contains("script-src 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='"))
+    #expect(!PageShell(title: "", stylesheet: "p{}").text { _ in }.contains("script-src"))
+    #expect(!policy.contains("unsafe"))
   }
 }

@@ -12,27 +12,10 @@ struct ComparisonPage {
   private static let names = ["A", "B"]
 
   var html: String {
-    var page = Markup()
-    page.raw("<!DOCTYPE html>\n")
-    page.element("html", ["lang": "en"]) { page in
-      page.element("head") { page in
-        page.element("meta", ["charset": "utf-8"])
-        page.raw(ContentSecurityPolicy(styles: [Self.stylesheet]).element)
-        page.element("meta", ["name": "viewport", "content": "width=device-width,initial-scale=1"])
-        page.element("title", text: "Two runs, compared")
-        page.element("style") { $0.raw(Self.stylesheet) }
-      }
-      page.element("body") { page in
-        page.element("main") { page in
-          page.element("h1", text: "Two runs, compared")
-          story(&page)
-          facts(&page)
-          options(&page)
-          diagrams(&page)
-        }
-      }
+    PageShell(title: "Two runs, compared", stylesheet: Self.stylesheet).text { page in
+      page.element("h1", text: "Two runs, compared")
+      for write in [story, facts, options, diagrams] { write(&page) }
     }
-    return page.string + "\n"
   }
 
   private func story(_ page: inout Markup) {
@@ -159,7 +142,7 @@ private struct MarkedDiagram {
     var line = Markup()
     line.element("g", ["class": "difference"]) { line in
       line.element("title", text: "Here the runs part")
-      line.element("path", ["d": "M0 \(px: markY)H\(px: drawing.layout.width)"])
+      line.path("", "M0 \(px: markY)H\(px: drawing.layout.width)")
     }
     var svg = drawing.picture.svg(stylesheet: "")
     svg.removeLast("</svg>".count)

@@ -92,26 +92,15 @@ struct CycleDrawing {
 
 extension CycleDrawing {
   private func draw(_ transaction: TransactionCycle.Transaction, _ box: Box, _ svg: inout Markup) {
-    svg.element(
-      "rect",
-      [
-        "class": "box", "x": "\(px: Self.left)", "y": "\(px: box.top)", "width": "\(px: box.width)",
-        "height": "\(px: Self.boxHeight)", "rx": "6",
-      ])
+    svg.box("box", Self.left, box.top, box.width, Self.boxHeight, radius: 6)
     svg.element("text", ["x": "\(px: Self.left + 10)", "y": "\(px: box.top + 18)"]) { text in
       text.element("tspan", ["class": "name"], text: transaction.name)
       text.element("tspan", ["class": "place", "dx": "8"], text: transaction.place)
     }
     for (step, cell) in zip(transaction.steps, box.cells) {
       let y = box.top + Self.boxHeight - Self.cellHeight - 7
-      svg.element(
-        "rect",
-        [
-          "class": "step", "x": "\(px: cell.x)", "y": "\(px: y)", "width": "\(px: cell.width)",
-          "height": "\(px: Self.cellHeight)", "rx": "4",
-        ])
-      svg.element(
-        "text", ["class": "mono", "x": "\(px: cell.x + 8)", "y": "\(px: y + 16)"], text: step)
+      svg.box("step", cell.x, y, cell.width, Self.cellHeight, radius: 4)
+      svg.label("mono", cell.x + 8, y + 16, step)
     }
   }
 }
@@ -130,7 +119,7 @@ extension CycleDrawing {
             "id": "cycle-\(relation)", "viewBox": "0 0 8 8", "refX": "7", "refY": "4", "markerWidth": "7",
             "markerHeight": "7", "orient": "auto",
           ]
-        ) { $0.element("path", ["class": "\(relation) head", "d": "M0 0L8 4L0 8z"]) }
+        ) { $0.path("\(relation) head", "M0 0L8 4L0 8z") }
       }
     }
   }
@@ -156,9 +145,8 @@ extension CycleDrawing {
     let corner = isLast ? (x: start.x, y: start.y + 42) : (x: max(start.x, end.x), y: half + 4)
     drawLabel(dependency, x: corner.x + 12, y: corner.y, &svg)
     if isLast, cycle.hiddenCount > 0 {
-      svg.element(
-        "text", ["class": "place", "x": "\(px: start.x + 12)", "y": "\(px: start.y + 58)"],
-        text: "by way of \(cycle.hiddenCount.grouped) more transactions")
+      svg.label(
+        "place", start.x + 12, start.y + 58, "by way of \(cycle.hiddenCount.grouped) more transactions")
     }
   }
 

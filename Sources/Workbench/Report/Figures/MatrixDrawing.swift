@@ -37,10 +37,8 @@ struct MatrixDrawing {
   private func drawLegend(_ svg: inout Markup) {
     var x = 0.0
     for entry in matrix.legend where occurs(entry.tone) {
-      svg.element(
-        "rect",
-        ["class": "matrix \(entry.tone.rawValue)", "x": "\(px: x)", "y": "30", "width": "14", "height": "12"])
-      svg.element("text", ["class": "tick", "x": "\(px: x + 19)", "y": "40"], text: entry.text)
+      svg.box("matrix \(entry.tone.rawValue)", x, 30, 14, 12)
+      svg.label("tick", x + 19, 40, entry.text)
       x += 19 + textWidth(entry.text, size: Self.textSize) + 18
     }
   }
@@ -50,40 +48,26 @@ struct MatrixDrawing {
   }
 
   private func drawColumns(_ svg: inout Markup) {
-    svg.element("text", ["class": "tick", "x": "0", "y": "\(px: Self.top - 8)"], text: matrix.columnName)
+    svg.label("tick", 0, Self.top - 8, matrix.columnName)
     for (index, column) in matrix.columns.enumerated() {
-      svg.element(
-        "text",
-        [
-          "class": "tick", "x": "\(px: x(index) + cellWidth / 2)", "y": "\(px: Self.top - 8)",
-          "text-anchor": "middle",
-        ],
-        text: column.shortened(to: Self.cellLimit))
+      svg.label(
+        "tick", x(index) + cellWidth / 2, Self.top - 8, column.shortened(to: Self.cellLimit), anchor: .middle)
     }
   }
 
   private func draw(_ row: Matrix.Row, at index: Int, _ svg: inout Markup) {
     let y = Self.top + Double(index) * Self.rowHeight
-    svg.element(
-      "text", ["class": "value", "x": "0", "y": "\(px: y + 17)"], text: row.name.shortened(to: Self.nameLimit)
-    )
+    svg.label("value", 0, y + 17, row.name.shortened(to: Self.nameLimit))
     for (column, cell) in row.cells.enumerated() {
       guard let cell else { continue }
       svg.element("g") { svg in
         svg.element(
           "title", text: "\(row.name), \(matrix.columnName) \(matrix.columns[column]): \(cell.text)")
-        svg.element(
-          "rect",
-          [
-            "class": "matrix \(cell.tone.rawValue)", "x": "\(px: x(column) + 1)", "y": "\(px: y + 1)",
-            "width": "\(px: cellWidth - 2)", "height": "\(px: Self.rowHeight - 2)", "rx": "3",
-          ])
-        svg.element(
-          "text",
-          [
-            "class": "value", "x": "\(px: x(column) + cellWidth / 2)", "y": "\(px: y + 17)",
-            "text-anchor": "middle",
-          ], text: cell.text.shortened(to: Self.cellLimit))
+        svg.box(
+          "matrix \(cell.tone.rawValue)", x(column) + 1, y + 1, cellWidth - 2, Self.rowHeight - 2, radius: 3)
+        svg.label(
+          "value", x(column) + cellWidth / 2, y + 17, cell.text.shortened(to: Self.cellLimit), anchor: .middle
+        )
       }
     }
   }

@@ -82,36 +82,27 @@ extension RegisterTimelineDrawing {
     let path = points.enumerated().map { index, point in
       "\(index == 0 ? "M" : "L")\(px: point.x) \(px: y(point.bar.process) + 6)"
     }.joined()
-    svg.element("path", ["class": "order", "d": path])
+    svg.path("order", path)
     for point in points {
       let y = y(point.bar.process) + 6
       svg.element("circle", ["class": "point", "cx": "\(px: point.x)", "cy": "\(px: y)", "r": "8"]) {
         $0.element("title", text: "\(point.bar.place ?? 0) in the order: \(tooltip(point.bar))")
       }
-      svg.element(
-        "text", ["class": "rank", "x": "\(px: point.x)", "y": "\(px: y + 3.5)", "text-anchor": "middle"],
-        text: "\(point.bar.place ?? 0)")
+      svg.label("rank", point.x, y + 3.5, "\(point.bar.place ?? 0)", anchor: .middle)
     }
   }
 
   /// The register's value over time, in the order found.
   private func drawValues(_ points: [Point], _ svg: inout Markup) {
     let top = bottom + 8
-    svg.element(
-      "text", ["class": "tick", "x": "\(px: Self.left - 10)", "y": "\(px: top + 16)", "text-anchor": "end"],
-      text: timeline.name.shortened(to: 14))
+    svg.label("tick", Self.left - 10, top + 16, timeline.name.shortened(to: 14), anchor: .end)
     var (start, value) = (Self.left, timeline.initialValue)
     let changes = points.map { (x: $0.x, value: $0.bar.value ?? "") } + [(x: right, value: "")]
     for (index, change) in changes.enumerated() {
       guard change.value != value || index == changes.count - 1 else { continue }
-      svg.element("rect", DiagramDrawing.rect("state", start, top, change.x - start, Self.track)) {
-        $0.element("title", text: "\(timeline.name) is \(value)")
-      }
+      svg.box("state", start, top, change.x - start, Self.track, title: "\(timeline.name) is \(value)")
       if change.x - start > textWidth(value, size: 12) {
-        svg.element(
-          "text",
-          ["x": "\(px: (start + change.x) / 2)", "y": "\(px: top + 16)", "text-anchor": "middle"], text: value
-        )
+        svg.label("", (start + change.x) / 2, top + 16, value, anchor: .middle)
       }
       (start, value) = (change.x, change.value)
     }
@@ -124,11 +115,8 @@ extension RegisterTimelineDrawing {
   private func draw(_ bar: RegisterTimeline.Bar, isOffender: Bool, _ svg: inout Markup) {
     let (start, end, y) = (x(bar.invocation), end(bar), y(bar.process))
     let kind = isOffender ? "wrong" : bar.completion == nil ? "unknown" : "known"
-    svg.element("rect", DiagramDrawing.rect("operation \(kind)", start, y - 1, end - start, 14)) {
-      $0.element("title", text: tooltip(bar))
-    }
-    svg.element(
-      "text", ["class": isOffender ? "wrong" : "", "x": "\(px: start)", "y": "\(px: y - 5)"], text: bar.label)
+    svg.box("operation \(kind)", start, y - 1, end - start, 14, title: tooltip(bar))
+    svg.label(isOffender ? "wrong" : "", start, y - 5, bar.label)
   }
 
   private func tooltip(_ bar: RegisterTimeline.Bar) -> String {
@@ -141,22 +129,19 @@ extension RegisterTimelineDrawing {
   private func drawLanes(_ svg: inout Markup) {
     for process in lanes {
       let y = y(process)
-      svg.element(
-        "path",
-        ["class": "grid", "d": "M\(px: Self.left) \(px: y + 6)H\(px: right)"])
+      svg.path("grid", "M\(px: Self.left) \(px: y + 6)H\(px: right)")
       // A process talks to one node.
       let node = timeline.bars.first { $0.process == process }?.node
-      svg.element(
-        "text", ["class": "tick", "x": "\(px: Self.left - 10)", "y": "\(px: y + 10)", "text-anchor": "end"],
-        text: "process \(process)\(node.map { ", \($0)" } ?? "")".shortened(to: 18))
+      svg.label(
+        "tick", Self.left - 10, y + 10, "process \(process)\(node.map { ", \($0)" } ?? "")".shortened(to: 18),
+        anchor: .end)
     }
   }
 
   /// Tints the time of the operation without a place, in which the register never has the value needed.
   private func drawOffendersTime(_ svg: inout Markup) {
     let (start, end) = (x(offender.invocation), end(offender))
-    svg.element(
-      "rect", DiagramDrawing.rect("during", start, Self.top, end - start, bottom + 8 + Self.track - Self.top))
+    svg.box("during", start, Self.top, end - start, bottom + 8 + Self.track - Self.top)
   }
 
   private func drawTimes(_ svg: inout Markup) {

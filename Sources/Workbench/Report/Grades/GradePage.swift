@@ -9,7 +9,7 @@ package struct GradePage {
   package init(_ grade: Grade, title: String) { (self.grade, self.title) = (grade, title) }
 
   package var html: String {
-    Self.page(title: "\(grade.submission) · \(title)") { page in
+    PageShell(title: "\(grade.submission) · \(title)", stylesheet: Self.stylesheet).text { page in
       page.element("h1", text: grade.submission)
       page.element("p", ["class": "note"]) { page in
         page.text("\(title): ")
@@ -43,58 +43,33 @@ package struct GradePage {
 
   /// The page of all submissions, each with a link to its own.
   package static func overview(_ grades: [Grade], title: String) -> String {
-    page(title: title) { page in
+    PageShell(title: title, stylesheet: stylesheet).text { page in
       page.element("h1", text: title)
-      page.element("table") { page in
-        page.element("thead") { page in
+      page.table(["submission", "points"] + (grades.first?.challenges.map(\.name) ?? [])) { page in
+        for grade in grades {
           page.element("tr") { page in
-            for name in ["submission", "points"] + (grades.first?.challenges.map(\.name) ?? []) {
-              page.element("th", ["scope": "col"], text: name)
+            page.element("td") { page in
+              page.element(
+                "a", ["href": "./\(grade.submission.percentEncoded)/grade.html"], text: grade.submission)
             }
-          }
-        }
-        page.element("tbody") { page in
-          for grade in grades {
-            page.element("tr") { page in
-              page.element("td") { page in
-                page.element(
-                  "a", ["href": "./\(grade.submission.percentEncoded)/grade.html"], text: grade.submission)
-              }
-              page.element("td", text: "\(grade.points.shortest) of \(grade.possible.shortest)")
-              for (_, runs) in grade.challenges {
-                let passed = runs.count { $0.problem == nil }
-                page.element(
-                  "td", ["class": passed == runs.count ? "pass" : "fail"],
-                  text: "\(passed) of \(runs.count) runs")
-              }
+            page.element("td", text: "\(grade.points.shortest) of \(grade.possible.shortest)")
+            for (_, runs) in grade.challenges {
+              let passed = runs.count { $0.problem == nil }
+              page.element(
+                "td", ["class": passed == runs.count ? "pass" : "fail"],
+                text: "\(passed) of \(runs.count) runs")
             }
           }
         }
       }
     }
-  }
-
-  private static func page(title: String, _ content: (inout Markup) -> Void) -> String {
-    var page = Markup()
-    page.raw("<!DOCTYPE html>\n")
-    page.element("html", ["lang": "en"]) { page in
-      page.element("head") { page in
-        page.element("meta", ["charset": "utf-8"])
-        page.raw(ContentSecurityPolicy(styles: [stylesheet]).element)
-        page.element("meta", ["name": "viewport", "content": "width=device-width,initial-scale=1"])
-        page.element("title", text: title)
-        page.element("style") { $0.raw(stylesheet) }
-      }
-      page.element("body") { $0.element("main", content: content) }
-    }
-    return page.string + "\n"
   }
 
   private static let stylesheet =
     """
     *{box-sizing:border-box}body{margin:0;font:16px/1.55 \(Theme.sans)}main{max-width:960px;margin:0 auto;padding:32px 24px 80px}\
     h1{font-size:34px;line-height:1.2;margin:0 0 6px}h2{font-size:20px;margin:32px 0 4px}p{margin:0 0 6px;white-space:pre-line}\
-    table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}th,td{text-align:left;vertical-align:top;\
+    .scroll{overflow-x:auto}table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}th,td{text-align:left;vertical-align:top;\
     padding:8px 20px 8px 0;border-bottom:1px solid}th{font-size:14px;font-weight:500}td{overflow-wrap:anywhere}\
     .pass,.fail{font-weight:600;white-space:nowrap}.number{white-space:nowrap}code{font:13px/1.5 \(Theme.mono);overflow-wrap:anywhere}
 

@@ -138,23 +138,3 @@ extension JSONValue {
     }
   }
 }
-
-extension Markup {
-  /// Writes an element that scrolls horizontally if it is wider than the page.
-  mutating func scrollable(_ name: String, _ attributes: Attributes = [:], content: (inout Markup) -> Void) {
-    element("div", ["class": "scroll"]) { $0.element(name, attributes, content: content) }
-  }
-
-  fileprivate mutating func table(_ heads: [String], content: (inout Markup) -> Void) {
-    scrollable("table") { table in
-      table.element("thead") { head in
-        head.element("tr") { row in for text in heads { row.element("th", ["scope": "col"], text: text) } }
-      }
-      table.element("tbody", content: content)
-    }
-  }
-
-  fileprivate mutating func row(_ cells: [String]) {
-    element("tr") { row in for text in cells { row.element("td", text: text) } }
-  }
-}

@@ -21,11 +21,10 @@ extension ReportPage {
     }
   }
 
-  func writeScript(_ body: inout Markup) {
+  func writeData(_ body: inout Markup) {
     body.element("script", ["type": "application/json", "id": "run-data"]) {
       $0.raw(EmbeddedRun(report, trace).json)
     }
-    body.element("script") { $0.raw(PageScript.run) }
   }
 }
 

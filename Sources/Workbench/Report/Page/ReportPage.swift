@@ -29,31 +29,18 @@ struct ReportPage {
 
   /// The page, in UTF-8.
   var html: [UInt8] {
-    var page = Markup()
-    page.raw("<!DOCTYPE html>\n")
-    page.element("html", ["lang": "en"]) { page in
-      page.element("head") { head in
-        // Void elements, which have no end tag in HTML.
-        head.raw(
-          #"<meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">"#)
-        head.raw(#"<meta name="color-scheme" content="light dark">"#)
-        let style = Self.stylesheet + Self.walkStylesheet + LamportDiagram.stylesheet + Picture.stylesheet
-        head.raw(ContentSecurityPolicy(styles: [style], scripts: [PageScript.run]).element)
-        head.element("title", text: "\(verdict.word): \(title)")
-        head.element("style") { $0.raw(style) }
-      }
-      page.element("body") { body in
-        body.element("main") { main in
-          writeHeader(&main)
-          var content = Markup()
-          for write in sections { write(&content) }
-          writeContents(content.sections, &main)
-          main.raw(content.bytes)
-        }
-        if hasMessages { writeScript(&body) }
-      }
+    let style = Self.stylesheet + Self.walkStylesheet + LamportDiagram.stylesheet + Picture.stylesheet
+    let shell = PageShell(
+      title: "\(verdict.word): \(title)", stylesheet: style, script: hasMessages ? PageScript.run : nil)
+    return shell.html { main in
+      writeHeader(&main)
+      var content = Markup()
+      for write in sections { write(&content) }
+      writeContents(content.sections, &main)
+      main.raw(content.bytes)
+    } data: {
+      if hasMessages { writeData(&$0) }
     }
-    return page.bytes + [UInt8(ascii: "\n")]
   }
 
   /// The sections in order: what happened, then figures.

@@ -83,8 +83,8 @@ struct CounterPlot {
       PlotFrame.Key(symbol: mark("counter-wrong", at: (0, 0)), text: "wrong final read"),
     ]
     return frame.picture("counter", keys: keys) { svg in
-      svg.element("path", ["class": "counter-range", "d": area(frame, duration)])
-      svg.element("path", ["class": "counter-sum", "d": staircase(frame, duration, steps, \.acknowledged)])
+      svg.path("counter-range", area(frame, duration))
+      svg.path("counter-sum", staircase(frame, duration, steps, \.acknowledged))
       // Marks at the same half pixel are drawn once.
       var seen: Set<[Double]> = []
       for read in reads {
@@ -139,13 +139,13 @@ struct CounterPlot {
 
   private func swatch(_ style: String) -> String {
     var svg = Markup()
-    svg.element("rect", DiagramDrawing.rect(style, -8, -7, 16, 14, radius: 2))
+    svg.box(style, -8, -7, 16, 14, radius: 2)
     return svg.string
   }
 
   private var line: String {
     var svg = Markup()
-    svg.element("path", ["class": "counter-sum", "d": "M-8 0H8"])
+    svg.path("counter-sum", "M-8 0H8")
     return svg.string
   }
 }

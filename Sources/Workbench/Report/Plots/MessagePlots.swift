@@ -64,17 +64,12 @@ extension MessagePlots {
         let (servers, clients) = (
           barWidth * Double(count.servers) / most, barWidth * Double(count.clients) / most
         )
-        svg.element(
-          "text", ["x": "\(px: labelWidth - 8)", "y": "\(px: y + 14)", "text-anchor": "end"], text: count.type
-        )
-        svg.element("rect", DiagramDrawing.rect("servers", labelWidth, y + 3, servers, 15))
-        svg.element("rect", DiagramDrawing.rect("clients", labelWidth + servers, y + 3, clients, 15))
-        svg.element(
-          "rect", DiagramDrawing.rect("lost", labelWidth, y + 15, barWidth * Double(count.lost) / most, 3))
+        svg.label("", labelWidth - 8, y + 14, count.type, anchor: .end)
+        svg.box("servers", labelWidth, y + 3, servers, 15)
+        svg.box("clients", labelWidth + servers, y + 3, clients, 15)
+        svg.box("lost", labelWidth, y + 15, barWidth * Double(count.lost) / most, 3)
         let text = count.total.grouped + (count.lost > 0 ? ", \(count.lost.grouped) lost" : "")
-        svg.element(
-          "text", ["class": "value", "x": "\(px: labelWidth + servers + clients + 6)", "y": "\(px: y + 14)"],
-          text: text)
+        svg.label("value", labelWidth + servers + clients + 6, y + 14, text)
       }
     }
   }
@@ -82,8 +77,8 @@ extension MessagePlots {
   private func drawKeys(_ keys: [(style: String, text: String)], _ svg: inout Markup) {
     var x = PlotFrame.width - 16 - keys.reduce(0) { $0 + 34 + textWidth($1.text, size: 12) }
     for key in keys {
-      svg.element("rect", DiagramDrawing.rect(key.style, x, 6, 16, 14, radius: 2))
-      svg.element("text", ["class": "key", "x": "\(px: x + 22)", "y": "18"], text: key.text)
+      svg.box(key.style, x, 6, 16, 14, radius: 2)
+      svg.label("key", x + 22, 18, key.text)
       x += 34 + textWidth(key.text, size: 12)
     }
   }
@@ -117,9 +112,9 @@ extension MessagePlots {
       width: max(PlotFrame.width, margin + cell * Double(names.count) + 8),
       height: 60 + margin + cell * Double(names.count)
     ) { svg in
-      svg.element(
-        "text", ["class": "key", "x": "0", "y": "38"],
-        text: "Senders are rows, receivers are columns. Darker cells have more messages, up to "
+      svg.label(
+        "key", 0, 38,
+        "Senders are rows, receivers are columns. Darker cells have more messages, up to "
           + "\(Int(most).grouped). Hover for counts.")
       svg.element("g", ["transform": "translate(\(px: margin),\(px: 48 + margin))"]) { svg in
         drawHeads(names, cell, &svg)
@@ -161,11 +156,10 @@ extension MessagePlots {
 
   private func drawHeads(_ names: [String], _ cell: Double, _ svg: inout Markup) {
     let size = cell * Double(names.count)
-    svg.element("rect", DiagramDrawing.rect("empty", 0, 0, size, size))
+    svg.box("empty", 0, 0, size, size)
     for (row, name) in names.enumerated() {
       let middle = (Double(row) + 0.5) * cell
-      svg.element(
-        "text", ["class": "tick", "x": "-6", "y": "\(px: middle + 4)", "text-anchor": "end"], text: name)
+      svg.label("tick", -6, middle + 4, name, anchor: .end)
       svg.element(
         "text", ["class": "tick", "transform": "translate(\(px: middle + 4),-6) rotate(-90)"], text: name)
     }
@@ -190,13 +184,8 @@ extension MessagePlots {
         ])
       let text = String(count.sent)
       guard textWidth(text, size: 10) < size - 2 else { return }
-      svg.element(
-        "text",
-        [
-          "class": strength > 0.55 ? "value onfull" : "value", "x": "\(px: x + size / 2)",
-          "y": "\(px: y + size / 2 + 4)",
-          "text-anchor": "middle",
-        ], text: text)
+      svg.label(
+        strength > 0.55 ? "value onfull" : "value", x + size / 2, y + size / 2 + 4, text, anchor: .middle)
     }
   }
 }

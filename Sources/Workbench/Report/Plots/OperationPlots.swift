@@ -129,7 +129,7 @@ extension OperationPlots {
   private func mark(_ style: String, _ outcome: Operation.Kind, _ path: String) -> String {
     var svg = Markup()
     svg.element("g", ["class": "dot \(style)"]) {
-      $0.element("path", ["class": outcome.rawValue, "d": path])
+      $0.path(outcome.rawValue, path)
     }
     return svg.string
   }
@@ -195,7 +195,7 @@ extension OperationPlots {
 
   private func line(_ style: String, _ quantile: Int, _ path: String) -> String {
     var svg = Markup()
-    svg.element("g", ["class": "line \(style)"]) { $0.element("path", ["class": "q\(quantile)", "d": path]) }
+    svg.element("g", ["class": "line \(style)"]) { $0.path("q\(quantile)", path) }
     return svg.string
   }
 
@@ -213,8 +213,7 @@ extension OperationPlots {
     let names = ["ok", "indeterminate", "failed"]
     let keys = used.map { outcome in
       var symbol = Markup()
-      symbol.element(
-        "rect", DiagramDrawing.rect("area \(Self.outcomes[outcome].rawValue)", -8, -7, 16, 14, radius: 2))
+      symbol.box("area \(Self.outcomes[outcome].rawValue)", -8, -7, 16, 14, radius: 2)
       return PlotFrame.Key(symbol: symbol.string, text: names[outcome])
     }
     return frame.picture("rate", keys: keys) { svg in
@@ -230,7 +229,7 @@ extension OperationPlots {
           path +=
             "M\(px: frame.x(Double(index) * window)) \(px: bottom)V\(px: top)H\(px: frame.x(end))V\(px: bottom)z"
         }
-        svg.element("path", ["class": "area \(Self.outcomes[outcome].rawValue)", "d": path])
+        svg.path("area \(Self.outcomes[outcome].rawValue)", path)
       }
     }
   }

@@ -25,22 +25,11 @@ struct Picture {
   var element: String { draw(stylesheet: "") }
 
   private func draw(stylesheet: String) -> String {
-    var svg = Markup()
-    svg.element(
-      "svg",
-      [
-        "xmlns": "http://www.w3.org/2000/svg", "class": "plot", "width": "\(px: width)",
-        "height": "\(px: height)",
-        "viewBox": "0 0 \(px: width) \(px: height)", "role": "img",
-      ]
-    ) { svg in
-      svg.element("title", text: title)
-      if !stylesheet.isEmpty { svg.element("style") { $0.raw(stylesheet) } }
+    Markup.svg("plot", title: title, width: width, height: height, stylesheet: stylesheet) { svg in
       svg.element("rect", ["class": "paper", "width": "100%", "height": "100%"])
-      svg.element("text", ["class": "title", "x": "0", "y": "18"], text: title)
+      svg.label("title", 0, 18, title)
       svg.raw(content)
     }
-    return svg.string
   }
 
   static let stylesheet =

@@ -56,12 +56,8 @@ struct PlotFrame {
       let (start, end) = (
         x(fault.start.inSeconds), x(min(fault.end?.inSeconds ?? .infinity, time.range.upperBound))
       )
-      svg.element(
-        "rect",
-        DiagramDrawing.rect("fault", start, Self.plot.top, end - start, Self.plot.bottom - Self.plot.top)
-      ) {
-        $0.element("title", text: fault.summary)
-      }
+      svg.box(
+        "fault", start, Self.plot.top, end - start, Self.plot.bottom - Self.plot.top, title: fault.summary)
     }
   }
 
@@ -70,24 +66,12 @@ struct PlotFrame {
     for tick in value.ticks {
       let y = "\(px: self.y(tick))"
       svg.element("line", ["class": "grid", "x1": left, "x2": right, "y1": y, "y2": y])
-      svg.element(
-        "text",
-        [
-          "class": "tick", "x": "\(px: Self.plot.left - 8)", "y": "\(px: self.y(tick) + 4)",
-          "text-anchor": "end",
-        ],
-        text: tick.axisLabel)
+      svg.label("tick", Self.plot.left - 8, self.y(tick) + 4, tick.axisLabel, anchor: .end)
     }
     for tick in time.ticks {
-      svg.element(
-        "text",
-        [
-          "class": "tick", "x": "\(px: x(tick))", "y": "\(px: Self.plot.bottom + 18)",
-          "text-anchor": "middle",
-        ],
-        text: "\(tick.short(3)) s")
+      svg.label("tick", x(tick), Self.plot.bottom + 18, "\(tick.short(3)) s", anchor: .middle)
     }
-    svg.element("text", ["class": "unit", "x": "0", "y": "\(px: Self.plot.top - 10)"], text: unit)
+    svg.label("unit", 0, Self.plot.top - 10, unit)
   }
 
   /// The places of the legend's items: beside the title, at the right edge, and in further rows if there are too many.
@@ -107,11 +91,11 @@ struct PlotFrame {
     for (key, x, y) in legend {
       svg.element("g", ["transform": "translate(\(px: x + 10),\(px: y + 14))"]) { svg in
         if key.symbol.isEmpty {
-          svg.element("rect", DiagramDrawing.rect("fault key", -10, -8, 18, 16, radius: 2))
+          svg.box("fault key", -10, -8, 18, 16, radius: 2)
         } else {
           svg.raw(key.symbol)
         }
-        svg.element("text", ["class": "key", "x": "14", "y": "4"], text: key.text)
+        svg.label("key", 14, 4, key.text)
       }
     }
   }

@@ -56,15 +56,14 @@ extension DiagramDrawing {
     svg.element("g", ["class": "m \(legend.classOfType[message.type] ?? "tc")"]) { svg in
       svg.element("title", text: message.tooltip)
       for (copy, arrow) in arrows(index).enumerated() {
-        svg.element("path", ["class": "hit", "d": arrow.line])
+        svg.path("hit", arrow.line)
         switch arrow.end {
-        case .received where copy == 0: svg.element("path", ["d": arrow.line + arrow.head])
-        case .received: svg.element("path", ["class": "dup", "d": arrow.line + arrow.head])
-        case .pending: svg.element("path", ["class": "pending", "d": arrow.line])
+        case .received where copy == 0: svg.path("", arrow.line + arrow.head)
+        case .received: svg.path("dup", arrow.line + arrow.head)
+        case .pending: svg.path("pending", arrow.line)
         case .lost:
-          svg.element("path", ["d": arrow.line])
-          svg.element(
-            "path", ["class": "cross", "d": "M\(px: arrow.x2 - 4) \(px: arrow.y2 - 4)l8 8m0-8l-8 8"])
+          svg.path("", arrow.line)
+          svg.path("cross", "M\(px: arrow.x2 - 4) \(px: arrow.y2 - 4)l8 8m0-8l-8 8")
         }
       }
     }
@@ -158,7 +157,7 @@ extension DiagramDrawing {
     let outcome = completion?.kind.rawValue ?? "open"
     svg.element("g", ["class": "op \(outcome)\(isFocused(invocation) ? " focus" : "")"]) { svg in
       svg.element("title", text: invocation.tooltip(completion))
-      svg.element("rect", Self.rect("", box.x, box.y, box.width, box.height, radius: 3))
+      svg.box("", box.x, box.y, box.width, box.height, radius: 3)
     }
   }
 
@@ -172,13 +171,7 @@ extension DiagramDrawing {
     let width = textWidth(text, size: 10)
     for y in [box.y + 10, box.y + box.height / 2 + 4, box.y + box.height] {
       guard labels.reserve(.init(x: box.x - 4 - width, y: y - 9, width: width, height: 11)) else { continue }
-      svg.element(
-        "text",
-        [
-          "class": isFocused ? "where b" : "where", "x": "\(px: box.x - 4)", "y": "\(px: y)",
-          "text-anchor": "end",
-        ],
-        text: text)
+      svg.label(isFocused ? "where b" : "where", box.x - 4, y, text, anchor: .end)
       return
     }
   }
@@ -193,7 +186,7 @@ extension DiagramDrawing {
     let line = trace.recording.marks[event.subject]
     svg.element("g", ["class": "mark \(LogText(line.text)?.level.rawValue ?? "")"]) { svg in
       svg.element("title", text: "\(event.time.clock)\n\(line.text.shortened(to: payloadLimit))")
-      svg.element("path", ["d": "M\(px: x - 5) \(px: y)l5-5l5 5l-5 5z"])
+      svg.path("", "M\(px: x - 5) \(px: y)l5-5l5 5l-5 5z")
     }
   }
 
@@ -204,6 +197,6 @@ extension DiagramDrawing {
     let text = (LogText(line)?.event ?? line).shortened(to: 28)
     let width = textWidth(text, size: 10)
     guard labels.reserve(.init(x: x + 8, y: y - 6, width: width, height: 11)) else { return }
-    svg.element("text", ["class": "where", "x": "\(px: x + 8)", "y": "\(px: y + 3.5)"], text: text)
+    svg.label("where", x + 8, y + 3.5, text)
   }
 }

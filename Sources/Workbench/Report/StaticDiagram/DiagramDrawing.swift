@@ -73,8 +73,8 @@ extension DiagramDrawing {
     let (start, height) = (x + Self.faultColumn, bottom - top)
     svg.element("g") { svg in
       svg.element("title", text: tooltip(of: interval))
-      svg.element("rect", Self.rect("fault", start, top, width - start, height))
-      svg.element("rect", Self.rect("bar", x, top, Self.faultColumn - 3, height, radius: 3))
+      svg.box("fault", start, top, width - start, height)
+      svg.box("bar", x, top, Self.faultColumn - 3, height, radius: 3)
       let text = interval.record.label.shortened(to: max(2, Int((height - 8) / 5.8)))
       guard height > 40 else { return }
       svg.element(
@@ -95,20 +95,8 @@ extension DiagramDrawing {
       guard let lane = trace.recording.nodes.firstIndex(of: mark.node), let x = layout.laneX[lane] else {
         continue
       }
-      svg.element("rect", Self.rect(mark.tint.style, x - 8, top, 16, bottom - top, radius: 3)) {
-        $0.element("title", text: "\(mark.node) \(mark.text)")
-      }
+      svg.box(mark.tint.style, x - 8, top, 16, bottom - top, radius: 3, title: "\(mark.node) \(mark.text)")
     }
-  }
-
-  static func rect(
-    _ style: String, _ x: Double, _ y: Double, _ width: Double, _ height: Double, radius: Double = 0
-  ) -> Markup.Attributes {
-    [
-      "class": style, "x": "\(px: x)", "y": "\(px: y)", "width": "\(px: width)",
-      "height": "\(px: max(0, height))",
-      "rx": "\(px: radius)",
-    ]
   }
 }
 
@@ -133,9 +121,7 @@ extension DiagramDrawing {
       last = row.y
       let y = "\(px: row.y)"
       svg.element("line", ["class": "row", "x1": "76", "x2": "\(px: width - 12)", "y1": y, "y2": y])
-      svg.element(
-        "text", ["class": "time", "x": "70", "y": "\(px: row.y + 4)", "text-anchor": "end"],
-        text: tick(row.time))
+      svg.label("time", 70, row.y + 4, tick(row.time), anchor: .end)
     }
   }
 
@@ -175,8 +161,7 @@ extension DiagramDrawing {
         let name = trace.lanes[lane].name
         let size = textWidth(name, size: 11)
         _ = labels.reserve(.init(x: x - size / 2, y: y - 10, width: size, height: 12))
-        svg.element(
-          "text", ["class": "lane", "x": "\(px: x)", "y": "\(px: y)", "text-anchor": "middle"], text: name)
+        svg.label("lane", x, y, name, anchor: .middle)
       }
     }
   }
@@ -190,13 +175,10 @@ extension DiagramDrawing {
     let isClient = trace.lanes[lane].role == .client
     let size = textWidth(name, size: 11) + 14
     if !isClient {
-      svg.element("rect", Self.rect("pill", x - size / 2, layout.top - 42, size, 20, radius: 6))
+      svg.box("pill", x - size / 2, layout.top - 42, size, 20, radius: 6)
     }
     let y = layout.top - (isClient && !hasRoomForClients ? 46 : 28)
-    svg.element(
-      "text",
-      ["class": isClient ? "lane c" : "lane", "x": "\(px: x)", "y": "\(px: y)", "text-anchor": "middle"],
-      text: name)
+    svg.label(isClient ? "lane c" : "lane", x, y, name, anchor: .middle)
   }
 }
 

@@ -145,15 +145,15 @@ struct DiagramLegend {
 extension DiagramLegend {
   /// Draws the head with its upper left corner at the origin.
   func draw(into svg: inout Markup) {
-    svg.element("text", ["class": "title", "y": "14"], text: title)
+    svg.label("title", 0, 14, title)
     for (index, line) in lines.enumerated() {
       let y = Self.titleHeight + Double(index + 1) * Self.lineHeight - 4
-      svg.element("text", ["class": "muted", "y": "\(px: y)"], text: line)
+      svg.label("muted", 0, y, line)
     }
     for item in items {
       svg.element("g", ["transform": "translate(\(px: item.x),\(px: item.y))"]) { svg in
         Self.draw(item.symbol, &svg)
-        svg.element("text", ["class": "muted", "x": "\(px: item.symbol.width)", "y": "14"], text: item.text)
+        svg.label("muted", item.symbol.width, 14, item.text)
       }
     }
   }
@@ -162,11 +162,11 @@ extension DiagramLegend {
     func message(_ style: String, _ path: String, _ pathStyle: String? = nil, cross: Bool = false) {
       svg.element("g", ["class": "m \(style)"]) { svg in
         if let pathStyle {
-          svg.element("path", ["class": pathStyle, "d": path])
+          svg.path(pathStyle, path)
         } else {
-          svg.element("path", ["d": path])
+          svg.path("", path)
         }
-        if cross { svg.element("path", ["class": "cross", "d": "M14 6l8 8m0-8l-8 8"]) }
+        if cross { svg.path("cross", "M14 6l8 8m0-8l-8 8") }
       }
     }
     switch symbol {
@@ -176,12 +176,12 @@ extension DiagramLegend {
     case .duplicate: message("tc", "M2 10H22M17 7L22 10L17 13", "dup")
     case .operation(let style):
       svg.element("g", ["class": "op \(style)"]) {
-        $0.element("rect", ["x": "5", "y": "2", "width": "14", "height": "16", "rx": "3"])
+        $0.box("", 5, 2, 14, 16, radius: 3)
       }
     case .mark:
-      svg.element("g", ["class": "mark"]) { $0.element("path", ["d": "M8 10l5-5l5 5l-5 5z"]) }
+      svg.element("g", ["class": "mark"]) { $0.path("", "M8 10l5-5l5 5l-5 5z") }
     case .fault(let style):
-      svg.element("rect", ["class": style, "x": "5", "y": "2", "width": "16", "height": "16", "rx": "2"])
+      svg.box(style, 5, 2, 16, 16, radius: 2)
     case .note: break
     }
   }

@@ -8,18 +8,8 @@ struct DiagramPicture {
 
   /// The picture as an SVG element. It contains the style sheet unless that is empty.
   func svg(stylesheet: String) -> String {
-    var svg = Markup()
-    svg.element(
-      "svg",
-      [
-        "xmlns": "http://www.w3.org/2000/svg", "class": "lamport", "width": "\(px: width)",
-        "height": "\(px: height)", "viewBox": "0 0 \(px: width) \(px: height)", "role": "img",
-      ]
-    ) { svg in
-      svg.element("title", text: title)
-      if !stylesheet.isEmpty { svg.element("style") { $0.raw(stylesheet) } }
-      svg.raw(content)
+    Markup.svg("lamport", title: title, width: width, height: height, stylesheet: stylesheet) {
+      $0.raw(content)
     }
-    return svg.string
   }
 }

@@ -19,26 +19,11 @@ public struct StoreIndexPage: Sendable {
   }
 
   public var html: String {
-    var page = Markup()
-    page.raw("<!DOCTYPE html>\n")
-    page.element("html", ["lang": "en"]) { page in
-      page.element("head") { page in
-        page.element("meta", ["charset": "utf-8"])
-        page.raw(ContentSecurityPolicy(styles: [Self.stylesheet], scripts: [PageScript.store]).element)
-        page.element("meta", ["name": "viewport", "content": "width=device-width,initial-scale=1"])
-        page.element("title", text: "Runs")
-        page.element("style") { $0.raw(Self.stylesheet) }
-      }
-      page.element("body") { page in
-        page.element("main") { page in
-          page.element("h1", text: "Runs")
-          page.element("p", ["class": "note"], text: summary)
-          table(&page)
-        }
-        page.element("script") { $0.raw(PageScript.store) }
-      }
+    PageShell(title: "Runs", stylesheet: Self.stylesheet, script: PageScript.store).text { page in
+      page.element("h1", text: "Runs")
+      page.element("p", ["class": "note"], text: summary)
+      table(&page)
     }
-    return page.string + "\n"
   }
 
   private var summary: String {
