@@ -1,6 +1,6 @@
-package import EddyHistory
+import EddyHistory
 public import EddyTiming
-public import EddyWire
+package import EddyWire
 
 /// A record of every message and what happened to it: the source of diagrams and of `messages.jsonl`.
 ///
@@ -11,9 +11,6 @@ public import EddyWire
 /// The first messages stay in memory or are streamed. A streamed message is returned by
 /// ``takeRecords(since:)`` once it is complete, and then forgotten. The last messages always stay in memory,
 /// because only the end of the run shows which they are.
-///
-/// It keeps three segments: the first messages, the previous segment and the current one. Each has its limits, and what
-/// is left out is counted.
 public struct Journal: Sendable {
   /// Why a message was not delivered.
   public enum DropReason: String, Sendable, CaseIterable {
@@ -47,28 +44,6 @@ public struct Journal: Sendable {
     public var message: Int
   }
 
-  /// A message in the journal.
-  public struct Entry: Sendable {
-    /// The message's number, from 0 in the order of sending.
-    public var id: Int
-    /// Whether the message's sender or receiver is a client.
-    public var involvesClient: Bool
-    /// Whether it is a service's reply from an older state; see ``MessageRecord/isFromOldState``.
-    var isFromOldState = false
-    package let text: SharedText
-    /// The message's kind, if its sender knew it without parsing the message.
-    fileprivate var knownKind: MessageTally.Kind?
-
-    /// The message's kind. O(1) for most messages, else O(length).
-    package var kind: MessageTally.Kind { knownKind ?? MessageTally.Kind(message) }
-
-    /// The message as it was written, without its newline. O(length).
-    public var line: [UInt8] { text.bytes }
-
-    /// The message, parsed on each access. O(length).
-    public var message: Message { Message(accepted: line) }
-  }
-
   /// A limit on the messages that a journal keeps.
   public struct Budget: Sendable {
     /// The largest number of messages between nodes and services. One from or to a client counts as four, because the
@@ -86,35 +61,35 @@ public struct Journal: Sendable {
     /// What a message counts for in ``messages``.
     static func cost(ofMessageInvolvingClient involvesClient: Bool) -> Int { involvesClient ? 4 : 1 }
 
-    /// The share of one segment.
+    /// A share of it.
     func divided(by divisor: Int) -> Budget {
       Budget(messages: max(1, messages / divisor), bytes: max(1, bytes / divisor))
     }
   }
 
-  /// A segment of the journal: consecutive messages, and the events during that time.
-  private struct Segment: Sendable {
-    var messages: [Entry] = []
-    /// Each event's `message` is the number of the message, not an index.
-    var events: [Event] = []
-    var cost = 0
-    var bytes = 0
+  /// What consecutive messages take of the budget.
+  private struct Size: Sendable {
+    var (messages, cost, bytes) = (0, 0, 0)
 
-    func exceeds(_ budget: Budget) -> Bool { cost >= budget.messages || bytes >= budget.bytes }
+    mutating func add(_ envelope: Network.Envelope) {
+      messages += 1
+      cost += Budget.cost(ofMessageInvolvingClient: envelope.involvesClient)
+      bytes += envelope.line.count
+    }
+
+    func fills(_ budget: Budget) -> Bool { cost >= budget.messages || bytes >= budget.bytes }
   }
 
   let budget: Budget
   /// The first messages, up to half of the budget; empty if they are streamed.
-  private var head = Segment()
+  private var head: [Entry] = []
   /// The first messages if they are streamed, nil otherwise.
   private var stream: RecordStream?
-  /// The number of the first messages, what they cost of the budget, and their total length in bytes.
-  private var headSize = (messages: 0, cost: 0, bytes: 0)
-  private var isHeadFull = false
-  /// The last messages. When the current segment reaches a quarter of the budget, the previous one is
-  /// discarded.
-  private var previous = Segment()
-  private var current = Segment()
+  private var headSize = Size()
+  /// The last messages. When the newest of them fill a quarter of the budget, the others are discarded.
+  private var tail: [Entry] = []
+  private var newest = Size()
+  private var eventCount = 0
   /// The events since the last ``takeRecentEvents()``; nil if the caller does not ask for them.
   private var recent: [(event: Event, line: [UInt8])]?
   /// The number of messages sent so far.
@@ -139,7 +114,7 @@ public struct Journal: Sendable {
     recent = keepsRecentEvents ? [] : nil
   }
 
-  /// The number of the first message of ``previous``.
+  /// The number of the first message of ``tail``.
   private var tailStart: Int { headSize.messages + omitted.count }
 }
 
@@ -147,52 +122,38 @@ public struct Journal: Sendable {
 
 extension Journal {
   /// The messages in memory, in the order of sending.
-  public var messages: [Entry] {
-    isHeadFull ? head.messages + previous.messages + current.messages : head.messages
-  }
+  public var messages: [Entry] { tail.isEmpty ? head : head + tail }
 
-  /// The events of the messages in memory, in order. An event's `message` is an index into ``messages``.
+  /// The events of the messages in memory, in order. An event's `message` is an index into ``messages``. O(n log n).
   public var events: [Event] {
-    guard isHeadFull else { return head.events }
-    let all = head.events + previous.events + current.events
-    let gap = tailStart - head.messages.count
-    guard gap > 0 else { return all }
-    return all.map { event in
-      var event = event
-      if event.message >= head.messages.count { event.message -= gap }
-      return event
+    var events: [(number: Int, event: Event)] = []
+    for (index, entry) in messages.enumerated() {
+      entry.forEachStamp { events.append(($0.number, Event(time: $0.time, kind: $0.kind, message: index))) }
     }
+    return events.sorted { $0.number < $1.number }.map(\.event)
   }
 
-  /// The number of messages in memory.
-  var keptCount: Int {
-    head.messages.count + (isHeadFull ? previous.messages.count + current.messages.count : 0)
-  }
-
-  /// The same as `messages[index]`, without a copy of the others.
-  func entry(at index: Int) -> Entry {
-    if index < head.messages.count { return head.messages[index] }
-    let rest = index - head.messages.count
-    let count = previous.messages.count
-    return rest < count ? previous.messages[rest] : current.messages[rest - count]
+  /// The records of the messages in memory, in the order of sending. Each is made when it is read. Times
+  /// count from `origin`.
+  public func records(since origin: Instant) -> some Sequence<MessageRecord> {
+    let (head, tail) = (stream?.rest ?? head, tail)
+    return (0..<head.count + tail.count).lazy.map {
+      ($0 < head.count ? head[$0] : tail[$0 - head.count]).record(since: origin)
+    }
   }
 
   /// Releases the messages in memory and their events. All counts stay as they are.
   ///
   /// No message may be sent or delivered afterwards.
   package mutating func releaseMessages() {
-    (head, previous, current) = (Segment(), Segment(), Segment())
+    (head, tail) = ([], [])
     if stream != nil { stream = RecordStream() }
   }
 
   /// The kind of a message; nil if the message is not in memory.
   func kind(of id: Int) -> MessageTally.Kind? {
-    if id < headSize.messages { return stream == nil ? head.messages[id].kind : stream?.kind(of: id) }
-    let index = id - tailStart
-    guard index >= 0 else { return nil }
-    if index < previous.messages.count { return previous.messages[index].kind }
-    let rest = index - previous.messages.count
-    return current.messages.indices.contains(rest) ? current.messages[rest].kind : nil
+    if id < headSize.messages { return stream == nil ? head[id].kind : stream?.kind(of: id) }
+    return tail.indices.contains(id - tailStart) ? tail[id - tailStart].kind : nil
   }
 
   /// Removes and returns the events since the last call, in order, each with its message's line.
@@ -209,11 +170,6 @@ extension Journal {
   /// The same as ``takeRecords(since:)``, but writes the records as lines of `messages.jsonl`.
   package mutating func writeRecords(since origin: Instant, into writer: inout JSONWriter) {
     stream?.writeCompleted(since: origin, into: &writer)
-  }
-
-  /// The streamed records that have not been taken, complete or not, in the order of sending.
-  func recordsLeftInStream(since origin: Instant) -> [MessageRecord] {
-    stream?.rest(since: origin) ?? []
   }
 }
 
@@ -236,25 +192,19 @@ extension Journal {
     if case .node(let node) = envelope.source { countSend(of: node) }
     let entry = Entry(
       id: envelope.id, involvesClient: envelope.involvesClient, isFromOldState: envelope.isFromOldState,
-      text: text, knownKind: kind)
-    let cost = Budget.cost(ofMessageInvolvingClient: envelope.involvesClient)
-    if !isHeadFull, !isHeadFilled {
-      headSize.messages += 1
-      headSize.cost += cost
-      headSize.bytes += envelope.line.count
-      if stream == nil {
-        head.messages.append(entry)
-      } else {
-        stream?.open(entry, copies: copies, at: now)
-      }
-    } else {
-      isHeadFull = true
-      if current.exceeds(budget.divided(by: 4)) { startSegment() }
-      current.messages.append(entry)
-      current.cost += cost
-      current.bytes += envelope.line.count
+      text: text, knownKind: kind, copies: copies, sent: stamp(.sent, of: envelope, at: now))
+    guard headSize.fills(budget.divided(by: 2)) else {
+      headSize.add(envelope)
+      if stream == nil { head.append(entry) } else { stream?.open(entry) }
+      return
     }
-    note(.sent, of: envelope, at: now)
+    if newest.fills(budget.divided(by: 4)) {
+      for entry in tail.dropLast(newest.messages) { omitted.add(entry.kind) }
+      tail.removeFirst(tail.count - newest.messages)
+      newest = Size()
+    }
+    newest.add(envelope)
+    tail.append(entry)
   }
 
   mutating func received(_ envelope: Network.Envelope, at now: Instant) {
@@ -265,37 +215,25 @@ extension Journal {
     note(.dropped(reason), of: envelope, at: now)
   }
 
-  private var isHeadFilled: Bool {
-    let half = budget.divided(by: 2)
-    return headSize.cost >= half.messages || headSize.bytes >= half.bytes
-  }
-
   private mutating func countSend(of node: Int) {
     while nodeSendCounts.count <= node { nodeSendCounts.append(0) }
     nodeSendCounts[node] += 1
   }
 
   private mutating func note(_ kind: Kind, of envelope: Network.Envelope, at now: Instant) {
-    let event = Event(time: now, kind: kind, message: envelope.id)
-    recent?.append((event, envelope.line))
-    let isOfHead = event.message < headSize.messages
-    if isOfHead, stream != nil {
-      stream?.note(event)
-    } else if !isHeadFull {
-      head.events.append(event)
-    } else if isOfHead || event.message >= tailStart {
-      current.events.append(event)
+    let (id, stamp) = (envelope.id, stamp(kind, of: envelope, at: now))
+    if id < head.count {
+      head[id].note(stamp)
+    } else if id < headSize.messages {
+      stream?.note(stamp, of: id)
+    } else if id >= tailStart {
+      tail[id - tailStart].note(stamp)
     }
   }
 
-  /// Discards the previous segment and begins a new one.
-  private mutating func startSegment() {
-    for entry in previous.messages { omitted.add(entry.kind) }
-    // Events of the first messages may come later; keep them.
-    head.events += previous.events.filter { $0.message < headSize.messages }
-    let kept = tailStart
-    current.events.removeAll { $0.message >= headSize.messages && $0.message < kept }
-    previous = current
-    current = Segment()
+  private mutating func stamp(_ kind: Kind, of envelope: Network.Envelope, at now: Instant) -> Stamp {
+    recent?.append((Event(time: now, kind: kind, message: envelope.id), envelope.line))
+    eventCount += 1
+    return Stamp(time: now, number: eventCount, kind: kind)
   }
 }

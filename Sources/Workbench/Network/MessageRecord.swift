@@ -56,43 +56,6 @@ public struct MessageRecord: Hashable, Sendable {
     case .dropped(let reason): dropped.append(.init(time: time, reason: reason))
     }
   }
-
-  /// Counts the record's times from `origin`.
-  mutating func shift(to origin: Instant) {
-    func shift(_ time: inout Instant) { time = Instant(nanoseconds: (time - origin).nanoseconds) }
-    shift(&sent)
-    for index in received.indices { shift(&received[index]) }
-    for index in dropped.indices { shift(&dropped[index].time) }
-  }
-}
-
-// MARK: - From the journal
-
-extension Journal {
-  /// The records of the messages in memory, in the order of sending. Each is made when it is read. Times
-  /// count from `origin`.
-  ///
-  /// - Complexity: O(events) for the call, then O(1) per record.
-  public func records(since origin: Instant) -> some Sequence<MessageRecord> {
-    let events = events
-    let eventsOfMessage = Groups(count: keptCount, events.enumerated().map { ($1.message, $0) })
-    let rest = recordsLeftInStream(since: origin)
-    return (0..<rest.count + keptCount).lazy.map { number in
-      guard number >= rest.count else { return rest[number] }
-      let index = number - rest.count
-      let entry = entry(at: index)
-      let kind = entry.kind
-      var record = MessageRecord(
-        id: entry.id, sent: origin, source: kind.source, destination: kind.destination, type: kind.type,
-        text: entry.text)
-      record.isFromOldState = entry.isFromOldState
-      for event in eventsOfMessage[index] {
-        record.note(events[Int(event)].kind, at: events[Int(event)].time)
-      }
-      record.shift(to: origin)
-      return record
-    }
-  }
 }
 
 // MARK: - As JSON
