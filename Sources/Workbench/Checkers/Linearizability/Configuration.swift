@@ -31,3 +31,67 @@ enum SearchMove: Equatable {
   /// An operation of unknown outcome, of this kind.
   case effect(kind: Int)
 }
+
+/// The steps that a search has taken, each after an earlier one.
+struct SearchTree {
+  struct Step {
+    /// The number of the step before; -1 for none.
+    var parent: Int32
+    var move: SearchMove
+
+    /// The step to the first configuration. Its move means nothing.
+    static let first = Step(parent: -1, move: .hiddenWrite)
+  }
+
+  enum Outcome {
+    /// These moves lead to the end of the trace.
+    case end([SearchMove])
+    /// No path leads past the completion at this position.
+    case impossible(position: Int)
+    /// More configurations than the limit, or too many comparisons of them, or a narrow search has failed.
+    case undecided
+  }
+
+  /// The number of comparisons between configurations that cost as much as one configuration.
+  static let comparisonsPerStep = 4
+
+  private var steps: [Step] = []
+
+  /// Returns the step's number, from 0.
+  mutating func add(_ step: Step) -> Int32 {
+    steps.append(step)
+    return Int32(steps.count - 1)
+  }
+
+  /// The moves from the first configuration up to a step.
+  func path(to last: Int) -> [SearchMove] {
+    sequence(first: steps[last]) { $0.parent < 0 ? nil : steps[Int($0.parent)] }.dropLast().map(\.move)
+      .reversed()
+  }
+}
+
+extension TraceCursor {
+  /// The parts in which two configurations must agree for one to make the other superfluous.
+  struct RivalKey: Hashable {
+    var position: Int
+    var value: Int32
+    var doneSwaps: Slots
+  }
+
+  func key(of configuration: Configuration<Slots>) -> RivalKey {
+    RivalKey(
+      position: configuration.position, value: configuration.value,
+      doneSwaps: configuration.done.intersection(swappers))
+  }
+
+  /// Whether `a` can do all that `b` can. Their keys are equal.
+  func covers(
+    _ a: Configuration<Slots>, _ b: Configuration<Slots>, _ uses: EffectUses
+  ) -> Bool {
+    // More reads done are better; a write that is hidden may still count as done or as not done.
+    guard b.done.intersection(readers).subtracting(a.done).isEmpty else { return false }
+    let differing = a.done.symmetricDifference(b.done).union(b.hidden).intersection(writers)
+    guard differing.subtracting(a.hidden).isEmpty else { return false }
+    return uses.leaves(a.uses, asMuchAs: b.uses)
+  }
+}

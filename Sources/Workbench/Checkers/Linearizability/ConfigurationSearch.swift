@@ -11,7 +11,6 @@
 ///   took effect then or will later, so pending writes do not multiply configurations.
 /// - Operations of unknown outcome take effect only if a pending operation observes it, and count by kind;
 ///   see ``IndefiniteEffects``.
-///   see ``IndefiniteEffects``.
 ///
 /// The search is depth first: a history that has a linearization is decided on the way to it. The problem is
 /// NP-complete (Gibbons and Korach, "Testing shared memories", 1997), so the number of configurations is
@@ -20,32 +19,18 @@
 /// - Complexity: O(operations × concurrency) if few operations overlap; exponential in the number of
 ///   different compare-and-sets that overlap, and of indefinite operations that are needed.
 struct ConfigurationSearch<Slots: SlotSet> {
-  /// A configuration that was reached, and how.
-  struct Node {
-    var configuration: Configuration<Slots>
-    /// The node before; -1 for the first.
-    var parent: Int32
-    var move: SearchMove
-  }
-
-  enum Outcome: Equatable {
-    /// The node at the end of a linearization.
-    case linearizable(Int)
-    /// No linearization gets past the completion at this position.
-    case impossible(position: Int)
-    /// More configurations than the limit, or too many comparisons of them.
-    case undecided
-  }
-
   var cursor: TraceCursor<Slots>
   var uses: EffectUses
-  private(set) var nodes: [Node] = []
+  private(set) var tree = SearchTree()
+  /// By step: the configuration that it reached.
+  private(set) var reached: [Configuration<Slots>] = []
   /// Steps to take, the next one last.
-  private var agenda: [(node: Int32, move: SearchMove)] = []
-  private var visited = VisitedConfigurations<Slots>()
+  private var agenda: [SearchTree.Step] = []
+  /// By key: the last step to a configuration with it. By step: the one before with the same key; -1 for none.
+  private var last: [TraceCursor<Slots>.RivalKey: Int32] = [:]
+  private var previous: [Int32] = []
+  private var comparisons = 0
   private let limit: Int
-  /// The number of comparisons between configurations that cost as much as one configuration.
-  static var comparisonsPerNode: Int { 4 }
   let slotCount: Int
 
   /// A search that gives up after this number of configurations.
@@ -56,50 +41,44 @@ struct ConfigurationSearch<Slots: SlotSet> {
     self.limit = limit
   }
 
-  mutating func run() -> Outcome {
+  mutating func run() -> SearchTree.Outcome {
     let start = cursor.start(slotCount: slotCount)
-    if start.position == cursor.trace.events.count {
-      nodes.append(Node(configuration: start, parent: -1, move: .hiddenWrite))
-      return .linearizable(0)
-    }
-    visit(start, from: -1, by: .hiddenWrite)
+    if start.position == cursor.trace.events.count { return .end([]) }
+    visit(start, by: .first)
     var furthest = start.position
-    while let (parent, move) = agenda.popLast() {
-      guard nodes.count < limit, visited.comparisons < Self.comparisonsPerNode * limit else {
+    while let step = agenda.popLast() {
+      guard reached.count < limit, comparisons < SearchTree.comparisonsPerStep * limit else {
         return .undecided
       }
-      cursor.move(to: nodes[Int(parent)].configuration.position)
-      var configuration = nodes[Int(parent)].configuration
-      cursor.take(move, &configuration, &uses)
+      var configuration = reached[Int(step.parent)]
+      cursor.move(to: configuration.position)
+      cursor.take(step.move, &configuration, &uses)
       cursor.proceed(&configuration)
       furthest = max(furthest, configuration.position)
       if configuration.position == cursor.trace.events.count {
-        nodes.append(Node(configuration: configuration, parent: parent, move: move))
-        return .linearizable(nodes.count - 1)
+        return .end(tree.path(to: Int(step.parent)) + [step.move])
       }
-      visit(configuration, from: parent, by: move)
+      visit(configuration, by: step)
     }
     return .impossible(position: furthest)
   }
 
-  /// The steps on the way to a node, from the start.
-  func path(to node: Int) -> [SearchMove] {
-    var path: [SearchMove] = []
-    var node = node
-    while nodes[node].parent >= 0 {
-      path.append(nodes[node].move)
-      node = Int(nodes[node].parent)
+  /// Puts the moves from a configuration on the agenda, unless a visited one can do everything that it can.
+  private mutating func visit(_ configuration: Configuration<Slots>, by step: SearchTree.Step) {
+    let key = cursor.key(of: configuration)
+    let newest = last[key] ?? -1
+    var rival = newest
+    while rival >= 0 {
+      comparisons += 1
+      if cursor.covers(reached[Int(rival)], configuration, uses) { return }
+      rival = previous[Int(rival)]
     }
-    return path.reversed()
-  }
-
-  private mutating func visit(_ configuration: Configuration<Slots>, from parent: Int32, by move: SearchMove)
-  {
-    guard visited.insert(configuration, cursor, uses, nodes) else { return }
-    nodes.append(Node(configuration: configuration, parent: parent, move: move))
-    let node = Int32(nodes.count - 1)
+    let number = tree.add(step)
+    reached.append(configuration)
+    previous.append(newest)
+    last[key] = number
     let first = agenda.count
-    cursor.moves(from: configuration, uses) { agenda.append((node, $0)) }
+    cursor.moves(from: configuration, uses) { agenda.append(SearchTree.Step(parent: number, move: $0)) }
     agenda[first...].reverse()
   }
 }

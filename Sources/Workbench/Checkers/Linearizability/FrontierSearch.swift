@@ -25,44 +25,22 @@ struct FrontierSearch<Slots: SlotSet> {
   private struct Arrival {
     var configuration: Configuration<Slots>
     /// The step that led there.
-    var step: Step
+    var step: SearchTree.Step
     /// The number of operations of unknown outcome that were used, of all kinds.
     var useCount: Int
   }
 
-  /// A step on the way to a configuration.
-  private struct Step {
-    /// The step before; -1 for none.
-    var parent: Int32
-    var move: SearchMove
-  }
-
-  enum Outcome: Equatable {
-    /// The end of the trace was reached by this step, with the fewest uses.
-    case end(step: Int)
-    /// No path leads past the completion at this position.
-    case impossible(position: Int)
-    /// More configurations than the limit, or too many comparisons of them, or a narrow search has failed.
-    case undecided
-  }
-
-  private struct Key: Hashable {
-    var value: Int32
-    var doneSwaps: Slots
-  }
-
   private var cursor: TraceCursor<Slots>
   private var uses: EffectUses
-  private var steps: [Step] = []
+  private var tree = SearchTree()
   /// The number of configurations reached, with repetitions.
   private(set) var count = 0
   /// By position: the configurations reached there.
   private var arrivals: [[Arrival]]
   /// The configurations reached at the current completion; nil for those that others make superfluous.
   private var frontier: [(arrival: Arrival, step: Int32)?] = []
-  /// By the parts in which two configurations must agree for one to make the other superfluous: indices in
-  /// `frontier`.
-  private var rivals: [Key: [Int]] = [:]
+  /// Indices in `frontier`.
+  private var rivals: [TraceCursor<Slots>.RivalKey: [Int]] = [:]
   /// The number of comparisons of configurations.
   private var comparisons = 0
   private let slotCount: Int
@@ -81,25 +59,26 @@ struct FrontierSearch<Slots: SlotSet> {
     self.limit = limit
   }
 
-  /// Searches from the beginning of the trace.
-  mutating func run() -> Outcome {
+  /// Searches from the beginning of the trace. A path to its end has the fewest uses.
+  mutating func run() -> SearchTree.Outcome {
     let start = cursor.start(slotCount: slotCount)
-    reach(Arrival(configuration: start, step: Step(parent: -1, move: .hiddenWrite), useCount: 0))
+    reach(Arrival(configuration: start, step: .first, useCount: 0))
     var furthest = start.position
     for position in start.position..<arrivals.count where !arrivals[position].isEmpty {
       guard !isExhausted else { return .undecided }
       cursor.move(to: position)
       enter(position)
-      if position == cursor.trace.events.count { return .end(step: best()) }
+      if position == cursor.trace.events.count { return .end(tree.path(to: best())) }
       furthest = position
       extend(position)
     }
-    return isNarrowed ? .undecided : .impossible(position: furthest)
+    // The limit may have cut the last extension short.
+    return isNarrowed || isExhausted ? .undecided : .impossible(position: furthest)
   }
 
   /// A narrow search compares each configuration with few others.
   private var isExhausted: Bool {
-    count >= limit || width == .max && comparisons >= ConfigurationSearch<Slots>.comparisonsPerNode * limit
+    count >= limit || width == .max && comparisons >= SearchTree.comparisonsPerStep * limit
   }
 
   /// Makes the configurations reached at a position the frontier.
@@ -144,7 +123,7 @@ struct FrontierSearch<Slots: SlotSet> {
       cursor.moves(from: parent.configuration, uses) { moves.append($0) }
       for move in moves {
         var next = parent
-        next.step = Step(parent: step, move: move)
+        next.step = SearchTree.Step(parent: step, move: move)
         if case .effect = move { next.useCount += 1 }
         guard next.useCount <= useLimit else { continue }
         cursor.take(move, &next.configuration, &uses)
@@ -165,8 +144,7 @@ struct FrontierSearch<Slots: SlotSet> {
   private mutating func admit(_ arrival: Arrival) {
     count += 1
     let configuration = arrival.configuration
-    let key = Key(
-      value: configuration.value, doneSwaps: configuration.done.intersection(cursor.swappers))
+    let key = cursor.key(of: configuration)
     var places = rivals[key] ?? []
     for (index, place) in places.enumerated().reversed() {
       guard let rival = frontier[place]?.arrival else { continue }
@@ -181,18 +159,6 @@ struct FrontierSearch<Slots: SlotSet> {
     }
     places.append(frontier.count)
     rivals[key] = places
-    frontier.append((arrival, Int32(steps.count)))
-    steps.append(arrival.step)
-  }
-
-  /// The path that ends with a step, without the initial one.
-  func path(to step: Int) -> [SearchMove] {
-    var path: [SearchMove] = []
-    var step = step
-    while steps[step].parent >= 0 {
-      path.append(steps[step].move)
-      step = Int(steps[step].parent)
-    }
-    return path.reversed()
+    frontier.append((arrival, tree.add(arrival.step)))
   }
 }

@@ -64,7 +64,7 @@ struct LinearizationSearch<Slots: SlotSet> {
       for width in Self.narrowWidths {
         var narrow = FrontierSearch(cursor, slotCount: slotCount, limit: limit, width: width)
         switch narrow.run() {
-        case .end(let step): return .linearizable(narrow.path(to: step))
+        case .end(let path): return .linearizable(path)
         case .impossible(let position): return .impossible(position: position)
         case .undecided: break
         }
@@ -78,13 +78,13 @@ struct LinearizationSearch<Slots: SlotSet> {
   private func searchInDepth(_ cursor: TraceCursor<Slots>, _ limit: Int) -> Outcome {
     var search = ConfigurationSearch(cursor, slotCount: slotCount, limit: limit)
     switch search.run() {
-    case .linearizable(let node): return .linearizable(search.path(to: node))
+    case .end(let path): return .linearizable(path)
     case .impossible(let position): return .exhausted(search, position: position)
     case .undecided:
-      let furthest = search.nodes.indices.max {
-        search.nodes[$0].configuration.position < search.nodes[$1].configuration.position
+      let furthest = search.reached.indices.max {
+        search.reached[$0].position < search.reached[$1].position
       }
-      return .undecided(furthest.map { search.path(to: $0) } ?? [])
+      return .undecided(furthest.map { search.tree.path(to: $0) } ?? [])
     }
   }
 
@@ -99,8 +99,7 @@ struct LinearizationSearch<Slots: SlotSet> {
       switch search.run() {
       case .undecided: return nil
       case .impossible(let position): return .impossible(position: position)
-      case .end(let step):
-        let path = search.path(to: step)
+      case .end(let path):
         let overused = start.overusedKinds(on: path, slotCount: slotCount)
         if overused.isEmpty { return .linearizable(path) }
         for kind in overused { cursor.isCounted[kind] = true }

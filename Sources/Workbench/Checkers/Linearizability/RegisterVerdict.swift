@@ -62,13 +62,13 @@ struct UnplaceableOperation: Equatable {
 extension ConfigurationSearch {
   /// The failure at the completion at this position, which no configuration gets past.
   func failure(at position: Int) -> UnplaceableOperation {
-    let reached = nodes.indices.filter { nodes[$0].configuration.position == position }
+    let steps = reached.indices.filter { reached[$0].position == position }
     var order = LinearizationOrder(cursor, slotCount)
-    order.follow(path(to: reached[0]))
+    order.follow(tree.path(to: steps[0]))
     var cursor = cursor
     cursor.move(to: position)
     let (values, isIncomplete) = cursor.possibleValues(
-      from: reached.map { nodes[$0].configuration }, uses)
+      from: steps.map { reached[$0] }, uses)
     return UnplaceableOperation(
       operation: cursor.trace.events[position].operation, order: order.operations, values: values,
       areValuesIncomplete: isIncomplete)
