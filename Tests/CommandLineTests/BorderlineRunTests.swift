@@ -62,6 +62,17 @@ import Testing
     #expect(end.text.contains(/undecided \d+: not run: .* has no node n1/), "\(end.text)")
   }
 
+  @Test(arguments: [
+    ("-w echo", #""echo""#), ("-w txn-rw-register", "read-committed"),
+    ("-w lin-kv --concurrency 2 --nemesis kill --nemesis-interval 0.2", "--data-dir"),
+  ])
+  func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) async throws {
+    let words = "--node-count 1 --rate 50 --time-limit 2 --seed 1 " + flags
+    let run = try WorkbenchRun(words.split(separator: " ").map(String.init))
+    #expect([0, 2].contains(try await run.exitCode()), "\(run.output) \(run.errors)")
+    #expect(run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
+  }
+
   @Test func aRunNamesTheExecutablesThatItDependsOn() throws {
     let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
     #expect(end.text.contains(/\ndepends on: the versions of \/.* bytes\)/), "\(end.text)")

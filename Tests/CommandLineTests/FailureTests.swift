@@ -104,7 +104,8 @@ import Testing
   private static let echo = ["-w", "echo", "--bin", Files.node("echo")]
 
   @Test(arguments: [
-    ["-w", "echo"],
+    [],
+    ["-w", "echo", "no-flag-of-the-node"],
     ["-w", "no-such-workload", "--bin", Files.node("echo")],
     ["-w", "echo", "--bin", "/no/such/program"],
     ["-w", "echo", "--bin", Files.node("node")],

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyCheckers
 import EddyEventLoop
 import EddyNode
 import EddyProcess
@@ -41,6 +42,7 @@ struct TestCommand: ParsableCommand {
 
       Every flag of 'maelstrom test' is accepted. --leave-db-running, --logging-json and the flags for SSH do nothing.
 
+        eddy test -w broadcast --time-limit 5
         eddy test -w echo --bin ./node --node-count 1 --time-limit 10
         eddy test -w broadcast --bin ./node --nemesis partition -- --node-flag
       """)
@@ -49,10 +51,10 @@ struct TestCommand: ParsableCommand {
     name: .customLong("bin"),
     help: ArgumentHelp(
       """
-      The program that each node runs. Names of nodes may stand before it, and the flag be given again for others: \
-      --bin n0,n1=./mine --bin n2=./theirs.
+      The program that each node runs. Default: eddy-node. Names of nodes may stand before it, and the flag be given \
+      again for others: --bin n0,n1=./mine --bin n2=./theirs.
       """, valueName: "path"))
-  var bins: [String]
+  var bins: [String] = []
 
   @OptionGroup var flags: RunFlags
 
@@ -89,12 +91,12 @@ struct TestCommand: ParsableCommand {
   var arguments: [String] = []
 
   func validate() throws {
-    let program = try findProgram()
     let plan = try flags.plan()
-    if let problem = program.problem(for: plan.options.nodes) {
+    try RunFlags.check(plan)
+    // The parser names unknown flags after this. Until then their values count as flags of Eddy's own nodes.
+    if !bins.isEmpty, let problem = try findProgram().problem(for: plan.options.nodes) {
       throw ValidationError("--bin: \(problem)")
     }
-    try RunFlags.check(plan)
     if let odd = env.first(where: { $0.hasPrefix("=") || !$0.contains("=") }) {
       throw ValidationError("--env \(odd): must be a name, =, and a value")
     }
@@ -109,6 +111,9 @@ struct TestCommand: ParsableCommand {
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     var options = try flags.plan().options
+    if flags.consistencyModels == nil, let models = try ownPromise(options)?.models {
+      options.consistencyModels = models
+    }
     if flags.workload == nil, HostProgram.workloads.isEmpty {
       console.print("No --workload is given; using \(options.workload).")
     }
@@ -140,7 +145,8 @@ struct TestCommand: ParsableCommand {
     let conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: directory, console: console, store: store,
       facts: facts,
-      command: command(seed: options.seed), isCheckedForDefault: flags.consistencyModels == nil,
+      command: command(seed: options.seed), notes: try notes(on: options),
+      isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageFile()),
       history: directory.makeHistoryStream())
     defer {
@@ -151,7 +157,8 @@ struct TestCommand: ParsableCommand {
 
   /// Names the flag without which Eddy's own durable nodes forget everything when they are killed; nil if none is missing.
   private func noteOnMissingDisk(_ program: Program, _ plan: SimulationPlan) -> String? {
-    guard plan.kills, program.path.split(separator: "/").last == "eddy-node", let workload = arguments.first,
+    guard plan.kills, !bins.isEmpty, program.path.split(separator: "/").last == "eddy-node",
+      let workload = arguments.first,
       !arguments.contains(where: { $0.hasPrefix("--data-dir") }),
       let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable
     else { return nil }
@@ -172,7 +179,43 @@ struct TestCommand: ParsableCommand {
     return ([HostProgram.name] + words.map(\.shellQuoted)).joined(separator: " ")
   }
 
+  /// What Eddy's own nodes promise; nil if other programs run.
+  private func ownPromise(_ options: TestOptions) throws -> NodePromise? {
+    guard bins.isEmpty else { return nil }
+    guard HostProgram.workloads.isEmpty, flags.workload != nil else {
+      throw ValidationError(
+        "name the nodes' program with --bin"
+          + (HostProgram.workloads.isEmpty ? ", or a workload of eddy-node with -w" : ""))
+    }
+    do { return try HandlerRegistry.flags(options.workload, arguments: arguments)?.promise } catch {
+      throw ValidationError("the nodes' flags: \(error)")
+    }
+  }
+
+  /// Notes on what the run demands beyond the promises of Eddy's own nodes.
+  private func notes(on options: TestOptions) throws -> [String] {
+    var plan = SimulationPlan(options)
+    plan.giveDisks()
+    return try ownPromise(options)?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
+  }
+
+  /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.
+  private func ownProgram() throws -> Program {
+    let plan = try flags.plan()
+    let needsDisk = try ownPromise(plan.options)?.isDurable == true && plan.kills
+    let words =
+      [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
+    let folder = try FileSystem.realPath("/proc/self/exe").split(separator: "/").dropLast().joined(
+      separator: "/")
+    for path in ["/\(folder)/eddy-node", "eddy-node"] {
+      if let program = try? Program(path: path, arguments: words) { return program }
+    }
+    throw FileProblem(
+      "eddy-node is neither in /\(folder) nor on PATH; build it with 'make build', or give --bin")
+  }
+
   private func findProgram() throws -> Program {
+    if bins.isEmpty { return try ownProgram() }
     do {
       return try Program(ofNodes: bins, arguments: arguments)
     } catch {
