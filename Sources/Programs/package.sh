@@ -17,9 +17,11 @@ documents="$root/usr/share/doc/eddy"
 mkdir -p "$documents"
 cp LICENSE "$documents/copyright"
 cp README.md CHANGELOG.md "$documents"
-git ls-files Examples/Nodes Examples/Python Examples/Servers Examples/Wrong | while read -r file; do
+git ls-files Examples/BuggyNodes Examples/Nodes Examples/Python Examples/Servers | while read -r file; do
   install -D -m "$([ -x "$file" ] && echo 755 || echo 644)" "$file" "$documents/examples/${file#Examples/}"
 done
+# Stored commands name the folder so.
+ln -s BuggyNodes "$documents/examples/Wrong"
 
 cat >"$root/DEBIAN/control" <<END
 Package: eddy

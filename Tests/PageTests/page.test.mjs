@@ -166,7 +166,7 @@ test("of many nodes the page says which are in view, and shows the others", { sk
 });
 
 test("a fault that the account names stands out", { skip }, async () => {
-  const page = await open(simulate("broadcast", "--bin", join(root, "Examples/Python/flood.py"), "--node-count", "3", "--rate", "3",
+  const page = await open(simulate("broadcast", "--bin", join(root, "Examples/BuggyNodes/flood.py"), "--node-count", "3", "--rate", "3",
     "--time-limit", "2", "--latency", "100", "--nemesis", "partition", "--partitions", "one", "--nemesis-interval", "2"));
   assert.deepEqual(await page.value(`Array.from(${explorer}.named)`), [0]);
   const outlined = `${explorer}.svg().includes('stroke-width="3"')`;
