@@ -35,6 +35,7 @@ def measure_broadcast(results):
         "messages per operation", "median", "longest", "at most", "reached")
     for name, node_flags, most, median, longest in [
         ("3d, `--window 400`", [], 1.1, 400, 600),
+        ("3d, `--window 375`", ["--window", 375], 1.1, 400, 600),
         ("3e, `--window 1550`", ["--window", 1550], 0.4, 1000, 2000),
         ("`--direct`", ["--direct"], 13, 110, 120),
     ]:
@@ -42,7 +43,7 @@ def measure_broadcast(results):
             cost = broadcast(SEEDS, node_flags, receivers=receivers)
             results.row(
                 name, receivers, f"{cost.messages_per_operation:.2f} ({cost.least:.2f} to {cost.most:.2f})",
-                f"{cost.median:.0f} ms", f"{cost.longest:,} ms",
+                f"{cost.median:,.0f} ms", f"{cost.longest:,} ms",
                 f"{most}, {median:,} ms, {longest:,} ms",
                 verdict((cost.messages_per_operation, most), (cost.median, median), (cost.longest, longest)))
 
@@ -95,6 +96,30 @@ def measure_others(results):
         results.row(name, spread(costs), f"{availability:.4g}", most, verdict((statistics.mean(costs), most)))
 
 
+def measure_consensus(results):
+    results.table(
+        "Consensus: 3 nodes, no latency", "workload", "clients per node", "operations per second", "seconds", "faults",
+        "messages per operation", "fraction that succeeds", "median latency of `write` or `txn`")
+    for workload, function, clients, rate, seconds, faults in [
+        ("lin-kv", "write", 4, 30, 60, {}),
+        ("lin-kv", "write", 4, 30, 60, {"nemesis": "partition"}),
+        ("lin-kv", "write", 4, 100, 30, {}),
+        ("lin-kv", "write", 2, 100, 30, {}),
+        ("txn-list-append", "txn", 1, 100, 30, {}),
+        ("txn-list-append", "txn", 4, 100, 30, {}),
+        ("txn-list-append", "txn", 10, 100, 30, {}),
+    ]:
+        runs = [
+            simulate(workload, seed, node_count=3, concurrency=f"{clients}n", rate=rate, time_limit=seconds, **faults)
+            for seed in SEEDS
+        ]
+        latency = statistics.median(run.results["perf"]["latencies"][function]["ok"]["quantiles"]["0.5"] for run in runs)
+        results.row(
+            workload, clients, rate, seconds, faults.get("nemesis", "none"),
+            spread([run.messages_per_operation for run in runs]),
+            spread([run.results["availability"]["ok-fraction"] for run in runs]), f"{latency:.0f} ms")
+
+
 def main():
     results = Results()
     results.say("# Results of `make figures`\n")
@@ -105,6 +130,7 @@ def main():
     measure_broadcast(results)
     measure_partitions(results)
     measure_others(results)
+    measure_consensus(results)
     MARKDOWN.write_text("\n".join(results.lines) + "\n")
 
 
