@@ -7,11 +7,9 @@ import Testing
   private static let documents =
     ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"]
     + [
-      "adding", "design", "figures", "grading", "hardening", "parity", "protocols", "reading-a-run",
-      "servers",
-      "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast",
-      "tutorial/4-faults",
-      "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
+      "adding", "commands", "design", "figures", "grading", "hardening", "parity", "protocols",
+      "reading-a-run", "servers", "swift", "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast",
+      "tutorial/4-faults", "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
     ].map {
       "docs/\($0).md"
     }
@@ -19,6 +17,12 @@ import Testing
   /// The code blocks of README in a language.
   private func blocks(_ language: String) throws -> [String] {
     try SourceTree.text("README.md").components(between: "```\(language)\n", and: "```")
+  }
+
+  @Test func theReadmeHasAtMost150LinesOfOrdinaryLength() throws {
+    let lines = try SourceTree.text("README.md").components(separatedBy: "\n").dropLast()
+    #expect(lines.count <= 150)
+    #expect(lines.filter { $0.count > 150 } == [])
   }
 
   @Test func theExampleNodeIsTheOneThatIsBuilt() throws {
@@ -31,7 +35,8 @@ import Testing
     // In blocks of commands and, between backquotes, in sentences and tables.
     let shown = try SourceTree.text(document).matches(
       of: /(?:^|`)make ([a-z0-9-]+)/.anchorsMatchLineEndings())
-    #expect(document != "README.md" || shown.count >= 10)
+    #expect(document != "README.md" || shown.count >= 2)
+    #expect(document != "docs/commands.md" || shown.count >= 10)
     #expect(shown.map(\.1).filter { !makefile.contains("\n\($0):") } == [])
   }
 
@@ -53,7 +58,6 @@ import Testing
     #expect(missing == [])
   }
 
-  /// The documents of `docs` are those that are tested here, and each is found from another one.
   /// What the programs print, and what the changelog calls the newest release.
   @Test func theVersionIsThatOfTheChangelog() throws {
     let source = try SourceTree.text("Sources/Node/EddyVersion.swift")
@@ -62,6 +66,7 @@ import Testing
     #expect(version == released)
   }
 
+  /// The documents of `docs` are those that are tested here, and each is found from another one.
   @Test func everyDocumentIsLinked() throws {
     let names = try ["docs/", "docs/tutorial/"].flatMap { folder in
       try SourceTree.names(in: folder).filter { $0.hasSuffix(".md") }.map { folder + $0 }
@@ -140,9 +145,11 @@ import Testing
   }
 
   @Test func everyModuleIsInTheLayout() throws {
-    let readme = try SourceTree.text("README.md")
-    let folders = try SourceTree.names(in: "Sources") + SourceTree.modules()
-    #expect(folders.map { $0.split(separator: "/").last! }.filter { !readme.contains(" \($0)/") } == [])
+    let design = try SourceTree.text("docs/design.md")
+    let missing = try SourceTree.modules().filter {
+      !design.contains("\n| `\($0)`") && !design.contains("\n| `\($0)/")
+    }
+    #expect(missing == [])
   }
 }
 
