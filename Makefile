@@ -153,7 +153,12 @@ transcripts: test-build
 ## tutorial: does what docs/tutorial says, and compares the output; UPDATE=--update writes it anew
 .PHONY: tutorial
 tutorial: build
-	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/CommandLineTests/tutorial.py $(UPDATE)
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/Documents/tutorial.py $(UPDATE)
+
+## doc-tests: runs the commands of the other documents, or of DOCUMENTS, and checks exit codes and quoted output
+.PHONY: doc-tests
+doc-tests: build
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/Documents/commands.py $(DOCUMENTS)
 
 ## simulate: ten thousand swarm seeds of every workload
 SEEDS = 1..10000

@@ -5,58 +5,44 @@ A block ```python NAME is a program, ```sh are commands, and a block without a l
 […] stands for any text. All chapters share a folder. With --update, the documents get what the commands print now.
 """
 import os
-import pathlib
 import re
-import subprocess
 import sys
 import tempfile
 import textwrap
+from pathlib import Path
 
-CHAPTERS = pathlib.Path(__file__).resolve().parents[2] / "docs" / "tutorial"
-BLOCK = re.compile(r"^```([^\n]*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+from documents import BLOCK, GAP, ROOT, is_whole, run
+
+CHAPTERS = ROOT / "docs" / "tutorial"
 # What differs from run to run, or from machine to machine.
 VOLATILE = re.compile(r"((replay|digest|Page|depends on|reproducible|Seed|seed \d+): |Its log |$)")
-PROGRESS = re.compile(r"^(shrinking: |running, |starting |finished · |Repeating |[\d.]+ s of virtual).*\n", re.MULTILINE)
 WIDTH = 118
 
 
-def run(commands, folder):
-    done = subprocess.run(
-        ["sh", "-c", commands], cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        text=True, check=False)
-    return PROGRESS.sub("", done.stdout)
-
-
-def shorten(output):
+def shorten(output: str) -> str:
     """The output as a document shows it."""
-    lines = []
+    lines: list[str] = []
     for line in output.splitlines():
         if not VOLATILE.match(line):
             indent = " " * (len(line) - len(line.lstrip()))
             lines += textwrap.wrap(
                 line, WIDTH, subsequent_indent=indent + "  ", break_long_words=False, break_on_hyphens=False)
-        elif lines[-1:] != ["[…]"]:
-            lines.append("[…]")
+        elif lines[-1:] != [GAP]:
+            lines.append(GAP)
     return "\n".join(lines) + "\n"
 
 
-def matches(expected, output):
-    """Whether a document shows an output, however its lines are broken."""
-    parts = (r"\s+".join(re.escape(word) for word in part.split()) for part in expected.split("[…]"))
-    return re.fullmatch(r"\s*" + r"\s*.*\s*".join(parts) + r"\s*", output, re.DOTALL) is not None
-
-
-def check(text, folder, update):
+def check(text: str, folder: Path, update: bool) -> tuple[str, list[str]]:
     """Returns the chapter's text, updated, and what differs from it."""
     output, parts, place, faults = None, [], 0, []
     for block in BLOCK.finditer(text):
         language, body = block[1], block[2]
         if language.startswith("python "):
-            pathlib.Path(folder, language.removeprefix("python ")).write_text(body)
+            Path(folder, language.removeprefix("python ")).write_text(body)
         elif language == "sh":
-            output = run(body, folder)
+            output = run(body, folder).output
         elif language == "" and output is not None:
-            if not matches(body, output):
+            if not is_whole(body, output):
                 faults.append(f"It says:\n{body}\nand the commands print:\n{output}")
                 if update:
                     parts += [text[place:block.start(2)], shorten(output)]
@@ -65,12 +51,12 @@ def check(text, folder, update):
     return "".join(parts) + text[place:], faults
 
 
-def main():
+def main() -> None:
     update = sys.argv[1:] == ["--update"]
     count = 0
     with tempfile.TemporaryDirectory() as folder:
         for chapter in sorted(CHAPTERS.glob("[0-9]*.md")):
-            text, faults = check(chapter.read_text(), folder, update)
+            text, faults = check(chapter.read_text(), Path(folder), update)
             if update:
                 chapter.write_text(text)
             for fault in faults:

@@ -1,0 +1,76 @@
+"""The rules of commands.py: which commands are skipped, how long ones are cut down, and how each must end."""
+import os
+import re
+import shutil
+import subprocess
+
+VALID, INVALID, UNKNOWN = 0, 1, 2
+
+# A command is run only if it begins so.
+KNOWN = re.compile(r"(eddy|parallel eddy|cd|chmod|cp|export|mkdir|rm -rf store|make maelstrom-\S+|\S+/test\.sh)(\s|$)")
+
+# Beginnings of commands that are never run, with the reason.
+NEVER = {
+    r"sudo ": "it changes the machine",
+    r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
+    r"make (build|test|doc-tests|tutorial|page-tests|examples|docs|lint|install|-k)( [A-Z]+=\S+)*$": ".ci/run makes the target",
+}
+
+# A word of a command, and the program or file that the command then needs.
+NEEDS = {
+    r"^parallel ": "parallel",
+    r" --hosts ": "/dev/net/tun",
+    r"/etcd\w*\.py": "etcd",
+    r"/redis\.py": "redis-sentinel",
+    r"/set\.py": "redis-server",
+    r"/zookeeper\.py": "/usr/share/java/zookeeper.jar",
+    r"/nats\.py": "nats-server",
+    r"/galera\.py": "mariadbd",
+    r"/ovsdb\.py": "ovsdb-server",
+    r"/postgresql\.py": "/usr/lib/postgresql",
+}
+# The faults of the stale read are fitted to this version.
+ETCD_VERSION = "3.4.23"
+
+# A document shows these programs only in runs that fail.
+BUGGY = re.compile(r"--bin \S*\b(BuggyNodes/\w+|Nodes/Python/counter)\.py")
+SEEDS = re.compile(r"--seeds (\d+)\.\.(\d+)")
+
+
+def reason_to_skip(command: str) -> str | None:
+    """Why a command cannot be run here; None if it can."""
+    for beginning, reason in NEVER.items():
+        if re.match(beginning, command):
+            return reason
+    for word, need in NEEDS.items():
+        if re.search(word, command) and not (os.access(need, os.R_OK) if need.startswith("/") else shutil.which(need)):
+            return f"it needs {need}"
+    if "/etcd_proxy.py" in command and ETCD_VERSION not in subprocess.getoutput("etcd --version"):
+        return f"it needs etcd {ETCD_VERSION}"
+    return None
+
+
+def cut_down(command: str) -> str:
+    """A shorter form of a command whose output is not quoted. It has all flags of the long one."""
+    if command.startswith("make "):
+        return f"{command} --assume-old=build MAELSTROM= TIME=3"
+    if BUGGY.search(command):
+        return SEEDS.sub(r"\g<0> --until-failure", command)
+    # Eddy's own nodes are fast, and each `--part` needs a seed.
+    count = 1 if "--bin" in command else 32
+    command = SEEDS.sub(lambda seeds: f"--seeds {seeds[1]}..{min(int(seeds[2]), int(seeds[1]) + count - 1)}", command)
+    # Faults at fixed times need the whole run.
+    return command if "--fault" in command else re.sub(r"--time-limit \d\d+", "--time-limit 5", command)
+
+
+def exit_codes(command: str, quoted: str | None) -> set[int]:
+    """The codes with which a command may end. A quoted verdict decides."""
+    for verdict, code in (r"^Invalid|\b[1-9]\d* failing", INVALID), (r"^Unknown", UNKNOWN), (r"^Valid|\b0 failing", VALID):
+        if re.search(verdict, quoted or "", re.MULTILINE):
+            return {code}
+    if BUGGY.search(command):
+        return {INVALID}
+    # What one seed shows of a server depends on its version, and in real time on the machine's load.
+    if "--bin Examples/Servers/" in command and "--seeds" in command or " --hosts " in command:
+        return {VALID, INVALID, UNKNOWN}
+    return {VALID}
