@@ -31,9 +31,12 @@ let runtime: [LinkerSetting] =
 /// graph of a package that depends on this one, and no module is hidden by a type of its own name.
 ///
 /// `Double.rounded()` and its like call libm, which nothing else links in a program without Foundation.
-func library(_ folder: String, in parent: String = "", _ dependencies: [Target.Dependency] = []) -> Target {
+func library(
+  _ folder: String, in parent: String = "", named name: String? = nil,
+  _ dependencies: [Target.Dependency] = []
+) -> Target {
   .target(
-    name: "Eddy" + folder, dependencies: dependencies, path: "Sources/" + parent + folder,
+    name: "Eddy" + (name ?? folder), dependencies: dependencies, path: "Sources/" + parent + folder,
     swiftSettings: strict,
     linkerSettings: [.linkedLibrary("m")])
 }
@@ -130,7 +133,7 @@ let package = Package(
         "EddySimulation", "EddyTiming", "EddyVirtualKernel",
       ]),
     // The scripts of its pages, as they are embedded: JavaScript in a C module.
-    .target(name: "CEddyPage", path: "Sources/Workbench/CPage", exclude: ["run", "store", "wrapper"]),
+    .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
     library(
       "Report", in: "Workbench/",
       ["CEddyPage", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
@@ -157,7 +160,7 @@ let package = Package(
       ]),
     // One import for whoever runs a workload of their own.
     library(
-      "Workbench", in: "Workbench/",
+      "Import", in: "Workbench/", named: "Workbench",
       [
         "EddyCheckers", "EddyEventLoop", "EddyHistory", "EddyNetwork", "EddyNode", "EddyProcessCluster",
         "EddyReport", "EddyRun", "EddySimulation", "EddyStore", "EddyTiming",
@@ -276,13 +279,11 @@ let package = Package(
       "CommandLineTests",
       [
         "EddyTool", "EddyCommandLine", "EddyNodeTool", "DurableNode", "EddyEventLoop", "EddyProcess",
-        "EddyDaemon",
-        "EddyProcessCluster",
-        "EddyCheckers",
+        "EddyDaemon", "EddyProcessCluster", "EddyCheckers", "EddyStore",
         "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
         "EddyNode", "EddyTiming",
       ],
-      exclude: ["Nodes", "tutorial.py"]),
+      exclude: ["Nodes"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11

@@ -106,7 +106,7 @@ import Testing
   @Test func aRunOfOursIsExplainedAnew() throws {
     let store = directory.appending(path: "explained").path
     let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Examples/Python/flood.py").path
+      .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
     let run = try eddy([
       "simulate", "-w", "broadcast", "--bin", flood, "--node-count", "3", "--rate", "3", "--time-limit", "2",
       "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,

@@ -56,7 +56,7 @@ import Testing
     }
     let mistakes = ["g-counter": "counter", "kafka": "kafka", "lin-kv": "linkv", "txn-list-append": "txn"]
     if let name = mistakes[workload] {
-      programs.append((.wrong, Self.root.appending(path: "Examples/Wrong/\(name).py").path))
+      programs.append((.wrong, Self.root.appending(path: "Examples/BuggyNodes/\(name).py").path))
     }
     let (promise, program) = pick(programs)
     var arguments = [

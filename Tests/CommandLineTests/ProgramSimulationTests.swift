@@ -203,7 +203,7 @@ import Testing
   @Test func aWrongProgramIsFoundAndReplayed() throws {
     defer { remove() }
     let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Examples/Python/flood.py").path
+      .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
     let sweep = try simulate(
       "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
       "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")

@@ -48,7 +48,7 @@ import Testing
       let wrong = zip(entries, operations).first { $0.text != $1.text }
       #expect(wrong == nil)
     }
-    #expect(history.clientOperations.count { $0.kind == .invoke } == history.invocationCount)
+    #expect(history.clientEntries.count { $0.kind == .invoke } == history.invocationCount)
   }
 
   /// Copies share the list of their operations until one of them grows.

@@ -90,7 +90,7 @@ extension Recording {
       latency: Latency(mean: 40, distribution: .exponential), faults: faults, nemesisInterval: .seconds(1),
       seed: seed)
     let run = TestRun(options, workload: BroadcastWorkload(options))
-    let cluster = SimulatedCluster(run) { _ in Broadcast() }
+    let cluster = SimulatedRun(run) { _ in Broadcast() }
     cluster.runToEnd()
     let results = Results(
       history: run.history, network: run.network.statistics, workload: SetFullChecker(add: "broadcast"))

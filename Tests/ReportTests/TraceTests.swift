@@ -35,7 +35,7 @@ struct TraceTests {
       workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3),
       rate: 200, latency: Latency(mean: latency), faults: [.partition], nemesisInterval: .seconds(1), seed: 7)
     let run = TestRun(options, workload: KafkaWorkload(options))
-    let cluster = SimulatedCluster(run) { _ in Kafka() }
+    let cluster = SimulatedRun(run) { _ in Kafka() }
     cluster.runToEnd()
     #expect(run.history.operations.contains { $0.function == "assign" })
     #expect(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))).isEmpty)

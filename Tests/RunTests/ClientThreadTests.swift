@@ -45,8 +45,8 @@ struct ClientThreadTests {
     let options = TestOptions(
       workload: "echo", nodes: ["n0"], concurrency: 4, timeLimit: .seconds(10), rate: 20)
     let run = TestRun(options, workload: EvenThreads(options))
-    SimulatedCluster(run) { _ in Echo() }.runToEnd()
-    let processes = run.history.clientOperations.filter { $0.kind == .invoke }.map(\.process)
+    SimulatedRun(run) { _ in Echo() }.runToEnd()
+    let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
     #expect(processes.count { $0 == .client(0) } == 5)
     #expect(processes.count { $0 == .client(2) } > 100)
     #expect(processes.allSatisfy { $0 == .client(0) || $0 == .client(2) })
@@ -56,7 +56,7 @@ struct ClientThreadTests {
     let options = TestOptions(
       workload: "echo", nodes: ["n0"], concurrency: 1, timeLimit: .seconds(10), rate: 20)
     let run = TestRun(options, workload: EvenThreads(options))
-    SimulatedCluster(run) { _ in Echo() }.runToEnd()
+    SimulatedRun(run) { _ in Echo() }.runToEnd()
     #expect(run.phase == .finished)
     #expect(run.progress.ok == 5)
   }
@@ -66,8 +66,8 @@ struct ClientThreadTests {
     let options = TestOptions(
       workload: "echo", nodes: ["n0"], concurrency: 4, timeLimit: .seconds(10), rate: 20)
     let run = TestRun(options, workload: EchoWorkload(options))
-    SimulatedCluster(run) { _ in Echo() }.runToEnd()
-    let processes = run.history.clientOperations.filter { $0.kind == .invoke }.map(\.process)
+    SimulatedRun(run) { _ in Echo() }.runToEnd()
+    let processes = run.history.clientEntries.filter { $0.kind == .invoke }.map(\.process)
     let turns = [0, 1, 2, 3, 0].map { Operation.Process.client($0) }
     #expect(processes.count > 100)
     for (index, process) in processes.enumerated() { #expect(process == turns[index % 5]) }

@@ -74,7 +74,7 @@ import Testing
       workload: "echo", nodes: TestOptions.nodeNames(1), timeLimit: .seconds(20), rate: 10,
       faults: [.blackout], nemesisInterval: .seconds(2))
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
-    SimulatedCluster(run) { _ in Parrot() }.runToEnd()
+    SimulatedRun(run) { _ in Parrot() }.runToEnd()
     #expect(run.phase == .finished)
 
     let faults = run.history.faults(FaultCodec(Fault.allCases + [.blackout]))
@@ -85,7 +85,7 @@ import Testing
       faults.contains { $0.start < instant && instant < $0.end ?? Instant(nanoseconds: .max) }
     }
     #expect(
-      run.history.clientOperations.allSatisfy { $0.kind != .ok || !isPaused($0.time) },
+      run.history.clientEntries.allSatisfy { $0.kind != .ok || !isPaused($0.time) },
       "no node answers meanwhile")
   }
 

@@ -35,12 +35,12 @@ import Testing
     options.keyCount = keyCount
     options.hasUniqueValues = hasUniqueValues
     let run = TestRun(options, workload: LinKVWorkload(options))
-    SimulatedCluster(run) { _ in Answering(silentEach: period) }.runToEnd()
+    SimulatedRun(run) { _ in Answering(silentEach: period) }.runToEnd()
     return run.history
   }
 
   private func invocations(_ history: History) -> [Operation] {
-    history.clientOperations.filter { $0.kind == .invoke }
+    history.clientEntries.filter { $0.kind == .invoke }
   }
 
   private func key(_ operation: Operation) -> Int {
@@ -56,7 +56,7 @@ import Testing
   @Test func eachValueIsWrittenOnceIfThatIsAskedFor() {
     let history = history(nodes: 2, concurrency: 4, seconds: 10, hasUniqueValues: true)
     var (written, known) = ([Int](), [Int: Set<Int>]())
-    for operation in history.clientOperations {
+    for operation in history.clientEntries {
       guard case .array(let pair)? = operation.value?.decoded(), case .integer(let key) = pair[0] else {
         continue
       }
@@ -131,7 +131,7 @@ import Testing
 
   @Test func anOperationWithoutAnAnswerTakesASecond() {
     let history = history(nodes: 1, concurrency: 2, silentEach: 1, seconds: 3)
-    let ends = history.clientOperations.filter { $0.kind != .invoke }
+    let ends = history.clientEntries.filter { $0.kind != .invoke }
     #expect(!ends.isEmpty)
     for end in ends {
       let start = history.invocation(of: end)?.time ?? .zero

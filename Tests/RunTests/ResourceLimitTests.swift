@@ -41,7 +41,7 @@ import Testing
     options.deliveryOrder = deliveryOrder
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits = limits
-    SimulatedCluster(run) { _ in makeHandler() }.runToEnd()
+    SimulatedRun(run) { _ in makeHandler() }.runToEnd()
     if case .failed(let failure) = run.phase { return (failure, run) }
     return (nil, run)
   }
@@ -79,7 +79,7 @@ import Testing
     let options = TestOptions(workload: "echo", nodes: ["n0", "n1", "n2"], latency: Latency(mean: 0))
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits = limits
-    SimulatedCluster(run) { _ in Storm() }.runToEnd()
+    SimulatedRun(run) { _ in Storm() }.runToEnd()
     guard case .failed(let failure) = run.phase else {
       Issue.record("the run ended as \(run.phase)")
       return
@@ -96,7 +96,7 @@ import Testing
     let options = TestOptions(workload: "echo", nodes: ["n0", "n1"], timeLimit: .seconds(2))
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits = limits
-    let cluster = SimulatedCluster(run) { _ in Chatterer() }
+    let cluster = SimulatedRun(run) { _ in Chatterer() }
     cluster.runToEnd()
     #expect(run.phase == .finished)
     for (node, log) in cluster.log.byNode(of: 2).enumerated() {

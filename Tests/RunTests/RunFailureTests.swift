@@ -101,7 +101,7 @@ struct RunFailureTests {
     let options = TestOptions(workload: "echo", nodes: ["n0", "n1"], latency: Latency(mean: 0))
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits.messagesPerInstant = 5_000
-    SimulatedCluster(run) { _ in Quarreller() }.runToEnd()
+    SimulatedRun(run) { _ in Quarreller() }.runToEnd()
     guard case .failed(let failure) = run.phase else {
       Issue.record("the run ended as \(run.phase)")
       return
@@ -114,7 +114,7 @@ struct RunFailureTests {
       workload: "echo", nodes: ["n0", "n1"], timeLimit: .seconds(2), latency: Latency(mean: 1))
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits.messagesPerInstant = 500
-    SimulatedCluster(run) { _ in Quarreller() }.runToEnd()
+    SimulatedRun(run) { _ in Quarreller() }.runToEnd()
     #expect(run.phase == .finished)
   }
 

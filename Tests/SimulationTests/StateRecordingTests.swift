@@ -44,10 +44,10 @@ import Testing
   private static func cluster(
     _ options: TestOptions, records: Bool = true, _ limit: (inout ResourceLimits) -> Void = { _ in },
     _ make: @escaping () -> any Handler
-  ) throws -> SimulatedCluster {
+  ) throws -> SimulatedRun {
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
     limit(&run.limits)
-    let cluster = SimulatedCluster(run, recordsStates: records) { _ in make() }
+    let cluster = SimulatedRun(run, recordsStates: records) { _ in make() }
     cluster.runToEnd()
     return cluster
   }
@@ -147,13 +147,13 @@ import Testing
 
   private static func run(
     operations: Int, _ work: Remembering.Work, faults: [Fault] = [], budget: Int = 4000
-  ) throws -> SimulatedCluster {
+  ) throws -> SimulatedRun {
     let options = TestOptions(
       workload: "echo", nodes: ["n0", "n1", "n2"], timeLimit: .seconds(operations / 100), rate: 100,
       faults: faults, nemesisInterval: .seconds(1), seed: 5)
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
     (run.limits.statesWritten, run.limits.statesWrittenPerStep) = (budget, 50)
-    let cluster = SimulatedCluster(run, recordsStates: true) { _ in Remembering(work) }
+    let cluster = SimulatedRun(run, recordsStates: true) { _ in Remembering(work) }
     cluster.runToEnd()
     return cluster
   }

@@ -29,7 +29,7 @@ import Testing
     let run = TestRun(options, workload: EchoWorkload(options))
     var conditions = Conditions()
     conditions.clockDrift = drift
-    SimulatedCluster(run, conditions: conditions) { _ in Clock(delay) }.runToEnd()
+    SimulatedRun(run, conditions: conditions) { _ in Clock(delay) }.runToEnd()
     return run
   }
 
@@ -79,7 +79,7 @@ import Testing
       nemesisInterval: .milliseconds(500))
     options.livenessBound = .seconds(1)
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
-    SimulatedCluster(run) { _ in Silent() }.runToEnd()
+    SimulatedRun(run) { _ in Silent() }.runToEnd()
     #expect(run.phase == .finished)
     #expect(LivenessChecker().check(run.history)?.validity == .invalid)
   }

@@ -62,7 +62,7 @@ import Testing
 
   @Test func aHistoryIsInItsFileAsItHappens() throws {
     let directory = try RunDirectory(store: store, workload: "echo", time: time)
-    let stream = directory.makeHistoryStream()
+    let stream = directory.makeHistoryWriter()
     var history = History()
     for index in 0..<3 {
       history.append(

@@ -22,7 +22,7 @@ import Testing
       workload: "broadcast", nodes: TestOptions.nodeNames(3), timeLimit: .seconds(3), rate: 20,
       latency: Latency(mean: 50), faults: [.partition, .kill], nemesisInterval: .milliseconds(600), seed: 3)
     let run = TestRun(options, workload: BroadcastWorkload(options))
-    let cluster = SimulatedCluster(run) { _ in TalkativeBroadcast() }
+    let cluster = SimulatedRun(run) { _ in TalkativeBroadcast() }
     cluster.runToEnd()
     let results = Results(
       history: run.history, network: run.network.statistics, workload: SetFullChecker(add: "broadcast"))

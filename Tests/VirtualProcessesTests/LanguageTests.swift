@@ -59,12 +59,13 @@ extension ProgramTests {
       texts["seed"] = String(seed)
       if workload == "broadcast" { texts["nemesis"] = "partition,pause,loss,duplicate" }
       let plan = try SimulationPlan(texts)
-      let environment = NodeProgram.environment(inherited: ProcessInfo.processInfo.environment, given: [])
-      var host: ProcessHost?
+      let environment = ProgramLaunch.environment(inherited: ProcessInfo.processInfo.environment, given: [])
+      var host: TracedNodes?
       defer { host?.end() }
       let outcome = plan.run { run, seed in
-        let made = ProcessHost(
-          NodeProgram(path: language.path, environment: environment) { _ throws(NodeProgram.CannotStart) in []
+        let made = TracedNodes(
+          ProgramLaunch(path: language.path, environment: environment) {
+            _ throws(ProgramLaunch.CannotStart) in []
           },
           names: run.options.nodes, seed: seed, order: order)
         host = made

@@ -9,15 +9,16 @@ import EddyVirtualProcesses
 final class ProgramRun {
   private(set) var lines: [String] = []
   private(set) var failure: RunFailure.Cause?
-  let host: ProcessHost
+  let host: TracedNodes
   private(set) var now = Instant.zero
 
   init(
     _ path: String, _ arguments: [String] = [], seed: UInt64 = 1, order: RunQueue.Order = .fair,
     environment: [String] = ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"]
   ) {
-    host = ProcessHost(
-      NodeProgram(path: path, environment: environment) { _ throws(NodeProgram.CannotStart) in arguments },
+    host = TracedNodes(
+      ProgramLaunch(path: path, environment: environment) { _ throws(ProgramLaunch.CannotStart) in arguments
+      },
       names: ["n0"], seed: seed, order: order)
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
     host.failed = { [unowned self] cause, _ in failure = cause }

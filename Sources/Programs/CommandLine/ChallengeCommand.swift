@@ -133,7 +133,7 @@ extension ChallengeCommand {
     guard let run = try? FileSystem.realPath(latest), run != former else { return .init(challenge, nil) }
     try FileSystem.makeDirectories("\(store)/challenges")
     try FileSystem.link("\(store)/challenges/\(challenge.name)", to: run)
-    return .init(challenge, try StoredResults.read(run).map(RunFigures.init))
+    return .init(challenge, try ResultsReader.read(run).map(RunFigures.init))
   }
 
   /// Runs another command of this program to its end. It gets the signals that this process gets.

@@ -72,7 +72,7 @@ struct CheckCommand: ParsableCommand {
     }
     let history = stored.recording.history
     try refuseOtherWorkloads(options.workload, history)
-    guard history.clientOperations.contains(where: { _ in true }) else {
+    guard history.clientEntries.contains(where: { _ in true }) else {
       let reason = stored.interruption.map { "The run broke off: \($0)" } ?? ""
       console.report(
         "Unknown: \(path) has no operations of clients, so that there is nothing to check. \(reason)")
@@ -165,7 +165,7 @@ struct CheckCommand: ParsableCommand {
   /// The command that repeats the run, or else this check.
   private func command(of stored: StoredRun) -> String {
     if case .string(let replay)? = stored.options["replay"] { return replay }
-    return ([HostProgram.name] + HostProgram.arguments.map(\.shellQuoted)).joined(separator: " ")
+    return ([ThisProgram.name] + ThisProgram.arguments.map(\.shellQuoted)).joined(separator: " ")
   }
 
   /// The options that affect the verdict: those given by flags, or else the run's.

@@ -55,7 +55,7 @@ struct CompareCommand: ParsableCommand {
     let stored = try StoredRun(directory: directory)
     for warning in stored.warnings { console.print("Warning: \(warning).") }
     for note in stored.recording.notes { console.print("\(directory): \(note)") }
-    let results = try StoredResults.read(directory)
+    let results = try ResultsReader.read(directory)
     return Comparison.Run(
       name: directory, recording: stored.recording, options: stored.options, results: results ?? .null)
   }

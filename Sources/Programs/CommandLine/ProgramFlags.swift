@@ -118,15 +118,15 @@ struct ProgramFlags: ParsableArguments {
   }
 
   /// The program of the nodes; nil for Eddy's own nodes.
-  func nodes(arguments: [String]) throws -> ProgramNodes? {
+  func nodes(arguments: [String]) throws -> ProgramSimulator? {
     guard !bins.isEmpty else { return nil }
-    guard NodeProgram.isSupported else {
+    guard ProgramLaunch.isSupported else {
       throw ValidationError("virtual time of programs needs an x86-64 processor; 'eddy test' works without")
     }
     do throws(Program.Unusable) {
-      return ProgramNodes(
+      return ProgramSimulator(
         program: try Program(ofNodes: bins, arguments: arguments),
-        environment: NodeProgram.environment(inherited: System.environment, given: env), flags: self)
+        environment: ProgramLaunch.environment(inherited: System.environment, given: env), flags: self)
     } catch {
       throw ValidationError("\(error)")
     }

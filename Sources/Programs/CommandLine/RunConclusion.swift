@@ -32,7 +32,7 @@ struct RunConclusion {
   /// The place of the run's messages and logs.
   let records: RunFiles.Records
   /// The file to which the history is written during the run; nil for simulated runs.
-  var history: HistoryStream?
+  var history: HistoryWriter?
   /// Whether programs in virtual time would do the same again; nil for other runs.
   var reproducibility: Reproducibility?
   /// The results of the run, if it has been checked.

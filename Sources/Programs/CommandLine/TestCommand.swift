@@ -114,7 +114,7 @@ struct TestCommand: ParsableCommand {
     if flags.consistencyModels == nil, let models = try ownPromise(options)?.models {
       options.consistencyModels = models
     }
-    if flags.workload == nil, HostProgram.workloads.isEmpty {
+    if flags.workload == nil, ThisProgram.workloads.isEmpty {
       console.print("No --workload is given; using \(options.workload).")
     }
     // 32 bits, so that the seed is short to type.
@@ -147,8 +147,8 @@ struct TestCommand: ParsableCommand {
       facts: facts,
       command: command(seed: options.seed), notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
-      writesEDN: flags.edn, records: .streamed(directory.makeMessageFile()),
-      history: directory.makeHistoryStream())
+      writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
+      history: directory.makeHistoryWriter())
     defer {
       if logs.batch { console.pass(RunReceipt(directory: directory.path, command: conclusion.command).json) }
     }
@@ -168,7 +168,7 @@ struct TestCommand: ParsableCommand {
 
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
   private func command(seed: UInt64) -> String {
-    var words = HostProgram.arguments
+    var words = ThisProgram.arguments
     if logs.batch, let index = words.firstIndex(of: "--batch") { words.remove(at: index) }
     if flags.seed?.text != String(seed) {
       words.insert(contentsOf: ["--seed", "\(seed)"], at: words.firstIndex(of: "--") ?? words.endIndex)
@@ -176,16 +176,16 @@ struct TestCommand: ParsableCommand {
     if repetition.testCount > 1 {
       words.insert(contentsOf: ["--test-count", "1"], at: words.firstIndex(of: "--") ?? words.endIndex)
     }
-    return ([HostProgram.name] + words.map(\.shellQuoted)).joined(separator: " ")
+    return ([ThisProgram.name] + words.map(\.shellQuoted)).joined(separator: " ")
   }
 
   /// What Eddy's own nodes promise; nil if other programs run.
   private func ownPromise(_ options: TestOptions) throws -> NodePromise? {
     guard bins.isEmpty else { return nil }
-    guard HostProgram.workloads.isEmpty, flags.workload != nil else {
+    guard ThisProgram.workloads.isEmpty, flags.workload != nil else {
       throw ValidationError(
         "name the nodes' program with --bin"
-          + (HostProgram.workloads.isEmpty ? ", or a workload of eddy-node with -w" : ""))
+          + (ThisProgram.workloads.isEmpty ? ", or a workload of eddy-node with -w" : ""))
     }
     do { return try HandlerRegistry.flags(options.workload, arguments: arguments)?.promise } catch {
       throw ValidationError("the nodes' flags: \(error)")

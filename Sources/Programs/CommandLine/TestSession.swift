@@ -25,8 +25,8 @@ final class TestSession {
   private let console: Console
   private let isQuiet: Bool
   private let packets: PacketLog
-  private let messages: MessageFile
-  private let history: HistoryStream
+  private let messages: MessageWriter
+  private let history: HistoryWriter
   /// Nil unless operations are shown.
   private var operations: OperationLog?
   private var progress = ProgressReport()
@@ -36,8 +36,8 @@ final class TestSession {
   private var interruption: Signal?
 
   init(
-    _ run: TestRun, program: Program, directory: RunDirectory, messages: MessageFile,
-    history: HistoryStream, console: Console, flags: LogFlags, givesHosts: Bool
+    _ run: TestRun, program: Program, directory: RunDirectory, messages: MessageWriter,
+    history: HistoryWriter, console: Console, flags: LogFlags, givesHosts: Bool
   ) throws(Errno) {
     loop = try EventLoop()
     self.console = console

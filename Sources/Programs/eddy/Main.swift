@@ -2,5 +2,5 @@ import EddyCommandLine
 
 @main
 enum Main {
-  static func main() { Workbench.main() }
+  static func main() { CommandLineTool.main() }
 }

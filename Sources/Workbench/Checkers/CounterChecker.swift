@@ -79,7 +79,7 @@ public struct CounterChecker: Checker {
   private func impossibleReads(in history: History, besides finals: Set<Int>) -> [ImpossibleRead] {
     var sums = IntegerRanges(0)
     var found: [ImpossibleRead] = []
-    for entry in history.clientOperations {
+    for entry in history.clientEntries {
       if entry.kind == .invoke, entry.function == add, history.span(at: entry.index).outcome != .fail {
         sums.formUnion(shiftedBy: entry.integer ?? 0)
       } else if entry.kind == .ok, entry.function == read, !finals.contains(entry.index),
@@ -131,7 +131,7 @@ private struct Adds {
   var count: Int { definiteCount + indefinite.count + failed.count }
 
   init(_ history: History, function: String) {
-    for add in history.clientOperations where add.function == function && add.kind == .invoke {
+    for add in history.clientEntries where add.function == function && add.kind == .invoke {
       switch history.span(at: add.index).outcome {
       case .ok:
         definiteSum += Int128(add.integer ?? 0)

@@ -49,7 +49,7 @@ public struct LivenessChecker {
 
   private func attempts(in history: History, _ demand: Demand) -> [Question: Attempts] {
     var attempts: [Question: Attempts] = [:]
-    for operation in history.clientOperations where operation.kind != .invoke && !operation.isFinal {
+    for operation in history.clientEntries where operation.kind != .invoke && !operation.isFinal {
       guard let node = operation.node, let invocation = history.invocation(of: operation),
         invocation.index > demand.index, !invocation.isFinal
       else { continue }

@@ -51,14 +51,14 @@ public struct FailureReport: Error, Sendable {
   /// The lines to show of a log that is read once.
   private struct Excerpt {
     private let findsReason: Bool
-    private(set) var reason: CrashReason
+    private(set) var reason: CrashLogLines
     private(set) var last: [String] = []
     /// The lines from the reason on; one more than are shown if there are more.
     private(set) var fromReason: [String] = []
 
     init(of failure: RunFailure) {
       findsReason = failure.isCrash
-      reason = CrashReason(isKilled: failure.isKill)
+      reason = CrashLogLines(isKilled: failure.isKill)
     }
 
     mutating func take(_ line: String) {

@@ -43,7 +43,7 @@ struct RunContext {
   var random: SeededGenerator
   private(set) var timers = TimerQueue<Timer>()
   private var commands: [TestRun.Command] = []
-  private let requestWriter = LineWriter()
+  private let requestWriter = LineEncoder()
   /// Deliveries to the hosts of nodes.
   var segments: [(line: [UInt8], node: Int)] = []
 
@@ -118,7 +118,7 @@ struct RunContext {
 }
 
 /// Writes one line after the other into the same buffer.
-private final class LineWriter {
+private final class LineEncoder {
   // A request's fields are closures of a workload, which do not know this writer.
   @exclusivity(unchecked) private var writer = JSONWriter()
 

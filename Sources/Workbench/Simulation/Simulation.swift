@@ -25,7 +25,7 @@ public final class Simulation {
   private let host: NodeHost
   private var serviceNetwork: ServiceNetwork
   /// Set by the initializer after all other properties, because it refers to `self`.
-  private var time: VirtualCluster!
+  private var time: VirtualTime!
   private var replies: [Int: Message] = [:]
   /// The nodes that have not answered `init`, by the `msg_id` of that request.
   private var starting: [Int: Int] = [:]
@@ -53,7 +53,7 @@ public final class Simulation {
     serviceNetwork = ServiceNetwork(
       Network(nodes: count, latency: latency, random: random), nodes: nodes, seed: seed)
     host.failed = { [nodes] cause, node in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
-    time = VirtualCluster(host, carrier: self)
+    time = VirtualTime(host, carrier: self)
     for node in 0..<count { start(node) }
   }
 

@@ -41,7 +41,7 @@ extension SimulationPlan {
     makeHandler: @escaping (_ node: Int) -> any Handler
   ) -> SimulationOutcome {
     let run = TestRun(options, workload: workload)
-    let cluster = SimulatedCluster(
+    let cluster = SimulatedRun(
       run, conditions: conditions, recordsStates: recordsStates, calls: calls, makeHandler: makeHandler)
     return self.run(workload, run, cluster)
   }
@@ -54,12 +54,11 @@ extension SimulationPlan {
   {
     guard let workload = WorkloadRegistry.workload(options) else { return nil }
     let run = TestRun(options, workload: workload)
-    let nodes = try makeNodes(run, SimulatedCluster.seed(of: run))
-    return self.run(workload, run, SimulatedCluster(run, conditions: conditions, nodes: nodes))
+    let nodes = try makeNodes(run, SimulatedRun.seed(of: run))
+    return self.run(workload, run, SimulatedRun(run, conditions: conditions, nodes: nodes))
   }
 
-  private func run(_ workload: any Workload, _ run: TestRun, _ cluster: SimulatedCluster) -> SimulationOutcome
-  {
+  private func run(_ workload: any Workload, _ run: TestRun, _ cluster: SimulatedRun) -> SimulationOutcome {
     cluster.runToEnd()
     var outcome = SimulationOutcome(plan: self, run: run, log: cluster.log, checker: workload.checker)
     outcome.reproducibility = cluster.reproducibility

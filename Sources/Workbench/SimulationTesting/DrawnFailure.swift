@@ -61,7 +61,7 @@ extension Simulation {
 
   /// Such as `n4 answered read with [7]`.
   private var lastAnswer: String? {
-    guard let last = history.clientOperations.reversed().first(where: { $0.kind != .invoke }) else {
+    guard let last = history.clientEntries.reversed().first(where: { $0.kind != .invoke }) else {
       return nil
     }
     let answer = last.error.map { "error \($0.text ?? $0.name)" } ?? last.value?.description ?? "nothing"

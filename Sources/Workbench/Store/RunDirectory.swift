@@ -130,10 +130,10 @@ public struct RunDirectory: Sendable {
   }
 
   /// Creates `messages.jsonl`, to be written during the run.
-  public func makeMessageFile() -> MessageFile { MessageFile(path: "\(path)/\(Self.messages)") }
+  public func makeMessageWriter() -> MessageWriter { MessageWriter(path: "\(path)/\(Self.messages)") }
 
   /// Creates `history.jsonl`, to be written during the run.
-  public func makeHistoryStream() -> HistoryStream { HistoryStream(path: "\(path)/history.jsonl") }
+  public func makeHistoryWriter() -> HistoryWriter { HistoryWriter(path: "\(path)/history.jsonl") }
 
   /// Writes `messages.jsonl`.
   public func write(_ messages: some Sequence<MessageRecord>) throws(StoreError) {
@@ -142,7 +142,7 @@ public struct RunDirectory: Sendable {
 
   /// Writes `states.jsonl`.
   public func write(_ states: [StateRecord]) throws(StoreError) {
-    try write(lines: states, to: StateFile.name)
+    try write(lines: states, to: StateReader.name)
   }
 
   /// Reads `messages.jsonl` and sorts it in the order of sending. Nil if the file does not exist. An incomplete last
@@ -175,7 +175,7 @@ extension RunDirectory {
         for line in lines {
           writer.value(line)
           writer.endLine()
-          if writer.count >= LineFile.chunkSize { try Self.flush(&writer, to: file) }
+          if writer.count >= LineWriter.chunkSize { try Self.flush(&writer, to: file) }
         }
         try Self.flush(&writer, to: file)
       }

@@ -16,7 +16,7 @@ public struct RunFiles {
     /// Messages are in the run's journal, logs in files of the directory: a run of real processes.
     case inJournal
     /// Messages were streamed to this file during the run, logs are in files of the directory.
-    case streamed(MessageFile)
+    case streamed(MessageWriter)
     /// Messages are in the run's journal, logs and states here: a simulated run.
     case inMemory(log: [LogLine], states: RecordedStates)
   }
@@ -47,7 +47,7 @@ public struct RunFiles {
   /// - Parameters:
   ///   - records: The messages of the run, or the file that has them already.
   ///   - history: The file to which the history was written during the run; nil if it was not.
-  public mutating func writeRun(_ records: Records, history: HistoryStream? = nil) -> Recording {
+  public mutating func writeRun(_ records: Records, history: HistoryWriter? = nil) -> Recording {
     // The start of operations on the nodes' clock is known only now.
     var facts = facts
     facts["origin"] = .integer(run.origin.nanoseconds)
@@ -112,7 +112,7 @@ public struct RunFiles {
   }
 
   /// Writes the records that have not been streamed yet, and reads all of them back.
-  private mutating func complete(_ file: MessageFile) -> [MessageRecord] {
+  private mutating func complete(_ file: MessageWriter) -> [MessageRecord] {
     file.append(run.network.journal.records(since: run.origin))
     file.close()
     problem = problem ?? file.problem

@@ -46,7 +46,7 @@ extension StoredRun {
     func results() -> (json: JSONValue?, warning: String?) {
       guard let directory else { return (nil, nil) }
       do throws(StoredRunError) {
-        return (try StoredResults.load(directory), nil)
+        return (try ResultsReader.load(directory), nil)
       } catch {
         return (nil, "\(error): the run counts as not checked")
       }
@@ -58,9 +58,9 @@ extension StoredRun {
     }
 
     /// The file of the nodes' states after each step; nil if there is none.
-    func states(nodes: Int) throws(StoredRunError) -> StateFile? {
-      guard let path = directory.map({ "\($0)/\(StateFile.name)" }), Self.exists(path) else { return nil }
-      return try StateFile(path: path, nodes: nodes)
+    func states(nodes: Int) throws(StoredRunError) -> StateReader? {
+      guard let path = directory.map({ "\($0)/\(StateReader.name)" }), Self.exists(path) else { return nil }
+      return try StateReader(path: path, nodes: nodes)
     }
 
     /// A sentence that explains why there are no messages.

@@ -186,7 +186,7 @@ extension Gossip {
     guard let child = tree.child else { return [] }
     let parent = child.parent
     var directives: [Directive] = []
-    if let since = peers[parent].progress.unacknowledgedSince {
+    if let since = peers[parent].progress.retransmission.unacknowledgedSince {
       if let answer = schedule.answer {
         let isAnswered = answer.askedAt.map { detector.hasProved(parent, $0) } ?? false
         if isAnswered || afterRound {

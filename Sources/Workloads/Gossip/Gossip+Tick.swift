@@ -26,7 +26,7 @@ extension Gossip {
   /// Sends unacknowledged entries again, at growing intervals, as long as this node is responsible for the
   /// peer.
   private func retransmit(to peer: Int, at now: Instant) -> [Directive] {
-    guard let due = peers[peer].progress.retryAt, due <= now else { return [] }
+    guard let due = peers[peer].progress.retransmission.retryAt, due <= now else { return [] }
     if peer == tree.parent { return suspectParent(at: now) }
     peers[peer].progress.resetToAcknowledged()
     guard tree.isElecting || children.contains(peer) else {

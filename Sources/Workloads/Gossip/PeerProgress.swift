@@ -32,16 +32,12 @@ struct PeerProgress {
   /// The peer's pending request; nil if there is none.
   private(set) var request: Request?
 
-  /// The send time of the oldest entries that the peer has not acknowledged; nil if there are none.
-  private(set) var unacknowledgedSince: Instant?
-  /// The time at which the unacknowledged entries are sent again.
-  private(set) var retryAt: Instant?
-  private var backoff = Backoff()
+  private(set) var retransmission = Retransmission()
   /// The send time of the latest message to the peer.
   private(set) var lastSent: Instant?
 
   /// Whether a tick must look at the peer: one of the two nodes owes the other an answer.
-  var isPending: Bool { retryAt != nil || owedSince != nil || request != nil }
+  var isPending: Bool { retransmission.retryAt != nil || owedSince != nil || request != nil }
 }
 
 // MARK: - Entries to send
@@ -69,22 +65,14 @@ extension PeerProgress {
   /// Notes that everything up to `versions` is sent now.
   mutating func noteSent(_ versions: VersionVector, at now: Instant, _ allowance: Allowance) {
     sent.merge(versions)
-    awaitAcknowledgement(since: now, allowance)
+    retransmission.awaitAcknowledgement(since: now, allowance)
   }
 
   /// Assumes that the peer gets `versions` from other nodes, until it says itself what it has.
   mutating func assumeDelivered(_ versions: VersionVector, since now: Instant, _ allowance: Allowance) {
     guard !sent.covers(versions) else { return }
     sent.merge(versions)
-    awaitAcknowledgement(since: now, allowance)
-  }
-
-  /// The peer may delay its acknowledgement after the latest entries, and for twice as long after the oldest.
-  private mutating func awaitAcknowledgement(since now: Instant, _ allowance: Allowance) {
-    let oldest = unacknowledgedSince ?? now
-    let delay = allowance.acknowledgementDelay
-    unacknowledgedSince = oldest
-    retryAt = min(now + delay, oldest + delay * 2) + allowance.timeout
+    retransmission.awaitAcknowledgement(since: now, allowance)
   }
 }
 
@@ -108,28 +96,23 @@ extension PeerProgress {
   mutating func noteAcknowledgement() {
     if acknowledged.covers(sent) {
       cancelRetransmission()
-    } else if unacknowledgedSince != nil {
-      unacknowledgedSince = lastSent
+    } else {
+      retransmission.restart(at: lastSent)
     }
   }
 
   /// Treats all unacknowledged entries as lost. Awaits nothing until they are sent again.
   mutating func resetToAcknowledged() {
     sent = acknowledged
-    unacknowledgedSince = nil
-    retryAt = nil
+    retransmission.suspend()
   }
 
   /// Stops waiting for acknowledgements.
-  mutating func cancelRetransmission() {
-    unacknowledgedSince = nil
-    retryAt = nil
-    backoff.reset()
-  }
+  mutating func cancelRetransmission() { retransmission = Retransmission() }
 
   /// Notes that all unacknowledged entries are sent again. The next attempt follows after a longer interval.
   mutating func noteRetry(at now: Instant, timeout: Duration, longest: Duration) {
-    retryAt = now + backoff.next(timeout: timeout, longest: longest)
+    retransmission.noteRetry(at: now, timeout: timeout, longest: longest)
   }
 
   /// Notes that an origin's local index is given to another origin.

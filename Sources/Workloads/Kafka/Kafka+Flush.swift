@@ -13,7 +13,7 @@ extension Kafka {
     if let timer = flushTimer.take() { node.cancel(timer) }
     guard isReady, !(isOwner(node) && isBusy), let deadline = flushDeadline(on: node) else { return }
     if deadline <= node.now || (isIdle(node) && hasUnsentRecords(node) && isBatchComplete(on: node)) {
-      if isOwner(node) { write(on: node) } else { append(on: node) }
+      if isOwner(node) { write(on: node) } else { forward(on: node) }
     } else {
       flushTimer = node.after(deadline - node.now) { [unowned self] node in
         flushTimer = nil

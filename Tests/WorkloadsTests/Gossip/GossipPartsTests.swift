@@ -20,14 +20,14 @@ import Testing
   @Test func entriesAreSentAgainADelayAfterTheLastAndTwoAfterTheFirst() {
     var progress = PeerProgress()
     progress.noteSent(vector(1), at: at(0), allowance)
-    #expect(progress.retryAt == at(1300))
+    #expect(progress.retransmission.retryAt == at(1300))
     progress.noteSent(vector(2), at: at(500), allowance)
-    #expect(progress.retryAt == at(1800))
+    #expect(progress.retransmission.retryAt == at(1800))
     progress.noteSent(vector(3), at: at(1900), allowance)
-    #expect(progress.retryAt == at(2300))
+    #expect(progress.retransmission.retryAt == at(2300))
     progress.noteHas(0, 3)
     progress.noteAcknowledgement()
-    #expect(progress.retryAt == nil)
+    #expect(progress.retransmission.retryAt == nil)
     #expect(!progress.isPending)
   }
 
@@ -50,7 +50,7 @@ import Testing
     #expect(progress.sent == vector(4, 2))
     progress.noteHas(exactly: vector(4))
     #expect(progress.sent == vector(4))
-    #expect(progress.retryAt == nil)
+    #expect(progress.retransmission.retryAt == nil)
   }
 
   @Test func anAcknowledgementGoesAloneWhenThePeerIsSilentOrGoesOnForTwiceAsLong() {

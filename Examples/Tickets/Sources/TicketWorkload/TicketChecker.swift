@@ -12,7 +12,7 @@ public struct TicketChecker: Checker {
     var floors: [Int: Grant] = [:]
     var grants: [Int: Grant] = [:]
     var (duplicates, inversions): ([Anomaly.Example], [Anomaly.Example]) = ([], [])
-    for operation in history.clientOperations {
+    for operation in history.clientEntries {
       if operation.kind == .invoke { floors[operation.index] = largest }
       guard let grant = Grant(operation), let invocation = history.invocation(of: operation) else { continue }
       if let other = grants.updateValue(grant, forKey: grant.ticket) {

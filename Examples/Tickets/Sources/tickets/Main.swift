@@ -10,7 +10,7 @@ import TicketWorkload
 @main
 enum Main {
   static func main() {
-    Workbench.main(TicketWorkload.self) { arguments in
+    CommandLineTool.main(TicketWorkload.self) { arguments in
       TicketNode(blockLength: arguments.contains("--blocks") ? 10 : 1)
     }
   }

@@ -36,7 +36,7 @@ public struct ChallengeTable: Sendable {
   /// Reads the runs of all challenges. Each is in the directory under the challenge's name.
   init(readingRunsIn directory: String) throws {
     rows = try Challenge.all.map { challenge in
-      let results = try StoredResults.read("\(directory)/\(challenge.name)")
+      let results = try ResultsReader.read("\(directory)/\(challenge.name)")
       return Row(challenge, results.map(RunFigures.init))
     }
   }

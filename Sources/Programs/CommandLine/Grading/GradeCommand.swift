@@ -52,7 +52,7 @@ struct GradeCommand: ParsableCommand {
   var realTime = false
 
   /// The program's arguments. The parser allows only one list of positional arguments.
-  private var arguments: [String] { Array(HostProgram.arguments.drop { $0 != "--" }.dropFirst()) }
+  private var arguments: [String] { Array(ThisProgram.arguments.drop { $0 != "--" }.dropFirst()) }
   private var submissions: [String] { positionals.dropLast(arguments.count) }
 
   func validate() throws {

@@ -19,7 +19,7 @@ struct GradedRun {
   /// - Parameter arguments: Those of `eddy` with which it ran.
   func judge(_ run: Job.End, arguments: [String]) -> Grade.Run {
     let text = run.lines.joined(separator: "\n")
-    let figures = receipt.flatMap { try? StoredResults.read($0.directory) }.map(RunFigures.init)
+    let figures = receipt.flatMap { try? ResultsReader.read($0.directory) }.map(RunFigures.init)
     let explanation = figures?.summary.explanation
     var problem: String? = run.excess
     if problem == nil {

@@ -18,7 +18,7 @@ extension SimulateCommand {
     let part = try part(of: seeds)
     let recorder = try recorder(of: part, seeds)
     let sweep = SeedSweep(
-      HostProgram.arguments, seeds: part,
+      ThisProgram.arguments, seeds: part,
       jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
       console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
@@ -63,8 +63,8 @@ extension SimulateCommand {
 
   private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> SweepRecorder? {
     guard let path = flags.simulation.findings else { return nil }
-    let arguments = SeedSweep.withoutSweep(HostProgram.arguments, or: ["--store"])
-    let words = [HostProgram.name] + arguments.map(\.shellQuoted)
+    let arguments = SeedSweep.withoutSweep(ThisProgram.arguments, or: ["--store"])
+    let words = [ThisProgram.name] + arguments.map(\.shellQuoted)
     let title = SweepFile.Title(command: words.joined(separator: " "), seeds: seeds, part: part)
     do throws(SweepFile.Problem) { return try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")

@@ -9,7 +9,7 @@ final class NodeGroup {
   /// The interval at which a running thread is looked at, in milliseconds.
   private static let tick: Int32 = 10
 
-  private var nodes: [ProgramNode] = []
+  private var nodes: [TracedNode] = []
   private var reports: [NodeReport] = []
 
   /// - Parameters:
@@ -22,7 +22,7 @@ final class NodeGroup {
     let shared = sharesWorld ? ProgramWorld(node: 0, hosts: setup.hosts) : nil
     nodes = seeds.enumerated().map { number, seed in
       let world = sharesWorld ? shared : ProgramWorld(node: number, hosts: setup.hosts)
-      return ProgramNode(number, setup, seed: seed, world) { [unowned self] in
+      return TracedNode(number, setup, seed: seed, world) { [unowned self] in
         reports.append(NodeReport(node: number, event: $0))
       }
     }
@@ -47,7 +47,7 @@ final class NodeGroup {
     return GroupReport(reports: reports, states: step.steps.map { state(of: nodes[$0.node]) })
   }
 
-  private func state(of node: ProgramNode) -> NodeState {
+  private func state(of node: TracedNode) -> NodeState {
     NodeState(
       node: node.number, nextDeadline: node.nextDeadline, unreadCount: node.unreadCount,
       unfinishedLine: node.unfinishedLine)
@@ -56,7 +56,7 @@ final class NodeGroup {
 
 /// Settings that all nodes of a run share.
 struct NodeSetup {
-  let program: NodeProgram
+  let program: ProgramLaunch
   let hosts: Hosts
   /// The order in which threads run.
   let order: RunQueue.Order

@@ -171,7 +171,7 @@ extension SetTimelines {
     var isReadOnOrigin = Array(repeating: false, count: elements.count)
     var isReadElsewhere = isReadOnOrigin
     let origins = elements.map { history[$0.add].node }
-    for read in history.clientOperations where read.kind == .ok && read.function == self.read {
+    for read in history.clientEntries where read.kind == .ok && read.function == self.read {
       for id in interner.ids(ofElements: read.element) ?? [] where id < elements.count {
         if read.node == origins[id] { isReadOnOrigin[id] = true } else { isReadElsewhere[id] = true }
       }

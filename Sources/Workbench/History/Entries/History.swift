@@ -34,7 +34,10 @@ public struct History: Sendable {
   public var operations: [Operation] { list.operations(of: self) }
 
   /// The entries of clients, without those of the nemesis.
-  public var clientOperations: some Sequence<Operation> { entries { $0.isClient } }
+  public var clientEntries: some Sequence<Operation> { entries { $0.isClient } }
+
+  @available(*, deprecated, renamed: "clientEntries")
+  public var clientOperations: some Sequence<Operation> { clientEntries }
 
   /// The completion of an invocation; nil if it never completed. O(1).
   public func completion(of invocation: Operation) -> Operation? {

@@ -86,7 +86,7 @@ struct CausalKnowledge {
     guard let read = call(read), let answer = read.answer else { return AnomalyAccount() }
     let past = trace.cone(.past, of: [answer])
     let history = recording.history
-    let unknown = history.clientOperations.filter { add in
+    let unknown = history.clientEntries.filter { add in
       add.kind == .invoke && add.function == "add" && add.value?.description != "0"
         && history.span(at: add.index).outcome == .ok
         && trace.eventOfEntry[add.index].map { !past[$0] } ?? false
@@ -108,7 +108,7 @@ struct CausalKnowledge {
   /// The sum of all acknowledged adds except some, minus the sum read; nil if the outcome of an add is unknown.
   private func difference(to read: Call, besides unknown: [Operation]) -> Int? {
     let history = recording.history
-    let adds = history.clientOperations.filter { $0.kind == .invoke && $0.function == "add" }
+    let adds = history.clientEntries.filter { $0.kind == .invoke && $0.function == "add" }
     guard adds.allSatisfy({ [.ok, .fail].contains(history.span(at: $0.index).outcome) }),
       let result = history[read.number].value?.integer
     else { return nil }

@@ -26,7 +26,7 @@ struct IgnoredRefusal {
     }
     guard !attempts.isEmpty else { return [] }
     let history = trace.recording.history
-    let adds = history.clientOperations.compactMap { add -> (add: Int, change: Change, span: Range<Int>)? in
+    let adds = history.clientEntries.compactMap { add -> (add: Int, change: Change, span: Range<Int>)? in
       guard add.kind == .invoke, add.function == "add", history.span(at: add.index).outcome == .ok,
         let amount = add.value?.integer, amount != 0, let exchange = trace.exchange(of: add.index),
         let answer = exchange.answer

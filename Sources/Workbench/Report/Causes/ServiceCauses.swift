@@ -91,7 +91,7 @@ struct ServiceCauses {
   /// The sum of all acknowledged adds; nil if the outcome of an add is unknown.
   private var acknowledgedSum: Int? {
     var sum = 0
-    for add in history.clientOperations where add.kind == .invoke && add.function == "add" {
+    for add in history.clientEntries where add.kind == .invoke && add.function == "add" {
       switch history.span(at: add.index).outcome {
       case .ok: sum &+= add.value?.integer ?? 0
       case .fail: continue

@@ -137,7 +137,7 @@ private struct Lesson {
     }
     types = messageTypes.uniqued()
     places = Set(texts.lazy.joined().map(\.place))
-    for operation in recording.history.clientOperations where operation.kind == .invoke {
+    for operation in recording.history.clientEntries where operation.kind == .invoke {
       guard let node = operation.node, let text = operation.value?.plainText else { continue }
       events.append(Event(time: operation.time, node: node, kind: .told(text)))
     }

@@ -11,7 +11,7 @@ struct ClientOperation {
 
   /// The operations of a history, in the order of their invocations.
   static func list(_ history: History) -> [ClientOperation] {
-    history.clientOperations.filter { $0.kind == .invoke }.map {
+    history.clientEntries.filter { $0.kind == .invoke }.map {
       ClientOperation(invocation: $0, completion: history.completion(of: $0))
     }
   }

@@ -1,6 +1,6 @@
 import CEddyPage
 
-/// The scripts that pages embed. Their sources are in `Sources/Workbench/CPage`.
+/// The scripts that pages embed. Their sources are in `Sources/Workbench/PageScripts`.
 enum PageScript {
   /// The script of a run's page.
   static let run = text(eddy_run_script())

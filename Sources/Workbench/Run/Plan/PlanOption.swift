@@ -145,7 +145,7 @@ extension SimulationPlan {
 
   /// The command that repeats the run, quoted for a shell.
   public var command: String {
-    ([HostProgram.name, "simulate"] + arguments).map(\.shellQuoted).joined(separator: " ")
+    ([ThisProgram.name, "simulate"] + arguments).map(\.shellQuoted).joined(separator: " ")
   }
 }
 

@@ -1,7 +1,7 @@
 /// The workloads by their names for `--workload`.
 public enum WorkloadRegistry {
   private static var all: [any Workload.Type] {
-    HostProgram.workloads + [
+    ThisProgram.workloads + [
       BroadcastWorkload.self, EchoWorkload.self, GCounterWorkload.self, GSetWorkload.self, KafkaWorkload.self,
       LinKVWorkload.self, PNCounterWorkload.self, TxnListAppendWorkload.self, TxnRWRegisterWorkload.self,
       UniqueIDsWorkload.self,
@@ -12,7 +12,7 @@ public enum WorkloadRegistry {
   public static var names: [String] { all.map { $0.name }.sorted() }
 
   /// The default workload: a program's own, or else Maelstrom's default.
-  public static var standard: String { HostProgram.workloads.first?.name ?? LinKVWorkload.name }
+  public static var standard: String { ThisProgram.workloads.first?.name ?? LinKVWorkload.name }
 
   /// Creates the workload named by the options; nil if there is none.
   public static func workload(_ options: TestOptions) -> (any Workload)? {

@@ -4,13 +4,13 @@ package import EddyRun
 /// Writes `history.jsonl` during a run, so that a run whose process is killed leaves what had happened until then.
 ///
 /// After the first error nothing more is written, and the error is kept: a full disk does not end a run.
-public final class HistoryStream {
-  private let lines: LineFile
+public final class HistoryWriter {
+  private let lines: LineWriter
   /// The number of entries appended.
   private var count = 0
 
   /// Creates the file, or empties it if it exists.
-  init(path: String) { lines = LineFile(path: path) }
+  init(path: String) { lines = LineWriter(path: path) }
 
   /// The first error; nil if there was none.
   public var problem: StoreError? { lines.problem }
@@ -32,4 +32,12 @@ public final class HistoryStream {
 
   /// Writes the buffered entries. Nothing may be appended afterwards.
   public func close() { lines.close() }
+}
+
+@available(*, deprecated, renamed: "HistoryWriter")
+public typealias HistoryStream = HistoryWriter
+
+extension RunDirectory {
+  @available(*, deprecated, renamed: "makeHistoryWriter()")
+  public func makeHistoryStream() -> HistoryWriter { makeHistoryWriter() }
 }

@@ -4,7 +4,7 @@ import EddyHistory
 ///
 /// A runtime writes them before, after or amid the stacks of its threads, which may be thousands of lines. Known are those
 /// of Go, Python, Node.js, Deno, Java and other languages of its machine, Rust, Ruby, C, C++, Swift, C#, OCaml and Elixir.
-package struct CrashReason {
+package struct CrashLogLines {
   /// One line, or two if the second continues the first; empty if no line says why.
   package private(set) var lines: [String] = []
   /// The number of the first of them, from 0.

@@ -9,7 +9,7 @@ import EddyVirtualKernel
 import EddyVirtualProcesses
 
 /// Runs plans whose nodes are programs.
-struct ProgramNodes {
+struct ProgramSimulator {
   let program: Program
   let environment: [String]
   let flags: ProgramFlags
@@ -46,11 +46,11 @@ struct ProgramNodes {
     // A node that ends while it is written to must not end this process.
     System.ignoreBrokenPipes()
     directory.empty()
-    var host: ProcessHost?
+    var host: TracedNodes?
     defer { host?.end() }
     let outcome = plan.run { run, seed in
-      let made = ProcessHost(
-        nodeProgram(run.options.nodes, directory.path), names: run.options.nodes, seed: seed,
+      let made = TracedNodes(
+        launch(run.options.nodes, directory.path), names: run.options.nodes, seed: seed,
         order: flags.order, processor: flags.processor)
       made.limits = run.limits
       made.recordsLines = flags.verify
@@ -74,21 +74,21 @@ struct ProgramNodes {
     }
   }
 
-  private func nodeProgram(_ names: [String], _ directory: String) -> NodeProgram {
-    var nodeProgram = NodeProgram(path: program.path, environment: environment) {
-      [program] node throws(NodeProgram.CannotStart) in
+  private func launch(_ names: [String], _ directory: String) -> ProgramLaunch {
+    var launch = ProgramLaunch(path: program.path, environment: environment) {
+      [program] node throws(ProgramLaunch.CannotStart) in
       let program = program.program(of: names[node]) ?? program
       guard program.needsDirectory else { return program.arguments }
       let path = "\(directory)/\(names[node])"
       do throws(Errno) {
         try FileSystem.makeDirectories(path)
       } catch {
-        throw NodeProgram.CannotStart(reason: "\(error): the directory \(path)")
+        throw ProgramLaunch.CannotStart(reason: "\(error): the directory \(path)")
       }
       return program.withDirectory(path).arguments
     }
-    for (node, name) in names.enumerated() { nodeProgram.otherPaths[node] = program.others[name]?.path }
-    return nodeProgram
+    for (node, name) in names.enumerated() { launch.otherPaths[node] = program.others[name]?.path }
+    return launch
   }
 }
 

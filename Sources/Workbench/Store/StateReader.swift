@@ -2,7 +2,7 @@ import EddyHistory
 import EddyTiming
 
 /// A run's `states.jsonl`, read as a stream: no more of it is kept than a run may record.
-struct StateFile {
+struct StateReader {
   /// The name of the file in the directory of a run.
   static let name = "states.jsonl"
 

@@ -1,7 +1,7 @@
 /// The program that this process runs: `eddy`, or one with a workload of its own.
 ///
 /// Set before anything is parsed or run, and never again.
-package enum HostProgram {
+package enum ThisProgram {
   /// The word that starts it, as it stands in the lines that repeat a run.
   nonisolated(unsafe) package static var name = "eddy"
   /// Its arguments, which begin with a command.

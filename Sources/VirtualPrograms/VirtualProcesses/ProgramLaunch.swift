@@ -1,7 +1,7 @@
 import CEddyVirtualProcess
 
 /// The program that each node runs in virtual time.
-public struct NodeProgram: Sendable {
+public struct ProgramLaunch: Sendable {
   /// The absolute path of the executable.
   public var path: String
   /// The executables of single nodes that run another one, by number.
@@ -32,7 +32,7 @@ public struct NodeProgram: Sendable {
   }
 }
 
-extension NodeProgram {
+extension ProgramLaunch {
   /// The variables that programs find their files and settings by. Others, such as those of a terminal, differ from
   /// one shell to the next, and a run would differ with them.
   private static let kept: Set<String> = [
@@ -72,3 +72,6 @@ extension NodeProgram {
     return variables.map { "\($0.key)=\($0.value)" }.sorted()
   }
 }
+
+@available(*, deprecated, renamed: "ProgramLaunch")
+public typealias NodeProgram = ProgramLaunch

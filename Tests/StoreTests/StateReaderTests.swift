@@ -10,7 +10,7 @@ import EddyWorkloads
 import Foundation
 import Testing
 
-@Suite final class StateFileTests {
+@Suite final class StateReaderTests {
   private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }
@@ -21,7 +21,7 @@ import Testing
       workload: "broadcast", nodes: TestOptions.nodeNames(2), timeLimit: .seconds(3), rate: 20, seed: 3)
     let run = TestRun(options, workload: BroadcastWorkload(options))
     if let limit { run.limits.statesInMemory = limit }
-    let cluster = SimulatedCluster(run, recordsStates: true) { _ in HostileBroadcast() }
+    let cluster = SimulatedRun(run, recordsStates: true) { _ in HostileBroadcast() }
     cluster.runToEnd()
     let directory = try RunDirectory(store: store, workload: "broadcast", time: .seconds(1_795_396_500))
     var files = RunFiles(of: run, in: directory)

@@ -8,7 +8,7 @@ import EddyTiming
 ///
 /// The nodes are the same objects that the daemon runs, and the run is the same that drives real processes.
 /// Only the clock differs: it jumps from one event to the next.
-public final class SimulatedCluster {
+public final class SimulatedRun {
   /// The run. Its clock is virtual.
   public let run: TestRun
   private let nodes: any VirtualNodes
@@ -83,7 +83,7 @@ public final class SimulatedCluster {
 
   /// Runs to the end.
   public func runToEnd() {
-    let cluster = VirtualCluster(nodes, carrier: self)
+    let cluster = VirtualTime(nodes, carrier: self)
     run.begin(at: cluster.now)
     carryOut(at: cluster.now)
     while !run.isFinished, cluster.step(by: Instant(nanoseconds: .max)) {}
@@ -109,7 +109,7 @@ public final class SimulatedCluster {
   }
 }
 
-extension SimulatedCluster: MessageCarrier {
+extension SimulatedRun: MessageCarrier {
   var nextDeadline: Instant? { run.nextDeadline }
 
   func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
@@ -123,3 +123,6 @@ extension SimulatedCluster: MessageCarrier {
     carryOut(at: now)
   }
 }
+
+@available(*, deprecated, renamed: "SimulatedRun")
+public typealias SimulatedCluster = SimulatedRun

@@ -5,7 +5,7 @@ import EddyWire
 /// A file of JSON lines that is written while a run goes on.
 ///
 /// After the first error nothing more is written, and the error is kept: a full disk does not end a run.
-final class LineFile {
+final class LineWriter {
   /// The number of bytes buffered before they are written. A long history is never in memory as text as a whole.
   static let chunkSize = 256 << 10
 

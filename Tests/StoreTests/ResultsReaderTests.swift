@@ -4,7 +4,7 @@ import EddyStore
 import Foundation
 import Testing
 
-@Suite final class StoredResultsTests {
+@Suite final class ResultsReaderTests {
   private let directory = FileManager.default.temporaryDirectory.appending(
     path: "eddy-\(UUID().uuidString)")
 
@@ -18,7 +18,7 @@ import Testing
     try Data(text.utf8).write(to: directory.appending(path: name))
   }
 
-  private func read() throws -> JSONValue? { try StoredResults.read(directory.path) }
+  private func read() throws -> JSONValue? { try ResultsReader.read(directory.path) }
 
   /// As Maelstrom lays it out.
   private static let edn = """
@@ -69,7 +69,7 @@ import Testing
 
   @Test func aDirectoryWithoutResultsHasNone() throws {
     #expect(try read() == nil)
-    #expect(try StoredResults.read("/nowhere") == nil)
+    #expect(try ResultsReader.read("/nowhere") == nil)
   }
 
   /// A disk may have been full.

@@ -4,7 +4,7 @@ import EddyProcess
 public import EddyWire
 
 /// The results of a stored run.
-public enum StoredResults {
+public enum ResultsReader {
   /// Reads the results as JSON with Maelstrom's keys: Eddy's `results.json`, or else Maelstrom's
   /// `results.edn`.
   ///
@@ -35,3 +35,6 @@ public enum StoredResults {
     }
   }
 }
+
+@available(*, deprecated, renamed: "ResultsReader")
+public typealias StoredResults = ResultsReader

@@ -12,7 +12,7 @@ import EddyWire
 /// The program is stopped at each system call that concerns time, waiting, randomness or threads; ``Kernel`` decides
 /// what becomes of the call. One thread of the node runs at a time. What the node does follows from what it is told,
 /// and when, and from its seed: it knows nothing of other nodes.
-final class ProgramNode {
+final class TracedNode {
   /// One execution of the program, from its start to its end.
   struct Execution {
     /// Nil while the node is down.
@@ -188,7 +188,7 @@ final class ProgramNode {
 
 // MARK: - Lines
 
-extension ProgramNode {
+extension TracedNode {
   /// The number of bytes of input that the program's pipe has no room for.
   var unreadCount: Int { execution.streams?.unwrittenCount ?? 0 }
 
@@ -251,7 +251,7 @@ extension ProgramNode {
 
 // MARK: - Commands
 
-extension ProgramNode {
+extension TracedNode {
   func carryOut(_ command: NodeCommand, at now: Instant) {
     move(to: now)
     switch command.kind {
@@ -294,7 +294,7 @@ extension ProgramNode {
       threads[id] = process.threads[0]
       prepare(process)
       enqueue(process.threads[0])
-    } catch let error as NodeProgram.CannotStart {
+    } catch let error as ProgramLaunch.CannotStart {
       fail(.notStarted(reason: error.reason))
     } catch {
       fail(.notStarted(reason: "\(error)"))

@@ -5,11 +5,11 @@ package import EddyRun
 /// of sending.
 ///
 /// After the first error nothing more is written, and the error is kept: a full disk does not end a run.
-public final class MessageFile {
-  private let lines: LineFile
+public final class MessageWriter {
+  private let lines: LineWriter
 
   /// Creates the file, or empties it if it exists.
-  init(path: String) { lines = LineFile(path: path) }
+  init(path: String) { lines = LineWriter(path: path) }
 
   /// The first error; nil if there was none.
   public var problem: StoreError? { lines.problem }
@@ -28,4 +28,12 @@ public final class MessageFile {
 
   /// Writes the buffered records. No records may be appended afterwards.
   public func close() { lines.close() }
+}
+
+@available(*, deprecated, renamed: "MessageWriter")
+public typealias MessageFile = MessageWriter
+
+extension RunDirectory {
+  @available(*, deprecated, renamed: "makeMessageWriter()")
+  public func makeMessageFile() -> MessageWriter { makeMessageWriter() }
 }

@@ -11,9 +11,9 @@ import EddyWire
 
 /// Hosts programs as nodes in virtual time.
 ///
-/// Each node is a ``ProgramNode``, which knows nothing of the others. Behaviour that depends on more than the
+/// Each node is a ``TracedNode``, which knows nothing of the others. Behaviour that depends on more than the
 /// seed is reported: see ``reproducibility``.
-package final class ProcessHost: VirtualNodes {
+package final class TracedNodes: VirtualNodes {
   private struct Node {
     /// The commands for its next step.
     var commands: [NodeCommand] = []
@@ -54,7 +54,7 @@ package final class ProcessHost: VirtualNodes {
   ///   - names: The nodes' names.
   ///   - processor: The processor that this process and the nodes share; nil for the one that it runs on.
   package init(
-    _ program: NodeProgram, names: [String], seed: UInt64, order: RunQueue.Order = .fair,
+    _ program: ProgramLaunch, names: [String], seed: UInt64, order: RunQueue.Order = .fair,
     processor: Int32? = nil
   ) {
     var random = SeededGenerator(seed: seed)
@@ -77,7 +77,7 @@ package final class ProcessHost: VirtualNodes {
 // MARK: - Settings
 
 // To be changed before the first node starts.
-extension ProcessHost {
+extension TracedNodes {
   /// Whether ``lines`` are recorded.
   package var recordsLines: Bool {
     get { setup.recordsCalls }
@@ -98,7 +98,7 @@ extension ProcessHost {
 
 // MARK: - Commands
 
-extension ProcessHost {
+extension TracedNodes {
   package func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) { tell(node, .order(order)) }
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
@@ -120,7 +120,7 @@ extension ProcessHost {
 
 // MARK: - Time
 
-extension ProcessHost {
+extension TracedNodes {
   package var nextDeadline: Instant? {
     if nodes.contains(where: { !$0.commands.isEmpty || !$0.segments.isEmpty }) { return now }
     return nodes.reduce(nil) { Instant.earliest($0, $1.state.nextDeadline) }
@@ -163,7 +163,7 @@ extension ProcessHost {
 
 // MARK: - Reports
 
-extension ProcessHost {
+extension TracedNodes {
   /// Passes a node's report on.
   private func take(_ report: NodeReport) {
     guard !hasFailed else { return }

@@ -1,6 +1,6 @@
 /// The scripts of HTML pages, embedded when this module is compiled. They are plain JavaScript without dependencies.
 ///
-/// The files of one page share a scope, in the order in which CPage.c names them. Each text has static lifetime.
+/// The files of one page share a scope, in the order in which PageScripts.c names them. Each text has static lifetime.
 #ifndef CPAGE_H
 #define CPAGE_H
 

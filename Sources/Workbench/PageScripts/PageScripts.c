@@ -1,4 +1,4 @@
-#include "CPage.h"
+#include "PageScripts.h"
 
 // #embed is of C23. clang has it in every mode, and warns that other compilers may not.
 #pragma clang diagnostic ignored "-Wc23-extensions"

@@ -4,7 +4,7 @@ import EddyTiming
 /// Forwarding of records to the owner: `append`, sent by the other nodes and received by the owner.
 extension Kafka {
   /// Asks the owner to write all waiting records.
-  func append(on node: Node) {
+  func forward(on node: Node) {
     let batch = ownBatch
     node.send(to: node.cluster[owner.index], type: "append") {
       $0.field("batch", batch)

@@ -24,7 +24,7 @@ extension MessageCarrier {
 /// Nodes in virtual time, their network, and the clock, which jumps from one event to the next.
 ///
 /// At each instant the nodes' timers and delayed lines come first, then deliveries.
-final class VirtualCluster {
+final class VirtualTime {
   let nodes: any VirtualNodes
   private(set) var now = Instant.zero
   private unowned let carrier: any MessageCarrier

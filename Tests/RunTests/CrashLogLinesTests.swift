@@ -2,9 +2,9 @@ import EddyRun
 import Testing
 
 /// What runtimes write when they end a program.
-struct CrashReasonTests {
+struct CrashLogLinesTests {
   private func reason(_ log: String, isKilled: Bool = false) -> [String] {
-    var reason = CrashReason(isKilled: isKilled)
+    var reason = CrashLogLines(isKilled: isKilled)
     for line in log.split(separator: "\n", omittingEmptySubsequences: false) { reason.take(String(line)) }
     return reason.lines
   }

@@ -13,7 +13,7 @@ enum Step {
   case rests
 }
 
-extension ProgramNode {
+extension TracedNode {
   /// Runs a thread until it waits, ends, or has stopped so often that others have their turn.
   ///
   /// Stops count from the moment when another thread can run, and reads of files do not. So the order of threads does not
@@ -128,7 +128,7 @@ extension ProgramNode {
 
 // MARK: - Stops
 
-extension ProgramNode {
+extension TracedNode {
   /// Makes a thread's call, and passes its result to the model.
   ///
   /// - Parameter other: A call to make instead.
@@ -147,7 +147,7 @@ extension ProgramNode {
   }
 }
 
-extension ProgramNode {
+extension TracedNode {
   private func handle(_ stop: Tracer.Stop, of thread: VirtualThread, mayRest: Bool) -> Step {
     switch stop {
     case .call:
@@ -251,7 +251,7 @@ extension ProgramNode {
 
 // MARK: - Ends
 
-extension ProgramNode {
+extension TracedNode {
   /// Handles the call that ends a thread, or its process.
   private func end(_ thread: VirtualThread) -> Step {
     let process = thread.process

@@ -8,7 +8,7 @@ import EddyVirtualKernel
 
 // A thread that makes no traced call for long: it computes, or it waits in the kernel for something that the model does
 // not know. Real time decides here, so a run in which it did says so.
-extension ProgramNode {
+extension TracedNode {
   /// The number of ticks that a thread waits in the kernel before it is stopped, if it has not waited before.
   private static let waitingTicks = 3
 

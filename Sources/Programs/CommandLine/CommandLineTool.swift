@@ -6,14 +6,14 @@ import EddyRegistry
 public import EddyRun
 
 /// The command line of `eddy`, as the `main` of a program.
-public enum Workbench {
+public enum CommandLineTool {
   /// Runs `eddy`.
   public static func main() { run(EddyCommand.self) }
 
   /// Runs a workload of one's own with the flags of `eddy`: `--rate`, `--seeds`, `--shrink`, and all others.
   ///
   ///     @main enum Main {
-  ///       static func main() { Workbench.main(TicketWorkload.self) { _ in TicketNode() } }
+  ///       static func main() { CommandLineTool.main(TicketWorkload.self) { _ in TicketNode() } }
   ///     }
   ///
   /// Without a command the program simulates: `tickets --seeds 1..100 --shrink`. `tickets test --bin ./node` runs
@@ -27,11 +27,11 @@ public enum Workbench {
   public static func main(
     _ workload: any Workload.Type, nodes makeHandler: (([String]) -> any Handler)? = nil
   ) {
-    HostProgram.workloads = [workload]
-    HostProgram.name = CommandLine.arguments[0]
+    ThisProgram.workloads = [workload]
+    ThisProgram.name = CommandLine.arguments[0]
     HandlerRegistry.own = makeHandler.map { (workload.name, $0) }
-    if let first = HostProgram.arguments.first, first.hasPrefix("-"), !["-h", "--help"].contains(first) {
-      HostProgram.arguments.insert("simulate", at: 0)
+    if let first = ThisProgram.arguments.first, first.hasPrefix("-"), !["-h", "--help"].contains(first) {
+      ThisProgram.arguments.insert("simulate", at: 0)
     }
     run(OwnWorkloadCommand.self)
   }
@@ -45,8 +45,8 @@ public enum Workbench {
     // Foundation, for one, starts programs from threads that block them.
     SignalQueue.unblock([.interrupt, .terminate, .hangUp])
     do {
-      try UnknownCommand.refuse(HostProgram.arguments, of: program)
-      var command = try program.parseAsRoot(HostProgram.arguments)
+      try UnknownCommand.refuse(ThisProgram.arguments, of: program)
+      var command = try program.parseAsRoot(ThisProgram.arguments)
       try command.run()
     } catch let code as ExitCode {
       program.exit(withError: code)
@@ -65,7 +65,7 @@ public enum Workbench {
 struct OwnWorkloadCommand: ParsableCommand {
   static var configuration: CommandConfiguration {
     CommandConfiguration(
-      commandName: String(HostProgram.name.split(separator: "/").last ?? ""),
+      commandName: String(ThisProgram.name.split(separator: "/").last ?? ""),
       abstract: "Runs, faults and checks clusters of nodes: the workload \(WorkloadRegistry.standard).",
       discussion: "Without a command it simulates.",
       subcommands: [
@@ -74,3 +74,6 @@ struct OwnWorkloadCommand: ParsableCommand {
       ])
   }
 }
+
+@available(*, deprecated, renamed: "CommandLineTool")
+public typealias Workbench = CommandLineTool
