@@ -27,7 +27,7 @@ import Testing
     let line = String(repeating: "é", count: 5_000)
     let report = FailureReport(
       RunFailure(.ended, node: "n0"), unfinishedLine: [], log: ["short", line], logPath: "n0.log")
-    #expect(report.description.hasSuffix("\n  short\n  \(line.prefix(200))… (10000 bytes)"))
+    #expect(report.description.hasSuffix("\n  short\n  \(line.prefix(199))… (10,000 bytes)"))
     #expect(report.logTail[1] == line)
   }
 

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddyStore
 
 /// Output for people: results on standard output, progress on standard error. If that is a terminal, its last
 /// line is rewritten.
@@ -84,4 +85,15 @@ final class Console {
   private static let restart = "\r\u{1B}[K"
 
   private func write(_ text: String) { try? errors?.writeAll(text) }
+}
+
+extension Console {
+  /// Writes a store's list of runs anew. An error, such as a full disk, is reported and changes no exit code.
+  func updateIndex(of store: String) {
+    do {
+      try StoreIndex.update(store)
+    } catch {
+      print("The list of runs is not up to date: \(error)")
+    }
+  }
 }

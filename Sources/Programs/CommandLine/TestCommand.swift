@@ -10,27 +10,6 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 
-/// The flags for what is shown during a run.
-struct LogFlags: ParsableArguments {
-  @Flag(help: "Show each invocation and completion of an operation, and each action of the nemesis.")
-  var logOps = false
-
-  @Flag(help: "Show what the nodes write on standard error.")
-  var logStderr = false
-
-  @Flag(help: "Show each message when it is sent.")
-  var logNetSend = false
-
-  @Flag(help: "Show each message when it is delivered or dropped.")
-  var logNetRecv = false
-
-  @Flag(name: [.short, .long], help: "Show no progress.")
-  var quiet = false
-
-  /// Whether this process is a ``Job`` of another one.
-  @Flag(help: .hidden) var batch = false
-}
-
 struct TestCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "test",

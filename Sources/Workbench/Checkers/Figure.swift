@@ -1,3 +1,5 @@
+public import EddyTiming
+
 /// A picture of an anomaly as data. EddyReport draws it.
 public enum Figure: Sendable {
   /// Operations on a register that no order explains.
@@ -6,4 +8,125 @@ public enum Figure: Sendable {
   case cycle(TransactionCycle)
   /// A log of kafka by offset: its messages, and those that single operations saw.
   case matrix(Matrix)
+}
+
+/// A table of short texts, drawn as a picture.
+public struct Matrix: Sendable {
+  public enum Tone: String, Sendable {
+    case plain, good, late, bad
+  }
+
+  public struct Cell: Sendable {
+    public var text: String
+    public var tone: Tone
+
+    public init(_ text: String, _ tone: Tone = .plain) {
+      self.text = text
+      self.tone = tone
+    }
+  }
+
+  public struct Row: Sendable {
+    public var name: String
+    /// A cell for each column; nil where the row has nothing.
+    public var cells: [Cell?]
+
+    public init(name: String, cells: [Cell?]) {
+      self.name = name
+      self.cells = cells
+    }
+  }
+
+  public var title: String
+  /// The quantity that the columns stand for, such as "offset".
+  public var columnName: String
+  public var columns: [String]
+  public var rows: [Row]
+  /// The meaning of each tone that occurs, in words.
+  public var legend: [(tone: Tone, text: String)]
+
+  public init(
+    title: String, columnName: String, columns: [String], rows: [Row], legend: [(tone: Tone, text: String)]
+  ) {
+    self.title = title
+    self.columnName = columnName
+    self.columns = columns
+    self.rows = rows
+    self.legend = legend
+  }
+}
+
+/// The stretch of time around an operation on a register that has no place in any order.
+public struct RegisterTimeline: Sendable {
+  /// An operation.
+  public struct Bar: Sendable {
+    /// The client process.
+    public var process: Int
+    /// The node that the client talks to, if known.
+    public var node: String?
+    /// The index of the invocation in the history.
+    public var invocation: Int
+    /// The index of the completion in the history; nil if the outcome is unknown.
+    public var completion: Int?
+    /// The time of the invocation.
+    public var start: Instant
+    /// The time of the completion; nil if the outcome is unknown.
+    public var end: Instant?
+    /// The function and its values, such as `w 2` for a write, `r 2` for a read, `1→2` for a compare-and-set.
+    public var label: String
+    /// The operation's place in the order found, from 1; nil if it has none.
+    public var place: Int?
+    /// The register's value after the operation; nil if it has no place.
+    public var value: String?
+  }
+
+  /// The register's name, such as `key 3`.
+  public var name: String
+  /// The operations shown, in the order of their invocations.
+  public var bars: [Bar]
+  /// The index in ``bars`` of the operation that has no place.
+  public var offender: Int
+  /// The value that the offender needs.
+  public var needed: String
+  /// The register's value before the first operation shown that has a place.
+  public var initialValue: String
+  /// The number of operations that have a place before those shown.
+  public var omittedCount: Int
+
+  /// The greatest number of operations shown.
+  static let barLimit = 24
+}
+
+/// A cycle of transactions: each precedes the next, and the last precedes the first.
+public struct TransactionCycle: Sendable {
+  /// A transaction with its micro-operations.
+  public struct Transaction: Sendable {
+    /// A short name, such as `T1`.
+    public var name: String
+    /// Node, time and index, such as "on n0 at 0.010 s (operation 3)".
+    public var place: String
+    /// The micro-operations, such as `append 3 12` or `r 3 [10,11]`.
+    public var steps: [String]
+  }
+
+  /// Why a transaction precedes the next.
+  public struct Dependency: Sendable {
+    /// `ww`, `wr`, `rw`, `process` or `realtime`.
+    public var relation: String
+    /// The key and the values, such as "key 3: 11, then 12".
+    public var label: String
+    /// The indices of the micro-operations that make it, in the two transactions; nil for an order of
+    /// processes or of time.
+    public var steps: (first: Int?, second: Int?)
+  }
+
+  /// The kind of the cycle, such as `G-single-item`.
+  public var name: String
+  /// The first transactions in the order of the cycle.
+  public var transactions: [Transaction]
+  /// The number of transactions that follow and are not shown.
+  public var hiddenCount: Int
+  /// Why each transaction shown precedes the next one. The last of them leads to the first transaction, or to
+  /// those that are not shown.
+  public var dependencies: [Dependency]
 }

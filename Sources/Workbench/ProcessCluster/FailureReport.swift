@@ -1,4 +1,5 @@
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
 public import EddyRun
 
@@ -140,9 +141,5 @@ extension FailureReport: CustomStringConvertible {
   }
 
   /// The beginning of a line, about as much as two rows of a terminal show.
-  private static func shortened(_ line: String) -> String {
-    let most = 200
-    guard line.utf8.count > most, line.count > most else { return line }
-    return "\(line.prefix(most))… (\(line.utf8.count) bytes)"
-  }
+  private static func shortened(_ line: String) -> String { line.excerpt(limit: 200) }
 }

@@ -1,8 +1,10 @@
 import EddyEventLoop
 import EddyHistory
+import EddyNetwork
 import EddyProcess
-import EddyReport
+public import EddyReport
 public import EddySimulation
+import EddyTiming
 import Synchronization
 import Testing
 
@@ -76,5 +78,14 @@ extension Simulation {
     let file = try FileSystem.open(path, for: .replace)
     try file.writeAll(LamportDiagram(recording).svg)
     return path
+  }
+}
+
+extension Simulation {
+  /// A recording of what has happened so far, as input of `LamportDiagram`.
+  public var recording: Recording {
+    Recording(
+      nodes: nodes, concurrency: 1, history: history, messages: Array(journal.records(since: .zero)),
+      logs: log.byNode(of: nodes.count), marks: log)
   }
 }

@@ -1,5 +1,5 @@
 public import EddyCheckers
-import EddyEventLoop
+public import EddyEventLoop
 public import EddyHistory
 public import EddyNetwork
 import EddyProcess
@@ -203,4 +203,23 @@ extension RunDirectory {
       throw StoreError(path: path, reason: error)
     }
   }
+}
+
+/// An error in writing a file of the store.
+public struct StoreError: Error, Hashable, Sendable {
+  /// The path of the file or directory.
+  public var path: String
+  /// The system's error.
+  public var reason: Errno
+
+  /// Creates an error about the file at `path`.
+  public init(path: String, reason: Errno) {
+    self.path = path
+    self.reason = reason
+  }
+}
+
+extension StoreError: CustomStringConvertible {
+  /// Such as `cannot write store/echo/latest: Permission denied (EACCES)`.
+  public var description: String { "cannot write \(path): \(reason)" }
 }

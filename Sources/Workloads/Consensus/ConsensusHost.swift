@@ -315,3 +315,30 @@ extension ConsensusHost {
     }
   }
 }
+
+extension ConsensusHost {
+  /// Writes the node's part in the consensus, and what the committed commands have made.
+  func writeState(to state: inout JSONWriter, on node: Node) {
+    guard let raft else { return }
+    state.field("role", raft.isLearner ? "learner" : raft.roleName)
+    state.field("term", raft.term)
+    state.field("leader", raft.leader.map { node.cluster[$0] })
+    state.field("log_end", raft.lastPosition.index)
+    state.field("commit_index", raft.commit)
+    machine.writeState(to: &state)
+  }
+}
+
+/// Options of a replicated state machine.
+public struct ConsensusOptions: Sendable {
+  /// The least time between two rounds of the leader, unless all known clients wait.
+  public var window: Duration
+  /// The time that a request waits for a leader before it is answered with error 11, if it is certain that it
+  /// was not and will not be executed.
+  public var patience: Duration
+
+  public init(window: Duration = .milliseconds(200), patience: Duration = .milliseconds(900)) {
+    self.window = window
+    self.patience = patience
+  }
+}

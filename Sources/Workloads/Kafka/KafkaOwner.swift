@@ -1,3 +1,4 @@
+import EddyNode
 import EddyTiming
 
 /// The owner as this node knows it, and the pending request to it.
@@ -24,4 +25,61 @@ struct KafkaOwner {
   var appended: Appended?
   /// The time that the owner takes to answer.
   var answers = RoundTripEstimator()
+}
+
+/// The owner writes segments and sends them to all nodes. The others follow the node that wrote last.
+extension Kafka {
+  /// Writes everything that waits to the next slot, and sends the segment to all nodes.
+  func write(on node: Node) {
+    abandonAppend(on: node)
+    let batches = (backlog.sends.isEmpty ? [] : [ownBatch]) + backlog.forwarded.map(\.batch)
+    let segment = KafkaSegment(
+      slot: store.nextSlot, writer: node.index, batches: batches, commits: backlog.commits)
+    owner.isWriting = true
+    store.write(segment, on: node) { [unowned self] outcome, node in
+      owner.isWriting = false
+      guard outcome == .stored else {
+        let known = outcome == .taken && segment.slot == store.nextSlot ? 1 : 0
+        return store.catchUp(known: known, on: node)
+      }
+      let encoded = RawJSON(encoding: segment)
+      for peer in node.peers { node.send(to: peer, type: "segment") { $0.field("segment", encoded) } }
+      follow(node.index, since: segment.slot, on: node)
+      store.take(segment, on: node)
+      flushIfDue(on: node)
+    }
+  }
+
+  /// Takes a segment from the node that wrote it, which becomes the owner unless another one has written
+  /// later.
+  func receiveSegment(_ message: Message, on node: Node) throws(RPCError) {
+    guard let writer = node.cluster.firstIndex(of: message.source), writer != node.index else {
+      throw .malformedRequest("a segment must come from another node of the cluster")
+    }
+    let segment = try message.segment()
+    follow(writer, since: segment.slot, on: node)
+    store.take(segment, on: node)
+    flushIfDue(on: node)
+  }
+
+  /// Makes the writer of a slot the owner, unless another node has written later.
+  private func follow(_ writer: Int, since slot: Int, on node: Node) {
+    guard slot > owner.slot else { return }
+    owner.slot = slot
+    guard owner.index != writer else { return }
+    owner.index = writer
+    // The previous owner will not write what it was asked to.
+    abandonAppend(on: node)
+  }
+}
+
+extension Message {
+  fileprivate func segment() throws(RPCError) -> KafkaSegment {
+    var reader = try reader("segment")
+    do throws(JSONError) {
+      return try KafkaSegment(reading: &reader)
+    } catch {
+      throw .malformedRequest("the field \"segment\" is malformed: \(error.reason)")
+    }
+  }
 }

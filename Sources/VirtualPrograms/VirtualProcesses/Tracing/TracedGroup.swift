@@ -1,4 +1,6 @@
 import CEddyVirtualProcess
+import EddyEventLoop
+import EddyRun
 
 /// The nodes of a run, traced by this process, or by a fork if this one may not make the namespaces that they need.
 ///
@@ -28,4 +30,99 @@ enum TracedGroup {
 
   /// Ends all programs. Those of a fork end with this value.
   func end() { if case .local(let group) = self { group.end() } }
+}
+
+/// Nodes that are traced by a fork of this process, which may make the namespaces that they need. It has a channel for steps
+/// and one for reports.
+final class ForkedGroup {
+  private let process: Int32
+  private let steps: Channel.Sender
+  private let reports: Channel.Receiver
+
+  /// - Parameters:
+  /// - rights: The way in which the process gets the right to make namespaces.
+  ///   - make: Makes the group, in the new process.
+  init(_ rights: eddy_group_rights, _ make: () -> NodeGroup) throws(Errno) {
+    let steps = try Channel.open()
+    let reports = try Channel.open()
+    let process = eddy_group_fork(rights)
+    if process == 0 { Self.serve(steps.1, reports.0, make()) }
+    self.process = try Errno.check(process)
+    self.steps = steps.0
+    self.reports = reports.1
+  }
+
+  /// Ends all programs, and the process.
+  deinit {
+    try? steps.send(Packet())
+    _ = eddy_group_wait(process)
+  }
+
+  func carryOut(_ step: GroupStep) -> GroupReport {
+    // If the process has ended, there is no report.
+    try? steps.send(Packet(step))
+    if var packet = try? reports.receive() { return packet.takeReport() }
+    let cause = RunFailure.Cause.crashed(status: "the process that traces it has ended")
+    return GroupReport(reports: [NodeReport(node: step.steps[0].node, event: NodeEvent(failure: cause))])
+  }
+
+  /// Main loop of the new process: it carries out steps until an empty packet comes.
+  private static func serve(
+    _ steps: Channel.Receiver, _ reports: Channel.Sender, _ group: NodeGroup
+  ) -> Never {
+    while var packet = try? steps.receive(), !packet.bytes.isEmpty {
+      let report = Packet(group.carryOut(packet.takeStep()))
+      guard (try? reports.send(report)) != nil else { break }
+    }
+    group.end()
+    eddy_group_exit()
+  }
+}
+
+/// A pipe for packets between two processes, one of which was forked from the other after this was made.
+///
+/// Each process keeps one end and lets go of the other, so that it notices when the other process has ended.
+enum Channel {
+  final class Sender {
+    private let pipe: Descriptor
+
+    init(_ pipe: consuming Descriptor) { self.pipe = pipe }
+
+    func send(_ packet: Packet) throws {
+      var whole = Packet()
+      whole.put(bytes: packet.bytes)
+      try whole.bytes.withUnsafeBytes { try pipe.writeAll($0) }
+    }
+  }
+
+  final class Receiver {
+    private let pipe: Descriptor
+
+    init(_ pipe: consuming Descriptor) { self.pipe = pipe }
+
+    /// Waits for the next packet. Nil if the sender has ended.
+    func receive() throws -> Packet? {
+      guard let length = try read(MemoryLayout<Int>.size) else { return nil }
+      var header = Packet(length)
+      return try read(header.take()).map { Packet($0) }
+    }
+
+    private func read(_ count: Int) throws -> [UInt8]? {
+      var bytes = [UInt8](repeating: 0, count: count)
+      var filled = 0
+      while filled < count {
+        let read = try bytes.withUnsafeMutableBytes {
+          try pipe.read(into: UnsafeMutableRawBufferPointer(rebasing: $0[filled...]))
+        }
+        guard let read, read > 0 else { return nil }
+        filled += read
+      }
+      return bytes
+    }
+  }
+
+  static func open() throws(Errno) -> (Sender, Receiver) {
+    let pipe = try Pipe()
+    return (Sender(pipe.writeEnd), Receiver(pipe.readEnd))
+  }
 }

@@ -1,4 +1,4 @@
-import EddyHistory
+public import EddyHistory
 import EddyWire
 
 /// Judges transactions by consistency models.
@@ -141,5 +141,100 @@ extension TransactionHistory {
   /// be that of a transaction that could not be read.
   fileprivate func supports(_ anomaly: TransactionAnomaly) -> Bool {
     type == .list && !rewritten.isEmpty ? false : unreadable.isEmpty || anomaly != .garbageRead
+  }
+}
+
+/// Judges transactions that read lists and append to them by consistency models.
+///
+/// This is Elle's `list-append` with the options that Maelstrom passes. It finds everything that Elle finds,
+/// and in addition:
+///
+/// - elements that no transaction appended, at which Elle throws,
+/// - acknowledged appends that the longest later read lacks, under a name of their own,
+/// - replies that are no transactions, such as one with a scalar in place of a list,
+/// - the order of committed versions with aborted ones between them.
+///
+/// The version order of a key is the longest list that was read of it. Appends that no read shows follow all
+/// others, in unknown order.
+///
+/// - Complexity: O(micro-operations + elements read + length of the history) for short transactions, without
+///   G-single cycles; see `Reachability` for those.
+public struct ListAppendChecker: TransactionChecker {
+  public var models: [ConsistencyModel]
+
+  public init(_ models: [ConsistencyModel]) { self.models = models }
+
+  public func check(_ history: History) -> CheckResult {
+    let lists = ListHistory(history, infersCommits: isRuledOut(.g1a))
+    let versions = VersionOrder(
+      lists: lists,
+      includesSequences: isSought(.causalityViolation, .data) || isSoughtApart(.missedConflict))
+    let direct = DirectAnomalies(lists: lists, isSought: isSoughtApart)
+    return judge(history, lists.index, versions, direct, lists: lists.orders) {
+      $0.explain(malformed: lists.malformed)
+    }
+  }
+}
+
+/// Judges transactions over registers by consistency models.
+///
+/// This is Elle's `rw-register` with the options that Maelstrom passes, and with the orders of versions that the
+/// models imply: see `OrderBasis`. It finds all that Elle finds, and in addition: fractured reads, G0 that is
+/// visible only in intermediate reads and writes, reads of values that no transaction wrote, transactions that read
+/// their own later writes, reads of versions that were overwritten long before (where the models demand an order of
+/// processes or of time), and cycles through transactions of unknown outcome whose writes were read (Elle's
+/// `rw_register.clj` lists these as future work).
+///
+/// - Complexity: O(accesses + length of the history) for short transactions, without G-single cycles; see
+///   `Reachability` for those.
+public struct RWRegisterChecker: TransactionChecker {
+  public var models: [ConsistencyModel]
+
+  public init(_ models: [ConsistencyModel]) { self.models = models }
+
+  public func check(_ history: History) -> CheckResult {
+    let index = TransactionHistory(registers: history, infersCommits: isRuledOut(.g1a))
+    var versions = VersionOrder(registers: index)
+    if isRuledOut(.cycle(.gSingleItem, .data)) { versions.assumed = index.ordersOfRereads() }
+    if isRuledOut(.cycle(.vanishedWrites, .data)) {
+      versions.assumed += index.ordersOfVisibility(
+        includesEarlierReads: isRuledOut(.cycle(.fracturedRead, .data)))
+    }
+    for order in orders where isRuledOut(.cycle(.gSingleItem, order)) {
+      versions.assumed += index.ordersOfTime(order, history)
+    }
+    let direct = DirectAnomalies(registers: index, versions, isSought: isSoughtApart)
+    return judge(history, index, versions, direct)
+  }
+}
+
+extension TransactionChecker {
+  /// The strongest models that a history is known to satisfy, in the order of declaration.
+  ///
+  /// Each model is checked on its own: a check reports only one of several cycles through the same
+  /// transactions, so its anomalies do not determine all violated models. Of models that histories of
+  /// transactions cannot distinguish, only the weakest is checked and returned. A model for which a valid verdict is
+  /// no proof is not returned.
+  ///
+  /// - Complexity: About fifteen times that of `check`.
+  public static func strongestModels(satisfiedBy history: History) -> [ConsistencyModel] {
+    // Weaker models come first: a violation of one is a violation of all stronger ones.
+    var broken: [ConsistencyModel] = []
+    let satisfied = ConsistencyModel.distinguishable.filter { model in
+      guard !broken.contains(where: { $0.isImplied(by: model) }) else { return false }
+      let result = Self([model]).check(history)
+      if result.validity == .invalid { broken.append(model) }
+      return result.validity == .valid && result.remark == nil
+    }
+    return satisfied.filter { model in !satisfied.contains { $0 != model && model.isImplied(by: $0) } }
+  }
+}
+
+extension ConsistencyModel {
+  /// The models that forbid more than every weaker model.
+  fileprivate static let distinguishable = allCases.filter { model in
+    !allCases.contains {
+      $0 != model && $0.isImplied(by: model) && $0.whatItRulesOut == model.whatItRulesOut
+    }
   }
 }

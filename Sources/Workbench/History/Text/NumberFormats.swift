@@ -115,12 +115,3 @@ extension Instant {
     return "\((Double(microseconds) / 1e6).fixed(decimals)) s"
   }
 }
-
-extension String {
-  /// The text, truncated to at most `limit` characters with "…" at the end if it is longer.
-  package func shortened(to limit: Int) -> String {
-    // A character has at least one byte, and `count` would traverse all of a long payload.
-    utf8.count <= limit || index(startIndex, offsetBy: limit + 1, limitedBy: endIndex) == nil
-      ? self : prefix(limit - 1) + "…"
-  }
-}

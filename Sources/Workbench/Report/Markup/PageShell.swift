@@ -1,3 +1,4 @@
+import CEddyPage
 import EddyWire
 
 /// What all pages have in common: one file that loads nothing.
@@ -63,5 +64,17 @@ extension Markup {
 
   mutating func row(_ cells: [String]) {
     element("tr") { row in for text in cells { row.element("td", text: text) } }
+  }
+}
+
+/// The scripts that pages embed. Their sources are in `Sources/Workbench/PageScripts`.
+enum PageScript {
+  /// The script of a run's page.
+  static let run = text(eddy_run_script())
+  /// The script of the list of runs.
+  static let store = text(eddy_store_script())
+
+  private static func text(_ script: EddyScript) -> String {
+    String(decoding: UnsafeBufferPointer(start: script.start, count: script.count), as: UTF8.self)
   }
 }

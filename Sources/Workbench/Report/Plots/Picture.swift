@@ -1,3 +1,5 @@
+import EddyCheckers
+
 /// A drawing with a name and a title, for a separate file or for a page.
 struct Picture {
   /// The name of the file, without extension.
@@ -59,5 +61,16 @@ struct Picture {
     }
     for (number, colour) in theme.kinds.enumerated() { css += ".plot .f\(number) path{stroke:\(colour)}" }
     return css
+  }
+}
+
+extension Figure {
+  /// The figure as a drawing, whose file has this name.
+  func picture(_ name: String) -> Picture {
+    switch self {
+    case .registerTimeline(let timeline): RegisterTimelineDrawing(timeline).picture(name)
+    case .cycle(let cycle): CycleDrawing(cycle).picture(name)
+    case .matrix(let matrix): MatrixDrawing(matrix).picture(name)
+    }
   }
 }

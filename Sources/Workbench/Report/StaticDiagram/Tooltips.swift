@@ -6,11 +6,7 @@ import EddyWire
 /// The maximum number of characters of a payload, a value or a log line in a tooltip.
 let payloadLimit = 400
 
-/// The text; if it is long, its beginning and its length.
-private func excerpt(_ text: String) -> String {
-  let cut = text.shortened(to: payloadLimit)
-  return cut.utf8.count == text.utf8.count ? text : "\(cut) (\(text.utf8.count.grouped) bytes)"
-}
+private func excerpt(_ text: String) -> String { text.excerpt(limit: payloadLimit) }
 
 extension MessageRecord {
   /// Type, sender, receiver, times and payload of a message.

@@ -93,3 +93,56 @@ extension SimulationPlan {
     return .seconds(10 + (Int(latency.mean) + delay) / 100)
   }
 }
+
+extension SimulationPlan {
+  /// The number of plans from which ``richest(seed:_:)`` chooses.
+  private static let draws = 8
+  /// The share of seeds whose first plan is taken as it is, so that quiet runs stay possible.
+  private static let plainShare = 0.15
+
+  /// Of several plans that follow from a seed, the one in which most is likely to happen.
+  ///
+  /// A swarm draws many runs in which little happens: one node, few requests, no faults. They find few bugs. See
+  /// docs/hardening.md for what this choice gains.
+  ///
+  /// - Parameters:
+  ///   - seed: The seed of the plan that is returned.
+  ///   - draw: Makes a plan from a seed, such as ``swarm(workload:faults:models:isDurable:isSafeWithoutDisk:seed:)``.
+  public static func richest(seed: UInt64, _ draw: (UInt64) -> SimulationPlan) -> SimulationPlan {
+    var random = SeededGenerator(seed: seed)
+    let first = draw(seed)
+    var plans = [first]
+    for _ in 1..<draws { plans.append(draw(random.next())) }
+    var chosen = random.chance(plainShare) ? first : plans.max { $0.richness < $1.richness } ?? first
+    chosen.options.seed = seed
+    return chosen
+  }
+
+  /// Grows with the operations, the nodes and the faults, each up to a number beyond which more of them cost time and find
+  /// little.
+  private var richness: Double {
+    let seconds = options.timeLimit.milliseconds / 1000
+    let operations = min(200, options.rate * seconds)
+    let faults = Double(options.faults.count) * min(10, options.timeLimit / options.nemesisInterval)
+    return operations * Double(min(3, options.nodes.count)) * (1 + faults)
+  }
+}
+
+extension SimulationPlan {
+  /// Draws from the plan's seed how long messages take and how slow nodes are, as it differs between machines and from day to
+  /// day.
+  ///
+  /// In virtual time neither the network nor a node's computation takes any unless a plan says so. Then what overlaps on
+  /// every real machine does not, such as two nodes that each read a value and write it back.
+  public mutating func drawTiming() {
+    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
+    var random = SeededGenerator(seed: options.seed ^ 0x71_3146)
+    options.latency = Latency(
+      mean: random.pick([1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
+    if random.chance(0.5) { conditions.linkSpread = 1 + random.below(50) }
+    if random.chance(0.5) {
+      conditions.slowNodes = 1 + random.below(options.nodes.count)
+      conditions.processingDelay = 1 + random.below(20)
+    }
+  }
+}

@@ -185,3 +185,13 @@ extension PlanOption {
     return help + (notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))")
   }
 }
+
+/// The flag for several runs, one after the other.
+struct RepetitionFlags: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The number of runs, with consecutive seeds; the first that is not valid is the last (default: 1).",
+      valueName: "number"), transform: FlagValue.positive)
+  var testCount = 1
+}
