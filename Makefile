@@ -27,6 +27,7 @@ RUNNER    = $(if $(MAELSTROM),$(MAELSTROM),$(EDDY))
 
 # The programs, the tests and the packages in Examples/ share what is compiled with these flags.
 OPTIMIZED = -c release -Xswiftc -enable-testing
+export EDDY_MAKE = 1
 
 # $(call program,PRODUCT) builds a program with the runtimes of Swift and C++ linked in. The linker takes the archive that
 # it finds in the folder. To load the shared library would take a fifth of a small program's start.
@@ -38,8 +39,8 @@ program = mkdir -p $(CXX_RUNTIME) && \
 ## build: the daemon and the workbench, in release mode, Swift's runtime linked in
 .PHONY: build
 build:
-	$(call program,eddy-node)
 	$(call program,eddy)
+	$(call program,eddy-node)
 
 ## test: all tests, of the code that `make build` builds
 .PHONY: test
@@ -83,7 +84,7 @@ forget_plan = rm -f .build/release.yaml .build/workspace-state.json .build/*/rel
 
 ## docs: builds the reference of the libraries, into .build/plugins/Swift-DocC; a warning is an error
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
-  EddyRun EddyCheckers EddyHistory EddyNetwork EddyProcessCluster EddyReport EddyStore
+  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyHistory EddyNetwork EddyProcessCluster EddyReport EddyStore
 .PHONY: docs
 docs:
 	EDDY_DOCS=1 swift package generate-documentation $(addprefix --target ,$(DOCUMENTED)) \

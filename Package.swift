@@ -114,7 +114,13 @@ let package = Package(
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
     library("History", in: "Workbench/", ["EddyWire", "EddyTiming"]),
-    library("Checkers", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
+    // What checkers find and reports show, so that neither waits for the other to compile.
+    library("Verdicts", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
+    library("Linearizability", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+    library("Transactions", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+    library(
+      "Checkers", in: "Workbench/",
+      ["EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
     library("Network", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Run", in: "Workbench/", ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
@@ -136,7 +142,7 @@ let package = Package(
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
     library(
       "Report", in: "Workbench/",
-      ["CEddyPage", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
+      ["CEddyPage", "EddyVerdicts", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
     library(
       "ProcessCluster", in: "Workbench/",
       [
@@ -220,7 +226,10 @@ let package = Package(
       "HistoryTests", ["EddyHistory", "EddyNode", "EddyRun", "EddyStore", "EddyTiming", "HistoryScripts"]),
     tests(
       "CheckersTests",
-      ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming", "HistoryScripts"]),
+      [
+        "EddyLinearizability", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun",
+        "EddyTiming", "HistoryScripts",
+      ]),
     tests("NetworkTests", ["EddyHistory", "EddyNetwork", "EddyNode", "EddyTiming"]),
     tests(
       "RunTests",
@@ -265,7 +274,7 @@ let package = Package(
       "ParityTests",
       [
         "EddyStore", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
-        "EddyNode",
+        "EddyNode", "EddyTransactions",
       ], exclude: ["Runs"]),
     // Every workload under every fault it survives, over hundreds of seeds.
     tests(
@@ -288,6 +297,11 @@ let package = Package(
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11
 )
+
+// The commands only parse flags and print, and are the last module that a build waits for: `make` does not optimize them.
+if Context.environment["EDDY_MAKE"] != nil {
+  package.targets.first { $0.name == "EddyCommandLine" }?.swiftSettings = unoptimized
+}
 
 // `make docs` needs the plugin; whoever builds or depends on the package does not.
 if Context.environment["EDDY_DOCS"] != nil {

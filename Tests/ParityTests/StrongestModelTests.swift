@@ -1,7 +1,8 @@
+import EddyCheckers
 import EddyRun
 import Testing
 
-@testable import EddyCheckers
+@testable import EddyTransactions
 
 /// Which consistency models a history satisfies, told by the strongest of them.
 @Suite struct StrongestModelTests {

@@ -205,11 +205,7 @@ struct CheckCommand: ParsableCommand {
     }
     // Both workloads of transactions have one function, txn.
     let writes = [TxnRWRegisterWorkload.name: "append", TxnListAppendWorkload.name: "w"]
-    // A completion has the steps of its invocation.
-    let invocations = history.entries { $0.isClient && ($0.kind == .invoke || $0.partner == nil) }
-    if let other = writes[workload],
-      invocations.contains(where: { ($0.value ?? history.completion(of: $0)?.value)?.hasStep(other) == true })
-    {
+    if let other = writes[workload], history.hasMicroOperation(other) {
       throw ValidationError(
         "\(path) is not a history of \(workload): its transactions have the micro-operation \(other), "
           + "as those of \(writes.keys.sorted().first { $0 != workload } ?? "") have")
@@ -235,28 +231,5 @@ struct CheckCommand: ParsableCommand {
     described["checked"] = .string(path)
     described["consistency-models"] = .array(options.consistencyModels.map { .string($0.rawValue) })
     return described
-  }
-}
-
-extension RawJSON {
-  /// Whether it is a transaction with a micro-operation of this name.
-  fileprivate func hasStep(_ name: String) -> Bool {
-    guard bytes.containsString(name), case .array(let operations) = decoded() else { return false }
-    return operations.contains { $0[0] == .string(name) }
-  }
-}
-
-extension String.UTF8View {
-  /// Whether a string of JSON with this text, which needs no escapes, may be among the bytes. A comparison of bytes:
-  /// a long history has hundreds of megabytes of them.
-  fileprivate func containsString(_ text: String) -> Bool {
-    let sought = Array("\"\(text)\"".utf8)
-    let isFound = withContiguousStorageIfAvailable { bytes in
-      guard bytes.count >= sought.count else { return false }
-      return (0...(bytes.count - sought.count)).contains { start in
-        bytes[start] == sought[0] && (1..<sought.count).allSatisfy { bytes[start + $0] == sought[$0] }
-      }
-    }
-    return isFound ?? true
   }
 }

@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Demands that every final read of a counter returns a possible sum, and every other read a sum of some adds.

@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Demands that every echo returns the payload that was sent, and that no echo fails.

@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Demands that no id is returned twice.

@@ -1,9 +1,10 @@
+import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
 import Testing
 
-@testable import EddyCheckers
+@testable import EddyLinearizability
 
 /// Histories planted with one violation each, and right ones that look alike.
 @Suite struct LinearizabilityCheckerTests {

@@ -1,8 +1,9 @@
+import EddyCheckers
 import EddyNode
 import Foundation
 import Testing
 
-@testable import EddyCheckers
+@testable import EddyLinearizability
 
 /// The checker against the definition, on every short trace and on random longer ones.
 ///

@@ -1,4 +1,6 @@
-@testable import EddyCheckers
+import EddyCheckers
+
+@testable import EddyLinearizability
 
 /// Linearizability by its definition: tries every order of the operations that agrees with real time, with and
 /// without each operation of unknown outcome. Exponential.

@@ -1,6 +1,7 @@
+import EddyCheckers
 import EddyNode
 
-@testable import EddyCheckers
+@testable import EddyLinearizability
 
 /// What an operation of a generated trace does.
 enum RegisterStep: Hashable {

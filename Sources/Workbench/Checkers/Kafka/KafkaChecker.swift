@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Judges append-only logs: every message keeps its one offset, no message is lost, and every client polls

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 
 // Explanations of findings, one or two sentences each.
 

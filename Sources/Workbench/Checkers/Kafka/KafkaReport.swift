@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// The report on an analysis: details for programs under Jepsen's names, anomalies in sentences.

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// For each element, how long reads missed it although their nodes were connected to its origin.

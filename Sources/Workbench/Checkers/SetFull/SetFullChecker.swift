@@ -1,5 +1,6 @@
 public import EddyHistory
 import EddyTiming
+public import EddyVerdicts
 import EddyWire
 
 /// Judges a grow-only set: an element that was added or read once must stay in the set.

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 // The anomalies of a set, in sentences.

@@ -1,7 +1,7 @@
-import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// Decides which faults and losses an account names: those that caused the anomaly, as far as that can be known.

@@ -1,7 +1,7 @@
-import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// Writes to a key of a storage service that replaced a value which their writer did not know: lost updates.

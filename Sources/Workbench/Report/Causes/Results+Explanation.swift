@@ -1,7 +1,7 @@
-public import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+public import EddyVerdicts
 import EddyWire
 
 extension Results {

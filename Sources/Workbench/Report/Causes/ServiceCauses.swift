@@ -1,7 +1,7 @@
-import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// Explains wrong results of operations by the answers of the key-value services and by the nodes' use of them.

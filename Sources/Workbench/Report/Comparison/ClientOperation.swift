@@ -1,6 +1,6 @@
-import EddyCheckers
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// An operation as a client saw it: its request and its outcome.

@@ -1,6 +1,6 @@
-import EddyCheckers
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// The page of a ``Comparison``.

@@ -1,5 +1,5 @@
-import EddyCheckers
 import EddyHistory
+import EddyVerdicts
 
 /// Draws a cycle of transactions: each as a box with a cell per micro-operation, one below the other, with an
 /// arrow from the micro-operation that precedes to the one that follows. The last arrow returns to the first box.

@@ -1,5 +1,5 @@
-import EddyCheckers
 import EddyHistory
+import EddyVerdicts
 
 /// Draws a matrix as a table of coloured cells.
 struct MatrixDrawing {

@@ -1,5 +1,5 @@
-import EddyCheckers
 import EddyHistory
+import EddyVerdicts
 
 /// Draws operations on a register as bars over time, a lane per process, and the order found as numbered points
 /// on a line.

@@ -1,7 +1,7 @@
-import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// When each value of a set reached each node: from what the nodes knew if the run has recorded it, else from the

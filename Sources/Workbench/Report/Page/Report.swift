@@ -1,6 +1,6 @@
-public import EddyCheckers
 import EddyHistory
 import EddyTiming
+public import EddyVerdicts
 public import EddyWire
 
 /// The report on a run: an HTML page, and its pictures as separate files.

@@ -1,5 +1,5 @@
-import EddyCheckers
 import EddyHistory
+import EddyVerdicts
 
 /// The walk through the run: a diagram that the page's script draws from embedded data, or without scripts a picture.
 extension ReportPage {

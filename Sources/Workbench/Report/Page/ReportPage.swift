@@ -1,6 +1,6 @@
-import EddyCheckers
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// The HTML page: the verdict and the anomalies, then plots and a diagram, then tables and logs.

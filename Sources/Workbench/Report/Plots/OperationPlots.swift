@@ -1,7 +1,7 @@
-import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 
 /// Plots of operations over time: latencies, their quantiles, and the rate.
 struct OperationPlots {

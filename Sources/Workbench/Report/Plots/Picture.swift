@@ -1,4 +1,4 @@
-import EddyCheckers
+import EddyVerdicts
 
 /// A drawing with a name and a title, for a separate file or for a page.
 struct Picture {

@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Demands that the operations on each register are linearizable: that each took effect at one moment between

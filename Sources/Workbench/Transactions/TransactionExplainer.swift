@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// Makes anomalies with explanations from the findings on transactions.

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// Explains why a register's operations cannot be ordered, in sentences.

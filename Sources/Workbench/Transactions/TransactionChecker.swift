@@ -1,4 +1,5 @@
 public import EddyHistory
+public import EddyVerdicts
 import EddyWire
 
 /// Judges transactions by consistency models.

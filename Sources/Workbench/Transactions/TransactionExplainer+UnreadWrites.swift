@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 
 extension TransactionExplainer {
   /// The anomaly of two writes that cannot have any order, with what speaks against each.

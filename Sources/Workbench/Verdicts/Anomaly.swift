@@ -84,14 +84,14 @@ public struct Anomaly: Sendable {
 
 extension Anomaly {
   /// The maximum number of operations that an example cites: enough to show a pattern, few enough to read.
-  static let operationLimit = 8
+  package static let operationLimit = 8
   /// The maximum number of examples of one anomaly.
-  static let exampleLimit = 3
+  package static let exampleLimit = 3
 
   /// One anomaly for these findings; an empty array if there are no findings.
   ///
   /// - Parameter diagnosis: The explanation of the anomaly if there is more than one finding.
-  static func group<Finding>(
+  package static func group<Finding>(
     _ name: String, _ findings: [Finding], _ diagnosis: @autoclosure () -> String,
     explain: (Finding) -> Example
   ) -> [Anomaly] {
@@ -105,7 +105,7 @@ extension Anomaly {
   }
 
   /// The anomaly with a sentence after its explanation.
-  func remarking(_ sentence: String?) -> Anomaly {
+  package func remarking(_ sentence: String?) -> Anomaly {
     guard let sentence else { return self }
     var anomaly = self
     if isOneCase { anomaly.examples[0].explanation += " " + sentence }

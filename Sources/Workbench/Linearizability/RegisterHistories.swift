@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// A history of registers, split by key.

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 
 extension LinearizabilityExplainer {
   /// The operations that overlap the one without a place, those that were pending with them, and the last ones

@@ -171,7 +171,7 @@ extension EntryOutline {
 
 extension Operation {
   /// Whether the reply violated the workload's protocol, as Eddy or Maelstrom recorded it.
-  var isReplyMalformed: Bool {
+  package var isReplyMalformed: Bool {
     guard let error else { return false }
     return error.name == OperationError.malformedReply
       || error.name == "indeterminate" && error.text?.hasPrefix("Malformed RPC response") == true

@@ -6,13 +6,15 @@ import EddyWire
 
 extension Operation {
   /// The operation with its value, such as "`broadcast` of 7 on n3 at 1.204 s (operation 17)".
-  var sentence: String { "`\(function)`\(value == nil ? "" : " of \(shortValue)") \(whereAndWhen)" }
+  package var sentence: String { "`\(function)`\(value == nil ? "" : " of \(shortValue)") \(whereAndWhen)" }
 
   /// Node, time and index, such as "on n3 at 1.204 s (operation 17)".
-  var whereAndWhen: String { "\(node.map { "on \($0) " } ?? "")at \(time.seconds) (operation \(index))" }
+  package var whereAndWhen: String {
+    "\(node.map { "on \($0) " } ?? "")at \(time.seconds) (operation \(index))"
+  }
 
   /// The value, shortened to fit a sentence.
-  var shortValue: String { value?.excerpt ?? "nothing" }
+  package var shortValue: String { value?.excerpt ?? "nothing" }
 }
 
 extension RawJSON {

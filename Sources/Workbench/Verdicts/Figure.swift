@@ -78,6 +78,21 @@ public struct RegisterTimeline: Sendable {
     public var place: Int?
     /// The register's value after the operation; nil if it has no place.
     public var value: String?
+
+    package init(
+      process: Int, node: String?, invocation: Int, completion: Int?, start: Instant, end: Instant?,
+      label: String, place: Int?, value: String?
+    ) {
+      self.process = process
+      self.node = node
+      self.invocation = invocation
+      self.completion = completion
+      self.start = start
+      self.end = end
+      self.label = label
+      self.place = place
+      self.value = value
+    }
   }
 
   /// The register's name, such as `key 3`.
@@ -94,7 +109,18 @@ public struct RegisterTimeline: Sendable {
   public var omittedCount: Int
 
   /// The greatest number of operations shown.
-  static let barLimit = 24
+  package static let barLimit = 24
+
+  package init(
+    name: String, bars: [Bar], offender: Int, needed: String, initialValue: String, omittedCount: Int
+  ) {
+    self.name = name
+    self.bars = bars
+    self.offender = offender
+    self.needed = needed
+    self.initialValue = initialValue
+    self.omittedCount = omittedCount
+  }
 }
 
 /// A cycle of transactions: each precedes the next, and the last precedes the first.
@@ -107,6 +133,12 @@ public struct TransactionCycle: Sendable {
     public var place: String
     /// The micro-operations, such as `append 3 12` or `r 3 [10,11]`.
     public var steps: [String]
+
+    package init(name: String, place: String, steps: [String]) {
+      self.name = name
+      self.place = place
+      self.steps = steps
+    }
   }
 
   /// Why a transaction precedes the next.
@@ -118,6 +150,12 @@ public struct TransactionCycle: Sendable {
     /// The indices of the micro-operations that make it, in the two transactions; nil for an order of
     /// processes or of time.
     public var steps: (first: Int?, second: Int?)
+
+    package init(relation: String, label: String, steps: (first: Int?, second: Int?)) {
+      self.relation = relation
+      self.label = label
+      self.steps = steps
+    }
   }
 
   /// The kind of the cycle, such as `G-single-item`.
@@ -129,4 +167,11 @@ public struct TransactionCycle: Sendable {
   /// Why each transaction shown precedes the next one. The last of them leads to the first transaction, or to
   /// those that are not shown.
   public var dependencies: [Dependency]
+
+  package init(name: String, transactions: [Transaction], hiddenCount: Int, dependencies: [Dependency]) {
+    self.name = name
+    self.transactions = transactions
+    self.hiddenCount = hiddenCount
+    self.dependencies = dependencies
+  }
 }

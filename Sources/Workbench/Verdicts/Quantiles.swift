@@ -1,4 +1,4 @@
-import EddyWire
+package import EddyWire
 
 /// The values at fixed points of a distribution: minimum, median, 95th and 99th percentile, maximum.
 ///
@@ -30,7 +30,7 @@ public struct Quantiles<Value: Comparable & Sendable>: Equatable, Sendable {
   }
 
   /// An object from points to values, such as `{"0": 1, "0.5": 3, …}`.
-  func json(_ number: (Value) -> JSONValue) -> JSONValue {
+  package func json(_ number: (Value) -> JSONValue) -> JSONValue {
     .object([
       "0": number(minimum), "0.5": number(median), "0.95": number(p95), "0.99": number(p99),
       "1": number(maximum),
