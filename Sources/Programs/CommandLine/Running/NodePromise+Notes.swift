@@ -8,7 +8,9 @@ import EddySimulation
 
 extension NodePromise {
   /// The faults under which no acknowledged value is lost, if durable nodes have disks.
-  var survivedFaults: [Fault] { Fault.allCases.filter { isDurable || loss(under: $0.rawValue) == nil } }
+  var survivedFaults: [Fault] {
+    Fault.allCases.filter { isDurable || !$0.endsNodes || lossWhenKilled == nil }
+  }
 
   /// The consistency models that transactions are checked for by default; nil for nodes without transactions.
   var models: [ConsistencyModel]? {

@@ -50,5 +50,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     self = fault
   }
 
+  /// Whether nodes lose what is in their memory.
+  package var endsNodes: Bool { if case .nodes(.down, _) = effect { true } else { false } }
+
   public var description: String { rawValue }
 }

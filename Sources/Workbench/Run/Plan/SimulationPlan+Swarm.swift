@@ -50,7 +50,7 @@ extension SimulationPlan {
     if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
     conditions.processingDelay = 1 + random.below(200)
     // Drawn last, so that plans without disks are what they were.
-    if isDurable { conditions.disks = disks(isKilled: options.faults.contains(.kill), &random) }
+    if isDurable { conditions.disks = disks(isKilled: options.faults.contains(where: \.endsNodes), &random) }
     // A separate generator, so that the other plans are what they were.
     var chance = SeededGenerator(seed: seed ^ 0x57A11)
     if chance.chance(0.3) { conditions.longestStall = 1 + chance.below(300) }
@@ -70,7 +70,7 @@ extension SimulationPlan {
       options.livenessBound = nil
       return
     }
-    options.faults.removeAll { $0 == .kill }
+    options.faults.removeAll(where: \.endsNodes)
     for node in random.shuffle(options.nodes).prefix((options.nodes.count - 1) / 2) {
       let start = Duration.milliseconds(random.below(options.timeLimit.nanoseconds / 1_000_000))
       let length = Duration.milliseconds(1 + random.below(3_000))

@@ -15,7 +15,7 @@ public struct SimulationPlan: Sendable, Equatable {
   public var programFlags: [String] = []
 
   /// Whether nodes are killed.
-  public var kills: Bool { options.faults.contains(.kill) || options.script.contains { $0.fault == .kill } }
+  public var kills: Bool { (options.faults + options.script.map(\.fault)).contains(where: \.endsNodes) }
 
   /// Gives the nodes disks with default conditions, unless they have some.
   public mutating func giveDisks() { conditions.giveDisks() }
