@@ -406,7 +406,7 @@ maelstrom-txn-list-append: runner build
 
 # Every run of the challenges: what each asks for, and for 6b two.
 CHALLENGES = echo unique-ids broadcast-3a broadcast-3b broadcast-3c broadcast-3d broadcast-3e g-counter \
-  kafka-5a kafka-5b kafka-5c txn-6a txn-6b-healthy txn-6b-partition txn-6c g-set pn-counter lin-kv txn-list-append
+  kafka-5a kafka-5b kafka-5c txn-6a txn-6b-healthy txn-6b-partition txn-6c lin-kv txn-list-append g-set pn-counter
 
 ## maelstrom-all: all challenges and workloads, and a table of their figures with the limits
 .PHONY: maelstrom-all

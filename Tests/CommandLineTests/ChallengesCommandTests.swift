@@ -1,3 +1,4 @@
+import EddyNode
 import Foundation
 import Testing
 
@@ -63,11 +64,17 @@ import Testing
     #expect(result.text.hasSuffix("Of \(Challenge.all.count): \(Challenge.all.count - 1) not run.\n"))
   }
 
+  @Test func theChaptersOfMaelstromFollowEachOther() {
+    let row = ChallengeTable.Row(Challenge.named("lin-kv")[0], RunFigures(results: ["valid?": true]))
+    #expect(ChallengeVerdict(row: row) { $0.word }.text.hasSuffix("Next: txn-list-append"))
+  }
+
   @Test func theMakefileRunsEveryChallengeInOrder() throws {
     let list = try make("--eval", "list: ; @echo $(CHALLENGES)", "list")
     #expect(
-      list.split(whereSeparator: \.isWhitespace).dropFirst().map(String.init) == Challenge.all.map(\.name))
-    for challenge in Challenge.all {
+      list.split(whereSeparator: \.isWhitespace).dropFirst().map(String.init)
+        == (Challenge.all + Challenge.further).map(\.name))
+    for challenge in Challenge.all + Challenge.further {
       let line = try #require(
         make("maelstrom-\(challenge.name)").split(separator: "\n").last { $0.contains("eddy test -w ") })
       let words = line.split(separator: " ").drop { $0 != "-w" }.prefix { $0 != "--" }.map(String.init)

@@ -14,12 +14,12 @@ struct GradeCommand: ParsableCommand {
     commandName: "grade",
     abstract: "Grades programs by a plan: challenges, seeds, limits, points.",
     discussion: """
-      The runs are in virtual time, so that a submission gets the same points each time, on any machine. docs/grading.md \
+      The runs are in virtual time, so that a submission gets the same points each time. docs/grading.md \
       describes the plan.
 
         eddy grade plan.json --bin ./node.py
         eddy grade plan.json --bin '{submission}/node.py' submissions/*
-        eddy grade plan.json --bin n0,n1=./node.py --bin n2=./reference.py
+        eddy grade plan.json --bin ./reference.py --bin n0,n1=./node.py
 
       The exit code is 0 if every submission has all points, or as many as the plan asks for, and 1 if not.
       """)

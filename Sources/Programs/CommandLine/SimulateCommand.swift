@@ -25,7 +25,7 @@ struct SimulateCommand: ParsableCommand {
         eddy simulate -w broadcast --bin ./node.py --nemesis partition --seeds 1..100
         eddy simulate -w broadcast --node-count 25 --seed 7 -- --window 1550
         eddy simulate -w broadcast --swarm --seeds 1..1000
-        eddy simulate -w broadcast --swarm --seed 42 --shrink
+        eddy simulate -w broadcast --bin ./node.py --swarm --seeds 1..100 --shrink
       """)
 
   @OptionGroup var flags: PlanFlags

@@ -88,9 +88,19 @@ public struct Challenge: Sendable {
       "-w txn-list-append --node-count 3 --rate 100 --time-limit 30 --concurrency 4n --nemesis partition"),
   ]
 
+  /// The workloads that no challenge has. `make maelstrom-all` runs them too, and the table shows those that were run.
+  static let further = [
+    Challenge(
+      "-", "g-set", "-w g-set --node-count 5 --rate 100 --latency 100 --time-limit 20 --nemesis partition"),
+    Challenge(
+      "-", "pn-counter", "-w pn-counter --node-count 3 --rate 100 --time-limit 20 --nemesis partition"),
+  ]
+
   /// The runs that a number, such as `3d`, or a name, such as `broadcast-3d`, stands for; empty for none.
   static func named(_ text: String) -> [Challenge] {
-    all.filter { $0.number != "-" && $0.number == text.lowercased() || $0.name == text.lowercased() }
+    (all + further).filter {
+      $0.number != "-" && $0.number == text.lowercased() || $0.name == text.lowercased()
+    }
   }
 
   /// The flags, besides those of their pages, of challenges' runs in virtual time that look for mistakes: the pages say

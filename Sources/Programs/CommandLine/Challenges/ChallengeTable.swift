@@ -35,10 +35,11 @@ public struct ChallengeTable: Sendable {
 
   /// Reads the runs of all challenges. Each is in the directory under the challenge's name.
   init(readingRunsIn directory: String) throws {
-    rows = try Challenge.all.map { challenge in
+    func row(_ challenge: Challenge) throws -> Row {
       let results = try ResultsReader.read("\(directory)/\(challenge.name)")
       return Row(challenge, results.map(RunFigures.init))
     }
+    rows = try Challenge.all.map(row) + Challenge.further.map(row).filter { $0.figures != nil }
   }
 
   /// Whether every challenge was run, is valid and meets its limits.

@@ -31,7 +31,7 @@ struct ChallengeVerdict {
   private var next: String {
     guard row.isSolved else { return "Next: \(advice)" }
     let later = Challenge.all.drop { $0.name != row.challenge.name }.dropFirst()
-    guard let next = later.first(where: { $0.number != row.challenge.number }) else {
+    guard let next = later.first(where: { $0.word != row.challenge.word }) else {
       return "Next: eddy challenge, the table of all challenges"
     }
     return "Next: \(command(next))"
