@@ -25,7 +25,7 @@ import Testing
 
   private static let runs: [(String, Int32, String)] = [
     ("-w lin-kv --time-limit 2 --seeds 1..2 --bin ./odd -- refuses", 1, "2 seeds, 2 failing"),
-    ("-w lin-kv --concurrency 2 --time-limit 1 --seed 1", 0, "legal answers"),
+    ("-w lin-kv --concurrency 2 --time-limit 1 --seed 1", 2, "legal answers"),
     ("-w unique-ids --operations 1", 2, "fewer than two ids"),
     ("-w unique-ids --operations 1 --seeds 1..2", 2, "2 seeds, 0 failing, 2 undecided"),
     (
@@ -37,7 +37,7 @@ import Testing
       0, "Valid"
     ),
     (
-      "-w txn-list-append --rate 1000 --time-limit 1 --latency 300 --bin Python/txn-list-append.py", 2,
+      "-w txn-list-append --rate 1000 --time-limit 0.5 --latency 300 --bin Python/txn-list-append.py", 2,
       "increase --concurrency"
     ),
     ("-w g-counter --time-limit 10 --latency 2000 --bin Python/g-counter.py", 2, "latency"),

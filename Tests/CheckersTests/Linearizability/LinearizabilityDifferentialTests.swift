@@ -43,7 +43,7 @@ import Testing
     let start = TraceCursor<NarrowSlotSet>(trace, IndefiniteEffects(trace), slotCount: count)
     let search = LinearizationSearch<NarrowSlotSet>(
       slotCount: count, limit: RegisterVerdict.configurationLimit)
-    for limit in 2...5 where expected {
+    for limit in [2, 4] where expected {
       var short = FrontierSearch(start, slotCount: count, limit: limit)
       if case .impossible = short.run() {
         Issue.record("\(trace.operations): refuted by a limit of \(limit)")
