@@ -73,16 +73,19 @@ extension TransactionChecker {
     let doubt = explainer.reasonForDoubt
     // A node that forgets every write has no anomaly under the weaker models. Of few transactions none may see another.
     let seesNothing = !graph.relations.contains(.wr) && index.transactions.count >= 10
-    let isTooLittle = graph.edgeCount == 0 || seesNothing
+    // The order of time gives a single transaction an edge too.
+    let isUnrelated =
+      graph.edgeCount == 0 || index.transactions.indices.count(where: index.hasTakenEffect) < 2
+    let isTooLittle = isUnrelated || seesNothing
     var result = CheckResult(
       !anomalies.isEmpty || !unconditional.isEmpty
         ? .invalid : isTooLittle || doubt != nil ? .unknown : .valid,
       details: details(reported, found), anomalies: unconditional + anomalies,
       reason: doubt
-        ?? (graph.edgeCount == 0
+        ?? (isUnrelated
           ? "no transaction depends on another."
           : "no read ever saw a write of another transaction, so that nothing was tested."),
-      needsMore: doubt == nil && graph.edgeCount == 0)
+      needsMore: doubt == nil && isUnrelated)
     if result.validity == .valid { result.remark = remark(on: index, graph) ?? unread?.remark }
     return result
   }
