@@ -151,6 +151,14 @@ import Testing
     #expect(!end.text.contains("seed 1"), "nothing is run in vain")
   }
 
+  @Test func aGradeQuotesALogThatIsJSON() throws {
+    try write(#"{"challenges": [{"challenge": "1", "points": 1, "runs": 1}]}"#, to: "plan")
+    try write(#"echo '{"cause": "hunger"}' >&2; exit 3"#, to: "node.sh")
+    #expect(try run("grade plan --bin sh -- node.sh").code == 1)
+    let grades = try String(contentsOf: directory.appending(path: "grades/grades.json"), encoding: .utf8)
+    #expect(grades.contains(#"\n  {\"cause\": \"hunger\"}"#), "\(grades)")
+  }
+
   @Test func aRunWithoutAHistoryIsNotToBeChecked() throws {
     _ = try run("simulate -w echo --time-limit 1")
     try FileManager.default.removeItem(at: directory.appending(path: "store/latest/index.html"))

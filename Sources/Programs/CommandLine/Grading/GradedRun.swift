@@ -49,7 +49,8 @@ struct GradedRun {
         result.problem = "A limit is missed: \(line)"
       }
     }
-    result.page = receipt.map {
+    let hasPage = receipt.flatMap { try? FileSystem.length(of: "\($0.directory)/index.html") } != nil
+    result.page = (hasPage ? receipt : nil).map {
       "./" + $0.directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
     }
     return result

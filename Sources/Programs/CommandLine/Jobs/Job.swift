@@ -79,7 +79,8 @@ final class RunningJob {
   private func take(_ event: LineInput.Event) {
     switch event {
     case .line(let bytes):
-      if let fields = JSONFields(bytes) { return job.reported(fields) }
+      // What it quotes of a node is indented.
+      if bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) { return job.reported(fields) }
       if job.bounds != nil { end.lines.append(String(decoding: bytes, as: UTF8.self)) }
     case .overlong: break
     case .end:

@@ -3,6 +3,11 @@ import EddyProcess
 
 /// Runs this program as child processes, several at a time, and passes on what they report.
 final class JobQueue {
+  struct NotStarted: Error, CustomStringConvertible {
+    let reason: Errno
+    var description: String { "a run could not be started: \(reason)" }
+  }
+
   private let loop: EventLoop
   private let next: (_ slot: Int) -> Job?
   /// By slot: the job that runs there.
@@ -19,7 +24,7 @@ final class JobQueue {
   }
 
   /// Runs all jobs. Returns the signal that interrupted them; nil if none did. No process is left.
-  func run() throws(Errno) -> Signal? {
+  func run() throws -> Signal? {
     signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in
       interruption = $0
       stopAll()
@@ -27,7 +32,7 @@ final class JobQueue {
     defer { signals.take().map(loop.remove) }
     for slot in running.indices { fill(slot) }
     if !isIdle { try loop.run() }
-    if let problem { throw problem }
+    if let problem { throw NotStarted(reason: problem) }
     return interruption
   }
 

@@ -80,13 +80,17 @@ final class SeedSweep {
   }
 
   /// Runs all batches, or until a signal interrupts them. Prints the findings as they come. No process is left.
-  func run() throws(Errno) {
+  func run() throws {
     showProgress()
     defer {
       console.clear()
       for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
     }
-    interruption = try JobQueue(atOnce: jobs, next: nextBatch).run()
+    do { interruption = try JobQueue(atOnce: jobs, next: nextBatch).run() } catch let error
+      as JobQueue.NotStarted
+    {
+      console.print("\(error)")
+    }
   }
 
   private func nextBatch(in slot: Int) -> Job? {

@@ -82,7 +82,10 @@ struct FaultInjector {
   }
 
   /// The kinds of the faults in force now.
-  var activeFaults: [Fault] { inForce.map(\.record.fault).uniqued() }
+  var activeFaults: [Fault] {
+    (schedules.compactMap(\.started) + script.compactMap(\.started)).filter(\.isInForce).map(\.fault.fault)
+      .uniqued()
+  }
 
   /// Whether a node is paused: it cannot be blamed for not answering.
   func isPaused(_ node: Int) -> Bool { state.nodes(.paused).contains(node) }
