@@ -68,7 +68,11 @@ class Adapter:
                 if not self.restarts:
                     os._exit(1)
                 time.sleep(1)
-                program = start()
+                try:
+                    program = start()
+                except OSError as error:
+                    log(f"{command[0]} cannot be started again: {error}")
+                    os._exit(1)
 
         threading.Thread(target=wait, args=(start(),), daemon=True).start()
 

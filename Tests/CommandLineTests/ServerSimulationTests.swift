@@ -216,6 +216,36 @@ import Testing
       .deletingLastPathComponent().appending(path: "Examples/Servers/\(name).py").path
   }
 
+  /// Runs an adapter whose server ends by itself.
+  private func simulateMortal(_ variables: [String]) throws -> (code: Int32, text: String) {
+    let library = URL(filePath: Self.adapter("server")).deletingLastPathComponent().path
+    let flags = ["--rate", "5", "--time-limit", "6", "--seed", "1", "--env", "PYTHONPATH=\(library)"]
+    return try simulate("echo", Files.node("mortal"), flags + variables.flatMap { ["--env", $0] }, ["{dir}"])
+  }
+
+  @Test func aServerThatEndsIsStartedAgainASecondLaterIfItsAdapterSaysSo() throws {
+    defer { remove() }
+    let run = try simulateMortal(["RESTARTS=yes"])
+    #expect(run.code == 0 && run.text.contains("reproducible: yes"), "\(run.text)")
+    let log = try String(contentsOf: directory.appending(path: "latest/node-logs/n0.log"), encoding: .utf8)
+    let starts = log.split(separator: "\n").filter { $0.hasPrefix("start") }
+    #expect(starts == ["start at 0 s", "start at 2 s", "start at 4 s"])
+  }
+
+  @Test func aServerThatCannotBeStartedAgainEndsTheRun() throws {
+    defer { remove() }
+    let run = try simulateMortal(["RESTARTS=yes", "VANISHES=yes"])
+    #expect(run.code == 255 && run.text.contains("cannot be started again"), "\(run.text)")
+  }
+
+  @Test func aServerThatEndsEndsTheRunAndItsFilesAreKept() throws {
+    defer { remove() }
+    let run = try simulateMortal([])
+    #expect(run.code == 255 && run.text.contains("has ended with status 7"), "\(run.text)")
+    #expect(run.text.contains("Data of the nodes: /tmp/eddy-data-failed"), "\(run.text)")
+    #expect(FileManager.default.fileExists(atPath: "/tmp/eddy-data-failed/n0/server"))
+  }
+
   /// README's example: the leader was paused, and answers a read as if nobody had written meanwhile. Versions of etcd from
   /// 3.4.37 on do not have the fault.
   @Test func aStaleReadOfEtcdIsFound() throws {
