@@ -11,10 +11,11 @@ eddy simulate -w txn-list-append --bin Examples/Servers/postgresql.py --node-cou
 import glob
 import json
 import os
+import shutil
 import subprocess
 import time
 
-from server import Adapter, Failure
+from server import Adapter, Failure, log
 
 PROGRAMS = sorted(glob.glob("/usr/lib/postgresql/*/bin"))[-1]
 TABLE = "CREATE TABLE IF NOT EXISTS lists (key text PRIMARY KEY, elements int[] NOT NULL);"
@@ -27,20 +28,28 @@ class PostgreSQL(Adapter):
     def start(self) -> None:
         self.leave_root("postgres")
         self.primary, data = self.names[0], f"{self.directory}/data"
-        while not os.path.exists(f"{data}/PG_VERSION"):
-            try:
-                self.create(data)
-            except subprocess.CalledProcessError:  # The primary does not answer yet.
-                time.sleep(0.1)
-        self.run(f"{PROGRAMS}/postgres", "-D", data, "-h", "*", "-k", "")  # A socket's file would be copied to replicas.
+        if not os.path.exists(data):
+            shutil.rmtree(f"{data}.new", ignore_errors=True)  # A kill may have left half of it.
+            (self.create if self.name == self.primary else self.copy)(f"{data}.new")
+            os.rename(f"{data}.new", data)
+        self.run(f"{PROGRAMS}/postgres", "-D", data, "-h", "*",
+                 "-k", "",  # A socket's file would be copied to replicas.
+                 "-c", "dynamic_shared_memory_type=mmap")  # Files in /dev/shm would outlive the run.
 
     def create(self, data: str) -> None:
-        if self.name == self.primary:
-            command("initdb", "--username=postgres", "--encoding=UTF8", "--no-sync", data)
-            with open(f"{data}/pg_hba.conf", "a") as file:
-                file.write("host all,replication all samenet trust\n")
-        else:
-            command("pg_basebackup", "-h", self.primary, "-U", "postgres", "-D", data, "-R", "--checkpoint=fast")
+        command("initdb", "--username=postgres", "--encoding=UTF8", "--no-sync", data)
+        with open(f"{data}/pg_hba.conf", "a") as file:
+            file.write("host all,replication all samenet trust\n")
+
+    def copy(self, data: str) -> None:
+        while True:
+            try:
+                command("pg_basebackup", "-h", self.primary, "-U", "postgres", "-D", data, "-R", "--checkpoint=fast",
+                        "--no-sync")
+                return
+            except ChildProcessError as error:  # The primary may not answer yet.
+                log(str(error))
+                time.sleep(1)
 
     def check(self) -> None:
         query("127.0.0.1", TABLE if self.name == self.primary else "SELECT * FROM lists;")
@@ -63,18 +72,22 @@ def query(host: str, *statements: str) -> str:
     try:
         options = "-h", host, "-U", "postgres", "-XqAt", "-v", "ON_ERROR_STOP=1"  # X: no settings of the user's own.
         return command("psql", *options, text="\n".join(statements))
-    except subprocess.CalledProcessError as error:
-        if "ERROR:" in error.stderr:
-            raise Failure(14, error.stderr)
-        if "Connection refused" in error.stderr:
-            raise Failure(11, error.stderr)
+    except ChildProcessError as error:
+        if "ERROR:" in str(error):
+            raise Failure(14, str(error))
+        if "Connection refused" in str(error):
+            raise Failure(11, str(error))
         raise
 
 
 def command(program: str, *arguments: str, text: str = "") -> str:
-    return subprocess.run(
-        [f"{PROGRAMS}/{program}", *arguments], input=text, check=True, capture_output=True, text=True,
-        env={**os.environ, "LC_ALL": "C"}).stdout  # Messages in English, and an order that is the same everywhere.
+    """Runs a program of PostgreSQL. If it fails, the error has what it said."""
+    result = subprocess.run(
+        [f"{PROGRAMS}/{program}", *arguments], input=text, capture_output=True, text=True,
+        env={**os.environ, "LC_ALL": "C"})  # Messages in English, and an order that is the same everywhere.
+    if result.returncode != 0:
+        raise ChildProcessError(result.stderr.strip() or f"{program} has ended with status {result.returncode}")
+    return result.stdout
 
 
 if __name__ == "__main__":

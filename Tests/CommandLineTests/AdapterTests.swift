@@ -1,0 +1,99 @@
+import Foundation
+import Testing
+
+/// What the adapters of `Examples/Servers` ask of their servers. No server needs to be installed.
+@Suite struct AdapterTests {
+  private static let adapters = URL(filePath: #filePath).deletingLastPathComponent()
+    .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Examples/Servers")
+
+  /// Runs Python code that may import the adapters. Returns what it printed.
+  private func python(_ parts: String...) throws -> String {
+    let code = parts.joined(separator: "\n")
+    return try output(of: "/usr/bin/python3", ["-B", "-c", code], in: Self.adapters).text
+  }
+
+  /// Where `localhost` leads depends on the machine's settings.
+  @Test func noAdapterAsksAResolverForItsOwnServer() throws {
+    let names = try FileManager.default.contentsOfDirectory(atPath: Self.adapters.path)
+    #expect(names.contains("server.py"))
+    for name in names where name.hasSuffix(".py") {
+      let text = try String(contentsOf: Self.adapters.appending(path: name), encoding: .utf8)
+      #expect(!text.contains("localhost"), "\(name)")
+    }
+  }
+
+  @Test func aStreamOfNATSHasAtMostFiveReplicas() throws {
+    let code = """
+      import nats
+      nats.call = lambda subject, stream: print(stream["num_replicas"])
+      node = nats.Nats()
+      for count in 3, 5, 7:
+          node.names = [f"n{number}" for number in range(count)]
+          node.check()
+      """
+    #expect(try python(code) == "3\n5\n5\n")
+  }
+
+  /// PostgreSQL's adapter on the primary, with shell scripts as its programs. A second attempt ends Python.
+  private static let postgreSQL = """
+    import glob, os, sys, tempfile, time
+    folder = tempfile.TemporaryDirectory()
+    glob.glob = lambda pattern: [folder.name]
+    time.sleep = lambda seconds: sys.exit("a second attempt")
+    import postgresql
+
+    def program(name, text):
+        with open(f"{folder.name}/{name}", "w") as file:
+            print("#!/bin/sh", text, sep=os.linesep, file=file)
+        os.chmod(file.name, 0o755)
+
+    node = postgresql.PostgreSQL()
+    node.name, node.names, node.directory = "n0", ["n0", "n1"], folder.name
+    node.leave_root = lambda user: None
+    """
+
+  @Test func psqlSpeaksEnglishAndReadsNoSettingsOfTheUser() throws {
+    let code = """
+      os.environ["LC_ALL"] = "de_DE.UTF-8"
+      program("psql", 'echo "$LC_ALL" "$@"')
+      print(postgresql.query("n0"))
+      """
+    let text = try python(Self.postgreSQL, code)
+    #expect(text.hasPrefix("C ") && text.contains(" -X"), "\(text)")
+  }
+
+  @Test func aDatabaseThatCannotBeCreatedEndsTheStartWithTheReason() throws {
+    let code = """
+      program("initdb", "echo No space left >&2; exit 1")
+      node.start()
+      """
+    let text = try python(Self.postgreSQL, code)
+    #expect(text.contains("ChildProcessError: No space left"), "\(text)")
+  }
+
+  /// A socket's lock would be copied to the replicas, and files in `/dev/shm` would outlive the run.
+  @Test func postgreSQLHasNoSocketFileAndMapsItsOwnFiles() throws {
+    let code = """
+      program("initdb", 'for data; do :; done; mkdir "$data"; touch "$data/PG_VERSION"')
+      node.run = lambda *command: print(command)
+      node.start()
+      """
+    let text = try python(Self.postgreSQL, code)
+    #expect(text.contains("'-k', ''") && text.contains("dynamic_shared_memory_type=mmap"), "\(text)")
+  }
+
+  @Test func aReplicaThatEndedWhileItCopiedCopiesAnew() throws {
+    let code = """
+      node.name = "n1"
+      node.run = lambda *command: print(sorted(os.listdir(command[2])))
+      half = 'while [ "$1" != -D ]; do shift; done; mkdir "$2" && touch "$2/PG_VERSION"'
+      program("pg_basebackup", half + " && false")
+      try:
+          node.start()
+      except SystemExit:
+          program("pg_basebackup", half + ' && touch "$2/rest"')
+          node.start()
+      """
+    #expect(try python(Self.postgreSQL, code).hasSuffix("['PG_VERSION', 'rest']\n"))
+  }
+}
