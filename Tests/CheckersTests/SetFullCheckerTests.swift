@@ -230,7 +230,7 @@ struct SetFullCheckerTests {
     #expect(result.anomalies[0].explanation == explanation)
   }
 
-  @Test(arguments: [#"{"1":true}"#, "7", "null"])
+  @Test(arguments: [#"{"1":true}"#, "7", "false"])
   func aReadOfSomethingElseThanAnArrayIsMalformed(value: String) {
     let result = check(add("1", 0...5), read("[1]", 10...12), read(value, 20...22))
     #expect(result.names == ["malformed-read"])

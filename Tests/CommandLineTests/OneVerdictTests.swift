@@ -36,7 +36,7 @@ import Testing
           reply["in_reply_to"] = body["msg_id"]
           print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
       """
-    FileManager.default.createFile(
+    _ = FileManager.default.createFile(
       atPath: path, contents: Data(text.utf8), attributes: [.posixPermissions: 0o755])
     return path
   }

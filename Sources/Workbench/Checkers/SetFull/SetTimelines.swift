@@ -109,7 +109,7 @@ struct SetTimelines {
 
   private mutating func observe(_ read: Operation, since invocation: Operation, _ history: History) {
     let node = read.node ?? ""
-    guard interner.read(read.element, into: &latestReads[node, default: ElementList()]) else {
+    guard interner.read(read.returned, into: &latestReads[node, default: ElementList()]) else {
       return malformed.append(read.index)
     }
     present.removeAll()
@@ -147,7 +147,7 @@ extension SetTimelines {
   private mutating func compareFinalReads(of reads: FinalReads, _ history: History) {
     guard let begin = reads.latest.map(\.invocation).min() else { return }
     for (invocation, read) in reads.latest {
-      guard let ids = interner.ids(ofElements: history[read].element) else { continue }
+      guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
       present.removeAll()
       for id in ids { _ = present.insert(id) }
       var isIncomplete = false
@@ -172,7 +172,7 @@ extension SetTimelines {
     var isReadElsewhere = isReadOnOrigin
     let origins = elements.map { history[$0.add].node }
     for read in history.clientEntries where read.kind == .ok && read.function == self.read {
-      for id in interner.ids(ofElements: read.element) ?? [] where id < elements.count {
+      for id in interner.ids(ofElements: read.returned) ?? [] where id < elements.count {
         if read.node == origins[id] { isReadOnOrigin[id] = true } else { isReadElsewhere[id] = true }
       }
     }
@@ -181,6 +181,11 @@ extension SetTimelines {
 }
 
 extension Operation {
-  /// The element of an add, or the array that a read returned.
+  /// The element of an add.
   fileprivate var element: RawJSON { value ?? RawJSON.null }
+
+  /// The array that a read returned. As for clients, null is the empty one.
+  fileprivate var returned: RawJSON {
+    if let value, value != .null { value } else { RawJSON(encoding: JSONValue.array([])) }
+  }
 }
