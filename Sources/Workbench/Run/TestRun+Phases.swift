@@ -17,7 +17,7 @@ extension TestRun {
     case .nemesis: break
     case .endOfOperations:
       phase = .draining
-      clients.endOperations()
+      clients.endOperations(at: now)
     case .endOfRecovery:
       phase = .final
       clients.beginFinalOperations(in: &context)

@@ -11,7 +11,10 @@ extension ClientPool {
   }
 
   /// Stops invoking operations. Outstanding ones may still complete.
-  mutating func endOperations() { pacing = nil }
+  mutating func endOperations(at now: Instant) {
+    if isWaitingForWorker, let due = pacing?.due, due < now { waitingTime += now - due }
+    pacing = nil
+  }
 
   /// Invokes the due operation and schedules the next one.
   mutating func invokeNext(in context: inout RunContext) {
