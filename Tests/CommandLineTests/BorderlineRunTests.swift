@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("-w echo", #""echo""#), ("-w txn-rw-register", "read-committed"),
+    ("-w echo", #""echo""#), ("-w txn-rw-register", "read-atomic"),
     ("-w lin-kv --concurrency 2 --nemesis kill --nemesis-interval 0.2", "--data-dir"),
   ])
   func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) async throws {
@@ -75,7 +75,7 @@ import Testing
 
   @Test func aRunNamesTheExecutablesThatItDependsOn() throws {
     let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- plain")
-    #expect(end.text.contains(/\ndepends on: the versions of \/.* bytes\)/), "\(end.text)")
+    #expect(end.text.contains(/\ndepends on: the versions of \S*python3\S* \(.* bytes\)/), "\(end.text)")
     let results = try String(
       contentsOf: directory.appending(path: "store/latest/results.json"), encoding: .utf8)
     #expect(results.contains(/"executables": \{[^}]*python3[^"]*": \d+/))
@@ -83,7 +83,7 @@ import Testing
 
   @Test func anInterruptedSimulationSaysSo() throws {
     // The program cannot know the process outside its namespace, so the shell waits for its sign of life.
-    try write("#!/bin/sh\n: > \(directory.path)/started\nexec ./odd plain\n", to: "node")
+    try write("#!/bin/sh\n: > \(directory.path)/started\nexec \(Files.node("odd")) plain\n", to: "node")
     let script = """
       chmod +x node; "$0" simulate -w echo --time-limit 100000 --bin ./node &
       for _ in $(seq 600); do [ -e started ] || sleep 0.1; done; kill $!; wait $!

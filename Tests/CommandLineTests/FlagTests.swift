@@ -43,9 +43,9 @@ import Testing
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
     #expect(named.subtracting(taken).subtracting(simulated) == [])
-    #expect(taken.subtracting(named) == ["--help", "--node-flag", "--version"])
-    // Rows elsewhere name flags of these commands and of Eddy's nodes.
-    #expect(flags(in: document[...]).subtracting(taken).subtracting(simulated) == ["--ack", "--data-dir"])
+    #expect(taken.subtracting(named) == ["--batch", "--help", "--node-flag", "--version"])
+    // Rows elsewhere name flags of these commands.
+    #expect(flags(in: document[...]).subtracting(taken).subtracting(simulated) == [])
   }
 
   @Test(arguments: [

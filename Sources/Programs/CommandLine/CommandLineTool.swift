@@ -92,3 +92,10 @@ struct EddyCommand: ParsableCommand {
       ServeCommand.self, DemoCommand.self, DocCommand.self, AnalyzeCommand.self,
     ])
 }
+
+/// A file that the arguments name cannot be read or written. It has the exit code of bad arguments, and no line on usage.
+struct FileProblem: Error, CustomStringConvertible {
+  let description: String
+
+  init(_ description: String) { self.description = description }
+}

@@ -15,13 +15,6 @@ extension ExitCode {
   init(interruptedBy signal: Signal) { self.init(128 + signal.rawValue) }
 }
 
-/// A file that the arguments name cannot be read or written. It has the exit code of bad arguments, and no line on usage.
-struct FileProblem: Error, CustomStringConvertible {
-  let description: String
-
-  init(_ description: String) { self.description = description }
-}
-
 extension Validity {
   /// Maelstrom's exit code.
   var exitCode: Int32 {

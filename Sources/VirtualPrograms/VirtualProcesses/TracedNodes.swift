@@ -192,7 +192,8 @@ extension TracedNodes {
     case .refused: audit.add(remark: event.text)
     case .executed:
       let path = event.text
-      audit.executables[path] = audit.executables[path] ?? (try? FileSystem.length(of: path))
+      guard !audit.executables.contains(where: { $0.path == path }) else { return }
+      audit.executables.append((path, (try? FileSystem.length(of: path)) ?? 0))
     }
   }
 

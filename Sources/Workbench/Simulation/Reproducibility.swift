@@ -9,8 +9,8 @@ public struct Reproducibility: Equatable, Sendable {
   public private(set) var reasons: [(text: String, count: Int)] = []
   /// The requests of programs that were refused, in words. They make no difference between two runs.
   public private(set) var remarks: [String] = []
-  /// The executables that ran, by path, with their lengths in bytes. With other versions the seed gives another run.
-  package var executables: [String: Int] = [:]
+  /// The executables that ran, in the order of their first starts, with their lengths in bytes. With other versions the seed gives another run.
+  package var executables: [(path: String, length: Int)] = []
 
   public init() {}
 
@@ -43,11 +43,11 @@ extension Reproducibility: CustomStringConvertible {
 }
 
 extension Reproducibility {
-  /// What must be the same elsewhere for the seed to give this run, the largest executables first; nil if none ran.
+  /// What must be the same elsewhere for the seed to give this run; nil if no executable ran. Later ones
+  /// come first, because wrappers start before what they wrap.
   package var dependencies: String? {
-    let largest = executables.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-    guard !largest.isEmpty else { return nil }
-    let names = largest.map { "\($0.key) (\($0.value.grouped) bytes)" }.enumerated(limit: 4)
+    guard !executables.isEmpty else { return nil }
+    let names = executables.reversed().map { "\($0.path) (\($0.length.grouped) bytes)" }.enumerated(limit: 4)
     return "the versions of \(names), of the libraries in use, and of Eddy (\(EddyVersion.current))"
   }
 
@@ -58,7 +58,7 @@ extension Reproducibility {
       reasons.map { .object(["reason": .string($0.text), "count": .integer($0.count)]) })
     object["remarks"] = .array(remarks.map { .string($0) })
     object["executables"] = .object(
-      JSONObject(executables.sorted { $0.key < $1.key }.map { ($0.key, .integer($0.value)) }))
+      JSONObject(executables.map { ($0.path, .integer($0.length)) }))
     return .object(object)
   }
 }
