@@ -167,7 +167,9 @@ struct TestCommand: ParsableCommand {
           + (ThisProgram.workloads.isEmpty ? ", or a workload of eddy-node with -w" : ""))
     }
     do { return try HandlerRegistry.flags(options.workload, arguments: arguments)?.promise } catch {
-      throw ValidationError("the nodes' flags: \(error)")
+      throw ValidationError(
+        "the nodes' flags: \(error)\nThe daemon's own flags, such as --data-dir, need --bin eddy-node -- \(options.workload)."
+      )
     }
   }
 

@@ -97,7 +97,7 @@ public struct FlagValues: Sendable {
       let parts = word.dropFirst(2).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard let flag = flags.first(where: { $0.name == parts[0] }) else {
         let names = flags.map { "--\($0.name)" }.joined(separator: ", ")
-        throw FlagError("Unknown option '--\(parts[0])'. There are \(names).")
+        throw FlagError("Unknown option '--\(parts[0])'. There are \(flags.isEmpty ? "none" : names).")
       }
       guard case .none = flag.value else {
         let isNext = rest.first?.hasPrefix("--") == false
