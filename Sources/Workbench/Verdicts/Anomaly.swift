@@ -7,9 +7,10 @@ public import EddyWire
 public struct Anomaly: Sendable {
   /// One occurrence, with the entries of the history that prove it.
   public struct Example: Sendable {
-    /// One or two sentences: what happened, to which value, observed by which operation.
+    /// What happened, to which value, observed by which operation; then the proof, if it takes several steps.
     public var explanation: String
-    /// Indices of the history's entries that prove it, the most relevant first.
+    /// Indices of the history's entries that prove it: their operations contradict each other without the rest of the
+    /// history. The first is the wrong answer.
     public var operations: [Int]
     /// The value concerned, if messages between nodes may carry it.
     public var value: RawJSON?
@@ -21,6 +22,8 @@ public struct Anomaly: Sendable {
     public var messages: [Int] = []
     /// A picture of what happened; nil if there is none.
     public var figure: Figure?
+    /// The steps of the proof. ``explanation`` contains them.
+    private var steps: [String] = []
 
     /// An occurrence in words.
     public init(_ explanation: String, operations: [Int], value: RawJSON? = nil) {
@@ -29,8 +32,33 @@ public struct Anomaly: Sendable {
       self.value = value
     }
 
+    /// An occurrence whose proof takes several steps of a sentence or two. Console and page number them.
+    package init(_ claim: String, steps: [String], operations: [Int]) {
+      self.init(([claim] + steps).joined(separator: " "), operations: operations)
+      self.steps = steps
+    }
+
+    /// The explanation, split at the steps of its proof.
+    package var parts: (claim: String, steps: [String], rest: String) {
+      guard !steps.isEmpty, let range = explanation.firstRange(of: " " + steps.joined(separator: " ")) else {
+        return (explanation, [], "")
+      }
+      return (
+        String(explanation[..<range.lowerBound]), steps, String(explanation[range.upperBound...].dropFirst())
+      )
+    }
+
     /// The explanation and the circumstances, on one line.
     package var text: String { ([explanation] + circumstances).joined(separator: " ") }
+
+    /// The same for the console, with a line for each step of the proof.
+    fileprivate var lines: [String] {
+      let (claim, steps, rest) = parts
+      guard !steps.isEmpty else { return [text] }
+      let end = ([rest].filter { !$0.isEmpty } + circumstances).joined(separator: " ")
+      return [claim] + steps.enumerated().map { "  \($0.offset + 1). \($0.element)" }
+        + (end.isEmpty ? [] : ["  \(end)"])
+    }
   }
 
   /// A short name, such as `lost` or `duplicated`.
@@ -118,8 +146,9 @@ extension Anomaly {
 
   /// The anomaly as lines for the console: the explanation, then the examples, indented.
   var lines: [String] {
-    if isOneCase { return ["\(name): \(examples[0].text)"] }
-    return ["\(name): \(explanation)"] + examples.map { "  \($0.text)" }
+    guard isOneCase else { return ["\(name): \(explanation)"] + examples.flatMap(\.lines).map { "  \($0)" } }
+    let lines = examples[0].lines
+    return ["\(name): \(lines[0])"] + lines.dropFirst()
   }
 
   /// The count and the name, such as "1,990 lost".
