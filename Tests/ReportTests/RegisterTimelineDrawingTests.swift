@@ -40,7 +40,8 @@ import Testing
     #expect(picture.elements("rect", style: "known").count == 2)
     #expect(picture.elements("text", style: "rank").map(\.text) == ["1", "2"])
     #expect(picture.texts.contains("key 7: the r 1 in red has no place in any order"))
-    for label in ["w 1", "w 2", "w 5", "r 1"] { #expect(picture.texts.contains(label)) }
+    for label in ["w 1", "w 2", "r 1"] { #expect(picture.texts.contains(label)) }
+    #expect(!picture.texts.contains("w 5"))
   }
 
   /// Circles stand within the bars, in the order of their numbers.
@@ -66,7 +67,11 @@ import Testing
   }
 
   @Test func anOperationOfUnknownOutcomeNeverEnds() throws {
-    let picture = try picture(staleRead)
+    let picture = try picture([
+      op("write", "[7,1]", 0...1, .info, error: "net-timeout"),
+      op("read", "[7,null]", result: "[7,1]", 2...3),
+      op("write", "[7,2]", 4...5), op("read", "[7,null]", result: "[7,1]", 6...7),
+    ])
     let unknown = try #require(picture.elements("rect", style: "unknown").first)
     let offender = try #require(picture.elements("rect", style: "wrong").first)
     #expect(
@@ -74,12 +79,12 @@ import Testing
     #expect(unknown.title?.contains("of unknown outcome") == true)
   }
 
-  @Test func aLongHistoryIsCutToItsEnd() throws {
+  @Test func ofALongHistoryOnlyTheProofIsDrawn() throws {
     var spans = (0..<100).map { op("write", "[1,\($0)]", (2 * $0)...(2 * $0 + 1)) }
-    spans.append(op("read", "[1,null]", result: "[1,0]", 300...301))
+    spans.append(op("read", "[1,null]", result: "[1,50]", 300...301))
     let picture = try picture(spans)
-    #expect(picture.elements("rect", style: "known").count == 23)
-    #expect(picture.elements("rect", style: "state").first?.title == "key 1 is 76")
-    #expect(picture.texts.contains { $0.contains("77 operations before these in the order.") })
+    #expect(picture.elements("rect", style: "known").count == 2)
+    #expect(picture.elements("rect", style: "state").first?.title == "key 1 is ?")
+    #expect(picture.texts.contains { $0.contains("3 of 101 operations shown") })
   }
 }

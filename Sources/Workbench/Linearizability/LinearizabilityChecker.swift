@@ -22,12 +22,12 @@ public struct LinearizabilityChecker: Checker {
 
   public func check(_ history: History) -> CheckResult {
     let histories = RegisterHistories(history)
-    var failures: [(register: RegisterHistories.Register, failure: UnplaceableOperation)] = []
+    var failures: [(register: RegisterHistories.Register, offender: Int)] = []
     var undecided: [RegisterHistories.Register] = []
     for register in histories.registers where histories.areWritesKnown(register) {
       switch RegisterVerdict(register.trace, limit: configurationLimit) {
       case .linearizable: break
-      case .impossible(let failure): failures.append((register, failure))
+      case .impossible(let offender): failures.append((register, offender))
       case .undecided: undecided.append(register)
       }
     }
@@ -37,7 +37,10 @@ public struct LinearizabilityChecker: Checker {
       + Anomaly.group(
         "nonlinearizable", failures,
         "\(failures.count.grouped) of \(histories.registers.count.counted("key")) are not linearizable."
-      ) { explainer.explain($0.failure, $0.register) }
+      ) { register, offender in
+        let proof = RegisterProof(register.trace, offender: offender, limit: configurationLimit)
+        return RegisterAccount(proof, of: register, explainer).example
+      }
     let names = { (registers: [RegisterHistories.Register]) in
       JSONValue.array(registers.map { histories.arguments.values.value($0.key).decoded() })
     }

@@ -6,11 +6,11 @@ struct LinearizationSearch<Slots: SlotSet> {
     /// The steps of a linearization.
     case linearizable([SearchMove])
     /// No linearization gets past the completion at this position; all ways there were tried.
-    case exhausted(ConfigurationSearch<Slots>, position: Int)
+    case exhausted(position: Int)
     /// No linearization gets past the completion at this position, and perhaps none gets there.
     case impossible(position: Int)
-    /// More configurations than the limit; the steps that lead furthest.
-    case undecided([SearchMove])
+    /// More configurations than the limit.
+    case undecided
   }
 
   /// The number of configurations of the short search, beside one for each event.
@@ -38,18 +38,12 @@ struct LinearizationSearch<Slots: SlotSet> {
     // The completion up to which there may be a linearization; nil while there may be one of the whole trace.
     var end: Int?
     while true {
-      let prefix = trace.prefix(end ?? trace.events.count)
-      switch decide(prefix) {
-      case .linearizable(let moves):
-        guard let end else { return .linearizable }
-        return .impossible(failure(trace.events[end], moves, prefix, isOrderPartial: false))
-      case .exhausted(let search, let position):
-        return .impossible(search.failure(at: position))
-      case .impossible(let position):
-        end = position
-      case .undecided(let moves):
-        guard let end else { return .undecided(configurations: limit) }
-        return .impossible(failure(trace.events[end], moves, prefix, isOrderPartial: true))
+      switch (decide(trace.prefix(end ?? trace.events.count)), end) {
+      case (.impossible(let position), _): end = position
+      case (.exhausted(let position), _), (_, let position?):
+        return .impossible(operation: trace.events[position].operation)
+      case (.linearizable, nil): return .linearizable
+      case (.undecided, nil): return .undecided(configurations: limit)
       }
     }
   }
@@ -79,12 +73,8 @@ struct LinearizationSearch<Slots: SlotSet> {
     var search = ConfigurationSearch(cursor, slotCount: slotCount, limit: limit)
     switch search.run() {
     case .end(let path): return .linearizable(path)
-    case .impossible(let position): return .exhausted(search, position: position)
-    case .undecided:
-      let furthest = search.reached.indices.max {
-        search.reached[$0].position < search.reached[$1].position
-      }
-      return .undecided(furthest.map { search.tree.path(to: $0) } ?? [])
+    case .impossible(let position): return .exhausted(position: position)
+    case .undecided: return .undecided
     }
   }
 
@@ -106,23 +96,6 @@ struct LinearizationSearch<Slots: SlotSet> {
         left -= search.count
       }
     }
-  }
-
-  /// The failure at an event that no linearization gets past. `moves` are a linearization of `prefix`, the
-  /// trace before it.
-  private func failure(
-    _ event: RegisterTrace.Event, _ moves: [SearchMove], _ prefix: RegisterTrace, isOrderPartial: Bool
-  ) -> UnplaceableOperation {
-    var order = LinearizationOrder(
-      TraceCursor<Slots>(prefix, IndefiniteEffects(prefix), slotCount: slotCount), slotCount)
-    order.follow(moves)
-    var failure = UnplaceableOperation(
-      operation: event.operation, order: order.operations, values: [], areValuesIncomplete: true,
-      isOrderPartial: isOrderPartial)
-    if !isOrderPartial {
-      failure.values = order.cursor.possibleValues(from: [order.configuration], order.uses).values
-    }
-    return failure
   }
 }
 

@@ -43,6 +43,9 @@ struct RegisterOperation: Equatable {
   /// effect at any time after its invocation, or never.
   var isDefinite: Bool { completion != Self.never }
 
+  /// The index in the history of its completion, or of its invocation if the outcome is unknown.
+  var lastEvent: Int32 { isDefinite ? completion : invocation }
+
   /// Whether it leaves the register as it found it: a read, or a compare-and-set to the same value.
   var changesNothing: Bool { function == .read || (function == .cas && expected == written) }
 

@@ -68,18 +68,6 @@ extension TraceCursor {
     return isDone
   }
 
-  /// Calls `take` with each operation that can take effect next, whether or not it is useful. The operation
-  /// that completes at the cursor cannot.
-  func everyMove(from configuration: Configuration<Slots>, _ uses: EffectUses, _ take: (SearchMove) -> Void) {
-    writers.union(swappers).subtracting(configuration.done).forEachSlot { slot in
-      let operation = operation(in: slot)
-      if operation.function == .write || operation.expected == configuration.value {
-        take(.operation(slot: slot))
-      }
-    }
-    forEachEffect(from: configuration, uses) { kind, _ in take(.effect(kind: kind)) }
-  }
-
   /// Calls `body` with each kind of remaining operations of unknown outcome that can take effect, writes
   /// first.
   private func forEachEffect(

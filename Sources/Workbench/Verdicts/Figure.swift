@@ -56,7 +56,7 @@ public struct Matrix: Sendable {
   }
 }
 
-/// The stretch of time around an operation on a register that has no place in any order.
+/// Operations on a register that have no legal order: one of them has no place among the others.
 public struct RegisterTimeline: Sendable {
   /// An operation.
   public struct Bar: Sendable {
@@ -103,13 +103,10 @@ public struct RegisterTimeline: Sendable {
   public var offender: Int
   /// The value that the offender needs.
   public var needed: String
-  /// The register's value before the first operation shown that has a place.
+  /// The register's value before the operations shown; `?` if the proof does not depend on it.
   public var initialValue: String
-  /// The number of operations that have a place before those shown.
+  /// The number of the register's other operations, which the proof does not need.
   public var omittedCount: Int
-
-  /// The greatest number of operations shown.
-  package static let barLimit = 24
 
   package init(
     name: String, bars: [Bar], offender: Int, needed: String, initialValue: String, omittedCount: Int

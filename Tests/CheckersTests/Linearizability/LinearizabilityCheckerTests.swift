@@ -45,27 +45,26 @@ import Testing
     #expect(result.validity == .invalid)
     #expect(result.names == ["nonlinearizable"])
     #expect(result.detail("failures") == "[7]")
-    #expect(result.anomalies[0].operations == [5, 4, 1, 3])
+    #expect(result.anomalies[0].operations == [5, 4, 3, 1])
     #expect(
       result.explanations
-        == "The read of key 7 returned 1, invoked on n2 at 0.004 s (operation 4), completed at 0.006 s "
-        + "(operation 5): it has no place in any order of the operations. Every order without it leaves key 7 at 2 "
-        + "when it completes, and it fits nowhere within one. In a longest order, 1 was last written by the `write` "
-        + "of 1 on n0 at 0.001 s (operation 1), and replaced by the `write` of 2 on n1 at 0.003 s "
-        + "(operation 3).")
+        == "The read of key 7 on n2 at 0.006 s (operation 5) returned 1, an old value: before it began, "
+        + "operation 3 had written 2. A write on n0 set it to 1 (operation 1, from 0.000 s to 0.001 s). "
+        + "Then a write on n1 set it to 2 (operation 3, from 0.002 s to 0.003 s). Then a read on n2 "
+        + "returned 1 (operation 5, from 0.004 s to 0.006 s). No other operation writes 1.")
   }
 
   @Test func aReadOfNullAfterAWriteIsStale() {
     let result = check(op("write", "[1,4]", 0...1), op("read", "[1,null]", result: "[1,null]", 2...3))
     #expect(offender(result) == [3, 2])
-    #expect(result.explanations.contains("Key 1 was that only before the first operation that wrote to it"))
+    #expect(result.explanations.contains("returned null: before it began, operation 1 had written 4."))
   }
 
   @Test func aReadThatFindsNoKeyAfterAWriteIsStale() {
     let absent = op("read", "[1,null]", 2...3, .fail, error: "key-does-not-exist")
     let result = check(op("write", "[1,4]", 0...1), absent)
     #expect(offender(result) == [3, 2])
-    #expect(result.explanations.hasPrefix("The read of key 1 found no such key, invoked on n0"))
+    #expect(result.explanations.contains("(operation 3) found no such key: before it began, operation 1"))
     #expect(check(op("write", "[1,4]", 0...3), absent).validity == .valid)
     #expect(check(op("write", "[1,4]", 4...5), absent).validity == .valid)
   }
@@ -80,7 +79,8 @@ import Testing
     let result = check(
       op("write", "[1,0]", 0...1), op("cas", "[1,[0,1]]", 2...5), op("cas", "[1,[0,2]]", 3...6))
     #expect(offender(result) == [5, 3])
-    #expect(result.explanations.contains("The compare-and-set of key 1 from 0 to 2 succeeded"))
+    #expect(
+      result.explanations.contains("succeeded from 0 to 2, but operation 4 had succeeded from the same 0"))
   }
 
   @Test func aReadOfAValueThatNobodyWroteIsNamed() {
@@ -90,8 +90,8 @@ import Testing
     #expect(result.detail("failures") == "[1,2]")
     #expect(result.anomalies[0].count == 2)
     #expect(result.anomalies[0].explanation == "2 of 2 keys are not linearizable.")
-    #expect(result.explanations.contains("No operation ever tried to write it.\n"))
-    #expect(result.explanations.contains("it is a string, and the value written is 3."))
+    #expect(result.explanations.contains("returned 7, a value that no operation had written.\n"))
+    #expect(result.explanations.contains("It is a string, and the value written is 3."))
   }
 
   @Test func aReadOfAWriteThatFailedIsNamed() {
@@ -101,8 +101,8 @@ import Testing
     #expect(offender(result) == [5, 4])
     #expect(
       result.explanations.contains(
-        "Only operations that failed tried to write 4, such as the `write` on n0 at 0.003 s (operation 3) because "
-          + "of temporarily-unavailable."))
+        "The `write` on n0 at 0.003 s (operation 3) would have written 4, but it failed because of "
+          + "temporarily-unavailable"))
   }
 
   @Test func aReadThatFailedClaimsNothing() {
@@ -158,8 +158,8 @@ import Testing
       op("write", "[1,1]", 4...5), op("read", "[1,null]", result: "[1,2]", 6...7))
     #expect(offender(result) == [7, 6])
     #expect(
-      result.explanations.contains("of 2 on n0 at 0.000 s (operation 0), of unknown outcome, and replaced by")
-    )
+      result.explanations.contains(
+        "The 2 of operation 0 was written by the end of operation 3, which saw it."))
   }
 
   @Test func anIndefiniteCompareAndSetTakesEffectOnlyOnItsValue() {
@@ -169,7 +169,7 @@ import Testing
         == .valid)
     let result = check(op("write", "[1,3]", 0...1), cas, op("read", "[1,null]", result: "[1,2]", 4...5))
     #expect(offender(result) == [5, 4])
-    #expect(result.explanations.contains("The only operations that write it have no place before"))
+    #expect(result.explanations.contains("In every legal order of the others, operation 5 finds 3, not 2."))
   }
 
   @Test func anIndefiniteWriteDoesNotTakeEffectBeforeItsInvocation() {
@@ -223,10 +223,12 @@ import Testing
     spans.append(op("write", "[1,99]", 500...501))
     let result = LinearizabilityChecker(configurationLimit: 10).check(History(spans))
     #expect(result.validity == .invalid)
-    #expect(result.explanations.contains("The read of key 1 returned 99, invoked on n2 at 0.400 s"))
     #expect(
       result.explanations.contains(
-        "There are too many orders of the operations before it to find one that has them all."))
+        "on n2 at 0.401 s (operation 39) returned 99, a value that no operation had written."))
+    #expect(
+      result.explanations.contains(
+        "The first `write` of it began only later, on n0 at 0.500 s (operation 40)."))
   }
 
   @Test func aKeyThatIsInvalidCountsMoreThanOneThatIsUndecided() {
@@ -248,7 +250,8 @@ import Testing
       check(op("write", "3", 0...1), op("cas", "[3,4]", 2...3), op("read", result: "4", 4...5)).validity
         == .valid)
     let result = check(op("write", "3", 0...1), op("read", result: "4", 2...3))
-    #expect(result.explanations.contains("The read of the register returned 4"))
+    #expect(
+      result.explanations.contains("The read of the register on n0 at 0.003 s (operation 3) returned 4"))
   }
 
   @Test func keysAndValuesAreComparedAsJSON() {

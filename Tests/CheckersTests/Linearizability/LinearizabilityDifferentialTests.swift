@@ -7,8 +7,7 @@ import Testing
 
 /// The checker against the definition, on every short trace and on random longer ones.
 ///
-/// Both verdicts are compared. An order that the checker finds is one, and the one that it reports for a
-/// failure is as long as it says.
+/// Both verdicts are compared. An order that the checker finds is one, and the proof that it gives for a failure is one.
 @Suite struct LinearizabilityDifferentialTests {
   private struct Tally {
     var (linearizable, impossible) = (0, 0)
@@ -28,8 +27,8 @@ import Testing
       if !LinearizabilityReference.isLinearization(order, of: trace) {
         Issue.record("\(trace.operations): \(order) is no linearization")
       }
-    } else if case .impossible(let failure) = verdict {
-      compare(failure, trace)
+    } else if case .impossible(let offender) = verdict {
+      compare(RegisterProof(trace, offender: offender, limit: RegisterVerdict.configurationLimit), trace)
     }
     compareBreadth(trace, expected)
     if let zones = UniqueValueZones(trace), zones.isLinearizable != expected {
@@ -61,28 +60,26 @@ import Testing
     }
   }
 
-  /// A failure's order is legal and has all that completed before the operation; the operations that completed
-  /// by then cannot be ordered together with it.
-  private func compare(_ failure: UnplaceableOperation, _ trace: RegisterTrace) {
-    let unplaceable = trace.operations[failure.operation]
-    let before = trace.operations.indices.filter {
-      trace.operations[$0].completion < unplaceable.completion
+  /// The operations of a proof have no legal order. And that is not because a write is missing: it stays so with any one of the
+  /// trace's other writes.
+  private func compare(_ proof: RegisterProof, _ trace: RegisterTrace) {
+    func isLinearizable(_ operations: [RegisterOperation]) -> Bool {
+      LinearizabilityReference.isLinearizable(RegisterTrace(operations, initial: trace.initial))
     }
-    let isWhole = Set(failure.order).isSuperset(of: before) && !failure.order.contains(failure.operation)
-    if !isWhole || !LinearizabilityReference.isLegal(failure.order, of: trace) {
-      Issue.record("\(trace.operations): the order \(failure.order) before \(failure.operation)")
+    let (used, indices) = (proof.members.map(\.operation), proof.members.map(\.index))
+    if isLinearizable(used) || isLinearizable(indices.map { trace.operations[$0] }) {
+      Issue.record("\(trace.operations): \(indices) have a legal order")
     }
-    // Up to the completion, everything that has not completed is of unknown outcome.
-    let prefix = trace.operations.filter { $0.invocation < unplaceable.completion }.compactMap {
-      var operation = $0
-      if operation.completion > unplaceable.completion { operation.completion = RegisterOperation.never }
-      return !operation.isDefinite && operation.function == .read ? nil : operation
+    for (index, other) in trace.operations.enumerated()
+    where !indices.contains(index) && !other.changesNothing {
+      if isLinearizable(used + [.write(other.written, other.invocation, other.completion)]) {
+        Issue.record("\(trace.operations): \(indices) have a legal order with \(index)")
+      }
     }
-    if LinearizabilityReference.isLinearizable(RegisterTrace(prefix, initial: trace.initial)) {
-      Issue.record("\(trace.operations): \(failure.operation) can be placed")
-    }
-    if failure.values.contains(unplaceable.expected) || unplaceable.function == .write {
-      Issue.record("\(trace.operations): \(failure.operation) finds its value in \(failure.values)")
+    if proof.possibleValues.contains(proof.offender.operation.expected),
+      proof.offender.operation.changesNothing
+    {
+      Issue.record("\(trace.operations): \(proof.offender) finds its value")
     }
   }
 
@@ -168,18 +165,20 @@ import Testing
   /// One read among 2,000 operations returns another value. 64 operations have an unknown outcome: their uses
   /// have too many combinations for a search in depth.
   @Test(arguments: [1, 3] as [UInt64])
-  func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) {
+  func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     let right = RegisterTraces.clients(10, operations: 2000, lost: 64, values: 100, &random)
     #expect(RegisterVerdict(searching: right, limit: 100_000) == .linearizable)
     random = SeededGenerator(seed: seed)
     let wrong = RegisterTraces.clients(
       10, operations: 2000, lost: 64, values: 100, wrongReadAt: 1500, &random)
-    guard case .impossible(let failure) = RegisterVerdict(searching: wrong, limit: 100_000) else {
+    guard case .impossible(let offender) = RegisterVerdict(searching: wrong, limit: 100_000) else {
       Issue.record("the wrong read was not found")
       return
     }
-    compare(failure, ofLongTrace: wrong)
+    let proof = RegisterProof(wrong, offender: offender, limit: 100_000)
+    try #require(proof.members.count <= 8)
+    compare(proof, wrong)
   }
 
   /// So many operations overlap that a search in depth gets lost among the ways that lead nowhere.
@@ -192,25 +191,16 @@ import Testing
     #expect(LinearizabilityReference.isLinearization(order, of: trace))
   }
 
-  private func compare(_ failure: UnplaceableOperation, ofLongTrace trace: RegisterTrace) {
-    let unplaceable = trace.operations[failure.operation]
-    let before = trace.operations.indices.filter { trace.operations[$0].completion < unplaceable.completion }
-    #expect(!failure.isOrderPartial)
-    #expect(Set(failure.order).isSuperset(of: before))
-    #expect(LinearizabilityReference.isLegal(failure.order, of: trace))
-    #expect(!failure.values.contains(unplaceable.expected))
-  }
-
   @Test(arguments: [100, 300] as [Int32])
   func moreThan64OperationsAtATimeAreJudged(count: Int32) {
     var operations = (0..<count).map { RegisterOperation.write($0 % 5 + 1, $0, 1000 + $0) }
     operations.append(.read(3, 500, 2000))
     #expect(RegisterVerdict(searching: RegisterTrace(operations, initial: 0)) == .linearizable)
     operations.append(.read(6, 600, 2001))
-    guard case .impossible(let failure) = RegisterVerdict(RegisterTrace(operations, initial: 0)) else {
+    guard case .impossible(let offender) = RegisterVerdict(RegisterTrace(operations, initial: 0)) else {
       Issue.record("a value that nobody wrote was placed")
       return
     }
-    #expect(failure.operation == Int(count) + 1)
+    #expect(offender == Int(count) + 1)
   }
 }

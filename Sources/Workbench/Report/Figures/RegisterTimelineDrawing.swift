@@ -11,10 +11,10 @@ struct RegisterTimelineDrawing {
   private let events: [Int]
   private let lanes: [Int]
 
+  private static let width = 760.0
   private static let left = 96.0
   private static let top = 78.0
   private static let lane = 40.0
-  private static let column = 34.0
   private static let track = 24.0
 
   init(_ timeline: RegisterTimeline) {
@@ -24,12 +24,14 @@ struct RegisterTimelineDrawing {
   }
 
   private var offender: RegisterTimeline.Bar { timeline.bars[timeline.offender] }
-  private var right: Double { Self.left + Double(events.count + 1) * Self.column }
+  /// The columns fill the picture's least width.
+  private var column: Double { max(20, (Self.width - 16 - Self.left) / Double(events.count + 1)) }
+  private var right: Double { Self.left + Double(events.count + 1) * column }
   private var bottom: Double { Self.top + Double(lanes.count) * Self.lane }
 
   /// The left edge of an entry's column.
   private func x(_ entry: Int) -> Double {
-    Self.left + (Double(events.firstIndex(of: entry) ?? events.count) + 0.5) * Self.column
+    Self.left + (Double(events.firstIndex(of: entry) ?? events.count) + 0.5) * column
   }
 
   private func end(_ bar: RegisterTimeline.Bar) -> Double { bar.completion.map(x) ?? right }
@@ -40,7 +42,7 @@ struct RegisterTimelineDrawing {
 
   func picture(_ name: String) -> Picture {
     let title = "\(timeline.name): the \(offender.label) in red has no place in any order"
-    return Picture(name: name, title: title, width: max(right + 16, 760), height: bottom + Self.track + 44) {
+    return Picture(name: name, title: title, width: right + 16, height: bottom + Self.track + 44) {
       svg in
       drawLegend(&svg)
       drawLanes(&svg)
@@ -74,7 +76,7 @@ extension RegisterTimelineDrawing {
       let others = gaps.count { $0 == gap }
       let number = index - (gaps.firstIndex(of: gap) ?? 0)
       let fraction = (Double(number) + 1) / (Double(others) + 1)
-      return Point(bar: placed[index], x: Self.left + (Double(gap) + 0.5 + fraction) * Self.column)
+      return Point(bar: placed[index], x: Self.left + (Double(gap) + 0.5 + fraction) * column)
     }
   }
 
@@ -146,10 +148,11 @@ extension RegisterTimelineDrawing {
 
   private func drawTimes(_ svg: inout Markup) {
     let y = bottom + Self.track + 26
+    let first = timeline.bars[0]
+    // The first time is left out where it would touch the offender's.
     let times =
-      [(timeline.bars.map(\.start).min(), Self.left, "start")].compactMap { time, x, anchor in
-        time.map { ($0, x, anchor) }
-      } + [(offender.start, x(offender.invocation), "end")]
+      (x(offender.invocation) - x(first.invocation) > 70 ? [(first.start, x(first.invocation), "end")] : [])
+      + [(offender.start, x(offender.invocation), "end")]
       + (offender.end.map { [($0, end(offender), "start")] } ?? [])
     for (time, x, anchor) in times {
       svg.element(
@@ -158,13 +161,12 @@ extension RegisterTimelineDrawing {
   }
 
   private func drawLegend(_ svg: inout Markup) {
-    let omitted = timeline.omittedCount
-    let before = omitted > 0 ? " \(omitted.counted("operation")) before these in the order." : ""
+    let shown = timeline.bars.count
     let lines = [
       "r 2: a read that returned 2. w 2: a write of 2. 1→2: a compare-and-set from 1 to 2. Dashed: unknown outcome. "
         + "Times are not to scale.",
-      "Circles: a longest order found, and when each takes effect. Bottom: \(timeline.name) in it; \(offender.label) "
-        + "needs \(timeline.needed).\(before)",
+      "Circles: a legal order of the others. Bottom: \(timeline.name) in it; \(offender.label) needs \(timeline.needed). "
+        + "\(shown.grouped) of \((shown + timeline.omittedCount).counted("operation")) shown: they are the proof.",
     ]
     for (index, line) in lines.enumerated() {
       svg.element("text", ["class": "tick", "x": "0", "y": "\(38 + index * 16)"], text: line)
