@@ -20,6 +20,9 @@ import Testing
   private static let lostOnOneNode =
     "A value that the final read of a node lacks is lost: its checker looks at the last read of all."
 
+  private static let noSkip =
+    "The polls have every offset: its checker takes a record's last offset, and a poll's last record."
+
   /// Every run on which we differ. Which of several related cycles is named is a matter of the search, in
   /// Elle as here: there only the verdict must agree, and it does.
   private static let differences: [String: Difference] = [
@@ -34,6 +37,9 @@ import Testing
     "kafka-garbage2": .init(
       verdict: false, more: ["inconsistent-offsets", "lost-write", "unseen", "unwritten-read"],
       fewer: ["checker-exception"], reason: "A message that nobody sent: its checker throws."),
+    "kafka-order": .init(fewer: ["poll-skip"], reason: noSkip),
+    "kafka-shift": .init(fewer: ["int-poll-skip"], reason: noSkip),
+    "kafka-two": .init(fewer: ["int-poll-skip"], reason: noSkip),
     "lin-kv-allnull": .init(
       verdict: false, more: ["nonlinearizable"],
       reason: "Reads of null after a write: its model lets every read of null pass."),

@@ -41,7 +41,7 @@ struct KafkaCheckerTests {
     #expect(result.anomalies.map(\.countedName) == ["20 unseen"])
     #expect(
       result.anomalies[0].explanation
-        == "20 acknowledged messages of 2 keys were never polled.")
+        == "20 acknowledged records of 2 keys were never polled.")
   }
 
   @Test func logsReadInOrderAreValid() {
@@ -125,9 +125,9 @@ struct KafkaCheckerTests {
     #expect(result.names == ["inconsistent-offsets"])
     #expect(
       result.explanations
-        == "Offset 0 of key a holds 2 messages: 1 by the `send` on n0 at 0.004 s (operation 3), "
-        + "and 2 by the `send` on n0 at 0.006 s (operation 5).")
-    #expect(result.anomalies[0].operations == [3, 5])
+        == "Offset 0 of key a holds 2 records: the `send` on n0 at 0.004 s (operation 3) put record 1 "
+        + "there, and the `send` on n0 at 0.006 s (operation 5) put record 2 there.")
+    #expect(result.anomalies[0].operations == [5, 3])
   }
 
   @Test func aPollThatContradictsAnotherIsInconsistent() {
@@ -151,8 +151,8 @@ struct KafkaCheckerTests {
     #expect(result.names.contains("duplicate"))
     #expect(
       result.explanations.contains(
-        "In key a, message 1 is at 2 offsets: 0 by the `send` on n0 at 0.004 s (operation 3), "
-          + "and 1 by the `poll` on n1 at 0.008 s (operation 7)."))
+        "In key a, record 1 is at 2 offsets: at 0 by the `send` on n0 at 0.004 s (operation 3), and at 1 "
+          + "by the `poll` on n1 at 0.008 s (operation 7)."))
   }
 
   @Test func aRetryThatIsAppendedAgainIsDuplicated() {
@@ -174,9 +174,9 @@ struct KafkaCheckerTests {
     #expect(result.names == ["lost-write", "unseen"])
     #expect(
       result.explanations.contains(
-        "In key a, message 1 is lost: the `send` on n0 at 0.004 s (operation 3) wrote it at offset 0, and no client "
-          + "polled it, although the `poll` on n1 at 0.008 s (operation 7) read up to offset 1 (message 2)."
-      ))
+        "In key a, record 1 is lost: the `send` on n0 at 0.004 s (operation 3) put it at offset 0. A "
+          + "client was given the key by the `assign` on n1 at 0.002 s (operation 1). Then the `poll` on n1 "
+          + "at 0.008 s (operation 7) of that client returned nothing before offset 1."))
   }
 
   @Test func messagesLostInTheMiddleAreAllCounted() {
@@ -203,7 +203,7 @@ struct KafkaCheckerTests {
     #expect(result.detail("unseen") == #"{"unseen":{"a":1,"b":1},"messages":{"a":[2],"b":[1]}}"#)
     #expect(
       result.explanations.contains(
-        "In key b, an acknowledged message was never polled: 1, acknowledged by"))
+        "(operation 5) put it at offset 0, and no poll that succeeded later asked for it."))
   }
 
   // MARK: - Wrong reads
@@ -217,8 +217,8 @@ struct KafkaCheckerTests {
     #expect(result.names == ["G1a"])
     #expect(
       result.explanations
-        == "The `poll` on n1 at 0.006 s (operation 5) returned message 1 of key a, although the `send` on n0 "
-        + "at 0.002 s (operation 1), which sent it, failed.")
+        == "In key a, the `poll` on n1 at 0.006 s (operation 5) returned record 1, although the `send` on "
+        + "n0 at 0.002 s (operation 1), which sent it, failed.")
   }
 
   @Test func everyAbortedMessageIsReportedOnce() {
@@ -237,8 +237,7 @@ struct KafkaCheckerTests {
     #expect(result.names == ["unwritten-read"])
     #expect(
       result.explanations
-        == "The `poll` on n1 at 0.002 s (operation 1) returned message 1 of key a, which no client sent."
-    )
+        == "In key a, the `poll` on n1 at 0.002 s (operation 1) returned record 1, which no client sent.")
   }
 
   @Test func aMessageOfAnotherKeyMustNotBePolled() {

@@ -18,10 +18,11 @@ extension KafkaCheckerTests {
     #expect(result.names == ["poll-skip"])
     #expect(
       result.explanations
-        == "In key a, a client polled up to offset 1 (message 1) with the `poll` on n1 at 0.012 s (operation 11), "
-        + "but continued at offset 4 (message 4) with the `poll` on n1 at 0.014 s (operation 13) and skipped "
-        + "offsets 2, 3, which exist.")
-    #expect(result.anomalies[0].operations == [11, 13])
+        == "In key a, a client polled up to offset 1 (record 1) with the `poll` on n1 at 0.012 s (operation "
+        + "11), but continued at offset 4 (record 4) with the `poll` on n1 at 0.014 s (operation 13). It "
+        + "skipped offset 2, where the `send` on n0 at 0.004 s (operation 3) put record 2; offset 3, where "
+        + "the `send` on n0 at 0.006 s (operation 5) put record 3.")
+    #expect(result.anomalies[0].operations == [13, 11, 3, 5])
   }
 
   @Test func anAssignDoesNotExcuseASkipInAKeyThatIsKept() {
@@ -44,7 +45,7 @@ extension KafkaCheckerTests {
       $0.poll(1, "a", (2, 2), (3, 3))
     }
     #expect(result.names == ["nonmonotonic-poll"])
-    #expect(result.explanations.contains("but went back to offset 2 (message 2) with the `poll`"))
+    #expect(result.explanations.contains("but went back to offset 2 (record 2) with the `poll`"))
   }
 
   @Test func aPollMustNotRepeatTheLastMessage() {
@@ -65,8 +66,9 @@ extension KafkaCheckerTests {
     #expect(result.names == ["int-poll-skip"])
     #expect(
       result.explanations
-        == "The `poll` on n1 at 0.008 s (operation 7) returned offset 1 (message 1) of key a and then offset 3 "
-        + "(message 3) and skipped offset 2, which exists.")
+        == "In key a, the `poll` on n1 at 0.008 s (operation 7) returned offset 1 (record 1) and then "
+        + "offset 3 (record 3). It skipped offset 2, where the `send` on n0 at 0.004 s (operation 3) put "
+        + "record 2.")
   }
 
   @Test func pollsOfOneTransactionMustJoin() {
@@ -86,7 +88,7 @@ extension KafkaCheckerTests {
     #expect(result.names == ["int-nonmonotonic-poll"])
     #expect(
       result.explanations.contains(
-        "returned offset 2 (message 2) of key a before offset 1 (message 1)"))
+        "returned offset 2 (record 2) before offset 1 (record 1)"))
   }
 
   @Test func aPollMustNotRepeatAMessage() {
@@ -106,8 +108,8 @@ extension KafkaCheckerTests {
     #expect(result.names == ["nonmonotonic-send"])
     #expect(
       result.explanations
-        == "In key a, a client sent offset 5 (message 1) with the `send` on n0 at 0.002 s (operation 1) and then "
-        + "offset 3 (message 2) with the `send` on n0 at 0.004 s (operation 3): the log has the reverse order."
+        == "In key a, a client sent offset 5 (record 1) with the `send` on n0 at 0.002 s (operation 1) and then "
+        + "offset 3 (record 2) with the `send` on n0 at 0.004 s (operation 3): the log has the reverse order."
     )
   }
 

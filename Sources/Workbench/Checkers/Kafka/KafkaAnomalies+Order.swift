@@ -3,63 +3,88 @@ import EddyHistory
 // The order in which clients poll and send the records of each log.
 
 extension KafkaAnomalies {
-  /// Two consecutive records of one key in what a client polled or sent.
-  private struct Pair {
-    var key: Int
-    var first: Int?
-    var second: Int?
-    /// The operations that polled or sent them.
-    var operations: [Int]
+  /// A record at the offset that an operation's reply gives it.
+  private struct Position {
+    var record: Int
+    var offset: Int
+    var operation: Int
   }
 
-  /// Reports a pair that is out of order, or that has other records between. A pair with an unknown distance
-  /// is not judged.
-  private mutating func check(_ pair: Pair, skip: KafkaFinding.Kind?, nonmonotonic: KafkaFinding.Kind) {
-    let log = logs[pair.key]
-    guard let first = pair.first, let second = pair.second,
-      let distance = log.distance(from: first, to: second)
-    else { return }
-    if distance < 1 {
-      report(
-        KafkaFinding(
-          kind: nonmonotonic, key: pair.key, records: [first, second], operations: pair.operations,
-          offsets: [log.offset(of: first), log.offset(of: second)].compactMap(\.self), severity: -distance))
-    } else if distance > 1, let skip {
-      report(
-        KafkaFinding(
-          kind: skip, key: pair.key, records: [first, second], operations: pair.operations,
-          offsets: log.offsets(between: first, and: second), severity: distance))
+  /// Where an operation saw a record. A reply without an offset has that of the log. Nil if that is unknown, or if the log has
+  /// several for the record.
+  private func position(_ sighting: KafkaHistory.Sighting, in operation: Int) -> Position? {
+    let log = logs[history.records[sighting.record].key]
+    let offset = sighting.offset ?? log.onlyOffset(of: sighting.record)
+    guard let offset, log.index(ofOffset: offset) != nil else { return nil }
+    return Position(record: sighting.record, offset: offset, operation: operation)
+  }
+
+  /// Reports two consecutive records of a client that are out of order, or that have others between.
+  ///
+  /// Records that share an offset have no order: the shared offset is the anomaly. A record with several offsets is a
+  /// duplicate, and counts as skipped nowhere.
+  ///
+  /// - Parameter seen: The offsets that the client got elsewhere in the same reply.
+  private mutating func check(
+    _ first: Position?, _ second: Position?, skip: KafkaFinding.Kind?, nonmonotonic: KafkaFinding.Kind,
+    seen: () -> Set<Int> = { [] }
+  ) {
+    guard let first, let second, first.offset != second.offset || first.record == second.record else {
+      return
     }
+    let key = history.records[first.record].key
+    let log = logs[key]
+    guard let start = log.index(ofOffset: first.offset), let end = log.index(ofOffset: second.offset),
+      end != start + 1
+    else { return }
+    var finding = KafkaFinding(
+      kind: nonmonotonic, key: key, records: [first.record, second.record],
+      operations: [first.operation, second.operation].uniqued(), offsets: [first.offset, second.offset],
+      severity: abs(end - start))
+    finding.ends = finding.offsets
+    if end > start {
+      guard let skip else { return }
+      let seen = seen()
+      finding.kind = skip
+      finding.offsets = log.entries[(start + 1)..<end].filter { entry in
+        !seen.contains(entry.offset) && entry.observations.contains { log.onlyOffset(of: $0.record) != nil }
+      }.map(\.offset)
+      if finding.offsets.isEmpty { return }
+    }
+    report(finding)
   }
 
   /// Checks each pair of consecutive records within one operation.
   mutating func findErrorsWithinOperations() {
     for (index, operation) in history.operations.enumerated() {
-      for (key, sightings) in operation.reads {
-        for (first, second) in zip(sightings, sightings.dropFirst()) {
-          check(
-            Pair(key: key, first: first.record, second: second.record, operations: [index]),
-            skip: .internalPollSkip, nonmonotonic: .internalNonmonotonicPoll)
-        }
+      for (_, sightings) in operation.reads {
+        check(sightings, in: index, skip: .internalPollSkip, nonmonotonic: .internalNonmonotonicPoll)
       }
-      for (key, records) in operation.recordsSentByKey(history) {
-        for (first, second) in zip(records, records.dropFirst()) {
-          check(
-            Pair(key: key, first: first, second: second, operations: [index]),
-            skip: .internalSendSkip, nonmonotonic: .internalNonmonotonicSend)
-        }
+      for (_, sightings) in operation.sendsByKey(history) {
+        check(sightings, in: index, skip: .internalSendSkip, nonmonotonic: .internalNonmonotonicSend)
       }
     }
   }
 
-  /// Checks the last record of a process's operation and the first of its next one, for keys that stay
-  /// assigned to the process.
-  mutating func findErrorsBetweenOperations() {
-    /// The last record of a key that a process polled or sent.
-    struct Position {
-      var record: Int?
-      var operation: Int
+  private mutating func check(
+    _ sightings: [KafkaHistory.Sighting], in operation: Int, skip: KafkaFinding.Kind,
+    nonmonotonic: KafkaFinding.Kind
+  ) {
+    var seen: Set<Int>?
+    for (first, second) in zip(sightings, sightings.dropFirst()) {
+      check(
+        position(first, in: operation), position(second, in: operation), skip: skip,
+        nonmonotonic: nonmonotonic
+      ) {
+        seen = seen ?? Set(sightings.compactMap(\.offset))
+        return seen ?? []
+      }
     }
+  }
+
+  /// Checks where a process's operation ended and where its next one began, for keys that stay assigned to the process. A poll
+  /// reaches from its lowest offset to its highest, in whatever order it has them.
+  mutating func findErrorsBetweenOperations() {
     var polled: [Operation.Process: [Int: Position]] = [:]
     var sent: [Operation.Process: [Int: Position]] = [:]
     for (index, operation) in history.operations.enumerated() {
@@ -70,25 +95,20 @@ extension KafkaAnomalies {
       case .assign, .other: break
       case .send, .poll, .txn:
         for (key, sightings) in operation.reads {
-          if let last = polled[operation.process]?[key] {
-            check(
-              Pair(
-                key: key, first: last.record, second: sightings.first?.record,
-                operations: [last.operation, index]),
-              skip: .pollSkip, nonmonotonic: .nonmonotonicPoll)
-          }
+          let lowest = sightings.min { $0.offset ?? 0 < $1.offset ?? 0 }
+          let highest = sightings.reversed().max { $0.offset ?? 0 < $1.offset ?? 0 }
+          check(
+            polled[operation.process]?[key], lowest.flatMap { position($0, in: index) }, skip: .pollSkip,
+            nonmonotonic: .nonmonotonicPoll)
           guard operation.outcome == .ok else { continue }
-          polled[operation.process, default: [:]][key] = Position(
-            record: sightings.last?.record, operation: index)
+          polled[operation.process, default: [:]][key] = highest.flatMap { position($0, in: index) }
         }
         guard operation.outcome != .fail else { continue }
-        for (key, records) in operation.recordsSentByKey(history) {
-          if let last = sent[operation.process]?[key] {
-            check(
-              Pair(key: key, first: last.record, second: records.first, operations: [last.operation, index]),
-              skip: nil, nonmonotonic: .nonmonotonicSend)
-          }
-          sent[operation.process, default: [:]][key] = Position(record: records.last, operation: index)
+        for (key, sightings) in operation.sendsByKey(history) {
+          check(
+            sent[operation.process]?[key], position(sightings[0], in: index), skip: nil,
+            nonmonotonic: .nonmonotonicSend)
+          sent[operation.process, default: [:]][key] = position(sightings[sightings.count - 1], in: index)
         }
       }
     }
@@ -97,14 +117,14 @@ extension KafkaAnomalies {
 
 extension KafkaHistory.ClientOperation {
   /// The records sent, by key, in order.
-  fileprivate func recordsSentByKey(_ history: KafkaHistory) -> [(key: Int, records: [Int])] {
-    var keys: [(key: Int, records: [Int])] = []
-    for record in writes.lazy.map(\.record) {
-      let key = history.records[record].key
+  fileprivate func sendsByKey(_ history: KafkaHistory) -> [(key: Int, sightings: [KafkaHistory.Sighting])] {
+    var keys: [(key: Int, sightings: [KafkaHistory.Sighting])] = []
+    for write in writes {
+      let key = history.records[write.record].key
       if let index = keys.firstIndex(where: { $0.key == key }) {
-        keys[index].records.append(record)
+        keys[index].sightings.append(write)
       } else {
-        keys.append((key, [record]))
+        keys.append((key, [write]))
       }
     }
     return keys

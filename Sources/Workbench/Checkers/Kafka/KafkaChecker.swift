@@ -78,4 +78,6 @@ struct KafkaFinding {
   var offsets: [Int] = []
   /// A rank among findings of the kind. Greater is worse.
   var severity = 0
+  /// The offsets that the replies give the two records of a pair.
+  var ends: [Int] = []
 }

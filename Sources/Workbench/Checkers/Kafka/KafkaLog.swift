@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// The log of one key, inferred from sends and polls: which records are at which offsets.
 ///
 /// Offsets may have gaps. The *index* of an entry is its rank among the known offsets, so adjacent entries
@@ -33,31 +35,20 @@ struct KafkaLog {
   }
 
   func firstIndex(of record: Int) -> Int? { bounds[record]?.lowerBound }
-  /// The index that counts as the record's position, even if it shares the offset with others.
   func lastIndex(of record: Int) -> Int? { bounds[record]?.upperBound }
 
-  /// The distance in indices from one record to another: 1 if the second follows the first directly, 0 or
-  /// less if it does not follow it. Nil if the order is unknown: an offset is unknown, or both share one
-  /// offset.
-  ///
-  /// Jepsen keeps one record for each offset and drops the others, so it never reports records that share an
-  /// offset as out of order. The shared offset is the anomaly.
-  func distance(from first: Int?, to second: Int?) -> Int? {
-    guard let first, let second, let start = lastIndex(of: first), let end = lastIndex(of: second),
-      start != end || first == second
-    else { return nil }
-    return end - start
+  /// The index of an offset; nil if nobody saw a record there. O(1) if the offsets have no gaps, else O(log n).
+  func index(ofOffset offset: Int) -> Int? {
+    guard let least = entries.first?.offset, offset >= least else { return nil }
+    if offset - least < entries.count, entries[offset - least].offset == offset { return offset - least }
+    let index = entries.partitioningIndex { $0.offset >= offset }
+    return index < entries.count && entries[index].offset == offset ? index : nil
   }
 
-  /// The known offsets between two records.
-  func offsets(between first: Int, and second: Int) -> [Int] {
-    guard let start = lastIndex(of: first), let end = lastIndex(of: second), start + 1 < end else {
-      return []
-    }
-    return entries[(start + 1)..<end].map(\.offset)
+  /// The offset of a record; nil if it has none, or several.
+  func onlyOffset(of record: Int) -> Int? {
+    bounds[record].flatMap { $0.count == 1 ? entries[$0.lowerBound].offset : nil }
   }
-
-  func offset(of record: Int) -> Int? { lastIndex(of: record).map { entries[$0].offset } }
 
   /// The records at more than one offset, each with its offsets, in the order of the first offset.
   var duplicates: [(record: Int, observations: [(offset: Int, operation: Int)])] {

@@ -27,11 +27,40 @@ struct KafkaReport {
 
   var anomalies: [Anomaly] {
     findings.filter { !$0.kind.isAllowed }.flatMap { kind, found in
-      var anomalies = Anomaly.group(kind.rawValue, found, diagnosis(kind, found), explain: explain)
+      var anomalies = Anomaly.group(
+        kind.rawValue, found, diagnosis(kind, found), explain: { KafkaAccount($0, analysis, history).example }
+      )
       if kind == .unseen, !anomalies.isEmpty {
         anomalies[0].count = found.map(\.records.count).reduce(0, +)
       }
       return anomalies
+    }
+  }
+
+  /// The explanation of several findings of one kind. For `unseen` there is one finding per key.
+  private func diagnosis(_ kind: KafkaFinding.Kind, _ found: [KafkaFinding]) -> String {
+    let count = found.count.grouped
+    return switch kind {
+    case .inconsistentOffsets: "\(count) offsets hold several records."
+    case .duplicate: "\(count) records are at several offsets."
+    case .lostWrite: "\(count) acknowledged records are lost: later ones were polled, these never."
+    case .unwrittenRead: "\(count) records were polled that no client sent."
+    case .abortedRead: "\(count) records were polled although their sends failed."
+    case .precommittedRead: "\(count) records were polled by the operation that sent them."
+    case .prematureRead: "\(count) records were polled before they were sent."
+    case .pollSkip: "\(count) times a client's next poll skipped records."
+    case .nonmonotonicPoll: "\(count) times a client's next poll went back to records it had polled before."
+    case .internalPollSkip: "\(count) times one poll skipped records."
+    case .internalNonmonotonicPoll: "\(count) times one poll returned records out of order."
+    case .nonmonotonicSend:
+      "\(count) times a client's records got offsets in another order than they were sent."
+    case .internalNonmonotonicSend:
+      "\(count) times one operation's records got offsets in another order than they were sent."
+    case .internalSendSkip:
+      "\(count) times another operation's record came between the records of one operation."
+    case .unseen:
+      "\(found.map(\.records.count).reduce(0, +).grouped) acknowledged records of \(found.count.counted("key")) "
+        + "were never polled."
     }
   }
 }
@@ -101,11 +130,11 @@ extension KafkaReport {
     return causes
   }
 
-  func key(_ finding: KafkaFinding) -> String { analysis.history.keys[finding.key] }
+  private func key(_ finding: KafkaFinding) -> String { analysis.history.keys[finding.key] }
 
   private func message(_ record: Int) -> JSONValue { analysis.history.records[record].message.decoded() }
 
-  func entries(_ finding: KafkaFinding) -> [Int] {
+  private func entries(_ finding: KafkaFinding) -> [Int] {
     finding.operations.prefix(Anomaly.operationLimit).map { analysis.history.operations[$0].index }
   }
 }

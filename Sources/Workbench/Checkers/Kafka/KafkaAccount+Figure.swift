@@ -2,48 +2,48 @@ import EddyHistory
 import EddyVerdicts
 import EddyWire
 
-extension KafkaReport {
+extension KafkaAccount {
   /// The number of offsets shown on each side of those concerned.
   private static let margin = 3
   /// The maximum number of offsets.
   private static let offsetLimit = 16
 
-  /// The key's log around a finding: which messages are at which offsets, and what each operation that proves the
+  /// The key's log around a finding: which records are at which offsets, and what each operation that proves the
   /// finding sent there or saw there. Nil if no offset is known.
-  func figure(_ finding: KafkaFinding) -> Figure? {
-    let log = analysis.logs[finding.key]
-    let concerned = Set(finding.offsets + finding.records.compactMap { log.offset(of: $0) })
-    let known = log.entries.map(\.offset)
-    guard let first = concerned.min().flatMap({ least in known.firstIndex { $0 >= least } }),
-      let last = concerned.max().flatMap({ most in known.lastIndex { $0 <= most } })
-    else { return nil }
-    let start = max(0, min(first, last) - Self.margin)
-    let end = min(known.count, min(max(first, last) + Self.margin + 1, start + Self.offsetLimit))
-    let shown = Array(log.entries[start..<end])
+  var figure: Figure? {
+    let own = finding.kind == .unseen || finding.kind == .lostWrite ? [finding.records[0]] : finding.records
+    let concerned = Set(finding.offsets.isEmpty ? own.compactMap(log.onlyOffset) : finding.offsets)
+    // Far apart, the offsets in question are shown without those between.
+    let anchors = (finding.ends + concerned.sorted().prefix(Self.offsetLimit)).compactMap(log.index)
+    let distances = (-Self.margin...Self.margin).sorted { abs($0) < abs($1) }
+    let near = distances.flatMap { distance in anchors.map { $0 + distance } }.filter(
+      log.entries.indices.contains)
+    let shown = near.uniqued().prefix(Self.offsetLimit).sorted().map { log.entries[$0] }
+    guard !shown.isEmpty else { return nil }
     var rows = [logRow(shown, concerned)]
-    for index in finding.operations.prefix(6) {
+    for index in cited.sorted() {
       if let row = row(of: index, finding.key, shown) { rows.append(row) }
     }
     return .matrix(
       Matrix(
-        title: "The log of key \(key(finding)) by offset: \(finding.kind.rawValue)", columnName: "offset",
+        title: "The log of key \(key) by offset: \(finding.kind.rawValue)", columnName: "offset",
         columns: shown.map { "\($0.offset)" }, rows: rows,
-        legend: [(.plain, "a message"), (.bad, "what is wrong"), (.late, "passed over by this operation")]))
+        legend: [(.plain, "a record"), (.bad, "what is wrong"), (.late, "passed over by this operation")]))
   }
 
-  /// The messages that all operations together saw at each offset. Several messages at one offset are wrong.
+  /// The records that all operations together saw at each offset. Several records at one offset are wrong.
   private func logRow(_ entries: [KafkaLog.Entry], _ concerned: Set<Int>) -> Matrix.Row {
     Matrix.Row(
       name: "in the log",
       cells: entries.map { entry in
-        let messages = entry.observations.map { excerpt($0.record) }
+        let records = entry.observations.map { excerpt($0.record) }
         return Matrix.Cell(
-          messages.joined(separator: " | "),
-          messages.count > 1 || concerned.contains(entry.offset) ? .bad : .plain)
+          records.joined(separator: " | "),
+          records.count > 1 || concerned.contains(entry.offset) ? .bad : .plain)
       })
   }
 
-  /// The messages of the key that one operation sent or polled. A poll has passed over the offsets between them.
+  /// The records of the key that one operation sent or polled. A poll has passed over the offsets between them.
   private func row(of index: Int, _ key: Int, _ entries: [KafkaLog.Entry]) -> Matrix.Row? {
     let operation = analysis.history.operations[index]
     let sent = operation.writes.filter { analysis.history.records[$0.record].key == key }
@@ -65,6 +65,4 @@ extension KafkaReport {
       name: "\(entry.function) \(entry.node.map { "on \($0) " } ?? "")(operation \(entry.index))",
       cells: cells)
   }
-
-  private func excerpt(_ record: Int) -> String { analysis.history.records[record].message.excerpt }
 }
