@@ -63,8 +63,8 @@ struct CounterCheckerTests {
     #expect(result.names == ["impossible-sum"])
     #expect(
       result.explanations
-        == "The read on n1 at 0.007 s (operation 5) returned 7. Whichever of the adds invoked until then it counts, the "
-        + "sum is from 0 to 1.")
+        == "The read on n1 at 0.007 s (operation 5) returned 7. Whichever of the adds invoked until then it "
+        + "counts, the sum is from 0 to 1. 1 was added on n0 at 0.005 s (operation 2).")
     #expect(result.detail("errors") == #"[{"operation":5,"value":7}]"#)
   }
 
@@ -93,8 +93,9 @@ struct CounterCheckerTests {
     #expect(result.detail("errors") == #"[{"operation":7,"value":3}]"#)
     #expect(
       result.explanations
-        == "The final read on n2 at 0.013 s (operation 7) returned 3. With 2 acknowledged adds that sum "
-        + "up to 7, it must be 7.")
+        == "The final read on n2 at 0.013 s (operation 7) returned 3, 4 too low. With 2 acknowledged adds "
+        + "that sum up to 7, it must be 7. 3 was added on n0 at 0.005 s (operation 2). 4 was added on n0 "
+        + "at 0.005 s (operation 3).")
   }
 
   /// Two nodes that write the whole counter over each other's, each keeping its own adds only.
@@ -117,9 +118,9 @@ struct CounterCheckerTests {
     let result = check(add("1", 0...5), add("2", 0...5, .fail), finalRead("3", 10...12))
     #expect(result.names == ["wrong-sum"])
     #expect(
-      result.explanations.hasSuffix(
-        "The sum is possible if failed adds were counted, but a definite error means that the add did not "
-          + "happen. 1 add failed; the first is the `add` of 2 on n0 at 0.000 s (operation 1)."))
+      result.explanations.contains(
+        "The sum is possible if failed adds were counted, but a definite error means that the add did "
+          + "not happen. 1 add failed, such as the `add` of 2 on n0 at 0.005 s (operation 3)."))
     let other = check(add("1", 0...5), add("2", 0...5, .fail), finalRead("2", 10...12))
     #expect(!other.explanations.contains("definite"))
   }

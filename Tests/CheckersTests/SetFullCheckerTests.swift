@@ -273,9 +273,10 @@ struct SetFullCheckerTests {
     #expect(result.detail("stable-count") == "1")
     #expect(
       result.explanations
-        == "1 is lost on n0: it was acknowledged on n1 at 0.005 s (operation 2), but the final read invoked on n0 "
-        + "at 0.010 s (operation 4) did not return it. The last read that returned it was invoked on n1 at 0.011 s "
-        + "(operation 5). Maelstrom looks only at the last read of all, so it would not call this a loss.")
+        == "1 is lost on n0: it was acknowledged on n1 at 0.005 s (operation 2), but the final read invoked "
+        + "on n0 at 0.010 s (operation 4) did not return it. The final read invoked on n1 at 0.011 s "
+        + "(operation 5) has it. Maelstrom looks only at the last read of all, so it would not call this a "
+        + "loss.")
     #expect(result.anomalies[0].operations == [4, 2, 0, 5])
   }
 
@@ -285,9 +286,10 @@ struct SetFullCheckerTests {
       finalRead("[1]", 10...12, on: "n1"), finalRead("[1,2]", 11...13, on: "n2"))
     #expect(
       result.anomalies.map(\.explanation) == [
-        "2 of the 2 values that clients tried to add are lost. 1 of them was read only on the node that received "
-          + "the add. 1 of them was read on other nodes too. The final reads of n0 and n1 lack them, though other nodes have them. Maelstrom looks only at "
-          + "the last read of all, so it would not call this a loss."
+        "2 of the 2 values that clients tried to add are lost. 1 of them was read only on the node that "
+          + "received the add. 1 of them was read on other nodes too. Some nodes have them at the end, but "
+          + "the final reads of n0 and n1 each lack some. Maelstrom looks only at the last read of all, so "
+          + "it would not call this a loss."
       ])
   }
 

@@ -28,8 +28,13 @@ public struct CounterChecker: Checker {
     let acceptable = adds.acceptable
     let reads = finalReads(of: history)
     let malformed = reads.filter { $0.integer == nil }
-    let wrong = reads.filter { $0.integer.map { !acceptable.contains($0) } ?? false }
-    let impossible = impossibleReads(in: history, besides: Set(reads.map(\.index)))
+    // Without a mark a read may only be the last one before the history was cut: an impossible sum is wrong even then.
+    let marked = reads.filter { $0.isFinal || history.invocation(of: $0)?.isFinal == true }
+    let impossible = impossibleReads(in: history, besides: Set(marked.map(\.index)))
+    let known = Set(impossible.map(\.read.index))
+    let wrong = reads.filter { read in
+      !known.contains(read.index) && read.integer.map { !acceptable.contains($0) } ?? false
+    }
     let errors = (malformed + wrong + impossible.map(\.read)).sorted { $0.index < $1.index }
     let details: JSONObject = [
       "errors": .array(
@@ -45,11 +50,11 @@ public struct CounterChecker: Checker {
       + Anomaly.group(
         "wrong-sum", wrong,
         "\(wrong.count.grouped) of \(reads.count.grouped) final reads returned a wrong sum."
-      ) { explainWrong($0, adds, acceptable) }
+      ) { explainWrong($0, adds, acceptable, history) }
       + Anomaly.group(
         "impossible-sum", impossible,
-        "\(impossible.count.grouped) reads returned what was not the sum of any adds until then.",
-        explain: explainImpossible)
+        "\(impossible.count.grouped) reads returned what was not the sum of any adds until then."
+      ) { explainImpossible($0, history) }
     let isKnown = !reads.isEmpty && adds.count > 0
     return CheckResult(
       !errors.isEmpty ? .invalid : isKnown ? .valid : .unknown, details: details, anomalies: anomalies,
@@ -92,23 +97,28 @@ public struct CounterChecker: Checker {
     return found
   }
 
-  private func explainImpossible(_ found: ImpossibleRead) -> Anomaly.Example {
-    Anomaly.Example(
+  private func explainImpossible(_ found: ImpossibleRead, _ history: History) -> Anomaly.Example {
+    let ledger = CounterLedger(history, function: add, before: found.read)
+    return Anomaly.Example(
       "The read \(found.read.whereAndWhen) returned \(found.read.shortValue). Whichever of the adds invoked until then "
         + "it counts, the sum is \(found.sums).",
-      operations: [found.read.index])
+      steps: ledger.sentences, operations: [found.read.index] + ledger.cited)
   }
 
   private func explainWrong(
-    _ read: Operation, _ adds: Adds, _ acceptable: IntegerRanges
+    _ read: Operation, _ adds: Adds, _ acceptable: IntegerRanges, _ history: History
   ) -> Anomaly.Example {
     let unknown = adds.indefinite.count
     let rest = unknown == 0 ? "" : " and \(unknown) with unknown outcome"
+    let error = Int128(read.integer ?? 0) - adds.definiteSum
+    let difference = unknown == 0 ? ", \(error.magnitude) too \(error < 0 ? "low" : "high")" : ""
+    let hint = read.integer.flatMap { adds.hint(at: $0, history) }
+    let ledger = CounterLedger(history, function: add)
     var example = Anomaly.Example(
-      "The final read \(read.whereAndWhen) returned \(read.shortValue). With \(adds.definiteCount) "
+      "The final read \(read.whereAndWhen) returned \(read.shortValue)\(difference). With \(adds.definiteCount) "
         + "acknowledged adds that sum up to \(adds.definiteSum)\(rest), it must be \(acceptable)."
-        + (read.integer.flatMap { adds.hint(at: $0) } ?? ""),
-      operations: [read.index] + adds.indefinite.prefix(Anomaly.operationLimit).map(\.index))
+        + (hint?.sentence ?? ledger.remark(on: read)),
+      steps: ledger.sentences, operations: [read.index] + ledger.cited + (hint.map { [$0.entry] } ?? []))
     example.concernsWholeRun = true
     return example
   }
@@ -147,19 +157,22 @@ private struct Adds {
     indefinite.reduce(into: IntegerRanges(definiteSum)) { $0.formUnion(shiftedBy: $1.integer ?? 0) }
   }
 
-  /// A sentence for a wrong sum that is possible if failed adds were counted; nil for any other sum.
-  func hint(at sum: Int) -> String? {
-    guard !failed.isEmpty else { return nil }
+  /// A sentence for a wrong sum that is possible if failed adds were counted, with the entry that it names; nil for any other
+  /// sum.
+  func hint(at sum: Int, _ history: History) -> (sentence: String, entry: Int)? {
+    guard let first = failed.first(where: { $0.integer != 0 }).flatMap(history.completion) else { return nil }
     let lenient = failed.reduce(into: acceptable) { $0.formUnion(shiftedBy: $1.integer ?? 0) }
     guard lenient.contains(sum) else { return nil }
-    return
+    let sentence =
       " The sum is possible if failed adds were counted, but a definite error means that the add did not "
-      + "happen. \(failed.count.counted("add")) failed; the first is the \(failed[0].sentence)."
+      + "happen. \(failed.count.counted("add")) failed, such as the \(first.sentence)."
+    return (sentence, first.index)
   }
 }
 
 extension Operation {
-  fileprivate var integer: Int? {
+  /// The value, if it is an integer.
+  var integer: Int? {
     if case .integer(let integer)? = value?.decoded() { integer } else { nil }
   }
 }

@@ -1,4 +1,5 @@
 public import EddyHistory
+import EddyTiming
 public import EddyVerdicts
 import EddyWire
 
@@ -48,10 +49,32 @@ public struct UniqueIDsChecker: Checker {
     let anomalies = Anomaly.group(
       "duplicated", duplicates,
       "\(duplicates.count.grouped) ids were returned more than once, \(copies.grouped) times in total."
-    ) { explain($0) }
+    ) { explain($0) }.map { $0.remarking(Self.pattern(of: duplicates)) }
     return CheckResult(
       !anomalies.isEmpty ? .invalid : acknowledged > 1 ? .valid : .unknown, details: details,
       anomalies: anomalies, reason: "of fewer than two ids none can be there twice.", needsMore: true)
+  }
+
+  /// A sentence on what the duplicates have in common; nil if nothing is found.
+  private static func pattern(of duplicates: [[Operation]]) -> String? {
+    let copies = Array(duplicates.joined())
+    for (unit, perSecond) in [
+      ("second", 1.0), ("millisecond", 1e3), ("microsecond", 1e6), ("nanosecond", 1e9),
+    ] {
+      // The time at which the run began, by each id: one from 2001 to 2286, and the same for all.
+      let starts = copies.compactMap { copy in
+        copy.id.decoded().number.map { $0 / perSecond - Double(copy.time.nanoseconds) / 1e9 }
+      }
+      if starts.count == copies.count, let first = starts.min(), let last = starts.max(), first > 1e9,
+        last < 1e10,
+        last - first < 2
+      {
+        return "The ids are the time in \(unit)s, so requests in the same \(unit) get the same id."
+      }
+    }
+    let isAcrossNodes = duplicates.allSatisfy { Set($0.compactMap(\.node)).count == $0.count }
+    return isAcrossNodes
+      ? "No node returned an id twice: the ids lack a part that tells the nodes apart." : nil
   }
 
   private func explain(_ completions: [Operation]) -> Anomaly.Example {

@@ -52,9 +52,13 @@ public struct Anomaly: Sendable {
     package var text: String { ([explanation] + circumstances).joined(separator: " ") }
 
     /// The same for the console, with a line for each step of the proof.
-    fileprivate var lines: [String] {
+    ///
+    /// - Parameter previous: The example above it. Steps that it has too are left out.
+    fileprivate func lines(after previous: Example? = nil) -> [String] {
       let (claim, steps, rest) = parts
-      guard !steps.isEmpty else { return [text] }
+      guard !steps.isEmpty, steps != previous?.steps else {
+        return [([claim, rest].filter { !$0.isEmpty } + circumstances).joined(separator: " ")]
+      }
       let end = ([rest].filter { !$0.isEmpty } + circumstances).joined(separator: " ")
       return [claim] + steps.enumerated().map { "  \($0.offset + 1). \($0.element)" }
         + (end.isEmpty ? [] : ["  \(end)"])
@@ -146,8 +150,11 @@ extension Anomaly {
 
   /// The anomaly as lines for the console: the explanation, then the examples, indented.
   var lines: [String] {
-    guard isOneCase else { return ["\(name): \(explanation)"] + examples.flatMap(\.lines).map { "  \($0)" } }
-    let lines = examples[0].lines
+    guard isOneCase else {
+      let lines = zip(examples, [nil] + examples).flatMap { $0.lines(after: $1) }
+      return ["\(name): \(explanation)"] + lines.map { "  \($0)" }
+    }
+    let lines = examples[0].lines()
     return ["\(name): \(lines[0])"] + lines.dropFirst()
   }
 

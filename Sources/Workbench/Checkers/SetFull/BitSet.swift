@@ -16,6 +16,10 @@ struct BitSet {
     return true
   }
 
+  func contains(_ number: Int) -> Bool {
+    number >> 6 < words.count && words[number >> 6] >> UInt64(number & 63) & 1 == 1
+  }
+
   /// Removes all numbers and keeps the capacity. O(capacity / 64).
   mutating func removeAll() {
     for word in words.indices { words[word] = 0 }

@@ -49,25 +49,10 @@ extension SetFullReport {
 
   /// The end of a sentence about a value that is an added element in another type; empty for any other value.
   private func similarElement(_ id: Int) -> String {
-    guard let (type, element) = Self.inOtherType(timelines.interner.values[id]) else { return "" }
+    guard let (type, element) = timelines.interner.values[id].inOtherType else { return "" }
     let meaning = CanonicalJSON(element)
     let isAdded = timelines.interner.canonical[..<timelines.elements.count].contains(meaning)
     return isAdded ? ": it is \(type), and the element added is \(element.excerpt)" : ""
-  }
-
-  /// The type of a value, and the value of another type that a node may have made it from: nodes turn integers into
-  /// strings and floating-point numbers, and strings into numbers. Nil if there is none.
-  private static func inOtherType(_ value: RawJSON) -> (type: String, original: RawJSON)? {
-    switch value.decoded() {
-    case .string(let text):
-      guard let spelled = try? RawJSON(parsing: text) else { return nil }
-      return ("a string", spelled)
-    case .double(let number):
-      guard let integer = Int(exactly: number) else { return nil }
-      return ("a floating-point number", RawJSON(integer))
-    case .integer: return ("an integer", RawJSON(string: value.description))
-    default: return nil
-    }
   }
 
   private func explainDuplicate(_ id: Int) -> Anomaly.Example {
@@ -91,22 +76,30 @@ extension SetFullReport {
 extension SetFullReport {
   private func explainLost(_ id: Int) -> Anomaly.Example {
     let element = timelines.elements[id]
-    // Other nodes still have it.
-    let isLocal = element.isReturnedLast
-    guard let known = element.known, let missed = isLocal ? timelines.absentAtEnd[id] : element.lastAbsent
+    let (lacking, having) = timelines.finalReads(of: id, history)
+    guard let known = element.known, let missed = timelines.absentAtEnd[id] ?? element.lastAbsent
     else { preconditionFailure("a read missed a lost element after it was known") }
     let isAcknowledged = history[known].function == history[element.add].function
     let since = isAcknowledged ? "was acknowledged" : "was first read"
+    let witness = having.last ?? element.lastPresent
     let seen =
-      element.lastPresent.map { "The last read that returned it was invoked \(whereAndWhen($0))." }
+      having.last.map { "The final read invoked \(whereAndWhen($0)) has it." }
+      ?? witness.map { "The last read that returned it was invoked \(whereAndWhen($0))." }
       ?? "No read ever returned it."
-    let place = isLocal ? " on \(history[missed].node ?? "one node")" : ""
-    let note = isLocal && lost.count == 1 ? " \(Self.noteOnMaelstrom)" : ""
+    let place = having.isEmpty ? "" : " on \(nodes(of: lacking))"
+    let note = element.isReturnedLast && lost.count == 1 ? " \(Self.noteOnMaelstrom)" : ""
     return Anomaly.Example(
-      "\(name(id)) is lost\(place): it \(since) \(whereAndWhen(known)), but the \(isLocal ? "final " : "")read "
-        + "invoked \(whereAndWhen(missed)) did not return it. \(seen)\(note)",
-      operations: [missed, known, element.add] + (element.lastPresent.map { [$0] } ?? []),
+      "\(name(id)) is lost\(place): it \(since) \(whereAndWhen(known)), but the "
+        + "\(timelines.absentAtEnd[id] == nil ? "" : "final ")read invoked \(whereAndWhen(missed)) did not return it. "
+        + "\(seen)\(note)",
+      operations: [missed, known, element.add] + (witness.map { [$0] } ?? []),
       value: timelines.interner.values[id])
+  }
+
+  /// The nodes of some reads, in words.
+  private func nodes(of reads: [Int]) -> String {
+    let nodes = reads.compactMap { history[$0].node }.uniqued()
+    return nodes.isEmpty ? "some nodes" : nodes.sorted().enumerated(limit: 4)
   }
 
   private static let noteOnMaelstrom =
@@ -129,13 +122,16 @@ extension SetFullReport {
 
   /// Sentences on the values that some nodes lack at the end while others have them; empty if there are none.
   private var lostOnSomeNodes: [String] {
-    let count = lost.count { timelines.elements[$0.id].isReturnedLast }
+    let count = lost.count { timelines.presentAtEnd.contains($0.id) }
     guard count > 0 else { return [] }
-    let nodes = timelines.incompleteReads.compactMap { history[$0].node }.uniqued()
-    let place = nodes.isEmpty ? "some nodes" : nodes.sorted().enumerated(limit: 4)
     let which = count == lost.count ? "them" : "\(count.grouped) of them"
-    return ["The final reads of \(place) lack \(which), though other nodes have them."]
-      + (count == lost.count ? [Self.noteOnMaelstrom] : [])
+    let place = nodes(of: timelines.incompleteReads)
+    let sentence =
+      count > 1 && timelines.incompleteReads.count > 1
+      ? "Some nodes have \(which) at the end, but the final reads of \(place) each lack some."
+      : "The final reads of \(place) lack \(which), though other nodes have them."
+    return [sentence]
+      + (lost.allSatisfy { timelines.elements[$0.id].isReturnedLast } ? [Self.noteOnMaelstrom] : [])
   }
 
   /// A sentence about some of the lost values, such as "3 of them were never read anywhere."

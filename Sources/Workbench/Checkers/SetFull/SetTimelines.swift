@@ -53,9 +53,13 @@ struct SetTimelines {
   private(set) var connectedLatencies: ConnectedLatencies
   /// By id: the invocation of the first final read that missed an element known at that time.
   private(set) var absentAtEnd: [Int: Int] = [:]
-  /// The invocations of final reads that missed elements which the latest-invoked read returned.
+  /// The elements that any final read returned.
+  private(set) var presentAtEnd = BitSet()
+  /// The invocations of final reads that missed some of them.
   private(set) var incompleteReads: [Int] = []
 
+  /// The final read of each node.
+  private var finalReads: [(invocation: Int, completion: Int)] = []
   private var present = BitSet()
   /// By node: its last read.
   private var latestReads: [String: ElementList] = [:]
@@ -146,21 +150,36 @@ extension SetTimelines {
   /// - Complexity: O(length of the final reads + final reads × elements / 64 + elements missed).
   private mutating func compareFinalReads(of reads: FinalReads, _ history: History) {
     guard let begin = reads.latest.map(\.invocation).min() else { return }
+    finalReads = reads.latest
+    var lacking: [(invocation: Int, ids: [Int])] = []
     for (invocation, read) in reads.latest {
       guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
       present.removeAll()
-      for id in ids { _ = present.insert(id) }
-      var isIncomplete = false
+      for id in ids { _ = (present.insert(id), presentAtEnd.insert(id)) }
+      var missed: [Int] = []
       present.forEachAbsent(below: elements.count) { id in
         let element = elements[id]
         guard let known = element.known else { return }
         let hadEnded = history.partner(of: element.add).map { $0 < begin } ?? false
         guard known < invocation || hadEnded else { return }
         absentAtEnd[id] = absentAtEnd[id] ?? invocation
-        isIncomplete = isIncomplete || element.isReturnedLast
+        missed.append(id)
       }
-      if isIncomplete { incompleteReads.append(invocation) }
+      lacking.append((invocation, missed))
     }
+    incompleteReads = lacking.filter { $0.ids.contains(where: presentAtEnd.contains) }.map(\.invocation)
+  }
+
+  /// The invocations of the final reads without an element, and of those with it.
+  ///
+  /// - Complexity: O(length of these reads).
+  func finalReads(of id: Int, _ history: History) -> (lacking: [Int], having: [Int]) {
+    var (interner, lacking, having) = (interner, [Int](), [Int]())
+    for (invocation, read) in finalReads {
+      guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
+      if ids.contains(id) { having.append(invocation) } else { lacking.append(invocation) }
+    }
+    return (lacking, having)
   }
 
   /// The number of these elements that were read only on the node that received their first add.
