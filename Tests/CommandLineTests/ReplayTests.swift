@@ -51,4 +51,15 @@ import Testing
     #expect(first.command == second.command)
     #expect(first.command.hasSuffix(" -- --window 300"))
   }
+
+  @Test(arguments: ["g-counter", "kafka", "lin-kv"], 1...4)
+  func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
+    let first = try take(
+      eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)
+    let command = first.command
+    #expect(try replay(command).digest == first.digest)
+    #expect(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
+    #expect(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
+    #expect(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))
+  }
 }

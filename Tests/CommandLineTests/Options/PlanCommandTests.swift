@@ -27,7 +27,7 @@ import Testing
     for _ in 0..<100 {
       let plan = generator.plan()
       script += "set -- \(plan.command); for word; do printf '%s\\037' \"$word\"; done; echo\n"
-      expected += (["eddy", "simulate"] + plan.arguments).map { $0 + "\u{1F}" }.joined() + "\n"
+      expected += (["eddy", "simulate"] + plan.neededArguments).map { $0 + "\u{1F}" }.joined() + "\n"
     }
     #expect(try output(of: "/bin/sh", ["-c", script]).text == expected)
   }

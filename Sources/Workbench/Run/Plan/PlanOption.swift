@@ -1,3 +1,4 @@
+import EddyHistory
 public import EddyWire
 
 /// An option of a run: its flag on the command line, its key in `options.json`, and how it reads its value
@@ -127,9 +128,23 @@ extension SimulationPlan {
     }
   }
 
-  /// The arguments of `eddy simulate` that repeat the run.
-  public var arguments: [String] {
-    let written = PlanOption.all.filter { $0.text(self) != nil }
+  /// Whether an option changes this run. A drawn plan has values for all, such as a topology for a counter.
+  private func isAffected(by option: PlanOption) -> Bool {
+    switch option.name {
+    case PlanOption.nemesisInterval.name, PlanOption.nemesisTarget.name: !options.faults.isEmpty
+    case PlanOption.partitions.name: options.faults.contains(.partition)
+    case PlanOption.processingDelay.name: conditions.slowNodes > 0
+    case PlanOption.longestStall.name: programFlags.isEmpty
+    // A program's own workload may read any option.
+    default: option.matters(to: self) || WorkloadRegistry.functions(of: options.workload).isEmpty
+    }
+  }
+
+  /// The arguments of `eddy simulate` that give this plan.
+  public var arguments: [String] { arguments(for: PlanOption.all) }
+
+  private func arguments(for options: [PlanOption]) -> [String] {
+    let written = options.filter { $0.text(self) != nil }
     let abbreviated = Set(written.compactMap(\.abbreviated))
     var words: [String] = []
     for option in written where !abbreviated.contains(option.name) {
@@ -143,9 +158,12 @@ extension SimulationPlan {
     return nodeArguments.isEmpty ? words : words + ["--"] + nodeArguments
   }
 
+  /// ``arguments`` without those that do not affect the run.
+  package var neededArguments: [String] { arguments(for: PlanOption.all.filter(isAffected)) }
+
   /// The command that repeats the run, quoted for a shell.
   public var command: String {
-    ([ThisProgram.name, "simulate"] + arguments).map(\.shellQuoted).joined(separator: " ")
+    ([ThisProgram.name, "simulate"] + neededArguments).map(\.shellQuoted).joined(separator: " ")
   }
 }
 
