@@ -1,3 +1,4 @@
+import EddyHistory
 package import EddyTiming
 package import EddyVirtualKernel
 
@@ -13,9 +14,12 @@ package struct PrintedLine: Sendable {
     (time, node) == (other.time, other.node) && text == other.text
   }
 
-  private func description(_ nodes: [String]) -> String {
+  /// - Parameter difference: The first byte that the line of the other run does not have. A long line is cut around it.
+  private func description(_ nodes: [String], around difference: Int) -> String {
+    let start = difference < 160 ? 0 : difference - 80
+    let part = (start > 0 ? "…" : "") + String(decoding: text.dropFirst(start).prefix(200), as: UTF8.self)
     let calls = calls.map { "\($0)" }.joined(separator: ", ")
-    return "\(time), \(nodes[node]) after \(calls): \(String(decoding: text.prefix(200), as: UTF8.self))"
+    return "\(time.nanoseconds.grouped) ns, \(nodes[node]) after \(calls): \(part)"
   }
 
   /// Says where two runs part; nil if they print the same.
@@ -25,11 +29,19 @@ package struct PrintedLine: Sendable {
       let index = (0..<min(a.count, b.count)).first(where: { !a[$0].isSame(as: b[$0]) })
         ?? (isLonger ? min(a.count, b.count) : nil)
     else { return nil }
+    let isInBoth = index < min(a.count, b.count)
+    let isSameText = isInBoth && a[index].text == b[index].text
+    let difference =
+      isInBoth && !isSameText ? zip(a[index].text, b[index].text).prefix { $0 == $1 }.count { _ in true } : 0
+    let what =
+      !isSameText
+      ? "something else"
+      : a[index].node == b[index].node ? "the same at another time" : "the same on another node"
     func text(_ lines: [PrintedLine]) -> String {
-      index < lines.count ? lines[index].description(nodes) : "nothing"
+      index < lines.count ? lines[index].description(nodes, around: difference) : "nothing"
     }
     return """
-      a second run from the same seed printed something else, at line \(index + 1) of all nodes:
+      a second run from the same seed printed \(what), at line \(index + 1) of all nodes:
         first run:  \(text(a))
         second run: \(text(b))
       """
