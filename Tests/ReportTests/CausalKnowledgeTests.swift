@@ -48,8 +48,32 @@ struct CausalKnowledgeTests {
     #expect(account(passedOn)[0].hasSuffix("message 3 (`update`) arrived at 0.028 s."))
   }
 
-  @Test func operationsAtTheSameTimeMayBothBeUnknown() {
-    #expect(account([], second: 15...25).count == 2)
+  @Test(arguments: [3, 4])
+  func anAnswerThatRestsOnAMinorityIsNamed(count: Int) {
+    let trips = [
+      message("c0", "n0", "write", 10, 10), message("n0", "c0", "write_ok", 20, 20),
+      message("c1", "n1", "cas", 30, 30),
+      message("n1", "n2", "ask", 30, 32), message("n2", "n1", "yes", 32, 34),
+      message("n1", "c1", "cas_ok", 40, 40),
+    ]
+    let recording = Recording(
+      nodes: (0..<count).map { "n\($0)" },
+      [op("write", "1", 10...20), op("cas", "[0,2]", 30...40, on: "n1")], trips)
+    let headline = CausalKnowledge(Trace(recording)).account(of: Anomaly.Example("", operations: [3, 0]))
+      .headline
+    #expect((headline?.contains("heard from n2 only: 2 of 4 nodes are no majority") ?? false) == (count == 4))
+    #expect((headline == nil) == (count == 3))
+  }
+
+  @Test(arguments: ["error", "tcp reset", "tcp accept"])
+  func aMessageWithoutContentTellsNothing(type: String) {
+    #expect(account([message("n0", "n1", type, 15, 25)]).isEmpty)
+    let both = account([message("n0", "n1", type, 15, 25), message("n0", "n1", "update", 16, 35)])
+    #expect(both.count == 1 && both[0].contains("(`update`) arrived"))
+  }
+
+  @Test func ofOperationsAtTheSameTimeTheWrongOnesIgnoranceIsTold() {
+    #expect(account([], second: 15...25).map { $0.prefix(33) } == ["n1 could not know of operation 0 "])
     let both = [message("n0", "n1", "ask", 16, 17), message("n1", "n0", "ask", 16, 17)]
     #expect(
       account(both, second: 15...25) == ["From 0.015 s to 0.020 s operation 0 and operation 3 overlapped."])

@@ -10,6 +10,12 @@ struct ReferenceTextTests {
       parts.map(\.text).joined() == "lost (operation 17): message 4 and fault 0, operations 3, message x.")
   }
 
+  @Test func aValueNamesNothing() {
+    let text = #"returned "message 4, \" operation 5", not "fault 1… (operation 6), nor " (message 7)"#
+    #expect(ReferenceText(text).parts.compactMap(\.target) == ["#op-6", "#m-7"])
+    #expect(ReferenceText(text).parts.map(\.text).joined() == text)
+  }
+
   @Test(arguments: ["", "operation", "operation ", "message 1", "<b>fault 2</b>", "e\u{301}message 3"])
   func theTextStaysTheSame(text: String) {
     #expect(ReferenceText(text).parts.map(\.text).joined() == text)

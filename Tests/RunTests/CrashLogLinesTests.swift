@@ -1,4 +1,4 @@
-import EddyRun
+import EddyHistory
 import Testing
 
 /// What runtimes write when they end a program.

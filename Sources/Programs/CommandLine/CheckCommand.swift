@@ -18,7 +18,7 @@ struct CheckCommand: ParsableCommand {
     discussion: """
       PATH is the directory of a run, Eddy's or Maelstrom's, or a history file: JSON lines or EDN, compressed \
       by gzip or not. It may also be a run's name in the store, or a workload for its latest run. A truncated history \
-      is checked as far as it goes. The exit codes are those of 'eddy test'.
+      is checked as far as it goes; what nodes lack at its end makes it unknown. The exit codes are those of 'eddy test'.
 
       A run of Maelstrom's is judged by the options in its jepsen.log. A history that another program recorded is \
       judged by the workload's checker alone: a function that never succeeded is only remarked on.
@@ -109,7 +109,13 @@ struct CheckCommand: ParsableCommand {
     let results = Results(
       history: stored.recording.history, network: stored.network, availability: options.availability,
       workload: checker, stats: stats)
-    return (stored.interruption.map(results.ofInterruptedRun) ?? results).explained(by: stored.recording)
+    let history = stored.recording.history
+    // A run that was judged has come to its end, but its history may have been cut since.
+    let isWhole =
+      stored.verdict != nil && (stored.isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
+    let isCut = !isWhole && !WorkloadRegistry.functions(of: options.workload).isEmpty && history.endsEarly
+    return (stored.interruption.map(results.ofInterruptedRun) ?? (isCut ? results.ofCutHistory : results))
+      .explained(by: stored.recording)
   }
 
   /// Whether the flags ask for other files than the run has.
@@ -122,9 +128,10 @@ struct CheckCommand: ParsableCommand {
     guard let own = stored.ownDirectory, (try? FileSystem.length(of: "\(own)/index.html")) ?? 0 > 0 else {
       return false
     }
+    // Repetitions of the run may have put another example first.
+    let examples = results.anomalies.filter { !$0.operations.isEmpty }.map { $0.examples.map(\.operations) }
     return stored.verdict == results.validity.json
-      && (stored.interruption != nil
-        || stored.anomalies == results.anomalies.map(\.operations).filter { !$0.isEmpty })
+      && (stored.interruption != nil || examples.elementsEqual(stored.anomalies) { $0.contains($1) })
   }
 
   /// The path of the run or of the history: what ``path`` names as a path, or else as the name of a run.

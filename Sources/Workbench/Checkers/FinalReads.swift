@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyTiming
 
 /// The last successful read of each node after a run has come to rest.
@@ -8,7 +8,7 @@ import EddyTiming
 struct FinalReads {
   /// The time that nodes get to learn what others know, if the history marks no read as final. Maelstrom waits for 10 s
   /// before its final reads, and marks only some of them.
-  private static let rest = Duration.seconds(5)
+  fileprivate static let rest = Duration.seconds(5)
 
   /// The indices of invocation and completion, in the order of the completions. Without the names of nodes there is one
   /// read for each process.
@@ -41,5 +41,23 @@ struct FinalReads {
   private enum Reader: Hashable {
     case node(String)
     case process(Operation.Process)
+  }
+}
+
+extension History {
+  /// Whether the history of a set, a counter or a log ends before its final operations are over.
+  ///
+  /// A read is final if it is marked so, or begins 5 s after the last add. A log is polled again and again until all has been
+  /// seen, so its polls must go on for another 5 s.
+  package var endsEarly: Bool {
+    let changes: Set = ["add", "broadcast", "send"]
+    guard let change = last(where: { $0.isClient && changes.contains($0.function) }) else { return false }
+    let finals = self[change.index...].filter { entry in
+      entry.isClient && ["read", "poll"].contains(entry.function)
+        && (entry.isFinal || entry.kind == .invoke && entry.time - change.time >= FinalReads.rest)
+    }
+    guard let first = finals.first, let last = finals.last else { return true }
+    return change.function == "send"
+      ? last.time - first.time < FinalReads.rest : !finals.contains { partner(of: $0.index) != nil }
   }
 }

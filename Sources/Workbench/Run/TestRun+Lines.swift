@@ -42,8 +42,10 @@ struct OddLines {
   mutating func resumeReading(_ node: Int) { unread.remove(node) }
 
   /// What was seen, with the place and the cause, and what it meant for the run.
-  var remarks: [String] {
-    kinds.map { kind in
+  ///
+  /// - Parameter isRead: Whether to tell of the lines that were taken, or of those that ended the reading.
+  func remarks(onRead isRead: Bool) -> [String] {
+    kinds.filter { $0.isRead == isRead }.map { kind in
       let others = kind.count > 1 ? " \((kind.count - 1).counted("more line")) like it came later." : ""
       let effect =
         kind.isRead

@@ -7,11 +7,14 @@ import EddyWire
 extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
   public var remarks: [String] {
+    (oddLines.remarks(onRead: true) + mistakes + [remarkOnWaiting]).compactMap(\.self)
+  }
+
+  /// Those of ``remarks`` that say why replies did not reach their clients.
+  package var mistakes: [String] {
     let isAnyUnanswered = progress.failed + progress.indeterminate > 0
-    return oddLines.remarks
-      + [context.strayReply?.sentence, isAnyUnanswered ? unfinishedReply : nil, remarkOnWaiting].compactMap {
-        $0
-      }
+    return oddLines.remarks(onRead: false)
+      + [context.strayReply?.sentence, isAnyUnanswered ? unfinishedReply : nil].compactMap(\.self)
   }
 
   /// Whether clients waited for answers during more than half of the time limit. Then a higher rate changes nothing.

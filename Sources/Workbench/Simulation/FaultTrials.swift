@@ -21,6 +21,8 @@ public final class FaultTrials {
   private var known: [Change: Results?] = [:]
   /// Whether a trial was left out because it would have exceeded the budget.
   public private(set) var isCutShort = false
+  /// The number of trials so far.
+  package var count: Int { known.count }
 
   /// - Parameters:
   ///   - outcome: The outcome of the failed run.

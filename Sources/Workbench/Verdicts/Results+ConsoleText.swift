@@ -4,13 +4,23 @@ import EddyWire
 // The results as a few lines for the console.
 
 extension Results {
-  /// The anomalies, a summary of the run, and the verdict in the last line.
+  /// The likely causes, the anomalies, a summary of the run, and the verdict in the last line.
   ///
   /// The last line begins with `Valid`, `Invalid` or `Unknown`.
-  public var consoleText: String {
+  public var consoleText: String { consoleText(notes: []) }
+
+  /// ``consoleText`` with notes after the causes.
+  package func consoleText(notes: [String]) -> String {
     let lines =
-      anomalies.flatMap(\.lines) + [malformedReplies, silentNodes, figures, conclusion].compactMap(\.self)
+      likelyCauses.map { "\(causeLabel): \($0.explanation)" } + notes.map { "Note: \($0)" }
+      + anomalies.flatMap(\.lines)
+      + [remarkOnMalformedReplies, silentNodes, figures, conclusion].compactMap(\.self)
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// The sentence about malformed replies, unless it is among the causes.
+  package var remarkOnMalformedReplies: String? {
+    likelyCauses.contains { $0.explanation == malformedReplies } ? nil : malformedReplies
   }
 
   /// The verdict on one line, such as "Invalid: 2 anomalies: 1,990 lost, 3 unexpected."

@@ -25,6 +25,8 @@ public struct Results: Sendable {
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
   /// no verdict.
   package var reproducibility: JSONValue?
+  /// What most likely went wrong, as far as messages and logs tell; see `explained(by:)` of EddyReport. It affects no verdict.
+  package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
   public internal(set) var workload: CheckResult
 
@@ -97,9 +99,12 @@ public struct Results: Sendable {
   package var reason: String? {
     guard validity == .unknown else { return nil }
     let part = parts.lazy.map { self[keyPath: $0.path] }.first { $0.reason != nil }
-    let advice = part?.needsMore ?? true ? self.advice : nil
+    let advice = part?.needsMore ?? true && likelyCauses.isEmpty ? self.advice : nil
     return [part?.reason ?? "too few operations to judge.", advice].compactMap(\.self).joined(separator: " ")
   }
+
+  /// The word before each of ``likelyCauses``: in a valid run they have caused nothing.
+  package var causeLabel: String { validity == .valid ? "Note" : "Likely cause" }
 
   /// The sentences on what the verdicts do not prove.
   var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
@@ -108,17 +113,10 @@ public struct Results: Sendable {
     for (_, path) in parts { change(&self[keyPath: path]) }
   }
 
-  /// The same results with every example transformed, given its anomaly's name.
-  package func mapExamples(_ transform: (Anomaly.Example, _ name: String) -> Anomaly.Example) -> Results {
+  /// The same results with every anomaly transformed.
+  package func mapAnomalies(_ transform: (Anomaly) -> Anomaly) -> Results {
     var results = self
-    for (_, path) in parts {
-      for index in results[keyPath: path].anomalies.indices {
-        let anomaly = results[keyPath: path].anomalies[index]
-        results[keyPath: path].anomalies[index].examples = anomaly.examples.map {
-          transform($0, anomaly.name)
-        }
-      }
-    }
+    results.mapParts { $0.anomalies = $0.anomalies.map(transform) }
     return results
   }
 
@@ -126,6 +124,7 @@ public struct Results: Sendable {
   public var json: JSONValue {
     var object = JSONObject()
     for (name, path) in parts { object[name] = self[keyPath: path].json }
+    if !likelyCauses.isEmpty { object["likely-causes"] = JSONValue(strings: likelyCauses.map(\.explanation)) }
     if let reproducibility { object["reproducible"] = reproducibility }
     object["valid?"] = validity.json
     return .object(object)
@@ -139,26 +138,39 @@ public struct Results: Sendable {
 }
 
 extension Results {
-  /// The anomalies that the rest of a run might have explained: what nodes lack, they may still have learnt.
-  private static let openToTheEnd: Set = [
-    "lost", "wrong-sum", "unseen", "lost-write", "unavailable", "unresponsive", "never-ok",
-  ]
+  /// The anomalies that final operations prove: what nodes lack before, they may still learn.
+  private static let openToTheEnd: Set = ["lost", "wrong-sum", "unseen", "lost-write"]
 
   /// The results of a run that was interrupted: invalid only for what no later operation could have explained, and else
   /// unknown.
   ///
   /// - Parameter cause: Why the run ended, in a sentence.
   package func ofInterruptedRun(because cause: String) -> Results {
+    without(
+      Self.openToTheEnd.union(["unavailable", "unresponsive", "never-ok"]),
+      because: "the run ended before its final operations, which show what the nodes have learnt. \(cause)")
+  }
+
+  /// The results of a history without final operations: what nodes lack at its end makes it unknown, not invalid.
+  package var ofCutHistory: Results {
+    guard anomalies.contains(where: { Self.openToTheEnd.contains($0.name) }) else { return self }
+    return without(
+      Self.openToTheEnd,
+      because:
+        "nodes lack something at the end of the history, but it ends before its final operations, so they may still "
+        + "have learnt it. Mark those with \"final?\": true, or let them begin 5 s after the last change.")
+  }
+
+  private func without(_ names: Set<String>, because reason: String) -> Results {
     var results = self
     results.mapParts { part in
-      part.anomalies.removeAll { Self.openToTheEnd.contains($0.name) }
+      part.anomalies.removeAll { names.contains($0.name) }
       if part.validity == .invalid, part.anomalies.isEmpty { part.validity = .valid }
       part.reason = nil
     }
     guard results.validity != .invalid else { return results }
     results.workload.validity = .unknown
-    results.workload.reason =
-      "the run ended before its final operations, which show what the nodes have learnt. \(cause)"
+    results.workload.reason = reason
     return results
   }
 }

@@ -49,15 +49,15 @@ struct RunConclusion {
     var results = found.explained(
       by: recording,
       trials: Trials(
-        withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) }))
+        withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) }),
+      mistakes: run.mistakes)
     results.reproducibility = reproducibility?.json
     let notes =
-      notes + run.remarks + [recording.storm, noteOnTrials, noteOnSilence(results)].compactMap(\.self)
-      + noteOnDefault(results)
-      + noteOnReproducibility
+      notes + run.remarks.filter { !run.mistakes.contains($0) }
+      + [noteOnTrials, noteOnSilence(results)].compactMap(\.self)
+      + noteOnDefault(results) + noteOnReproducibility
     for note in recording.notes { console.report(note) }
-    for note in notes { console.report("Note: \(note)") }
-    console.report(String(results.consoleText.dropLast()))
+    console.report(String(results.consoleText(notes: notes).dropLast()))
     if let missing = run.history.missingFaults(among: run.options.faults) { console.report(missing) }
     files.write(results, of: recording, notes: notes, edn: writesEDN)
     if let dependencies = reproducibility?.dependencies { console.report("depends on: \(dependencies)") }
@@ -78,10 +78,12 @@ struct RunConclusion {
   }
 
   private var noteOnTrials: String? {
-    guard trials?.isCutShort == true else { return nil }
-    return
-      "Not every fault named below need be a cause: repeating the run without them would take more than "
-      + "\(FaultTrials.budget.grouped) messages."
+    guard let trials, trials.isCutShort else { return nil }
+    let limit =
+      trials.count == 0
+      ? "the run is too large to be repeated without them"
+      : "the run was repeated with changes \(trials.count == 1 ? "once" : "\(trials.count) times"), the limit for one of its size"
+    return "Not every fault named below need be a cause: \(limit)."
   }
 
   /// The end of the log of a node that had stopped answering: an exception in one of its threads does not end it.

@@ -48,6 +48,7 @@ struct CausalKnowledge {
       calls.append(call)
       if calls.count == Self.limit { break }
     }
+    let wrong = calls.first?.invocation
     calls.sort { $0.invocation < $1.invocation }
     let pairs = calls.enumerated().flatMap { index, later in
       calls[..<index].filter { $0.node != later.node }.map { (earlier: $0, later: later) }
@@ -57,7 +58,17 @@ struct CausalKnowledge {
       [(pair.later, pair.earlier)] + (overlap(pair) == nil ? [] : [(pair.earlier, pair.later)])
     }.filter { !$1.isRead && !couldKnow($0, of: $1) }
     var account = AnomalyAccount()
-    for (one, other) in unaware.prefix(Self.limit) { add(one, knew: other, to: &account) }
+    // What the node with the wrong answer did not know matters most.
+    let own = unaware.filter { $0.0.invocation == wrong }
+    for (one, other) in (own.isEmpty ? unaware : own).prefix(Self.limit) {
+      add(one, knew: other, to: &account)
+    }
+    if let (one, other) = own.first, let source = narrowSource(of: one) {
+      let history = recording.history
+      account.headline =
+        "\(one.node) answered a `\(history[one.number].function)` (operation \(one.number)) \(source). It could not know yet of "
+        + "the `\(history[other.number].function)` on \(other.node) (operation \(other.number))."
+    }
     guard unaware.isEmpty else { return account }
     for pair in pairs where !pair.earlier.isRead {
       if let overlap = overlap(pair) {
@@ -96,6 +107,10 @@ struct CausalKnowledge {
       self.add(read, knew: add, to: &account)
     }
     guard !unknown.isEmpty else { return losses(to: read.node) }
+    account.headline =
+      "\(read.node) never heard of \(unknown.count.counted("acknowledged add")), such as operation \(unknown[0].index): "
+      + (account.losses.isEmpty
+        ? "nobody told it." : "messages to it were lost, and no later one made up for them.")
     let rest = unknown.count - Self.limit
     if rest > 0 { account.sentences.append("Nor could it know of \(rest.counted("more acknowledged add")).") }
     if let difference = difference(to: read, besides: unknown), difference != 0 {
@@ -148,6 +163,22 @@ extension CausalKnowledge {
       isRead: ["read", "poll"].contains(recording.history[number].function))
   }
 
+  /// On whom a node relied for an answer, in words, if that was no service and no majority of the nodes; else nil. Those count
+  /// that heard of the operation, and of which the node heard again before it answered.
+  private func narrowSource(of call: Call) -> String? {
+    guard let answer = call.answer else { return nil }
+    let past = trace.cone(.past, of: [answer])
+    let lanes = (call.invocation..<answer).filter { call.future[$0] && past[$0] }.map {
+      trace.events[$0].lane
+    }.uniqued()
+    let others = lanes.filter { !trace.isClient($0) }.map { trace.lanes[$0].name }.filter { $0 != call.node }
+    if others.isEmpty { return "from its own state, without waiting for another node or a service" }
+    let count = recording.nodes.count
+    guard others.allSatisfy(recording.nodes.contains), 2 * (others.count + 1) <= count else { return nil }
+    return
+      "after it had heard from \(others.sorted().enumerated(limit: 4)) only: \(others.count + 1) of \(count) nodes are no majority"
+  }
+
   private func couldKnow(_ later: Call, of earlier: Call) -> Bool {
     later.answer.map { earlier.future[$0] } ?? true
   }
@@ -159,9 +190,10 @@ extension CausalKnowledge {
     let node = trace.events[answer].lane
     let carriers = recording.messages.indices.filter {
       trace.sends[$0] < answer && earlier.future[trace.sends[$0]] && trace.links[$0].to == node
-        && !trace.isClient(trace.links[$0].from)
+        && !trace.isClient(trace.links[$0].from) && Self.canTell(recording.messages[$0])
     }
     let first = carriers.min { (trace.arrival(of: $0) ?? .max, $0) < (trace.arrival(of: $1) ?? .max, $1) }
+    if earlier.future[answer], first.flatMap(trace.arrival).map({ $0 < answer }) != true { return }
     account.sentences.append(
       "\(later.node) could\(earlier.future[answer] ? "" : " not") know of operation \(earlier.number) when it answered "
         + "operation \(later.number): "
@@ -169,6 +201,11 @@ extension CausalKnowledge {
     account.messages += first.map { [recording.messages[$0].id] } ?? []
     guard !earlier.future[answer] else { return }
     account.losses += carriers.filter { trace.arrival(of: $0) == nil }.map { recording.messages[$0].id }
+  }
+
+  /// Whether a message may bring news of an operation. An error does not, nor what only opens or ends a connection.
+  private static func canTell(_ message: MessageRecord) -> Bool {
+    message.type != "error" && !message.type.hasPrefix("tcp ")
   }
 
   private func fate(of message: MessageRecord) -> String {

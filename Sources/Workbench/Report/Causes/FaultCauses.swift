@@ -72,6 +72,7 @@ struct FaultCauses {
     } else {
       let subject = messages.count == 1 ? "message \(account.losses[0])" : "they"
       account.sentences.append("Had \(subject) arrived, this would not have happened.")
+      account.isConfirmed = true
     }
   }
 

@@ -66,7 +66,9 @@ struct LostUpdates {
     for (key, versions) in store.versions where keysRead.contains(key) {
       for (number, version) in versions.enumerated()
       where store.calls[version.call].type == "write" && base[version.call] + 1 < number {
-        lost.append((version.call, number))
+        // To replace the value that the writer knew loses nothing. A key that does not exist counts as 0.
+        let known = base[version.call] >= 0 ? versions[base[version.call]].value : RawJSON(0)
+        if versions[number - 1].value != known { lost.append((version.call, number)) }
       }
     }
     lost.sort { store.calls[$0.call].reply ?? 0 < store.calls[$1.call].reply ?? 0 }

@@ -45,10 +45,9 @@ private struct MessageStorm {
   init(_ messages: [MessageRecord]) {
     total = messages.count
     for message in messages {
-      var texts: [String] = []
-      message.visitPlainTexts { place, text in if place.path != nil { texts.append(text) } }
       let content = Content(
-        source: message.source, destination: message.destination, type: message.type, texts: texts)
+        source: message.source, destination: message.destination, type: message.type,
+        texts: message.fieldTexts)
       counts[content, default: 0] += 1
     }
   }

@@ -6,7 +6,8 @@ import EddyWire
 
 extension Results {
   /// The same results, with circumstances added to each example of an anomaly: the faults that caused it, the fate of the
-  /// messages that carried a lost value, what services and their users did, and what nodes could know.
+  /// messages that carried a lost value, what services and their users did, and what nodes could know. Of a run that
+  /// is not valid they also have the likely cause, such as a deadlock or an exception in a node's log.
   ///
   /// A checker knows only the history; this step adds the network. It does not change the verdict.
   ///
@@ -15,28 +16,45 @@ extension Results {
     explained(by: recording, trials: Trials(withoutFaults: { _ in nil }, delivering: { _ in nil }))
   }
 
-  /// - Parameter trials: Repetitions of the run. A fault or a loss is named only if the anomaly does not occur without it.
-  package func explained(by recording: Recording, trials: Trials) -> Results {
-    guard !anomalies.isEmpty else { return self }
+  /// - Parameters:
+  ///   - trials: Repetitions of the run. A fault or a loss is named only if the anomaly does not occur without it.
+  ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
+  package func explained(by recording: Recording, trials: Trials, mistakes: [String] = []) -> Results {
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     var faults = FaultCauses(recording, trials)
-    return mapExamples { example, name in
-      guard let scope = AnomalyScope(example, recording.history) else { return example }
-      var account = explainer.account(of: example)
-      faults.add(to: &account, of: example, name, scope)
-      var example = example
-      example.circumstances = account.sentences
-      example.messages = account.messages
-      return example
+    var headlines: [String: String] = [:]
+    var results = mapAnomalies { anomaly in
+      let explained = anomaly.examples.map { example -> (example: Anomaly.Example, account: AnomalyAccount) in
+        guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
+        var account = explainer.account(of: example, anomaly.name)
+        faults.add(to: &account, of: example, anomaly.name, scope)
+        var example = example
+        example.circumstances = account.sentences
+        example.messages = account.messages
+        return (example, account)
+      }
+      // Readers stop at the first example.
+      let ordered = explained.enumerated().sorted {
+        (-$0.element.account.weight, $0.offset) < (-$1.element.account.weight, $1.offset)
+      }.map(\.element)
+      headlines[anomaly.name] = ordered[0].account.headline
+      var anomaly = anomaly
+      anomaly.examples = ordered.map(\.example)
+      return anomaly
     }
+    results.likelyCauses = likelyCauses(
+      in: recording, mistakes: mistakes, headline: anomalies.first.flatMap { headlines[$0.name] }
+    ) { explainer.calls }
+    return results
   }
 
   /// The causes of the anomalies, as far as the messages tell, the first one first.
   package func causes(by recording: Recording) -> [AnomalyCause] {
-    let examples = anomalies.flatMap(\.examples)
-    var explainer = Explainer(recording, examples)
-    return examples.filter { AnomalyScope($0, recording.history) != nil }
-      .flatMap { explainer.account(of: $0).causes }.uniqued()
+    var explainer = Explainer(recording, anomalies.flatMap(\.examples))
+    return anomalies.flatMap { anomaly in
+      anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }
+        .flatMap { explainer.account(of: $0, anomaly.name).causes }
+    }.uniqued()
   }
 }
 
@@ -62,13 +80,13 @@ private struct Explainer {
   private lazy var trace = Trace(recording)
   private lazy var knowledge = CausalKnowledge(trace)
   private lazy var store = ServiceCauses(trace)
-  private let hasOldAnswers: Bool
+  private(set) lazy var calls = RemoteCalls(recording)
+  private lazy var hasOldAnswers = recording.messages.contains(where: \.isFromOldState)
   /// Of the sums that are wrong: whether the first is explained; nil before it.
   private var isSumExplained: Bool?
 
   init(_ recording: Recording, _ examples: [Anomaly.Example]) {
     self.recording = recording
-    hasOldAnswers = recording.messages.contains(where: \.isFromOldState)
     deliveries = ValueDeliveries(recording)
     for example in examples {
       if let scope = AnomalyScope(example, recording.history) { deliveries.track(example.value, scope) }
@@ -76,7 +94,15 @@ private struct Explainer {
     deliveries.readMessages()
   }
 
-  mutating func account(of example: Anomaly.Example) -> AnomalyAccount {
+  /// The anomalies in which something has happened twice, and those that do not come from what a node did not know.
+  private static let repetitions: Set = ["duplicate", "duplicated", "duplicate-elements"]
+  private static let local: Set = [
+    "never-ok", "unavailable", "unresponsive", "impossible-sum", "malformed-read", "unwritten-read",
+    "unexpected",
+  ]
+
+  mutating func account(of example: Anomaly.Example, _ name: String) -> AnomalyAccount {
+    if let timeout = mistakenTimeout(in: example, name) { return timeout }
     var account = deliveries.account(of: example.value)
     if example.concernsWholeRun {
       account = store.account(ofSum: example.operations[0], isFirst: isSumExplained == nil)
@@ -89,7 +115,31 @@ private struct Explainer {
       }
     }
     // Only a record of all messages shows what a node could not know.
-    return account.isEmpty && recording.hasAllMessages ? knowledge.account(of: example) : account
+    guard account.isEmpty, recording.hasAllMessages, !Self.local.contains(name) else { return account }
+    account = knowledge.account(of: example)
+    // Ids need no coordination, and neither do the weakest models of transactions.
+    let needsNone = ["G0", "G1", "internal", "duplicated"].contains(where: name.hasPrefix)
+    if needsNone { account.headline = nil }
+    if account.headline == nil, !example.concernsWholeRun {
+      store.tellRetries(during: example.operations, to: &account)
+    }
+    return account
+  }
+
+  private mutating func mistakenTimeout(in example: Anomaly.Example, _ name: String) -> AnomalyAccount? {
+    let history = recording.history
+    let cited = example.operations.filter { history.indices.contains($0) && history.outline(of: $0).isClient }
+    let isSum = name == "wrong-sum" || name == "impossible-sum"
+    let hasFailure = !Self.local.contains(name) && cited.contains { history.outline(of: $0).kind == .fail }
+    guard isSum ? isSumExplained == nil : hasFailure || Self.repetitions.contains(name) else { return nil }
+    let timeouts = MistakenTimeouts(recording, calls)
+    var account = timeouts.falseFailure(among: cited)
+    if account.isEmpty, isSum || Self.repetitions.contains(name) {
+      account = timeouts.repetition(among: isSum ? history.entries(of: "add", .ok).map(\.index) : cited)
+    }
+    guard !account.isEmpty else { return nil }
+    if isSum { isSumExplained = true }
+    return account
   }
 }
 
@@ -100,6 +150,8 @@ struct AnomalyScope {
   let nodes: [String]
   /// The node of the most relevant operation; for a lost value, the node whose read missed it.
   let reader: String?
+  /// The node of the earliest operation; for a lost value, the node that was given it.
+  let origin: String?
 
   /// Nil if the example cites no entry of the history.
   init?(_ example: Anomaly.Example, _ history: History) {
@@ -111,6 +163,7 @@ struct AnomalyScope {
     let inOrder = entries.sorted { $0.index < $1.index }.compactMap(\.node)
     nodes = example.concernsWholeRun ? [] : inOrder.uniqued()
     reader = entries[0].node
+    origin = inOrder.first
   }
 }
 
@@ -125,7 +178,7 @@ extension FaultInterval {
 
 /// A kind of cause of an anomaly. Two runs that fail in the same way may do so for different causes.
 package enum AnomalyCause {
-  case oldAnswer, lostUpdate, ignoredRefusal, lostMessage
+  case oldAnswer, lostUpdate, ignoredRefusal, lostMessage, mistakenTimeout
   /// A value that no message contained, that reached other nodes only, or that arrived all the same.
   case unsent, undelivered, forgotten
 }
@@ -140,5 +193,13 @@ struct AnomalyAccount {
   /// The `id`s of messages that would have told a node what it did not know, had they arrived.
   var losses: [Int] = []
 
+  /// The mistake of the nodes that the sentences show, for the top of a report; nil if they show none.
+  var headline: String?
+  /// Whether a repetition of the run has confirmed the cause.
+  var isConfirmed = false
+
   var isEmpty: Bool { sentences.isEmpty }
+
+  /// Greater if it explains more.
+  var weight: Int { (headline == nil ? 0 : 2) + (isConfirmed ? 1 : 0) }
 }

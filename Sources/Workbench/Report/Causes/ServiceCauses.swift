@@ -123,6 +123,10 @@ extension ServiceCauses {
         account.messages.append(write.id)
       }
       account.sentences.append(sentence + ".")
+      account.headline =
+        account.headline
+        ?? "\(call.node) took an old answer of \(call.key.service) for the current value of \(call.key.name) (message "
+        + "\(message.id)): \(Self.kind(of: call.key.service)) may answer a read from an older state."
     }
     if let call = stale.first, call.key.service == "seq-kv" {
       account.sentences.append("A write of a new value by \(call.node) before the read brings it up to date.")
@@ -130,12 +134,40 @@ extension ServiceCauses {
     return account
   }
 
+  /// Adds the first of some operations during which a service refused a compare-and-set of the node, and the node tried again.
+  func tellRetries(during operations: [Int], to account: inout AnomalyAccount) {
+    for operation in operations {
+      guard let exchange = trace.exchange(of: operation), let answer = exchange.answer else { continue }
+      let swaps = store.calls(
+        callsOfNode[exchange.node] ?? [], during: exchange.invocation..<answer, of: trace
+      )
+      .map { store.calls[$0] }.filter { $0.type == "cas" }
+      guard let last = swaps.last, case .done? = last.answer,
+        let refused = swaps.first(where: {
+          if case .refused? = $0.answer { $0.key == last.key } else { false }
+        })
+      else { continue }
+      let (first, second) = (
+        trace.recording.messages[refused.request].id, trace.recording.messages[last.request].id
+      )
+      account.sentences.append(
+        "During operation \(operation), \(last.key.service) refused \(last.node)'s compare-and-set of \(last.key.name) (message "
+          + "\(first)), and took a later one (message \(second)). The answer must rest on that one.")
+      account.messages += [first, second]
+      return
+    }
+  }
+
   private static func kind(of service: String) -> String {
     service == "seq-kv" ? "a sequential store" : "an eventually consistent store"
   }
 
   private func tellUpdates(to account: inout AnomalyAccount) {
-    if !updates.sentences.isEmpty { account.causes.append(.lostUpdate) }
+    if let first = updates.sentences.first {
+      account.causes.append(.lostUpdate)
+      account.headline =
+        "Nodes read a key and write it back without a compare-and-set, so updates get lost. \(first)"
+    }
     account.sentences += updates.sentences
     account.messages += updates.messages
   }
@@ -151,6 +183,8 @@ extension ServiceCauses {
           + "(message \(message.id)), and \(call.node) acknowledged the add, operation \(refusal.add), all the same."
       )
       account.messages.append(message.id)
+      account.headline =
+        account.headline ?? account.sentences.last.map { "A refusal was taken for a success: \($0)" }
     }
     let rest = ignored.count - Self.limit
     if rest > 0 { account.sentences.append("\(rest.counted("more add")) got lost in this way.") }

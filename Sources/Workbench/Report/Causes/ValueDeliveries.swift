@@ -22,7 +22,8 @@ struct ValueDeliveries {
   /// numbers nor strings are ignored.
   mutating func track(_ value: RawJSON?, _ scope: AnomalyScope) {
     guard let value, let text = value.plainText else { return }
-    deliveries[text] = ValueDelivery(value: value.excerpt, span: scope.span, reader: scope.reader)
+    deliveries[text] = ValueDelivery(
+      value: value.excerpt, span: scope.span, reader: scope.reader, origin: scope.origin)
   }
 
   /// Searches all messages for the tracked values. O(length of the messages between nodes).
@@ -56,7 +57,8 @@ struct ValueDeliveries {
       causes: cause.map { [$0] } ?? [],
       sentences: delivery.sentences(isWhole: recording.hasAllMessages && !isOpaque),
       messages: delivery.messages,
-      losses: delivery.losses)
+      losses: delivery.losses,
+      headline: recording.hasAllMessages && !isOpaque ? delivery.headline(recording.history.faults) : nil)
   }
 }
 
@@ -79,6 +81,8 @@ private struct ValueDelivery {
   let span: ClosedRange<Instant>
   /// The node whose read missed it.
   let reader: String?
+  /// The node that acknowledged it.
+  let origin: String?
   private var count = 0
   /// The numbers of the messages that did not arrive, and more about the first ones.
   private var allLosses: [Int] = []
@@ -93,8 +97,8 @@ private struct ValueDelivery {
   /// When the reader first received it, and from which node.
   private var arrival: (time: Instant, source: String, message: Int)?
 
-  init(value: String, span: ClosedRange<Instant>, reader: String?) {
-    (self.value, self.span, self.reader) = (value, span, reader)
+  init(value: String, span: ClosedRange<Instant>, reader: String?, origin: String?) {
+    (self.value, self.span, self.reader, self.origin) = (value, span, reader, origin)
   }
 
   /// Adds a message that carries the value. Call it in the order of sends.
@@ -105,7 +109,10 @@ private struct ValueDelivery {
     }
     count += 1
     if carriers.count < Self.carrierLimit { carriers.append(message.id) }
-    isLastLost = false
+    // What goes to others after a loss to the reader is no second attempt.
+    if message.destination == reader || !firstLosses.contains(where: { $0.destination == reader }) {
+      isLastLost = false
+    }
     if message.received.isEmpty, let drop = message.dropped.first {
       allLosses.append(message.id)
       isLastLost = true
@@ -126,17 +133,46 @@ private struct ValueDelivery {
   }
 
   /// The messages that would have brought it, if the reader never received it.
-  var losses: [Int] { isAmbiguous || arrival != nil ? [] : allLosses }
+  var losses: [Int] { isAmbiguous || isOwn || arrival != nil ? [] : allLosses }
 
   var cause: AnomalyCause? {
     if isAmbiguous { return nil }
+    if isOwn { return .forgotten }
     if count == 0 { return .unsent }
     return arrival != nil ? .forgotten : !allLosses.isEmpty ? .lostMessage : .undelivered
+  }
+
+  /// Whether the reader itself acknowledged the value, and needed no message.
+  private var isOwn: Bool { reader != nil && reader == origin }
+
+  /// The mistake that the fate of the value shows; nil if it shows none.
+  func headline(_ faults: [FaultInterval]) -> String? {
+    guard let cause, let reader else { return nil }
+    switch cause {
+    case .unsent where isElsewhere: return nil
+    case .unsent: return "No node passed \(value) on: no message between nodes contained it."
+    case .lostMessage:
+      guard let loss = firstLosses.first(where: { $0.destination == reader }) ?? firstLosses.first else {
+        return nil
+      }
+      return
+        "A lost message was not made up for: \(loss.source) sent \(value) to \(loss.destination) (message "
+        + "\(loss.message)), it did not arrive (\(loss.drop.reason.rawValue)), and no later message brought it to \(reader)."
+    case .undelivered:
+      return "Nobody passed \(value) on to \(reader): the messages that contained it went to other nodes."
+    default:
+      let since = arrival?.time ?? span.lowerBound
+      let kills = faults.filter { $0.fault.endsNodes && $0.start >= since }
+      return "\(reader) had \(value) at \(since.seconds), and "
+        + (kills.stop(reader, during: since...span.upperBound)
+          ? "lacks it after a restart: it did not store it, and nobody sent it again." : "did not keep it.")
+    }
   }
 
   /// - Parameter isWhole: Whether all messages were searched. Only then do sentences say that no message had the value.
   func sentences(isWhole: Bool) -> [String] {
     if isAmbiguous { return [] }
+    if isOwn, arrival == nil { return [] }
     if count == 0 {
       guard isWhole else { return [] }
       return isElsewhere

@@ -150,6 +150,13 @@ private struct Lesson {
 // MARK: - Texts of messages
 
 extension MessageRecord {
+  /// The numbers and strings in the fields of the body, without those of the protocol and of arrays.
+  var fieldTexts: [String] {
+    var texts: [String] = []
+    visitPlainTexts { place, text in if place.path != nil { texts.append(text) } }
+    return texts
+  }
+
   /// Calls `body` with the plain text of every number, string and key of the body, and its place, except under the keys
   /// of the protocol.
   ///

@@ -1,5 +1,5 @@
 /// A sentence of an anomaly, with links to the operations, messages and faults that it names by their numbers:
-/// "operation 17", "message 1042", "fault 0".
+/// "operation 17", "message 1042", "fault 0". What stands in double quotes is a value, and names nothing.
 struct ReferenceText {
   struct Part: Equatable {
     var text: String
@@ -16,6 +16,12 @@ struct ReferenceText {
     var plain = ""
     var rest = text[...]
     while !rest.isEmpty {
+      if rest.first == "\"" {
+        let quoted = Self.quotation(rest)
+        plain += quoted
+        rest = rest[quoted.endIndex...]
+        continue
+      }
       let word = rest.prefix { $0.isLetter }
       guard !word.isEmpty else {
         plain.append(rest.removeFirst())
@@ -33,6 +39,16 @@ struct ReferenceText {
       }
     }
     if !plain.isEmpty { parts.append(Part(text: plain)) }
+  }
+
+  /// The string of JSON with which a text begins. One that was shortened ends with "…".
+  private static func quotation(_ text: Substring) -> Substring {
+    var isEscaped = false
+    let end = text.dropFirst().firstIndex { character in
+      defer { isEscaped = !isEscaped && character == "\\" }
+      return !isEscaped && (character == "\"" || character == "…")
+    }
+    return end.map { text[...$0] } ?? text.prefix(1)
   }
 
   func write(to markup: inout Markup) {

@@ -27,9 +27,10 @@ struct StrayReply {
   /// A sentence about the mistake.
   var sentence: String {
     let number = inReplyTo.map { "the in_reply_to \($0)" } ?? "no in_reply_to"
+    let isString = inReplyTo?.first == "\""
     return """
       \(node) sent \(client) a message "\(type)" with \(number), but the request that \(client) waits for has the \
-      msg_id \(awaited). A reply has the msg_id of its request as in_reply_to.
+      msg_id \(awaited). A reply has the msg_id of its request as in_reply_to\(isString ? ", as a number and not as a string" : "").
       """
   }
 }

@@ -188,7 +188,7 @@ public struct SingleRequestClient: Client {
       try schema.check(reply)
       return .complete(.ok(try result(invocation, reply)))
     } catch {
-      return .complete(.info(OperationError(malformedReply: error)))
+      return .complete(.info(OperationError(malformedReply: error, in: reply)))
     }
   }
 

@@ -44,11 +44,13 @@ public struct MalformedRepliesChecker: Checker {
 
   /// A sentence on the shape of the reply that an operation demands; empty if the defect alone says enough.
   ///
-  /// Only the records of a kafka poll are nested so deeply that the place of a defect in the JSON says little.
+  /// Only the replies of kafka are nested so deeply that the place of a defect in the JSON says little.
   static func shape(for operation: Operation) -> String {
-    guard operation.function == "poll", operation.error?.text?.contains(" at byte ") == true else {
-      return ""
+    guard operation.error?.text?.contains(" at byte ") == true else { return "" }
+    if operation.function == "assign" {
+      return " Each of the `offsets` is an integer: a key without a committed offset is left out, not null."
     }
+    guard operation.function == "poll" else { return "" }
     return " The `msgs` of a `poll_ok` are an object from keys to arrays of [offset, message], such as "
       + #"{"k1":[[0,7],[1,9]]}."#
   }

@@ -1,5 +1,5 @@
 public import EddyHistory
-import EddyWire
+package import EddyWire
 
 /// Counts operations by outcome, in total and by function.
 ///
@@ -182,9 +182,16 @@ extension OperationError {
   /// The name of the error of an operation whose reply violated the workload's protocol.
   static let malformedReply = "malformed-reply"
 
-  /// An error with the defect of a reply. The codec reports it as an RPC error; only its text is kept,
-  /// because no node sent the code.
-  package init(malformedReply problem: any Error) {
-    self.init(name: Self.malformedReply, text: (problem as? RPCError)?.text ?? "\(problem)")
+  /// An error with the defect of a reply, and what the reply has there. The codec reports it as an RPC error; only its text is
+  /// kept, because no node sent the code.
+  package init(malformedReply problem: any Error, in reply: Message) {
+    var text = (problem as? RPCError)?.text ?? "\(problem)"
+    if let offset = (problem as? JSONError)?.offset {
+      let part = reply.withUnsafeBytes { String(decoding: $0.prefix(offset + 20).suffix(70), as: UTF8.self) }
+      text += " of `\(reply.type)`, in …\(part)"
+    } else if problem is RPCError {
+      text += ", in \(reply.rawBody.description.shortened(to: 120))"
+    }
+    self.init(name: Self.malformedReply, text: text)
   }
 }

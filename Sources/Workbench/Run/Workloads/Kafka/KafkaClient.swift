@@ -62,7 +62,7 @@ struct KafkaClient: Client {
     do {
       return try advance(reply)
     } catch {
-      return .complete(.info(OperationError(malformedReply: error)))
+      return .complete(.info(OperationError(malformedReply: error, in: reply)))
     }
   }
 

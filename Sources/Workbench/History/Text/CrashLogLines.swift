@@ -1,5 +1,3 @@
-import EddyHistory
-
 /// Finds the lines of a crashed program's log that say why it crashed.
 ///
 /// A runtime writes them before, after or amid the stacks of its threads, which may be thousands of lines. Known are those
@@ -58,6 +56,9 @@ package struct CrashLogLines {
     "java.lang.OutOfMemoryError",
   ]
 
+  /// Whether a line names an exception, or another reason for a crash.
+  package static func explains(_ line: String) -> Bool { namesException(line) || saysWhy(line) }
+
   private static func saysWhy(_ line: String) -> Bool {
     beginnings.contains(where: line.hasPrefix) || parts.contains(where: line.contains)
   }
@@ -76,7 +77,7 @@ package struct CrashLogLines {
   }
 
   /// Rust and C++ write the message on a line of its own.
-  private static func isFirstOfTwo(_ line: String) -> Bool {
+  package static func isFirstOfTwo(_ line: String) -> Bool {
     line.contains("panicked at ") && line.last == ":" || line.hasPrefix("terminate called after throwing")
   }
 }

@@ -1,0 +1,120 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyVerdicts
+import EddyWire
+
+/// Finds requests that took effect although their node had given up on them: it did the same again, or told its client that the
+/// operation had failed.
+struct MistakenTimeouts {
+  private let recording: Recording
+  private let calls: RemoteCalls
+  private var history: History { recording.history }
+
+  /// A node that sends the next request sooner has not waited for the answer to the first.
+  private static let shortestWait = Duration.milliseconds(5)
+
+  init(_ recording: Recording, _ calls: RemoteCalls) {
+    self.recording = recording
+    self.calls = calls
+  }
+
+  /// The first of some operations that its node carried out twice; empty if there is none.
+  ///
+  /// - Complexity: O(calls made during the operations).
+  func repetition(among entries: some Sequence<Int>) -> AnomalyAccount {
+    for entry in entries {
+      let invocation = history[history.invocationIndex(of: entry)]
+      guard let node = invocation.node else { continue }
+      let made = calls.made(by: node, during: history.time(of: entry))
+      let effects = made.filter { hasTakenEffect($0) && carries($0, invocation) }
+      for (place, first) in effects.enumerated() {
+        guard let second = effects[(place + 1)...].first(where: { isAlike($0, first) }),
+          let reason = reason(toGiveUp: first, before: second, among: made), isAlone(invocation)
+        else { continue }
+        let sentence =
+          "\(node) carried out operation \(entry) twice: it sent \(first.words), \(reason), and sent it again (message "
+          + "\(second.request.id)). Both took effect."
+        return AnomalyAccount(
+          causes: [.mistakenTimeout], sentences: [sentence],
+          messages: [first.request, first.reply, second.request, second.reply].compactMap { $0?.id },
+          headline:
+            "A \(first.request.received.count > 1 ? "refusal of a copy" : "time-out") was taken for a failure. "
+            + sentence)
+      }
+    }
+    return AnomalyAccount()
+  }
+
+  /// The first of some operations that its node reported as failed while a request for it was under way; empty if there is none.
+  func falseFailure(among entries: [Int]) -> AnomalyAccount {
+    for entry in entries {
+      let invocation = history[history.invocationIndex(of: entry)]
+      guard let end = history.completion(of: invocation), end.kind == .fail, let node = end.node,
+        !["read", "poll"].contains(end.function),
+        let call = calls.made(by: node, during: history.time(of: entry)).last(where: { call in
+          hasTakenEffect(call) && call.end.map { $0 > end.time } ?? true && carries(call, invocation)
+        })
+      else { continue }
+      let sentence =
+        "\(node) told its client at \(end.time.seconds) that operation \(entry) had failed, when it had no answer to its "
+        + "\(call.words). That request took effect."
+      return AnomalyAccount(
+        causes: [.mistakenTimeout], sentences: [sentence],
+        messages: [call.request, call.reply].compactMap { $0?.id },
+        headline: "A time-out was taken for a failure. \(sentence) Error 0 says that an outcome is unknown.")
+    }
+    return AnomalyAccount()
+  }
+
+  private func hasTakenEffect(_ call: RemoteCalls.Call) -> Bool {
+    call.request.type != "read" && call.reply != nil && call.code == nil
+  }
+
+  private func isAlike(_ a: RemoteCalls.Call, _ b: RemoteCalls.Call) -> Bool {
+    func key(_ call: RemoteCalls.Call) -> RawJSON? { try? Message(accepted: call.request.line).raw("key") }
+    return a.request.destination == b.request.destination && a.request.type == b.request.type
+      && key(a) == key(b)
+  }
+
+  /// Whether a request is made for an operation: it changes a number by the operation's amount, or has its last value.
+  private func carries(_ call: RemoteCalls.Call, _ invocation: Operation) -> Bool {
+    let message = Message(accepted: call.request.line)
+    if invocation.function == "add", let from = try? message.integer("from"),
+      let to = try? message.integer("to")
+    {
+      return to != from && to &- from == invocation.value?.integer
+    }
+    var (last, isFound) = (String?.none, false)
+    var reader = invocation.value?.reader ?? JSONReader([])
+    try? reader.visitPlainTexts { last = $1 }
+    call.request.visitPlainTexts { isFound = isFound || $1 == last }
+    return isFound
+  }
+
+  /// Whether no other operation of the node with the same argument overlaps, for which a request may be meant instead.
+  private func isAlone(_ invocation: Operation) -> Bool {
+    let time = history.time(of: invocation.index)
+    return !history.spans.contains { other in
+      other.invocation != invocation.index && other.start <= time.upperBound
+        && other.end ?? time.upperBound >= time.lowerBound
+        && history[other.invocation].node == invocation.node
+        && history[other.invocation].value == invocation.value
+    }
+  }
+
+  /// Why a node did not know that a call had succeeded when it went on, in words; nil if it knew.
+  private func reason(
+    toGiveUp call: RemoteCalls.Call, before second: RemoteCalls.Call, among made: [RemoteCalls.Call]
+  ) -> String? {
+    if call.request.received.count > 1 { return "of which the network delivered two copies" }
+    let next = made.first {
+      $0.request.destination == call.request.destination
+        && $0.request.sent - call.request.sent >= Self.shortestWait
+    }
+    guard let next, next.request.id <= second.request.id, call.end.map({ $0 > next.request.sent }) ?? true
+    else { return nil }
+    let answer = call.end.map { "came after \(($0 - call.request.sent).short)" } ?? "was lost"
+    return "gave up after \((next.request.sent - call.request.sent).short) (the answer \(answer))"
+  }
+}

@@ -1,0 +1,75 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyWire
+
+/// The requests of a run with their replies, whoever sent them.
+struct RemoteCalls {
+  struct Call {
+    let request: MessageRecord
+    /// The first reply that was sent; nil if there is none.
+    var reply: MessageRecord?
+    /// The code of a reply that is an error.
+    var code: Int?
+
+    /// When the request arrived; nil if it did not.
+    var arrival: Instant? { request.received.first }
+    /// When the reply arrived; nil if it did not.
+    var end: Instant? { reply?.received.first }
+
+    /// Such as "`gossip` to n1 (message 20)".
+    var words: String { "`\(request.type)` to \(request.destination) (message \(request.id))" }
+  }
+
+  private struct Name: Hashable {
+    var caller, callee: String
+    var number: Int
+  }
+
+  /// In the order of sending.
+  private(set) var all: [Call] = []
+  private var byCaller: [String: [Int]] = [:]
+
+  /// - Complexity: O(length of the messages).
+  init(_ recording: Recording) {
+    var open: [Name: Int] = [:]
+    for record in recording.messages {
+      let message = Message(accepted: record.line)
+      if let number = message.inReplyTo {
+        let name = Name(caller: record.destination, callee: record.source, number: number)
+        guard let call = open.removeValue(forKey: name) else { continue }
+        all[call].reply = record
+        all[call].code = record.type == "error" ? try? message.integer("code") : nil
+      } else if let number = message.id {
+        open[Name(caller: record.source, callee: record.destination, number: number)] = all.count
+        byCaller[record.source, default: []].append(all.count)
+        all.append(Call(request: record))
+      }
+    }
+  }
+
+  /// The calls that somebody made in a span of time. O(log n + their number).
+  func made(by caller: String, during span: ClosedRange<Instant>) -> [Call] {
+    let own = byCaller[caller] ?? []
+    let first = own.partitioningIndex { all[$0].request.sent >= span.lowerBound }
+    return own[first...].prefix { all[$0].request.sent <= span.upperBound }.map { all[$0] }
+  }
+}
+
+extension History {
+  /// The time from the invocation of an entry's operation to its completion, or to the end of the history.
+  func time(of entry: Int) -> ClosedRange<Instant> {
+    let span = span(at: invocationIndex(of: entry))
+    return span.start...Swift.max(span.start, span.end ?? outline(of: count - 1).time)
+  }
+}
+
+extension [FaultInterval] {
+  /// Whether a node was killed or paused at any time of a span.
+  func stop(_ node: String, during span: ClosedRange<Instant>) -> Bool {
+    contains { fault in
+      guard case .nodes = fault.fault.effect else { return false }
+      return fault.overlaps(span) && fault.record.effect(on: [node]) != nil
+    }
+  }
+}

@@ -1,0 +1,48 @@
+import EddyHistory
+import EddyVerdicts
+import EddyWire
+
+extension Results {
+  /// The anomalies that only say that nodes did not answer.
+  private static let standstills: Set = ["never-ok", "unavailable", "unresponsive"]
+  private static let causeLimit = 2
+
+  /// What most likely went wrong in a run, the most fundamental first: what keeps a node from working explains its wrong
+  /// answers too. Of a valid run only what is a mistake in any case is told.
+  ///
+  /// - Parameters:
+  ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
+  ///   - headline: What the account of the first anomaly shows.
+  ///   - calls: Makes the calls of the run, which takes time.
+  func likelyCauses(
+    in recording: Recording, mistakes: [String], headline: String?, calls: () -> RemoteCalls
+  ) -> [Anomaly.Example] {
+    func plain(_ sentence: String?) -> Anomaly.Example? {
+      sentence.map { Anomaly.Example($0, operations: []) }
+    }
+    let exception = recording.exception
+    let counts = (
+      all: stats.details["count"]?.integer ?? 0, unknown: stats.details["info-count"]?.integer ?? 0
+    )
+    let isSilent = silent != nil || 2 * counts.unknown > counts.all
+    let isStuck =
+      validity == .unknown || isSilent || anomalies.contains { Self.standstills.contains($0.name) }
+    var causes = (mistakes + [recording.storm, exception?.isUncaught == true ? exception?.sentence : nil])
+      .compactMap(plain)
+    if validity != .valid || isSilent, recording.hasAllMessages, mistakes.isEmpty {
+      let calls = calls()
+      causes += [Deadlock(recording, calls)?.cause].compactMap(\.self)
+      if causes.isEmpty, isStuck, validity != .valid {
+        let standstill = Standstill(recording, calls)
+        causes += [standstill.passedError ?? standstill.unanswered ?? standstill.idleRefusal].compactMap(
+          \.self)
+      }
+    }
+    guard validity != .valid else { return causes + [plain(recording.unsharedCommits)].compactMap(\.self) }
+    // Records that no poll returned may have been in the replies that could not be read.
+    let malformed = anomalies.first.map { $0.name == "unseen" } ?? true ? malformedReplies : nil
+    let caught = exception?.isUncaught == false && (isStuck || headline == nil) ? exception?.sentence : nil
+    causes += [malformed, causes.isEmpty ? headline : nil, caught].compactMap(plain)
+    return Array(causes.prefix(Self.causeLimit))
+  }
+}

@@ -1,0 +1,185 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyVerdicts
+import EddyWire
+
+/// Says what became of the operation from which on a node's operations of a function did not succeed any more.
+struct Standstill {
+  private let recording: Recording
+  private let calls: RemoteCalls
+  private var history: History { recording.history }
+  /// The completions without success after which none of the same node and function had any, in order.
+  private let failures: [Operation]
+
+  /// The number of such operations that are examined.
+  private static let limit = 200
+  /// The number of times that a message must be passed on to be taken for one without end.
+  private static let shortestCircle = 6
+
+  /// - Complexity: O(length of the history).
+  init(_ recording: Recording, _ calls: RemoteCalls) {
+    self.recording = recording
+    self.calls = calls
+    let (history, faults) = (recording.history, recording.history.faults)
+    let kinds = history.entryLabels.map { [$0.node, $0.function] }
+    var lastSuccess: [[String?]: Int] = [:]
+    for span in history.spans where span.outcome == .ok { lastSuccess[kinds[span.label]] = span.invocation }
+    failures = Array(
+      history.spans.lazy.filter { $0.outcome != .ok && $0.invocation > lastSuccess[kinds[$0.label]] ?? -1 }
+        .compactMap { $0.completion.map { history[$0] } }
+        .filter { end in end.node.map { !faults.stop($0, during: history.time(of: end.index)) } ?? false }
+        .prefix(Self.limit))
+  }
+
+  /// An error of a service that a node gave its client as its own; nil if there is none. To the client of a register or of a
+  /// transaction it may be the right answer.
+  var passedError: Anomaly.Example? {
+    guard history.clientFunctions.isDisjoint(with: ["write", "cas"]) else { return nil }
+    for end in failures {
+      guard let node = end.node, let code = request(of: end)?.code, end.error?.name != "txn-conflict",
+        let call = calls.made(by: node, during: history.time(of: end.index)).last(where: { $0.code == code }),
+        !recording.nodes.contains(call.request.destination), let reply = call.reply
+      else { continue }
+      let advice =
+        switch code {
+        case RPCError.keyDoesNotExist().code:
+          " A key that nobody has written does not exist: take the initial value then."
+        case RPCError.preconditionFailed().code: " Another node was faster: read again, and try again."
+        default: ""
+        }
+      let key = (try? Message(accepted: call.request.line).raw("key")).map { " of \($0.excerpt)" } ?? ""
+      return cause(
+        "\(node) passes an error of \(reply.source) on to its client: its `\(call.request.type)`\(key) got error \(code), "
+          + "\(end.error?.name ?? "") (message \(reply.id)), and so did the `\(end.function)` at \(end.time.seconds) "
+          + "(operation \(end.index)).\(advice)", end, [call.request, reply])
+    }
+    return nil
+  }
+
+  /// The first operation that timed out, with what its node was waiting for; nil if there is none.
+  var unanswered: Anomaly.Example? {
+    guard let end = failures.first(where: { ["net-timeout", "timeout"].contains($0.error?.name) }),
+      let node = end.node,
+      let asked = request(of: end), let arrival = asked.arrival
+    else { return nil }
+    let outcome =
+      asked.reply.map {
+        $0.sent > end.time ? "answered only at \($0.sent.seconds)" : "gave up at \($0.sent.seconds)"
+      }
+      ?? "no reply followed"
+    let head =
+      "\(node) received `\(asked.request.type)` at \(arrival.seconds) (operation \(end.index)), and \(outcome)."
+    let messages = recording.messages(during: arrival...max(arrival, end.time))
+    if let circle = circle(from: node, among: messages) {
+      let nodes = circle.map(\.source).uniqued().enumerated(limit: 5)
+      return cause(
+        "A message goes round in a circle: \(nodes) passed the same `\(circle[0].type)` on \(circle.count.grouped) times, from "
+          + "message \(circle[0].id) on. \(head)", end, [asked.request] + circle.prefix(Self.shortestCircle))
+    }
+    let made = calls.made(by: node, during: history.time(of: end.index))
+    if let call = made.first(where: { call in call.end.map { $0 > end.time } ?? true }) {
+      return cause("\(head) \(fate(of: call, among: made))", end, [asked.request, call.request])
+    }
+    if let last = made.last, case let count = made.count(where: { $0.code != nil }), count > 2 {
+      let refused = made.last { $0.code != nil } ?? last
+      return cause(
+        "\(head) Meanwhile \(count.grouped) of its calls were refused, the last being \(refused.words), with error "
+          + "\(refused.code ?? 0).", end, [asked.request, refused.request])
+    }
+    let isEverAnswered = calls.all.contains { $0.request.type == asked.request.type && $0.reply != nil }
+    let sent = messages.filter { $0.source == node && recording.nodes.contains($0.destination) }
+    let rest =
+      !isEverAnswered
+      ? " No node ever replied to a `\(asked.request.type)`."
+      : !made.isEmpty
+        ? " Its \(made.count.counted("call")) meanwhile had answers."
+        : sent.first.map { " Its next message was `\($0.type)` to \($0.destination) (message \($0.id))." }
+          ?? " It sent nothing to other nodes meanwhile."
+    return cause(head + rest, end, [asked.request])
+  }
+
+  /// The journey of the first message that a node sent, if each receiver passed it on at once, and some did so again; else nil.
+  private func circle(from node: String, among messages: ArraySlice<MessageRecord>) -> [MessageRecord]? {
+    let nodes = Set(recording.nodes)
+    guard let first = messages.first(where: { $0.source == node && nodes.contains($0.destination) }) else {
+      return nil
+    }
+    var journey = [first]
+    for message in messages where message.id > first.id && message.type == first.type {
+      guard let last = journey.last, let arrival = last.received.first else { break }
+      if message.source == last.destination, (arrival...arrival + .milliseconds(10)).contains(message.sent),
+        message.fieldTexts == first.fieldTexts
+      {
+        journey.append(message)
+      }
+    }
+    return journey.count >= max(Self.shortestCircle, nodes.count + 1) ? journey : nil
+  }
+
+  /// Refusals of which most came while no other operation was running, and no fault was in force; nil if there are few. Then
+  /// only something that an earlier operation has left can be in the way.
+  var idleRefusal: Anomaly.Example? {
+    let (spans, faults) = (Array(history.spans), history.faults)
+    var (busyUntil, refused, alone) = (-1, 0, [Operation]())
+    for (span, next) in zip(spans, spans.dropFirst().map(\.invocation) + [.max]) {
+      defer { busyUntil = max(busyUntil, span.completion ?? .max) }
+      guard span.outcome == .fail, let completion = span.completion,
+        history[completion].error?.name == "txn-conflict"
+      else { continue }
+      refused += 1
+      let time = history.time(of: completion)
+      if busyUntil < span.invocation, completion < next,
+        !faults.contains(where: { $0.start <= time.upperBound })
+      {
+        alone.append(history[completion])
+      }
+    }
+    guard alone.count >= 3, 4 * alone.count >= refused else { return nil }
+    return cause(
+      "\(refused.counted("transaction")) failed with txn-conflict, \(alone.count.grouped) of them while no other was running, the "
+        + "first \(alone[0].whereAndWhen). Has an earlier one left a lock behind?", alone[0], [])
+  }
+
+  /// Why a node had no answer to a call.
+  private func fate(of call: RemoteCalls.Call, among made: [RemoteCalls.Call]) -> String {
+    let (type, callee) = (call.request.type, call.request.destination)
+    let tries = made.count { $0.request.type == type && $0.request.destination == callee }
+    let again = tries > 1 ? "It sent \(tries.grouped) of these meanwhile." : "It did not send it again."
+    let head = "It had sent \(call.words)"
+    if call.arrival == nil, let drop = call.request.dropped.first {
+      return "\(head), which was lost (\(drop.reason.rawValue)). \(again)"
+    }
+    guard let reply = call.reply else {
+      let isEverAnswered = calls.all.contains { $0.request.type == type && $0.reply != nil }
+      return
+        "\(head), which \(callee) never answered\(isEverAnswered ? "" : ": nobody ever replied to a `\(type)`")."
+    }
+    if let time = call.end { return "\(head), whose answer arrived only at \(time.seconds)." }
+    let reason = reply.dropped.first.map { "was lost (\($0.reason.rawValue))" } ?? "did not arrive"
+    return "\(head), whose answer \(reason). \(again)"
+  }
+
+  /// The last request of a client's operation.
+  private func request(of end: Operation) -> RemoteCalls.Call? {
+    guard let client = end.client else { return nil }
+    let made = calls.made(by: client, during: history.time(of: end.index))
+    // The next operation may begin at the instant at which this one ends.
+    return made.last { $0.request.sent < end.time } ?? made.first
+  }
+
+  private func cause(_ sentence: String, _ end: Operation, _ messages: [MessageRecord]) -> Anomaly.Example {
+    var example = Anomaly.Example(sentence, operations: [end.index])
+    example.messages = messages.map(\.id)
+    return example
+  }
+}
+
+extension Recording {
+  /// The messages that were sent in a span of time. O(log n).
+  fileprivate func messages(during span: ClosedRange<Instant>) -> ArraySlice<MessageRecord> {
+    messages[messages.partitioningIndex { $0.sent >= span.lowerBound }...].prefix {
+      $0.sent <= span.upperBound
+    }
+  }
+}
