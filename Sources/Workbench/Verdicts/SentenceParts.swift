@@ -6,7 +6,7 @@ import EddyWire
 
 extension Operation {
   /// The operation with its value, such as "`broadcast` of 7 on n3 at 1.204 s (operation 17)".
-  package var sentence: String { "`\(function)`\(value == nil ? "" : " of \(shortValue)") \(whereAndWhen)" }
+  package var sentence: String { "`\(function)`\(value == nil ? "" : " of \(phrase)") \(whereAndWhen)" }
 
   /// Node, time and index, such as "on n3 at 1.204 s (operation 17)".
   package var whereAndWhen: String {
@@ -15,6 +15,9 @@ extension Operation {
 
   /// The value, shortened to fit a sentence.
   package var shortValue: String { value?.excerpt ?? "nothing" }
+
+  /// The same, but a transaction by its micro-operations, as code.
+  package var phrase: String { transactionText.map { "`\($0.shortened(to: 200))`" } ?? shortValue }
 }
 
 extension RawJSON {
