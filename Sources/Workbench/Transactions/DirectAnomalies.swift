@@ -30,12 +30,11 @@ struct DirectAnomalies {
     var expected: Int?
   }
 
-  /// An acknowledged append that the longest list read afterwards lacks.
+  /// An acknowledged append that a later read lacks.
   struct LostAppend {
     var version: Int
-    /// The transaction that read the longest list, and the version it read.
+    /// A transaction that began after the acknowledgement and read a list without the element.
     var reader: Int
-    var longest: Int
   }
 
   /// A committed transaction wrote a key after another transaction, but read a key as it was before the other wrote

@@ -135,14 +135,22 @@ extension ListOrders {
     version < witnesses.count && witnesses[version] >= 0 ? Int(witnesses[version]) : nil
   }
 
+  /// The transaction that read the longest list of a key; nil if all lists are empty.
+  func longestReader(of key: Int) -> Int? {
+    key < keys.count && keys[key].reader >= 0 ? keys[key].reader : nil
+  }
+
   /// The versions of the longest list of a key, each at its first place.
   func order(of key: Int) -> [Int] {
     guard key < keys.count else { return [] }
     return keys[key].versions.enumerated().filter { places[Int($1)] == $0 }.map { Int($1) }
   }
 
-  /// Whether each list that was read of a key is the beginning of the longest one.
-  func isConsistent(_ key: Int) -> Bool { key >= keys.count || keys[key].other == nil }
+  /// Whether the lists of a key show an order of its elements: each is the beginning of the longest one, which has no
+  /// element twice.
+  func isConsistent(_ key: Int) -> Bool {
+    key >= keys.count || keys[key].other == nil && keys[key].firstDuplicate == .max
+  }
 
   /// One contradiction for each key that has any.
   var contradictions: [Contradiction] {

@@ -3,7 +3,8 @@ import EddyHistory
 /// Finds acknowledged appends that the longest list read afterwards lacks.
 ///
 /// A read comes afterwards if it was invoked after the append's transaction had completed. An append that no
-/// read could have shown is not lost. Keys whose lists contradict each other are left out.
+/// read could have shown is not lost. Nor is one that a read shows which completed after that of the longest list was
+/// invoked: then that list is stale. Keys whose lists show no order are left out.
 struct LostAppends {
   private let lists: ListHistory
   private(set) var all: [DirectAnomalies.LostAppend] = []
@@ -52,15 +53,21 @@ struct LostAppends {
   private mutating func find(_ reads: [Access], _ appends: [Access]) {
     var pending = reads.sorted { $0.entry < $1.entry }[...]
     var longest: Access?
+    // The reads are in the order of their completions.
+    var (earlier, highestPlace) = (reads[...], Int32(-1))
     for append in appends.sorted(by: { $0.entry > $1.entry }) {
       while let read = pending.last, read.entry > append.entry {
         pending.removeLast()
         if read.place >= longest?.place ?? -1 { longest = read }
       }
       guard let longest, longest.place < append.place else { continue }
-      all.append(
-        .init(
-          version: Int(append.version), reader: Int(longest.transaction), longest: Int(longest.version)))
+      while let read = earlier.last, lists.index.transactions[Int(read.transaction)].operation > longest.entry
+      {
+        earlier.removeLast()
+        highestPlace = max(highestPlace, read.place)
+      }
+      guard highestPlace < append.place else { continue }
+      all.append(.init(version: Int(append.version), reader: Int(longest.transaction)))
     }
   }
 }

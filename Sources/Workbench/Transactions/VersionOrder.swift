@@ -9,7 +9,7 @@ struct VersionOrder {
   private(set) var cycles: [[Int]] = []
   /// Orders of versions that only some models imply.
   var assumed: [AssumedOrder] = []
-  /// By key: whether the lists that were read of it contradict each other. No dependency rests on such a key.
+  /// By key: whether its lists contradict each other, or repeat an element. No dependency rests on such a key.
   var clashingKeys: [Bool] = []
   /// The versions of each key in their order, if all later writers of a key matter and not only the next.
   var sequences: [Sequence] = []
@@ -77,7 +77,7 @@ extension VersionOrder {
 
   /// Calls `body` with each pair of an older version and a newer one that the accesses of a transaction
   /// imply.
-  private static func order(
+  static func order(
     _ accesses: ArraySlice<TransactionHistory.Access>, _ history: TransactionHistory,
     _ body: (_ older: Int, _ newer: Int) -> Void
   ) {
