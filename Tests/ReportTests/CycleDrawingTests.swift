@@ -38,7 +38,7 @@ import Testing
     for text in ["T1", "T2", "r 7 null", "r 8 [1]", "append 8 1", "append 7 2"] {
       #expect(texts.contains(text))
     }
-    #expect(texts.contains("key 7: read before 2"))
+    #expect(texts.contains("key 7: read without 2"))
     #expect(texts.contains("key 8: 1, then read"))
     #expect(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count == 1)
     #expect(picture.elements("path", style: "wr").filter { $0.style.contains("edge") }.count == 1)
@@ -68,14 +68,14 @@ import Testing
     #expect(abs(numbers[numbers.count - 2] - middle(3)) < 0.2)
   }
 
-  @Test func ofALongCycleTheBeginningIsDrawn() throws {
+  @Test func aLongCycleIsDrawnWhole() throws {
     let ring = (0..<100).map { place in
       let steps = { (seen: String) in #"[["r",\#(place),\#(seen)],["append",\#((place + 1) % 100),1]]"# }
       return op("txn", steps("null"), result: steps("null"), 0...9)
     }
     let picture = try picture(ring, ListAppendChecker([.serializable]))
-    #expect(picture.elements("rect", style: "box").count == 8)
-    #expect(texts(picture).contains("by way of 92 more transactions"))
+    #expect(picture.elements("rect", style: "box").count == 100)
+    #expect(picture.elements("path", style: "rw").filter { $0.style.contains("edge") }.count == 100)
   }
 
   @Test func ordersOfTimeAndProcessesHaveArrowsWithoutKeys() throws {
@@ -86,7 +86,7 @@ import Testing
         op("txn", #"[["r",1,null]]"#, result: #"[["r",1,null]]"#, 3...4),
       ], ListAppendChecker([.strongSnapshotIsolation]))
     #expect(picture.elements("path", style: "realtime").filter { $0.style.contains("edge") }.count == 1)
-    #expect(texts(picture).contains { $0.contains("before operation") })
+    #expect(texts(picture).contains("completed before the next began"))
   }
 
   @Test func everythingIsInsideThePicture() throws {
@@ -102,14 +102,26 @@ import Testing
       ], ListAppendChecker([.serializable]))
     #expect(texts(picture).contains { $0.contains("…") && $0.hasSuffix("28,29]") })
     let width = try #require(Double(picture.attributes["width"] ?? ""))
+    #expect(width <= 900)
     for rect in picture.elements("rect", style: "box") + picture.elements("rect", style: "step") {
       #expect(Double(rect.attributes["x"]!)! + Double(rect.attributes["width"]!)! <= width)
     }
   }
 
+  @Test func aLongTransactionKeepsTheMicroOperationsThatArrowsTouch() throws {
+    let appends = (1...40).map { "[\"append\",\($0),1]" }.joined(separator: ",")
+    let picture = try picture(
+      [
+        op("txn", #"[["r",10,null],["r",30,null]]"#, result: #"[["r",10,null],["r",30,[1]]]"#, 0...9),
+        op("txn", "[\(appends)]", 0...9),
+      ], ListAppendChecker([.serializable]))
+    #expect(texts(picture).joined(separator: "|").contains("9 more|append 10 1|19 more|append 30 1|10 more"))
+    #expect(try #require(Double(picture.attributes["width"] ?? "")) <= 900)
+  }
+
   @Test func thePageShowsThePictureBelowItsWords() throws {
     let page = try #require(files(readSkew, ListAppendChecker([.serializable]))["index.html"])
-    let words = try #require(page.range(of: "T1 &lt; T2, because"))
+    let words = try #require(page.range(of: "T1 precedes T2"))
     let picture = try #require(page.range(of: "each transaction precedes the next"))
     #expect(words.lowerBound < picture.lowerBound)
   }

@@ -173,4 +173,7 @@ struct AssumedOrder {
   /// The transactions that imply it: the one that saw both, or the two that accessed the versions one after the
   /// other.
   var witnesses: (first: Int, second: Int)
+
+  /// The transaction that saw the writer of the older version and read the newer one; nil for other bases.
+  var reader: Int? { basis == .laterReads || basis == .allReads ? witnesses.first : nil }
 }

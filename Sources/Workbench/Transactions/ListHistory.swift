@@ -202,12 +202,3 @@ extension VersionOrder {
     }
   }
 }
-
-extension [Int] {
-  /// The elements, each once.
-  func uniqued() -> [Int] {
-    guard count > 1 else { return self }
-    var seen: Set<Int> = []
-    return filter { seen.insert($0).inserted }
-  }
-}

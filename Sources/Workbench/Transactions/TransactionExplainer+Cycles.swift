@@ -1,210 +1,165 @@
 import EddyHistory
 import EddyVerdicts
-import EddyWire
 
 extension TransactionExplainer {
-  /// The anomaly of cycles of one kind, each from another strongly connected component.
+  /// The anomaly of cycles of one kind, each from another strongly connected component. The shortest are its examples.
   func explain(_ cycles: [DependencyCycle]) -> [Anomaly] {
     guard let first = cycles.first else { return [] }
-    return Anomaly.group(
-      TransactionAnomaly.cycle(first.kind, first.order).name, cycles,
-      "\(cycles.count.grouped) sets of transactions have cyclic dependencies.", explain: explain
-    ).map { $0.remarking(isAssumed(first) || first.kind.general != nil ? Self.notInMaelstrom : nil) }
+    let kind = TransactionAnomaly.cycle(first.kind, first.order)
+    let told = cycles.sorted { $0.steps.count < $1.steps.count }.prefix(Anomaly.exampleLimit).map(edges(of:))
+    let examples = told.map { explain(kind, cycle: $0) }
+    let anomaly = Anomaly(
+      kind.name, count: cycles.count,
+      cycles.count == 1 ? examples[0].explanation : diagnosis(first.kind, cycles.count.grouped, told),
+      examples: examples)
+    let isAssumed = told.allSatisfy { $0.contains { $0.overwrite?.assumed != nil } }
+    return [anomaly.remarking(isAssumed || first.kind.general != nil ? Self.notInMaelstrom : nil)]
   }
 
-  /// Whether a cycle shows only in an order of versions that a model implies.
-  private func isAssumed(_ cycle: DependencyCycle) -> Bool {
-    cycle.steps.indices.contains { place in
-      let next = cycle.steps[(place + 1) % cycle.steps.count].transaction
-      return dependency(cycle.steps[place].relation, cycle.steps[place].transaction, next).assumed != nil
+  /// What went wrong, and a step for each edge. If a lost append closes the cycle, the account begins with it.
+  func explain(_ kind: TransactionAnomaly, cycle: [Edge]) -> Anomaly.Example {
+    let lost = loss(in: cycle)
+    let start = lost.map { $0.place + 1 } ?? 0
+    let edges = Array(cycle[start...] + cycle[..<start])
+    let proof = TransactionProof(self)
+    for edge in edges { proof.name(edge.source) }
+    if let lost { proof.add(lost.append, isCertain: true) }
+    var witnesses: [Int?] = []
+    let later = lost == nil ? laterReader(ofWhatIsMissedIn: edges) : nil
+    if let later { proof.name(later.reader) }
+    for (place, edge) in edges.enumerated() {
+      let (reason, witness) = proof.reason(edge)
+      let but = place == edges.count - 1 ? "But " : ""
+      proof.steps.append("\(but)\(proof.name(edge.source)) precedes \(proof.name(edge.target)): \(reason)")
+      witnesses.append(witness)
     }
-  }
-
-  /// A cycle in Elle's style, such as "T1 < T2, because T1 set key 1 to 2, which T2 read; but T2 < T1,
-  /// because … Here T1 is …" Only the beginning of a long cycle is shown.
-  private func explain(_ cycle: DependencyCycle) -> Anomaly.Example {
-    let count = cycle.steps.count
-    let shown = cycle.steps.indices.prefix(Anomaly.operationLimit)
-    let dependencies = shown.map { index in
-      let next = cycle.steps[(index + 1) % count].transaction
-      return dependency(cycle.steps[index].relation, cycle.steps[index].transaction, next)
+    if let later, witnesses[0] != later.reader {
+      proof.steps.append("The append is not lost: \(proof.read(later.reader, holding: later.version)).")
     }
-    var reasons = zip(shown, dependencies).map { index, dependency in
-      let next = (index + 1) % count
-      let (a, b) = ("T\(index + 1)", "T\(next + 1)")
-      return "\(next == 0 ? "but " : "")\(a) < \(b), because " + reason(dependency, a, b)
-    }
-    if shown.count < count { reasons.append("and so on to T\(count), but T\(count) < T1") }
-    let legend = shown.map { "T\($0 + 1) is \(name(cycle.steps[$0].transaction))" }
-    let witnesses = dependencies.compactMap { $0.assumed?.witnesses }.flatMap { [$0.first, $0.second] }
-    let transactions = shown.map { cycle.steps[$0].transaction } + witnesses
-    var example = Anomaly.Example(
-      reasons.joined(separator: "; ") + ". Here " + legend.joined(separator: "; ") + ".",
-      operations: transactions.map(entry).uniqued())
-    example.figure = figure(cycle, dependencies)
+    let claim =
+      lost != nil
+      ? "As a result T1 \(edges.count == 2 ? "and" : "to") T\(edges.count) have no order."
+      : claim(kind, edges, proof) + (later == nil ? "" : " The read is stale: a later read has the element.")
+    var example = proof.example(claim, wrong: partialReader(edges) ?? wrongAnswer(edges, witnesses))
+    let members = edges.map { entry(of: $0.source) }
+    example.witnesses = Set(example.operations.dropFirst()).subtracting(members)
+    example.figure = figure(kind.name, edges, witnesses)
     return example
   }
-}
 
-// MARK: - Dependencies
-
-extension TransactionExplainer {
-  /// Why a transaction precedes another.
-  enum Dependency {
-    case process(Operation.Process)
-    /// The indices of the completion of the first and of the invocation of the second.
-    case realtime(completion: Int, invocation: Int)
-    /// The second read the version that the first wrote.
-    case wr(Int)
-    /// The second wrote the version `next` directly after one that the first wrote.
-    /// For registers it may be that only a model implies their order.
-    case ww(Int, next: Int, AssumedOrder? = nil)
-    /// The first read a version without `next`, which the second wrote directly after it.
-    case rw(Int, next: Int, AssumedOrder? = nil)
-
-    /// The order of versions that only a model implies; nil if the reads and writes show it.
-    var assumed: AssumedOrder? {
-      switch self {
-      case .ww(_, _, let order), .rw(_, _, let order): order
-      case .process, .realtime, .wr: nil
-      }
-    }
+  /// The first edge of a cycle that leads to a lost append.
+  private func loss(in cycle: [Edge]) -> (place: Int, append: DirectAnomalies.LostAppend)? {
+    cycle.indices.lazy.compactMap { place in
+      cycle[place].overwrite.flatMap { loss(of: $0.newer) }.map { (place, $0) }
+    }.first
   }
 
-  func dependency(_ relation: DependencyGraph.Relations, _ a: Int, _ b: Int) -> Dependency {
-    switch relation {
-    case .process: return .process(operation(a).process)
-    case .realtime:
-      return .realtime(completion: entry(of: a), invocation: Int(index.transactions[b].invocation))
-    default: break
-    }
-    let accesses = index.accesses(of: a).filter { orders?.isConsistent(index.key(of: $0.version)) != false }
-    for isDirect in [true, false] {
-      for access in accesses {
-        let version = access.version
-        if relation == .wr, access.isWrite, access.isExternal, reads(b, version) { return .wr(version) }
-        guard access.isWrite == (relation == .ww), let next = overwrite(of: version, by: b, isDirect)
-        else { continue }
-        if access.isWrite { return .ww(version, next: next) }
-        if access.isExternal { return .rw(version, next: next) }
-      }
-    }
-    return assumedDependency(relation, a, b)
-  }
-
-  private func assumedDependency(_ relation: DependencyGraph.Relations, _ a: Int, _ b: Int) -> Dependency {
-    let order = versions.assumed.first { order in
-      if order.basis == .rereads, relation != .rw || order.witnesses.first != a { return false }
-      let isFirst =
-        relation == .ww
-        ? index.committedWriter(of: order.older) == a : index.readers(of: order.older).contains(Int32(a))
-      return isFirst && index.committedWriter(of: order.newer) == b
-    }
-    guard let order else { preconditionFailure("every dependency has a reason") }
-    return relation == .ww
-      ? .ww(order.older, next: order.newer, order) : .rw(order.older, next: order.newer, order)
-  }
-
-  /// Whether a transaction has an external read of a version.
-  private func reads(_ transaction: Int, _ version: Int) -> Bool {
-    index.accesses(of: transaction).contains { !$0.isWrite && $0.isExternal && $0.version == version }
-  }
-
-  /// The version with which a transaction overwrote another one, directly or, in a list, later; nil if it did not.
-  private func overwrite(of version: Int, by transaction: Int, _ isDirect: Bool) -> Int? {
-    let isLater = !isDirect && (index.versions[version].isInitial || orders?.place(of: version) != nil)
-    guard versions.successors(of: version).contains(Int32(transaction)) || orders != nil && isLater
+  /// Of a list that missed an append against time or its process: the next transaction that saw the append.
+  private func laterReader(ofWhatIsMissedIn cycle: [Edge]) -> (reader: Int, version: Int)? {
+    guard index.type == .list, cycle.count(where: { $0.relation == .rw }) == 1,
+      case .rw(_, let next, _) = cycle[0].reason, firstReader(of: next) != nil,
+      [.realtime, .process].contains(cycle[cycle.count - 1].relation)
     else { return nil }
-    let accesses = index.accesses(of: transaction)
-    let isOverwriting = { (access: TransactionHistory.Access) in
-      access.isWrite && index.key(of: access.version) == index.key(of: version)
-    }
-    if let orders {
-      // The next one in the longest list, or else one that no list shows.
-      let place = orders.place(of: version) ?? -1
-      let later = accesses.filter { isOverwriting($0) && orders.place(of: $0.version) ?? .max > place }
-      return later.map(\.version).min { orders.place(of: $0) ?? .max < orders.place(of: $1) ?? .max }
-    }
-    // The write that follows its read.
-    let isInitial = index.versions[version].isInitial
-    let read = isInitial ? nil : accesses.firstIndex { $0.version == version }
-    return accesses[(read ?? accesses.startIndex)...].first(where: isOverwriting)?.version
+    return index.transactions.indices[(cycle[0].source + 1)...].first { saw($0, next) }.map { ($0, next) }
+  }
+
+  /// The transaction whose view of two others implies the write dependency that begins a cycle; nil if none does.
+  private func partialReader(_ edges: [Edge]) -> Int? {
+    edges[0].relation == .ww ? edges[0].overwrite?.assumed?.reader : nil
+  }
+
+  /// The last to complete of those that missed a write; else of those whose reads show the edges.
+  private func wrongAnswer(_ edges: [Edge], _ witnesses: [Int?]) -> Int {
+    edges.filter { $0.relation == .rw }.map(\.source).max() ?? edges.filter { $0.relation == .wr }.map(
+      \.target
+    ).max()
+      ?? witnesses.compactMap(\.self).max() ?? edges[0].target
   }
 }
 
-// MARK: - Words
+// MARK: - Claims
 
 extension TransactionExplainer {
-  func reason(_ dependency: Dependency, _ a: String, _ b: String) -> String {
-    switch dependency {
-    case .process(let process): "\(process.name) executed \(a) first"
-    case .realtime(let completion, let invocation):
-      "\(a) completed (operation \(completion)) before \(b) was invoked (operation \(invocation))"
-    default: index.type == .list ? listReason(dependency, a, b) : registerReason(dependency, a, b)
+  /// "each read a list that the other then appended to".
+  private func eachMissed(_ other: String) -> String {
+    index.type == .list
+      ? "each read a list that \(other) then appended to" : "each read a key that \(other) then wrote"
+  }
+
+  /// A sentence about several cycles of a kind.
+  private func diagnosis(_ kind: CycleKind, _ count: String, _ told: [[Edge]]) -> String {
+    if told.contains(where: { loss(in: $0) != nil }) {
+      return "\(count) sets of transactions have no order. Lost appends are among the causes."
+    }
+    return switch kind {
+    case .g0: "\(count) times transactions \(wrote) in an order that cannot be that of their commits."
+    case .g1c: "\(count) times a transaction saw the \(write) of one that must come after it."
+    case .vanishedWrites, .fracturedRead, .causalityViolation, .gSingleItem:
+      "\(count) times a transaction missed the \(write) of one that must come before it."
+    case .prefixViolation, .gUpdate, .gNonadjacentItem, .g2Item:
+      "\(count) times transactions \(eachMissed("another one")), and all committed."
     }
   }
 
-  private func registerReason(_ dependency: Dependency, _ a: String, _ b: String) -> String {
-    switch dependency {
-    case .wr(let version): return "\(a) set \(key(version)) to \(value(version)), which \(b) read"
-    case .ww(let version, let next, let order?):
+  /// What went wrong in a cycle whose transactions are T1, T2 and so forth.
+  private func claim(_ kind: TransactionAnomaly, _ edges: [Edge], _ proof: TransactionProof) -> String {
+    if let reader = partialReader(edges) {
       return
-        "\(a) set \(key(version)) to \(value(version)) before \(b) set it to \(value(next)): \(reason(order))"
-    case .rw(let version, let next, let order?) where order.basis == .rereads:
+        "\(proof.name(reader)) saw T1 and read a write of T2 in place of that of T1, although T2 precedes T1."
+    }
+    if kind == .cycle(.vanishedWrites, .data) {
+      return "T1 had seen T2, and missed its \(write) to \(keyName(key(of: edges[0]) ?? 0)) in a later read."
+    }
+    let readers = edges.indices.filter { edges[$0].relation == .rw }.map { "T\($0 + 1)" }
+    guard readers.count < 2 else {
+      let (other, all) = edges.count == 2 ? ("the other", "both") : ("another one", "all")
+      let subject =
+        readers.count == edges.count && edges.count > 3 ? "\(edges.count.grouped) transactions" : nil
+      return "\(subject ?? readers.enumerated(limit: .max)) \(eachMissed(other)), and \(all) "
+        + "committed. One of them committed although what it had read was out of date."
+    }
+    return claim(aboutFirstOf: edges)
+  }
+
+  /// What went wrong in a cycle in which only the first edge may be an anti-dependency.
+  private func claim(aboutFirstOf edges: [Edge]) -> String {
+    let sequence = { (edge: Edge) in edge.relation == .process ? "in the same process" : "in real time" }
+    let keys = edges.map(key(of:))
+    switch edges.map(\.relation) {
+    case [.rw, .wr] where keys[0] == keys[1]:
+      return "T1 read \(keyName(keys[0] ?? 0)) twice, and saw the \(write) of T2 only once."
+    case [.rw, .wr]: return "T1 saw one \(write) of T2 and missed another."
+    case [.rw, .ww]:
       return
-        "\(a) read \(key(version)) = \(value(version)), too, and whichever of it and \(value(next)) is older, \(a) "
-        + "missed the other"
-    case .rw(let version, let next, let order?):
-      return
-        "\(a) read \(key(version)) = \(value(version)), and \(b) set it to \(value(next)) later: \(reason(order))"
-    case .ww(let version, let next, nil):
-      return "\(a) set \(key(version)) to \(value(version)), which \(b) read and set to \(value(next))"
-    case .rw(let version, let next, nil):
-      let isInitial = index.versions[version].isInitial
-      let seen = isInitial ? "found \(key(version)) unwritten" : "read \(key(version)) = \(value(version))"
-      return "\(a) \(seen), and \(b) set it to \(value(next))"
-    case .process, .realtime: preconditionFailure("an order of operations has other words")
+        "T1 \(wrote) after T2, but had missed its \(write) to \(keyName(keys[0] ?? 0)). T1 committed although what "
+        + "it had read was out of date."
+    case [.rw, .realtime], [.rw, .process]:
+      let process = edges[1].relation == .process ? " in the same process" : ""
+      return "T1 missed the \(write) of T2, although T2 had completed before T1 began\(process)."
+    case [.rw, .wr, .realtime], [.rw, .wr, .process]:
+      return "T1 missed the \(write) of T2, although T3 had seen T2 and precedes T1 \(sequence(edges[2]))."
+    case [.wr, .realtime], [.wr, .process]:
+      return "T2 saw the \(write) of T1, which began only after T2 had completed."
+    case [.wr, .wr]: return "T1 and T2 each saw the \(write) of the other."
+    case [.ww, .realtime], [.ww, .process]:
+      return "The \(write) of T2 follows that of T1, although T2 had completed before T1 began."
+    case [.ww, .ww]: return "T1 and T2 each \(wrote) before the other: their \(write)s are interleaved."
+    default:
+      let way =
+        edges.count == 2 ? "" : edges.count == 3 ? ", by way of T3" : ", by way of T3 to T\(edges.count)"
+      let what =
+        switch edges[0].relation {
+        case .rw: "T1 missed the \(write) of T2"
+        case .wr: "T2 saw the \(write) of T1"
+        default: "T1 \(wrote) before T2"
+        }
+      return "\(what), although T2 precedes T1\(way)."
     }
   }
 
-  /// Why a model implies the order of two versions.
-  private func reason(_ order: AssumedOrder) -> String {
-    let (first, second) = order.witnesses
-    guard !order.basis.isDisjoint(with: [.process, .realtime]) else {
-      if reads(first, order.older) {
-        return "\(name(first)) read \(value(order.older)) first, and then \(value(order.newer))"
-      }
-      let seen = "\(name(first)) read \(value(order.newer))"
-      return "\(seen), and saw another write of the transaction that wrote \(value(order.older))"
-    }
-    let access = { (transaction: Int, version: Int) in
-      let isWriter = index.versions[version].writer == transaction
-      return "operation \(entry(of: transaction)) \(isWriter ? "wrote" : "read") \(value(version))"
-    }
-    let whose = order.basis == .process ? " of the same process" : ""
-    return "\(access(first, order.older)) before \(access(second, order.newer))\(whose)"
-  }
-
-  private func listReason(_ dependency: Dependency, _ a: String, _ b: String) -> String {
-    switch dependency {
-    case .wr(let version): return "\(a) appended \(value(version)) to \(key(version)), which \(b) read"
-    case .ww(let version, let next, _):
-      return "\(a) appended \(value(version)) to \(key(version)), after which \(b) appended \(value(next))"
-    case .rw(let version, let next, _):
-      let isInitial = index.versions[version].isInitial
-      let seen = isInitial ? "without elements" : "up to \(value(version))"
-      return "\(a) read \(key(version)) \(seen), after which \(b) appended \(value(next))"
-    case .process, .realtime: preconditionFailure("an order of operations has other words")
-    }
-  }
-}
-
-extension Operation.Process {
-  /// The process in words, such as "process 3".
-  var name: String {
-    switch self {
-    case .client(let number): "process \(number)"
-    case .nemesis: "the nemesis"
-    }
+  /// The key that an edge is about; nil for an order of processes or of time.
+  private func key(of edge: Edge) -> Int? {
+    if case .wr(let version, _) = edge.reason { return index.key(of: version) }
+    return edge.overwrite.map { index.key(of: $0.older) }
   }
 }

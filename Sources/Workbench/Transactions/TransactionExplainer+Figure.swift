@@ -3,46 +3,46 @@ import EddyVerdicts
 import EddyWire
 
 extension TransactionExplainer {
-  /// The beginning of a cycle as a figure.
+  /// A cycle as a figure.
   ///
-  /// - Parameter dependencies: Why each transaction shown precedes the next.
-  func figure(_ cycle: DependencyCycle, _ dependencies: [Dependency]) -> Figure {
-    let shown = cycle.steps.prefix(dependencies.count).map(\.transaction)
-    return .cycle(
-      TransactionCycle(
-        name: TransactionAnomaly.cycle(cycle.kind, cycle.order).name,
-        transactions: shown.enumerated().map { number, transaction in
-          .init(
-            name: "T\(number + 1)", place: operation(transaction).whereAndWhen,
-            steps: steps(of: transaction))
-        },
-        hiddenCount: cycle.steps.count - shown.count,
-        dependencies: dependencies.enumerated().map { number, dependency in
-          let next = cycle.steps[(number + 1) % cycle.steps.count].transaction
-          return .init(
-            relation: dependency.relation, label: label(dependency),
-            steps: steps(of: dependency, shown[number], next))
-        }))
+  /// - Parameter witnesses: By edge: the transaction whose read shows the order of its versions.
+  func figure(_ name: String, _ edges: [Edge], _ witnesses: [Int?]) -> Figure {
+    let transactions = edges.enumerated().map { number, edge in
+      let incoming = edges[(number + edges.count - 1) % edges.count]
+      var seen: RawJSON?
+      if case .wr(let version, _) = incoming.reason {
+        seen = index.versions[version].value.map { index.reader.values.values[$0] }
+      }
+      let (operation, read) = (operation(edge.source), steps(of: incoming).1)
+      return TransactionCycle.Transaction(
+        name: "T\(number + 1)", place: operation.whereAndWhen,
+        steps: statement(of: edge.source).microOperations { $0 == read && $1 == seen } ?? [])
+    }
+    let dependencies = zip(edges, witnesses).map { edge, witness in
+      TransactionCycle.Dependency(
+        relation: edge.name,
+        label: label(edge) + (witness.map { " (order in operation \(entry(of: $0)))" } ?? ""),
+        steps: steps(of: edge))
+    }
+    return .cycle(TransactionCycle(name: name, transactions: transactions, dependencies: dependencies))
   }
 
-  /// The micro-operations of a transaction as short texts.
-  private func steps(of transaction: Int) -> [String] {
-    guard let value = operation(transaction).value else { return [] }
-    var reader = value.reader
-    let steps = try? reader.readArray { (reader) throws(JSONError) in
-      try reader.readArray { (reader) throws(JSONError) in try reader.readRaw() }
-    }
-    return (steps ?? []).map { parts in
-      let name = (try? parts.first?.decoded(as: String.self)) ?? ""
-      return ([name] + parts.dropFirst().map { $0.description.shortenedInTheMiddle }).joined(separator: " ")
-    }
+  /// The entry that has the micro-operations of a transaction: the reply if it committed, else the request.
+  private func statement(of transaction: Int) -> Operation {
+    let operation = operation(transaction)
+    guard index.transactions[transaction].status != .committed,
+      let request = history.invocation(of: operation),
+      request.transactionText != nil
+    else { return operation }
+    return request
   }
 
-  /// The places of the micro-operations that make a dependency.
-  private func steps(of dependency: Dependency, _ a: Int, _ b: Int) -> (Int?, Int?) {
-    switch dependency {
+  /// The places of the micro-operations that make an edge.
+  private func steps(of edge: Edge) -> (Int?, Int?) {
+    let (a, b) = (edge.source, edge.target)
+    return switch edge.reason {
     case .process, .realtime: (nil, nil)
-    case .wr(let version): (step(of: version, isWrite: true, a), step(of: version, isWrite: false, b))
+    case .wr(let version, let read): (step(of: version, isWrite: true, a), step(of: read, isWrite: false, b))
     case .ww(let version, let next, _):
       (step(of: version, isWrite: true, a), step(of: next, isWrite: true, b))
     case .rw(let version, let next, _):
@@ -58,16 +58,18 @@ extension TransactionExplainer {
     let place = access - accesses.startIndex
     // Of a transaction of unknown outcome the reads are not known.
     guard index.transactions[transaction].status == .observed else { return place }
-    let writes = steps(of: transaction).enumerated().filter { !$0.element.hasPrefix("r ") }
+    let writes = (statement(of: transaction).microOperations() ?? []).enumerated().filter {
+      !$1.hasPrefix("r ")
+    }
     return place < writes.count ? writes[place].offset : nil
   }
 }
 
 // MARK: - Labels
 
-extension TransactionExplainer.Dependency {
-  fileprivate var relation: String {
-    switch self {
+extension TransactionExplainer.Edge {
+  fileprivate var name: String {
+    switch reason {
     case .process: "process"
     case .realtime: "realtime"
     case .wr: "wr"
@@ -78,24 +80,18 @@ extension TransactionExplainer.Dependency {
 }
 
 extension TransactionExplainer {
-  private func label(_ dependency: Dependency) -> String {
-    let isList = index.type == .list
-    switch dependency {
-    case .process(let process): return process.name
-    case .realtime(let completion, let invocation):
-      return "operation \(completion) before operation \(invocation)"
-    case .wr(let version): return "\(key(version)): \(value(version)), then read"
-    case .ww(let version, let next, _): return "\(key(version)): \(value(version)), then \(value(next))"
+  private func label(_ edge: Edge) -> String {
+    switch edge.reason {
+    case .process: return operation(edge.source).process.name
+    case .realtime: return "completed before the next began"
+    case .wr(let version, _): return "\(key(version)): \(value(version)), then read"
+    case .ww(let version, let next, _):
+      let isUnread = index.type == .list && firstReader(of: next) == nil
+      return "\(key(version)): \(value(version))\(isUnread ? " is read, and never" : ", then") \(value(next))"
     case .rw(let version, let next, _):
+      if index.type == .list { return "\(key(version)): read without \(value(next))" }
       if index.versions[version].isInitial { return "\(key(version)): read before \(value(next))" }
-      return "\(key(version)): read \(isList ? "up to " : "")\(value(version)), before \(value(next))"
+      return "\(key(version)): read \(value(version)), before \(value(next))"
     }
-  }
-}
-
-extension String {
-  /// The text, or its beginning and its end if it is long: the end of a list tells more than its middle.
-  fileprivate var shortenedInTheMiddle: String {
-    count <= 34 ? self : "\(prefix(10)) … \(suffix(20))"
   }
 }

@@ -2,45 +2,58 @@ import EddyHistory
 import EddyVerdicts
 
 extension TransactionExplainer {
-  /// The anomaly of two writes that cannot have any order, with what speaks against each.
+  /// The anomaly of two appends that cannot have any order, with what speaks against each.
   func explain(_ conflict: UnreadWrites.Conflict) -> [Anomaly] {
-    let verb = index.type == .list ? "appended to" : "wrote"
-    return Anomaly.group(
-      conflict.anomaly.name, [conflict],
-      "Two transactions \(verb) \(keyName(conflict.key)), and neither can have been the first."
-    ) { explain($0, verb) }.map { $0.remarking(Self.notInMaelstrom) }
-  }
-
-  private func explain(_ conflict: UnreadWrites.Conflict, _ verb: String) -> Anomaly.Example {
-    let (first, second) = conflict.writers
-    var transactions = [first, second]
-    for step in conflict.reasons.againstFirst + conflict.reasons.againstSecond
-    where !transactions.contains(step.transaction) {
-      transactions.append(step.transaction)
-    }
-    let name = { (transaction: Int) in "T\((transactions.firstIndex(of: transaction) ?? 0) + 1)" }
-    let chain = { (steps: [DependencyCycle.Step], end: Int) in
-      let reasons = steps.indices.map { place in
-        let next = place + 1 < steps.count ? steps[place + 1].transaction : end
-        let (a, b) = (name(steps[place].transaction), name(next))
-        return "\(a) < \(b), because "
-          + reason(steps[place].relation, steps[place].transaction, next, a, b)
+    let order = conflict.cases[0][conflict.cases[0].count - 2].order
+    let proof = TransactionProof(self)
+    for writer in [order.first, order.second] { proof.name(writer) }
+    for (number, decisions) in conflict.cases.enumerated() {
+      let supposed = decisions.filter { $0.steps == nil }.map { words($0.order, proof) }
+      if !supposed.isEmpty {
+        proof.steps.append("Case \(number + 1): suppose that \(supposed.enumerated(limit: .max)).")
       }
-      return reasons.joined(separator: "; ")
+      for (place, decision) in decisions.enumerated() {
+        guard let steps = decision.steps else { continue }
+        let but = place == decisions.count - 1 ? "But " : ""
+        proof.steps.append("\(but)\(words(decision.order, proof)). \(reasons(decision.order, steps, proof))")
+      }
     }
-    let legend = transactions.map { "\(name($0)) is \(self.name($0))" }.joined(separator: "; ")
-    return Anomaly.Example(
-      "No read shows whether T1 or T2 \(verb) \(keyName(conflict.key)) first, and neither can have done so. Not T1: "
-        + "\(chain(conflict.reasons.againstFirst, first)). Not T2: \(chain(conflict.reasons.againstSecond, second)). "
-        + "Here \(legend).",
-      operations: transactions.map(entry))
+    let claim =
+      conflict.cases.count == 1
+      ? "No read shows whether T1 or T2 appended to \(keyName(order.key)) first, and neither can have done so. "
+        + "Whichever came second had to see the other, or to abort."
+      : "No read shows the order of some appends, and each of their orders leads to a contradiction."
+    let example = proof.example(claim, wrong: max(order.first, order.second))
+    let anomaly = Anomaly(conflict.anomaly.name, count: 1, example.explanation, examples: [example])
+    return [anomaly.remarking(Self.notInMaelstrom)]
   }
 
-  private func reason(
-    _ relation: DependencyGraph.Relations, _ first: Int, _ second: Int, _ a: String, _ b: String
+  /// "T1 precedes T2 in their appends of 3 and 4 to key 1".
+  private func words(_ order: UnreadWrites.Order, _ proof: TransactionProof) -> String {
+    let elements = [order.first, order.second].compactMap { writer in
+      index.accesses(of: writer).first {
+        $0.isWrite && index.key(of: $0.version) == order.key && firstReader(of: $0.version) == nil
+      }.map { value($0.version) }
+    }
+    return "\(proof.mention(order.first)) precedes \(proof.mention(order.second)) in their appends of "
+      + "\(elements.joined(separator: " and ")) to \(keyName(order.key))"
+  }
+
+  /// The edges that lead from the first writer to the second.
+  private func reasons(
+    _ order: UnreadWrites.Order, _ steps: [DependencyCycle.Step], _ proof: TransactionProof
   ) -> String {
-    relation.isEmpty
-      ? "of their writes of another key, which no read shows, the other order is impossible, too"
-      : reason(dependency(relation, first, second), a, b)
+    let path = joined(edges(steps, to: order.second, preferring: order.key), keepsApart: true, before: .ww)
+    var decided = steps.indices.filter { steps[$0].relation.isEmpty }[...]
+    let sentences = path.map { edge in
+      guard let edge else {
+        let place = decided.removeFirst()
+        let next = place + 1 < steps.count ? steps[place + 1].transaction : order.second
+        return "\(proof.name(steps[place].transaction)) precedes \(proof.name(next)), as above."
+      }
+      let heading = path.count == 1 ? "" : "\(proof.name(edge.source)) precedes \(proof.name(edge.target)): "
+      return heading + proof.reason(edge).text
+    }
+    return "The reason: " + sentences.joined(separator: " ")
   }
 }

@@ -27,13 +27,11 @@ extension TransactionExplainer {
   /// The index of a transaction's completion in the history, or of its invocation if it has none.
   func entry(of transaction: Int) -> Int { Int(index.transactions[transaction].operation) }
 
-  /// A transaction with node, time and index, such as `[["r",1,2]] on n0 at 0.010 s (operation 3)`.
-  func name(_ transaction: Int) -> String {
-    let isUnknown = index.transactions[transaction].status == .observed
-    let write = index.type == .list ? "append" : "write"
-    return "\(operation(transaction).shortValue) \(operation(transaction).whereAndWhen)"
-      + (isUnknown ? ", whose outcome is unknown to the client, but whose \(write) was read" : "")
-  }
+  /// The verb for a write, in the past tense.
+  var wrote: String { index.type == .list ? "appended" : "wrote" }
+
+  /// The noun for a write.
+  var write: String { index.type == .list ? "append" : "write" }
 
   func keyName(_ key: Int) -> String { "key \(index.reader.keys.values[key].excerpt)" }
 
@@ -43,10 +41,11 @@ extension TransactionExplainer {
     index.versions[version].value.map { index.reader.values.values[$0].excerpt } ?? "null"
   }
 
-  /// A list of elements, shortened to fit a sentence.
-  func list(_ elements: some Sequence<some BinaryInteger>) -> String {
-    let texts = elements.map { index.reader.values.values[Int($0)].description }
-    return "[\(texts.joined(separator: ","))]".shortened(to: 80)
+  /// A list of elements. A long one shows its end and the elements that matter.
+  func list(_ elements: [Int], showing shown: [Int]) -> String {
+    let values = index.reader.values.values
+    let shown = shown.map { values[$0] }
+    return elements.map { values[$0] }.abridged(showing: shown.contains)
   }
 }
 
@@ -66,8 +65,8 @@ extension TransactionExplainer {
     let completed = history[completion]
     let requested = history.invocation(of: completed)
     return Anomaly.Example(
-      "The reply to \(requested?.shortValue ?? "a transaction") \(completed.whereAndWhen) was "
-        + "\(completed.shortValue), which is another transaction.",
+      "The reply to \(requested?.phrase ?? "a transaction") \(completed.whereAndWhen) was "
+        + "\(completed.phrase), which is another transaction.",
       operations: [completion])
   }
 
@@ -82,10 +81,10 @@ extension TransactionExplainer {
 
   private func explainMalformed(_ completion: Int) -> Anomaly.Example {
     let completed = history[completion]
-    let requested = history.invocation(of: completed)?.shortValue ?? "a transaction"
+    let requested = history.invocation(of: completed)?.phrase ?? "a transaction"
     let defect =
       completed.kind == .ok
-      ? "was \(completed.shortValue), in which a read returned something other than a list or null."
+      ? "was \(completed.phrase), in which a read returned something other than a list or null."
       : "was no transaction: \((completed.error?.text ?? "").shortened(to: 200))"
     return Anomaly.Example(
       "The reply to \(requested) \(completed.whereAndWhen) \(defect)", operations: [completion])
@@ -102,9 +101,8 @@ extension TransactionExplainer {
     }
     let isDoubtful = { (version: Int) in index.type == .list || !index.readers(of: version).isEmpty }
     guard let version = index.rewritten.first(where: isDoubtful) else { return nil }
-    let verb = index.type == .list ? "append" : "write"
     return
-      "several transactions \(verb) \(value(version)) to \(key(version)), so a read of it does not tell whose "
+      "several transactions \(write) \(value(version)) to \(key(version)), so a read of it does not tell whose "
       + "it was. The checker needs a load in which each value of a key is written once."
   }
 }

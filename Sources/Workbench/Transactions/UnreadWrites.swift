@@ -15,14 +15,34 @@ struct UnreadWrites {
     var updaters: Set<Int>
   }
 
+  /// One transaction wrote a key before another.
+  struct Order: Equatable {
+    var key: Int
+    var first: Int
+    var second: Int
+
+    var reversed: Order { Order(key: key, first: second, second: first) }
+  }
+
+  /// An order that must hold.
+  struct Decision {
+    var order: Order
+    /// Why the first precedes the second: the steps from one to the other without the last. A step without a relation
+    /// is an earlier decision. Nil if the order is only supposed.
+    var steps: [DependencyCycle.Step]?
+  }
+
   /// Two transactions that wrote a key, neither of which can have written it first.
   struct Conflict {
-    var key: Int
-    var writers: (first: Int, second: Int)
     /// The weaker of the two anomalies that the orders lead to.
     var anomaly: TransactionAnomaly
-    /// Why the second precedes the first, and the first the second: the steps from one to the other without the last.
-    var reasons: (againstFirst: [DependencyCycle.Step], againstSecond: [DependencyCycle.Step])
+    /// The decisions of each case, each after those that it rests on. The last two contradict each other. One of the
+    /// cases holds, whatever the orders that they suppose.
+    var cases: [[Decision]]
+
+    fileprivate func supposes(_ order: Order) -> Bool {
+      cases.joined().contains { $0.steps == nil && $0.order == order }
+    }
   }
 
   /// What must not lead from the later writer to the earlier one.
@@ -44,9 +64,7 @@ struct UnreadWrites {
   }
 
   private struct Pair {
-    var key: Int
-    var first: Int
-    var second: Int
+    var order: Order
     var isUpdate: (first: Bool, second: Bool)
   }
 
@@ -55,8 +73,8 @@ struct UnreadWrites {
   private let walks: [RuledWalk]
   private let anomalies: [TransactionAnomaly]
   private var pairs: [Pair] = []
-  /// By transaction: those that must have written a key after it, because the other order is forbidden.
-  private var decided: [Int: [Int]] = [:]
+  /// By transaction: the decisions that it wrote a key before another one.
+  private var decided: [Int: [Decision]] = [:]
   /// The number of edges that may still be followed.
   private var budget: Int
 
@@ -81,7 +99,7 @@ struct UnreadWrites {
           guard budget > 0 else { return }
           budget -= 1
           let isUpdate = (group.updaters.contains(first), group.updaters.contains(second))
-          pairs.append(Pair(key: group.key, first: first, second: second, isUpdate: isUpdate))
+          pairs.append(Pair(order: Order(key: group.key, first: first, second: second), isUpdate: isUpdate))
         }
       }
     }
@@ -97,33 +115,57 @@ struct UnreadWrites {
       isOpen = false
       var rest: [Pair] = []
       for pair in pairs {
-        let againstFirst = walk(from: pair.second, to: pair.first, pair.isUpdate.second)
-        let againstSecond = walk(from: pair.first, to: pair.second, pair.isUpdate.first)
+        let order = pair.order
+        let againstFirst = walk(from: order.second, to: order.first, pair.isUpdate.second)
+        let againstSecond = walk(from: order.first, to: order.second, pair.isUpdate.first)
         switch (againstFirst, againstSecond) {
         case (nil, nil): rest.append(pair)
         case (let first?, let second?):
+          let last = [
+            Decision(order: order, steps: second.steps), Decision(order: order.reversed, steps: first.steps),
+          ]
           return Conflict(
-            key: pair.key, writers: (pair.first, pair.second),
             anomaly: [anomaly(of: first), anomaly(of: second)].max {
               !$1.isCycle && $0.isCycle || $0.isCycle == $1.isCycle && $0 < $1
-            }!, reasons: (first.steps, second.steps))
-        case (nil, _): decide(pair.first, pair.second)
-        case (_, nil): decide(pair.second, pair.first)
+            }!, cases: [premises(of: last) + last])
+        case (nil, let walk?): decide(order, walk.steps)
+        case (let walk?, nil): decide(order.reversed, walk.steps)
         }
       }
       isOpen = rest.count < pairs.count
       pairs = rest
     }
-    guard let pair = pairs.popLast() else { return nil }
+    guard let order = pairs.popLast()?.order else { return nil }
     // Either order is possible by itself, but may forbid both orders of others.
     var other = self
-    decide(pair.first, pair.second)
-    guard let conflict = conflict() else { return nil }
+    decide(order, nil)
+    guard var conflict = conflict() else { return nil }
+    guard conflict.supposes(order) else { return conflict }
     other.budget = budget
-    other.decide(pair.second, pair.first)
-    let isConflict = other.conflict() != nil
+    other.decide(order.reversed, nil)
+    let second = other.conflict()
     budget = other.budget
-    return isConflict ? conflict : nil
+    guard let second, second.supposes(order.reversed) else { return second }
+    conflict.cases += second.cases
+    return conflict
+  }
+
+  /// The decisions that some others rest on, each after its own premises.
+  private func premises(of decisions: [Decision]) -> [Decision] {
+    var found: [Decision] = []
+    func collect(_ decision: Decision) {
+      let steps = decision.steps ?? []
+      for (step, next) in zip(steps, steps.dropFirst().map(\.transaction) + [decision.order.second])
+      where step.relation.isEmpty {
+        guard let premise = decided[step.transaction]?.first(where: { $0.order.second == next }),
+          !found.contains(where: { $0.order == premise.order })
+        else { continue }
+        collect(premise)
+        found.append(premise)
+      }
+    }
+    decisions.forEach(collect)
+    return found
   }
 
   /// The strongest name of the cycle that an order closes.
@@ -134,7 +176,9 @@ struct UnreadWrites {
     return .cycle(.gSingleItem, order)
   }
 
-  private mutating func decide(_ first: Int, _ second: Int) { decided[first, default: []].append(second) }
+  private mutating func decide(_ order: Order, _ steps: [DependencyCycle.Step]?) {
+    decided[order.first, default: []].append(Decision(order: order, steps: steps))
+  }
 
   /// The shortest walk that a rule forbids from the later writer of a key to the earlier one.
   private mutating func walk(
@@ -184,7 +228,7 @@ private struct RuledWalk {
 
   func steps(
     from source: Int, to target: Int, _ graph: DependencyGraph, _ components: StronglyConnectedComponents,
-    _ decided: [Int: [Int]], _ budget: inout Int
+    _ decided: [Int: [UnreadWrites.Decision]], _ budget: inout Int
   ) -> [DependencyCycle.Step]? {
     typealias Origin = (position: Int, relation: DependencyGraph.Relations)
     let start = source * Self.states
@@ -197,7 +241,9 @@ private struct RuledWalk {
       read += 1
       if vertex == target { return path(to: position, origins, graph) }
       // An order that was decided is a write dependency without a read that shows it.
-      let others = (decided[vertex] ?? []).map { DependencyGraph.Edge(target: $0, relation: .ww) }
+      let others = (decided[vertex] ?? []).map {
+        DependencyGraph.Edge(target: $0.order.second, relation: .ww)
+      }
       for (edge, isShown) in graph.edges(from: vertex).map({ ($0, true) }) + others.map({ ($0, false) })
       where components.areConnected(vertex, edge.target) {
         budget -= 1

@@ -12,6 +12,8 @@ public struct Anomaly: Sendable {
     /// Indices of the history's entries that prove it: their operations contradict each other without the rest of the
     /// history. The first is the wrong answer.
     public var operations: [Int]
+    /// Those of ``operations`` that only bear witness to the others. What their nodes could know is no cause.
+    package var witnesses: Set<Int> = []
     /// The value concerned, if messages between nodes may carry it.
     public var value: RawJSON?
     /// Whether every earlier operation and fault is relevant, as for a counter's sum.

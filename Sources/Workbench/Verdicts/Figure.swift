@@ -160,18 +160,16 @@ public struct TransactionCycle: Sendable {
 
   /// The kind of the cycle, such as `G-single-item`.
   public var name: String
-  /// The first transactions in the order of the cycle.
+  /// The transactions in the order of the cycle.
   public var transactions: [Transaction]
-  /// The number of transactions that follow and are not shown.
-  public var hiddenCount: Int
-  /// Why each transaction shown precedes the next one. The last of them leads to the first transaction, or to
-  /// those that are not shown.
+  /// Always 0: ``transactions`` has the whole cycle.
+  public var hiddenCount = 0
+  /// Why each transaction precedes the next one. The last of them leads to the first transaction.
   public var dependencies: [Dependency]
 
-  package init(name: String, transactions: [Transaction], hiddenCount: Int, dependencies: [Dependency]) {
+  package init(name: String, transactions: [Transaction], dependencies: [Dependency]) {
     self.name = name
     self.transactions = transactions
-    self.hiddenCount = hiddenCount
     self.dependencies = dependencies
   }
 }

@@ -115,7 +115,8 @@ struct CycleSearchTests {
     let transactions = ring(of: 2000).map { txn("\($0.reads) \($0.writes)") }
     let result = check([.serializable], transactions)
     #expect(result.names == ["G2-item"])
-    #expect(result.explanations.contains("and so on to T2000, but T2000 < T1"))
+    #expect(result.anomalies[0].operations.count == 2000)
+    #expect(result.anomalies[0].examples[0].parts.steps.count == 2000)
   }
 
   @Test(arguments: [0, 1000, 1998])

@@ -365,21 +365,4 @@ struct ListAppendCheckerTests {
     #expect(result.validity == .unknown)
     #expect(result.reason?.contains("several transactions append 1 to key \"x\"") == true)
   }
-
-  // MARK: Words
-
-  @Test func aCycleOverListsIsExplainedWithKeysAndElements() {
-    let result = checkLists([.serializable], [txn("lx_ ly1", 0...3), txn("ay1 ax2", 1...2)])
-    #expect(
-      result.explanations
-        == #"T1 < T2, because T1 read key "x" without elements, after which T2 appended 2; but T2 < T1, because T2 "#
-        + #"appended 1 to key "y", which T1 read. Here T1 is [["r","x",null],["r","y",[1]]] on n0 at 0.003 s "#
-        + #"(operation 3); T2 is [["append","y",1],["append","x",2]] on n0 at 0.002 s (operation 2)."#)
-  }
-
-  @Test func aWriteDependencyNamesTheAppendThatFollowsInTheList() {
-    let result = checkLists([.readUncommitted], [txn("ax1 ax3"), txn("ax2"), txn("lx123")])
-    #expect(result.explanations.contains("T1 appended 1 to key \"x\", after which T2 appended 2"))
-    #expect(result.explanations.contains("T2 appended 2 to key \"x\", after which T1 appended 3"))
-  }
 }

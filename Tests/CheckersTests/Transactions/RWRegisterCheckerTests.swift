@@ -136,12 +136,8 @@ struct RWRegisterCheckerTests {
   @Test func writesBetweenEachOthersWritesAreG0() {
     let result = check([.readUncommitted], [txn("rx1 wx10 rx3 wx11"), txn("wx1 rx1 rx10 wx2 wx3 rx3")])
     #expect(result.names == ["G0"])
-    #expect(
-      result.explanations
-        == #"T1 < T2, because T1 set key "x" to 10, which T2 read and set to 2; but T2 < T1, because T2 set key "x" "#
-        + #"to 1, which T1 read and set to 10. Here T1 is [["r","x",1],["w","x",10],["r","x",3],["w","x",11]] on n0 at "#
-        + #"0.009 s (operation 2); T2 is [["w","x",1],["r","x",1],["r","x",10],["w","x",2],["w","x",3],["r","x",3]] "#
-        + "on n0 at 0.009 s (operation 3).")
+    #expect(result.explanations.contains(#"T2 (operation 3 on n0) read 10 from key "x" and then wrote 2."#))
+    #expect(result.explanations.contains(#"T1 read 1 from key "x" and then wrote 10."#))
     #expect(check([.readUncommitted], [txn("rx1 wx2 rx3 wx4"), txn("wx1 rx2 wx3")]).names == ["G0"])
   }
 
@@ -233,7 +229,7 @@ struct RWRegisterCheckerTests {
     let result = check([.repeatableRead], [txn("wx1"), txn("wx2"), txn("rx1 rx2")])
     #expect(
       result.explanations.contains(
-        #"T1 read key "x" = 1, too, and whichever of it and 2 is older, T1 missed the other"#),
+        "One of the two values is older, say 1; otherwise the writers change places."),
       "\(result.explanations)")
   }
 
@@ -241,7 +237,8 @@ struct RWRegisterCheckerTests {
   @Test func goingBackToAnOlderVersionIsNoMonotonicView() {
     let result = check([.monotonicAtomicView], [txn("wx1"), txn("rx1 rx_")])
     #expect(result.names == ["observed-transaction-vanishes"])
-    #expect(result.explanations.contains(#"read 1 from key "x", and later nothing, which is older"#))
+    #expect(
+      result.explanations.hasPrefix(#"T1 had seen T2, and missed its write to key "x" in a later read."#))
     #expect(isValid(.monotonicAtomicView, [txn("wx1"), txn("rx_ rx1")]))
   }
 
@@ -382,7 +379,8 @@ struct RWRegisterCheckerTests {
   @Test func aTransactionOfUnknownOutcomeIsNamedAsSuch() {
     let result = check([.serializable], [txn("wx1 wy1", 0...1, .info), txn("rx1 ry_", 2...3)])
     #expect(
-      result.explanations.contains("whose outcome is unknown to the client, but whose write was read"))
+      result.explanations.contains(
+        #"The client of T2 did not learn the outcome, but it committed: T1 read 1 from key "x""#))
   }
 
   // MARK: Words
@@ -391,14 +389,14 @@ struct RWRegisterCheckerTests {
     let result = check([.serializable], [txn("rx_ ry1", 0...3), txn("wy1 wx2", 1...2)])
     #expect(
       result.explanations
-        == #"T1 < T2, because T1 found key "x" unwritten, and T2 set it to 2; but T2 < T1, because T2 set key "y" "#
-        + #"to 1, which T1 read. Here T1 is [["r","x",null],["r","y",1]] on n0 at 0.003 s (operation 3); T2 is "#
-        + #"[["w","y",1],["w","x",2]] on n0 at 0.002 s (operation 2)."#)
+        == #"T1 saw one write of T2 and missed another. T1 precedes T2: T1 (operation 3 on n0) read null from key "x", "#
+        + #"as it was before T2 (operation 2 on n0) wrote 2 to key "x". But T2 precedes T1: T1 read 1 from key "y", "#
+        + "which T2 wrote.")
     #expect(result.anomalies.map(\.operations) == [[3, 2]])
   }
 
   @Test func realTimeIsExplainedWithBothInstants() {
     let result = check([.strictSerializable], [txn("wx1", 0...1), txn("rx_", 2...3)])
-    #expect(result.explanations.contains("T2 completed (operation 1) before T1 was invoked (operation 2)"))
+    #expect(result.explanations.contains("T2 completed at 0.001 s, before T1 began at 0.002 s"))
   }
 }

@@ -34,7 +34,9 @@ struct CausalKnowledge {
 
   /// An account of what the nodes in an example of an anomaly could know.
   func account(of example: Anomaly.Example) -> AnomalyAccount {
-    example.concernsWholeRun ? account(ofSum: example.operations[0]) : account(of: example.operations)
+    example.concernsWholeRun
+      ? account(ofSum: example.operations[0])
+      : account(of: example.operations.filter { !example.witnesses.contains($0) })
   }
 
   /// Says which of some operations on different nodes a node could not know of when it answered another. If each was

@@ -3,21 +3,34 @@ import EddyVerdicts
 
 /// Draws a cycle of transactions: each as a box with a cell per micro-operation, one below the other, with an
 /// arrow from the micro-operation that precedes to the one that follows. The last arrow returns to the first box.
+///
+/// The picture is at most 900 px wide. A box that would be wider counts the micro-operations that no arrow touches.
 struct CycleDrawing {
   private let cycle: TransactionCycle
   private let boxes: [Box]
+
+  /// A micro-operation, or a count of some that are left out.
+  private struct Cell {
+    var text: String
+    /// The index of the micro-operation; nil for a count.
+    var step: Int?
+    var x = 0.0
+
+    var width: Double { textWidth(text, size: CycleDrawing.fontSize * 1.08) + 16 }
+  }
 
   /// The geometry of a transaction.
   private struct Box {
     var top: Double
     var width: Double
-    /// The left edge and the width of each micro-operation's cell.
-    var cells: [(x: Double, width: Double)]
+    var cells: [Cell]
 
-    /// The middle of a cell, or of the box.
-    func middle(of cell: Int?) -> Double {
-      guard let cell, cells.indices.contains(cell) else { return CycleDrawing.left + width / 2 }
-      return cells[cell].x + cells[cell].width / 2
+    /// The middle of a micro-operation's cell, or of the box.
+    func middle(of step: Int?) -> Double {
+      guard let step, let cell = cells.first(where: { $0.step == step }) else {
+        return CycleDrawing.left + width / 2
+      }
+      return cell.x + cell.width / 2
     }
   }
 
@@ -28,32 +41,47 @@ struct CycleDrawing {
   private static let cellHeight = 24.0
   private static let fontSize = 12.0
   private static let returnMargin = 26.0
+  /// The right edge of the widest box and of the longest label.
+  private static let right = 850.0
 
   init(_ cycle: TransactionCycle) {
     self.cycle = cycle
+    let count = cycle.dependencies.count
     boxes = cycle.transactions.enumerated().map { number, transaction in
+      let touched = [
+        cycle.dependencies[number].steps.first, cycle.dependencies[(number + count - 1) % count].steps.second,
+      ]
       var x = Self.left + 10
-      let cells = transaction.steps.map { step in
-        let width = textWidth(step, size: Self.fontSize * 1.08) + 16
-        defer { x += width + 6 }
-        return (x, width)
+      let cells = Self.cells(transaction.steps, keeping: touched).map { cell in
+        defer { x += cell.width + 6 }
+        return Cell(text: cell.text, step: cell.step, x: x)
       }
-      let heading = textWidth(Self.heading(transaction), size: Self.fontSize) + 24
+      let heading = textWidth("\(transaction.name)  \(transaction.place)", size: Self.fontSize) + 24
       return Box(
         top: Self.firstTop + Double(number) * (Self.boxHeight + Self.gap),
         width: max(x + 4 - Self.left, heading, 160), cells: cells)
     }
   }
 
-  private static func heading(_ transaction: TransactionCycle.Transaction) -> String {
-    "\(transaction.name)  \(transaction.place)"
+  /// A cell for each micro-operation if all fit, else for those to keep and for each run of others.
+  private static func cells(_ steps: [String], keeping kept: [Int?]) -> [Cell] {
+    let all = steps.enumerated().map { step, text in
+      Cell(text: text.count <= 34 ? text : "\(text.prefix(15))…\(text.suffix(18))", step: step)
+    }
+    guard all.reduce(left + 14, { $0 + $1.width + 6 }) > right else { return all }
+    var cells: [Cell] = []
+    var omitted = 0
+    for cell in all {
+      if omitted > 0, !kept.contains(cell.step) { cells.removeLast() }
+      omitted = kept.contains(cell.step) ? 0 : omitted + 1
+      cells.append(omitted == 0 ? cell : Cell(text: "\(omitted) more"))
+    }
+    return cells
   }
 
   /// Where the last arrow goes up: to the right of all boxes and labels.
   private var returnX: Double {
-    let labels = cycle.dependencies.indices.dropLast().map { number in
-      max(start(number).x, end(number).x) + labelWidth(cycle.dependencies[number]) + 16
-    }
+    let labels = cycle.dependencies.indices.dropLast().map { label($0).right }
     return max(boxes.map { Self.left + $0.width }.max() ?? 0, labels.max() ?? 0) + Self.returnMargin
   }
 
@@ -64,22 +92,28 @@ struct CycleDrawing {
 
   /// Where the arrow from a transaction ends: at the next one, or at the first.
   private func end(_ number: Int) -> (x: Double, y: Double) {
-    let isLast = number == boxes.count - 1
-    let step = isLast && cycle.hiddenCount > 0 ? nil : cycle.dependencies[number].steps.second
-    let box = boxes[isLast ? 0 : number + 1]
-    return (box.middle(of: step), box.top - 2)
+    let box = boxes[(number + 1) % boxes.count]
+    return (box.middle(of: cycle.dependencies[number].steps.second), box.top - 2)
   }
 
-  private func labelWidth(_ dependency: TransactionCycle.Dependency) -> Double {
-    textWidth("\(dependency.relation)  \(dependency.label)", size: Self.fontSize)
+  /// The text and the place of an arrow's label: to the right of the arrow, as far as there is room.
+  private func label(_ number: Int) -> (text: String, x: Double, y: Double, right: Double) {
+    let (dependency, start, end) = (cycle.dependencies[number], start(number), end(number))
+    let text = dependency.label.shortened(to: 100)
+    let width = textWidth("\(dependency.relation)  \(text)", size: Self.fontSize)
+    let isLast = number == boxes.count - 1
+    var x = (isLast ? start.x : max(start.x, end.x)) + 12
+    if x + width > Self.right {
+      x = max(Self.left, isLast ? Self.right - width : min(start.x, end.x) - 12 - width)
+    }
+    return (text, x, isLast ? start.y + 42 : (start.y + end.y) / 2 + 4, x + width)
   }
 
   private var bottom: Double { (boxes.last?.top ?? 0) + Self.boxHeight }
 
   func picture(_ name: String) -> Picture {
     let title = "\(cycle.name): each transaction precedes the next"
-    let last = start(boxes.count - 1).x + (cycle.dependencies.last.map(labelWidth) ?? 0)
-    let width = max(returnX, last, textWidth(title, size: 17)) + 24
+    let width = max(returnX, label(boxes.count - 1).right, textWidth(title, size: 17)) + 24
     return Picture(name: name, title: title, width: width, height: bottom + 64) { svg in
       drawMarkers(&svg)
       for (number, box) in boxes.enumerated() { draw(cycle.transactions[number], box, &svg) }
@@ -97,10 +131,10 @@ extension CycleDrawing {
       text.element("tspan", ["class": "name"], text: transaction.name)
       text.element("tspan", ["class": "place", "dx": "8"], text: transaction.place)
     }
-    for (step, cell) in zip(transaction.steps, box.cells) {
+    for cell in box.cells {
       let y = box.top + Self.boxHeight - Self.cellHeight - 7
-      svg.box("step", cell.x, y, cell.width, Self.cellHeight, radius: 4)
-      svg.label("mono", cell.x + 8, y + 16, step)
+      if cell.step != nil { svg.box("step", cell.x, y, cell.width, Self.cellHeight, radius: 4) }
+      svg.label(cell.step == nil ? "place" : "mono", cell.x + 8, y + 16, cell.text)
     }
   }
 }
@@ -142,11 +176,10 @@ extension CycleDrawing {
         "M\(px: start.x) \(px: start.y)C\(px: start.x) \(px: half) \(px: end.x) \(px: half) \(px: end.x) \(px: end.y)",
         &svg)
     }
-    let corner = isLast ? (x: start.x, y: start.y + 42) : (x: max(start.x, end.x), y: half + 4)
-    drawLabel(dependency, x: corner.x + 12, y: corner.y, &svg)
-    if isLast, cycle.hiddenCount > 0 {
-      svg.label(
-        "place", start.x + 12, start.y + 58, "by way of \(cycle.hiddenCount.grouped) more transactions")
+    let label = label(number)
+    svg.element("text", ["class": "halo", "x": "\(px: label.x)", "y": "\(px: label.y)"]) { text in
+      text.element("tspan", ["class": "\(dependency.relation) name"], text: dependency.relation)
+      text.element("tspan", ["dx": "6"], text: label.text)
     }
   }
 
@@ -154,15 +187,6 @@ extension CycleDrawing {
     svg.element(
       "path",
       ["class": "\(dependency.relation) edge", "d": path, "marker-end": "url(#cycle-\(dependency.relation))"])
-  }
-
-  private func drawLabel(
-    _ dependency: TransactionCycle.Dependency, x: Double, y: Double, _ svg: inout Markup
-  ) {
-    svg.element("text", ["class": "halo", "x": "\(px: x)", "y": "\(px: y)"]) { text in
-      text.element("tspan", ["class": "\(dependency.relation) name"], text: dependency.relation)
-      text.element("tspan", ["dx": "6"], text: dependency.label)
-    }
   }
 }
 
