@@ -228,7 +228,7 @@ let package = Package(
       "CheckersTests",
       [
         "EddyLinearizability", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun",
-        "EddyTiming", "HistoryScripts",
+        "EddyStore", "EddyTiming", "HistoryScripts",
       ]),
     tests("NetworkTests", ["EddyHistory", "EddyNetwork", "EddyNode", "EddyTiming"]),
     tests(

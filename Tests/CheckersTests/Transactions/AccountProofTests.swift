@@ -1,0 +1,131 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyStore
+import Foundation
+import HistoryScripts
+import Testing
+
+/// Each account of wrong transactions is a proof by itself, and says only what the history has.
+///
+/// EDDY_ACCOUNTS multiplies the number of random histories.
+struct AccountProofTests {
+  private static let factor = ProcessInfo.processInfo.environment["EDDY_ACCOUNTS"].flatMap(Int.init) ?? 1
+
+  private static let models: [ConsistencyModel] = [
+    .strictSerializable, .serializable, .snapshotIsolation, .strongSessionSerializable, .readUncommitted,
+    .strongSnapshotIsolation, .updateAtomic, .causalCerone, .strongReadCommitted, .cursorStability, .prefix,
+    .monotonicAtomicView, .updateSerializable, .readAtomic, .strongSessionSnapshotIsolation, .consistentView,
+    .strongReadUncommitted,
+  ]
+
+  private struct Tally {
+    var proven = 0
+    /// The accounts whose operations have too many executions to try.
+    var skipped = 0
+    var unproven = 0
+    var untrue = 0
+
+    mutating func audit(_ history: History, isList: Bool, _ models: [ConsistencyModel], _ name: String) {
+      let audit = AccountAudit(history, isList: isList)
+      for model in models {
+        let result =
+          isList ? ListAppendChecker([model]).check(history) : RWRegisterChecker([model]).check(history)
+        for anomaly in result.anomalies where !["altered", "malformed-reply"].contains(anomaly.name) {
+          for example in anomaly.examples {
+            let account = "\(name), \(model.rawValue), \(anomaly.name): \(example.explanation)"
+            let (isProof, falsehoods) = (audit.isProof(example, under: model), audit.falsehoods(in: example))
+            #expect(isProof != false, "\(account)")
+            #expect(falsehoods.isEmpty, "\(account)")
+            proven += isProof == true ? 1 : 0
+            skipped += isProof == nil ? 1 : 0
+            unproven += isProof == false ? 1 : 0
+            untrue += falsehoods.isEmpty ? 0 : 1
+          }
+        }
+      }
+    }
+
+    func expect(atLeast count: Int) {
+      #expect(proven >= count && skipped * 10 < proven, "\(self)")
+    }
+  }
+
+  /// Some of the models, and others for the next number.
+  private func models(_ number: Int) -> [ConsistencyModel] {
+    (0..<3).map { Self.models[(number * 3 + $0) % Self.models.count] }
+  }
+
+  @Test(arguments: [true, false])
+  func accountsOfPlantedMistakesAreProofs(isList: Bool) {
+    var tally = Tally()
+    for (number, mistake) in FaultyStore.Mistake.allCases.enumerated() {
+      for seed in 0..<16 * Self.factor {
+        let history = FaultyStore.history(mistake, isList: isList, seed: UInt64(seed))
+        tally.audit(history, isList: isList, models(number + seed), "\(mistake), seed \(seed)")
+      }
+    }
+    tally.expect(atLeast: 300)
+  }
+
+  @Test(arguments: [true, false])
+  func accountsOfRandomAnswersAreProofs(isList: Bool) {
+    var tally = Tally()
+    var histories = RandomTransactions(isList: isList, seed: 40)
+    for number in 0..<400 * Self.factor {
+      let transactions = histories.next()
+      tally.audit(History(transactions), isList: isList, models(number), "\(transactions.map(\.steps))")
+    }
+    tally.expect(atLeast: 300)
+  }
+
+  /// Each key gets two appends, and all reads are empty.
+  @Test func accountsOfAppendsThatNobodyReadAreProofs() {
+    var tally = Tally()
+    var random = SeededGenerator(seed: 1)
+    for _ in 0..<100 * Self.factor {
+      var steps = Array(repeating: [String](), count: 8)
+      for key in "abcde" {
+        let some = steps.indices.shuffled(using: &random)
+        for (place, step) in ["a\(key)1", "a\(key)2"].enumerated() { steps[some[place]].append(step) }
+        for reader in some[2..<3 + random.below(2)] { steps[reader].insert("l\(key)_", at: 0) }
+      }
+      let transactions = steps.filter { !$0.isEmpty }.map { txn($0.joined(separator: " ")) }
+      let models: [ConsistencyModel] = [.snapshotIsolation, .parallelSnapshotIsolation, .updateAtomic]
+      tally.audit(History(transactions), isList: true, models, "\(transactions.map(\.steps))")
+    }
+    tally.expect(atLeast: 30)
+  }
+
+  /// Neither order of the appends to d is impossible by itself. Each forbids both orders of those to e.
+  @Test func anAccountThatSupposesAnOrderHasTheOtherOneToo() {
+    let transactions = ["le_ ad1", "le_ ad2", "ld_ ae1", "ld_ ae2"].map { txn($0) }
+    var tally = Tally()
+    tally.audit(History(transactions), isList: true, [.snapshotIsolation], "two cases")
+    tally.expect(atLeast: 1)
+    #expect(checkLists([.snapshotIsolation], transactions).explanations.contains("Case 2: suppose that"))
+  }
+
+  @Test func accountsOfWhatDefinesTheModelsAreProofs() {
+    var tally = Tally()
+    for phenomenon in ConsistencyModelTests.phenomena {
+      for transactions in phenomenon.histories {
+        let isList = "la".contains(transactions[0].steps.first!)
+        tally.audit(History(transactions), isList: isList, phenomenon.forbidden, phenomenon.name)
+      }
+    }
+    tally.expect(atLeast: 60)
+  }
+
+  /// Runs of wrong nodes that Maelstrom recorded.
+  @Test func accountsOfRecordedRunsAreProofs() throws {
+    let folder = URL(filePath: #filePath).appending(path: "../../../ParityTests/Runs").standardized.path
+    var tally = Tally()
+    for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
+    where name.hasPrefix("txn-") {
+      let history = try HistoryReader(path: "\(folder)/\(name)").history
+      tally.audit(history, isList: name.hasPrefix("txn-list"), [.strictSerializable], name)
+    }
+    tally.expect(atLeast: 200)
+  }
+}
