@@ -31,8 +31,10 @@ public final class Simulation {
   private var starting: [Int: Int] = [:]
   private var nextRequestID: Int = 1
   /// The requests of ``request(_:_:_:timeout:)`` and ``post(_:_:_:)`` with their replies. Each is an
-  /// operation of its own process, whose number is the request's `msg_id`.
+  /// operation of its own process, whose number is the request's `msg_id`. Faults are entries of the nemesis.
   private(set) package var history = History()
+  /// The faults in force.
+  private var faults: [FaultRecord] = []
 
   /// Creates a cluster of `count` nodes and sends each its `init`.
   ///
@@ -133,7 +135,13 @@ extension Simulation {
   ) throws(RPCError) -> JSONObject {
     let id = post(node, type, fields)
     advance(until: { replies[id] != nil }, limit: timeout)
-    guard let reply = replies.removeValue(forKey: id) else { throw .timeout() }
+    guard let reply = replies.removeValue(forKey: id) else {
+      history.append(
+        Operation(
+          time: now, process: .client(id), kind: .info, function: type, value: Self.value(of: fields),
+          error: OperationError(name: "net-timeout"), node: node, client: Self.clientName))
+      throw .timeout()
+    }
     if reply.type == "error" { throw RPCError(reply: reply) }
     guard case .object(let body) = reply.body else { preconditionFailure("a body is an object") }
     return body
@@ -204,30 +212,62 @@ extension Simulation {
   public func partition(_ components: [[Int]]) {
     let named = Set(components.joined())
     let rest = nodes.indices.filter { !named.contains($0) }
-    network.partition = Partition(components: components + [rest], nodes: nodes.count)
+    setPartition(Partition(components: components + [rest], nodes: nodes.count))
   }
 
   /// Drops all messages from `sender` to `receiver`, in this direction only.
-  public func drop(from sender: Int, to receiver: Int) { network.partition.drop(from: sender, to: receiver) }
+  public func drop(from sender: Int, to receiver: Int) {
+    var partition = network.partition
+    partition.drop(from: sender, to: receiver)
+    setPartition(partition)
+  }
 
   /// Ends the partition.
-  public func heal() { network.partition = Partition(nodes: nodes.count) }
+  public func heal() { setPartition(Partition(nodes: nodes.count)) }
+
+  private func setPartition(_ partition: Partition) {
+    network.partition = partition
+    var links = CutLinks("", partition, of: nodes)
+    links.kind = nil
+    note(FaultRecord(.partition, links: links), isInForce: !links.isolated.isEmpty)
+  }
+
+  /// Writes into the history that a fault begins, or that it ends, for the diagram of a failing test.
+  private func note(_ fault: FaultRecord, isInForce: Bool) {
+    if isInForce, faults.contains(fault) { return }
+    for ending in faults where fault.excludes(ending) { history.append(FaultCodec.stop(of: ending, at: now)) }
+    faults.removeAll(where: fault.excludes)
+    guard isInForce else { return }
+    faults.append(fault)
+    history.append(FaultCodec.start(of: fault, at: now))
+  }
+
+  private func note(_ fault: Fault, of node: Int, isInForce: Bool) {
+    note(FaultRecord(fault, victims: [nodes[node]]), isInForce: isInForce)
+  }
 
   /// The probability that a message between nodes is lost.
   public var loss: Double {
     get { network.loss }
-    set { network.loss = newValue }
+    set {
+      network.loss = newValue
+      note(FaultRecord(.loss, share: newValue), isInForce: newValue > 0)
+    }
   }
 
   /// The probability that a message between nodes is delivered twice.
   public var duplication: Double {
     get { network.duplication }
-    set { network.duplication = newValue }
+    set {
+      network.duplication = newValue
+      note(FaultRecord(.duplicate, share: newValue), isInForce: newValue > 0)
+    }
   }
 
   /// Kills a node and starts it again, with nothing of its state but its disk. It may be down already.
   public func restart(_ node: Int) {
     kill(node)
+    for fault in [Fault.kill, .pause] { note(fault, of: node, isInForce: false) }
     start(node, isRestart: true)
   }
 
@@ -236,16 +276,23 @@ extension Simulation {
   public func kill(_ node: Int) {
     host.kill(node)
     network.kill(node, at: now)
+    note(.kill, of: node, isInForce: true)
   }
 
   /// Makes a node's clock run fast, or slow if `drift` is negative, in parts per million.
   public func setClockDrift(_ drift: Int, of node: Int) { host.setClock(SkewedClock(drift: drift), of: node) }
 
   /// Pauses a node: its input and its timers wait.
-  public func pause(_ node: Int) { host.pause(node) }
+  public func pause(_ node: Int) {
+    host.pause(node)
+    note(.pause, of: node, isInForce: true)
+  }
 
   /// Resumes a paused node: it processes its input and its overdue timers.
-  public func resume(_ node: Int) { host.resume(node, at: now) }
+  public func resume(_ node: Int) {
+    note(.pause, of: node, isInForce: false)
+    host.resume(node, at: now)
+  }
 
   private func start(_ node: Int, isRestart: Bool = false) {
     host.start(node)

@@ -66,6 +66,7 @@ extension Simulation {
     guard let last = history.clientEntries.reversed().first(where: { $0.kind != .invoke }) else {
       return nil
     }
+    guard last.kind != .info else { return "\(last.node ?? "A node") did not answer \(last.function)" }
     let answer = last.error.map { "error \($0.text ?? $0.name)" } ?? last.value?.description ?? "nothing"
     return "\(last.node ?? "A node") answered \(last.function) with \(answer)"
   }
