@@ -260,6 +260,7 @@ extension ProcessCluster {
   }
 
   private func fail(_ cause: RunFailure.Cause, _ node: Int) {
+    if !run.isFinished { run.move(to: loop.now) }
     run.fail(RunFailure(cause, node: run.options.nodes[node]))
   }
 

@@ -116,7 +116,8 @@ extension TestRun {
 extension TestRun {
   /// Starts all nodes and sends them `init`.
   public func begin(at now: Instant) {
-    context.now = now
+    // Times of a run that fails before its operations count from here.
+    (context.now, context.origin) = (now, now)
     setup.begin(in: &context)
     pump()
   }
@@ -236,7 +237,8 @@ extension TestRun {
 // MARK: - Messages
 
 extension TestRun {
-  private func move(to now: Instant) {
+  /// Takes the driver's time. A driver calls it when a node fails, which may be long after the node's last line.
+  package func move(to now: Instant) {
     guard now > context.now else { return }
     context.now = now
     messagesAtThisInstant = 0

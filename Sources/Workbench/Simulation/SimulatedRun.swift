@@ -87,6 +87,7 @@ public final class SimulatedRun {
     run.begin(at: cluster.now)
     carryOut(at: cluster.now)
     while !run.isFinished, cluster.step(by: Instant(nanoseconds: .max)) {}
+    run.move(to: cluster.now)
     for node in run.options.nodes.indices {
       if case let line = nodes.unfinishedLine(of: node), !line.isEmpty {
         run.noteUnfinishedLine(line, of: node)
