@@ -40,12 +40,6 @@ struct Excuses {
   /// With this mean latency, in milliseconds, a few round trips take longer than clients wait.
   private static let slowLatency = 400.0
 
-  /// Answers that the data of a register make legal, by function.
-  private static let legalAnswers: [String: Set<String>] = [
-    "read": ["key-does-not-exist"],
-    "cas": ["key-does-not-exist", "precondition-failed"],
-    "txn": ["txn-conflict"],
-  ]
   /// Errors that say that the node may serve the same request later.
   private static let temporary: Set = [
     "net-timeout", "timeout", "temporarily-unavailable", "txn-conflict", "abort",
@@ -59,15 +53,14 @@ struct Excuses {
   /// When faults were in force, or had ended not long before: disjoint, in order. The end is nil if a fault had none.
   private let disturbed: [(start: Instant, end: Instant?)]
   private let isSlow: Bool
-  /// Whether the operations are those of registers, whose reads may find no key.
-  private let hasRegisters: Bool
+  private let legalAnswers: LegalAnswers
 
   /// - Parameter latency: The mean latency between nodes, in milliseconds.
   init(_ history: History, latency: Double) {
     self.history = history
     disturbed = Self.disturbances(of: history)
     isSlow = latency >= Self.slowLatency
-    hasRegisters = history.clientFunctions.isSubset(of: ["read", "write", "cas"])
+    legalAnswers = LegalAnswers(history)
   }
 
   /// The reason why an operation may not have succeeded on a correct node; nil if there is none.
@@ -76,11 +69,7 @@ struct Excuses {
   func excuse(for end: Operation) -> Excuse? {
     guard end.kind != .invoke else { return .end }
     let name = end.error?.name ?? ""
-    if end.kind == .fail, Self.legalAnswers[end.function]?.contains(name) == true,
-      hasRegisters || end.function == "txn"
-    {
-      return .legalAnswer
-    }
+    if legalAnswers.contains(end.index) { return .legalAnswer }
     guard !end.isReplyMalformed, !Self.refusals.contains(name) else { return nil }
     let start = history.invocation(of: end)?.time ?? end.time
     if isDisturbed(start...max(start, end.time)) { return .fault }
