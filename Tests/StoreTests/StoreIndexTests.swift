@@ -60,7 +60,7 @@ import Testing
         [
           "valid", "echo", "node.py", "2", "7", "kill, pause n1 1..2", "1,234", "1.50", "2026-11-23 01:15:00",
         ],
-        ["unknown: n0 crashed", "kafka", "–", "–", "–", "", "–", "–", "2026-11-23 01:14:00"],
+        ["aborted: n0 crashed", "kafka", "–", "–", "–", "", "–", "–", "2026-11-23 01:14:00"],
         ["no results", "lin-kv", "–", "–", "–", "", "–", "–", "2026-11-23 01:13:00"],
       ])
     #expect(
@@ -68,7 +68,7 @@ import Testing
         "./kafka/20261123T011600.000%2B0000/index.html", "./echo/20261123T011500.123%2B0000/index.html",
         "./lin-kv/20261123T011300.000%2B0000/index.html",
       ])
-    #expect(page.contains("4 runs, newest first: 1 valid, 1 invalid, 1 unknown."))
+    #expect(page.contains("4 runs, newest first: 1 valid, 1 invalid, 0 unknown, 1 aborted."))
   }
 
   @Test func linksAndOtherFilesAreNoRuns() throws {

@@ -102,6 +102,7 @@ public struct Anomaly: Sendable {
     if !example.circumstances.isEmpty {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
+    if !example.messages.isEmpty { object["messages"] = json(example.messages) }
     return .object(object)
   }
 

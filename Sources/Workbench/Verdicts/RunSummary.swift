@@ -11,6 +11,8 @@ public struct RunSummary: Sendable {
     public let explanation: String?
     /// Indices of the history's entries that prove its first example.
     public let operations: [Int]
+    /// The `id`s of the messages that the account of that example is about.
+    package let messages: [Int]
   }
 
   /// Nil if the run was not checked.
@@ -25,8 +27,10 @@ public struct RunSummary: Sendable {
   public let operations, okOperations: Int?
   /// The messages between servers for each operation, and the fraction of the operations that succeeded.
   public let messagesPerOperation, okFraction: Double?
-  /// The time until a value was stable, in milliseconds.
+  /// The time until a value was stable, in milliseconds. Nil if values were lost: those never became stable.
   public let medianLatency, longestLatency: Double?
+  /// The number of values that a set lost; nil if it lost none.
+  package let lostValues: Int?
 
   /// - Parameter results: Those of `results.json`.
   public init(_ results: JSONValue) {
@@ -39,18 +43,20 @@ public struct RunSummary: Sendable {
     anomalies = ordered.flatMap { $0.value["anomalies"]?.elements ?? [] }.map {
       Finding(
         name: $0["name"]?.text ?? "", explanation: $0["explanation"]?.text,
-        operations: $0["operations"]?.elements.compactMap(\.integer) ?? [])
+        operations: $0["operations"]?.elements.compactMap(\.integer) ?? [],
+        messages: $0["examples"]?[0]?["messages"]?.elements.compactMap(\.integer) ?? [])
     }
     (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
     messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number
     okFraction = results["availability"]?["ok-fraction"]?.number
-    let latencies = results["workload"]?["stable-latencies"]
+    lostValues = results["workload"]?["lost-count"]?.integer.flatMap { $0 > 0 ? $0 : nil }
+    let latencies = lostValues == nil ? results["workload"]?["stable-latencies"] : nil
     (medianLatency, longestLatency) = (latencies?["0.5"]?.number, latencies?["1"]?.number)
   }
 
   /// The members of a checker's results in which ``init(_:)`` looks.
   private static let keys: Set = [
-    "reason", "anomalies", "count", "ok-count", "servers", "ok-fraction", "stable-latencies",
+    "reason", "anomalies", "count", "ok-count", "servers", "ok-fraction", "stable-latencies", "lost-count",
   ]
 
   /// Reads `results.json`. Skips what it does not need: a list of lost values may be long.
@@ -72,12 +78,12 @@ public struct RunSummary: Sendable {
     self.init(.object(results))
   }
 
-  /// `valid`, `invalid`, `unknown` or `no results`; with the reason if the run could not be carried out.
+  /// `valid`, `invalid`, `unknown` or `no results`; `aborted` with the reason if the run could not be carried out.
   package var verdict: String {
     switch validity {
     case .valid: "valid"
     case .invalid: "invalid"
-    case .unknown: failure.map { "unknown: \($0)" } ?? "unknown"
+    case .unknown: failure.map { "aborted: \($0)" } ?? "unknown"
     case nil: "no results"
     }
   }

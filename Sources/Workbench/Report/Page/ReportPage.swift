@@ -120,7 +120,9 @@ extension ReportPage {
     if let messages = summary?.messagesPerOperation {
       figures.append((messages.short(2), "messages per operation"))
     }
-    if let median = summary?.medianLatency, let longest = summary?.longestLatency {
+    if let lost = summary?.lostValues {
+      figures.append((lost.grouped, lost == 1 ? "value lost" : "values lost"))
+    } else if let median = summary?.medianLatency, let longest = summary?.longestLatency {
       for (time, name) in [(median, "median"), (longest, "longest")] {
         figures.append(("\(Int(exactly: time)?.grouped ?? time.short(3)) ms", "until stable, \(name)"))
       }

@@ -4,7 +4,7 @@ public struct StoreIndexEntry: Sendable {
   public let path: [String]
   /// The name of the workload.
   public var workload: String
-  /// `valid`, `invalid`, `unknown`, with a reason, or `no results`.
+  /// `valid`, `invalid`, `unknown`, `aborted` with a reason, or `no results`.
   public var verdict = "no results"
   /// The name of the first anomaly.
   public var anomaly: String?

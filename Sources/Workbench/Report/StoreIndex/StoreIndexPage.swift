@@ -27,8 +27,9 @@ public struct StoreIndexPage: Sendable {
   }
 
   private var summary: String {
-    let counts = ["valid", "invalid", "unknown"].map { word in
-      "\(entries.count { $0.verdict.hasPrefix(word) }.grouped) \(word)"
+    let counts = ["valid", "invalid", "unknown", "aborted"].compactMap { word in
+      let count = entries.count { $0.verdict.hasPrefix(word) }
+      return count == 0 && word == "aborted" ? nil : "\(count.grouped) \(word)"
     }
     let cut =
       total > entries.count ? " The newest \(entries.count.grouped) of \(total.grouped) are listed." : ""
@@ -98,7 +99,7 @@ public struct StoreIndexPage: Sendable {
   }
 
   private static func style(of verdict: String) -> String {
-    ["valid", "invalid"].first { verdict == $0 } ?? "unknown"
+    verdict.hasPrefix("aborted") ? "invalid" : ["valid", "invalid"].first { verdict == $0 } ?? "unknown"
   }
 }
 
