@@ -11,7 +11,7 @@ import Testing
 /// Where values got to, and what a counter may be.
 struct ValuePictureTests {
   private func texts(_ recording: Recording) throws -> [[String?]] {
-    let matrix = try #require(ValueSpread(recording)).matrix
+    let matrix = try #require(ValueSpread(recording, hasLosses: false)).matrix
     return matrix.rows.map { $0.cells.map { $0?.text } }
   }
 
@@ -41,6 +41,21 @@ struct ValuePictureTests {
     let matrix = try #require(ValueSpread(recording)).matrix
     #expect(matrix.rows[1].cells[0]?.tone == .bad)
     #expect(matrix.rows[0].cells[0]?.tone != .bad)
+  }
+
+  /// n1 receives 1 and forgets it. The add of 2 fails, that of 3 times out without a trace. n2 has no final read.
+  @Test func theColourFollowsTheFinalRead() throws {
+    let recording = Recording(
+      nodes: ["n0", "n1", "n2"],
+      [
+        op("broadcast", "1", 10...20), op("broadcast", "2", 30...40, .fail),
+        op("broadcast", "3", 50...60, .info),
+        read("[1]", 70...80, on: "n1"), finalRead("[1]", 200...210), finalRead("[]", 200...210, on: "n1"),
+      ], [message("n0", "n1", "gossip", 20, 25, payload: "[1]")])
+    let rows = try #require(ValueSpread(recording)).matrix.rows
+    let cells = rows.map { $0.cells.map { $0?.tone } }
+    #expect(cells == [[.good, .plain, .plain], [.bad, .plain, .plain], [.plain, .plain, .plain]])
+    #expect(rows[1].cells.map { $0?.text } == ["lost", "failed", "?"])
   }
 
   /// Messages may have other numbers, such as times: what nodes knew is what counts if it is recorded. A number may

@@ -27,7 +27,9 @@ struct MatrixDrawing {
     let width = nameWidth + Double(matrix.columns.count) * cellWidth + 12
     let height = Self.top + Double(matrix.rows.count) * Self.rowHeight + 10
     let title = textWidth(matrix.title, size: 15) + 8
-    return Picture(name: name, title: matrix.title, width: max(width, title, 560), height: height) { svg in
+    let legend = matrix.legend.filter { occurs($0.tone) }.reduce(0) { $0 + Self.width(ofKey: $1.text) }
+    return Picture(name: name, title: matrix.title, width: max(width, title, legend, 560), height: height) {
+      svg in
       drawLegend(&svg)
       drawColumns(&svg)
       for (index, row) in matrix.rows.enumerated() { draw(row, at: index, &svg) }
@@ -39,9 +41,11 @@ struct MatrixDrawing {
     for entry in matrix.legend where occurs(entry.tone) {
       svg.box("matrix \(entry.tone.rawValue)", x, 30, 14, 12)
       svg.label("tick", x + 19, 40, entry.text)
-      x += 19 + textWidth(entry.text, size: Self.textSize) + 18
+      x += Self.width(ofKey: entry.text)
     }
   }
+
+  private static func width(ofKey text: String) -> Double { 19 + textWidth(text, size: textSize) + 18 }
 
   private func occurs(_ tone: Matrix.Tone) -> Bool {
     matrix.rows.contains { $0.cells.contains { $0?.tone == tone } }

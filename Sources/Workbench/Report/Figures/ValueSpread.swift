@@ -1,37 +1,49 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
-import EddyVerdicts
 import EddyWire
 
 /// When each value of a set reached each node: from what the nodes knew if the run has recorded it, else from the
 /// clients' requests to add it and the messages between nodes that contained it, and from what clients read.
 struct ValueSpread {
-  /// The maximum number of values: those that reached the fewest nodes, then the slowest.
-  private static let valueLimit = 32
   /// The functions that add a value, which are also the types of their requests.
   private static let adds: Set = ["add", "broadcast"]
   /// Before every message, those of the setup included.
   private static let beginning = Instant(nanoseconds: .min)
 
-  private let recording: Recording
-  /// The values added, in the order of their adds: text, and the time of the add.
-  private var values: [(text: String, added: Instant)] = []
+  struct Value {
+    var text: String
+    /// The time of the add, and the index of its invocation in the history.
+    var added: Instant
+    var add: Int
+    /// The index of the first entry that shows it in the set: an acknowledgement or a read; nil if there is none.
+    var known: Int?
+  }
+
+  let recording: Recording
+  /// The values added, in the order of their adds.
+  private(set) var values: [Value] = []
   private var indexOfValue: [String: Int] = [:]
   /// Gives the values their indices as ids: they come first.
   private var interner = JSONInterner()
   private let indexOfNode: [String: Int]
   /// When each node first had each value; nil if it never did. Value by value: see ``place(_:_:)``.
   private var reached: [Instant?] = []
+  /// Whether the node's final read lacks the value, though it was in the set before. In the same order.
+  private var isMissed: [Bool] = []
 
   /// Nil unless the history is that of a set on several nodes: adds of single values, and reads of lists.
   ///
+  /// - Parameter hasLosses: Whether the checker found lost values. Only then does a value count as missed, and a node's
+  ///   last read as final if the history marks none.
   /// - Complexity: O(length of the history, and of the states or the messages between nodes).
-  init?(_ recording: Recording) {
+  init?(_ recording: Recording, hasLosses: Bool = true) {
     self.recording = recording
     indexOfNode = Dictionary(
       uniqueKeysWithValues: recording.nodes.enumerated().map { ($0.element, $0.offset) })
     guard recording.nodes.count > 1, takeAdds(), takeReads() else { return nil }
+    isMissed = reached.map { _ in false }
+    if hasLosses { takeFinalReads() }
     guard !recording.states.isEmpty else {
       takeMessages { _, _ in .zero }
       return
@@ -47,12 +59,9 @@ struct ValueSpread {
   /// The index in ``reached`` of a value on a node.
   private func place(_ value: Int, _ node: Int) -> Int { value * recording.nodes.count + node }
 
-  private func times(of value: Int) -> ArraySlice<Instant?> {
-    reached[place(value, 0)..<place(value + 1, 0)]
-  }
-
-  private mutating func note(_ value: String, _ node: Int, _ time: Instant) {
-    if let index = indexOfValue[value] { note(index, node, time) }
+  /// When a node first had a value, and whether its final read lacks it.
+  func fate(of value: Int, on node: Int) -> (reached: Instant?, isMissed: Bool) {
+    (reached[place(value, node)], isMissed[place(value, node)])
   }
 
   private mutating func note(_ index: Int, _ node: Int, _ time: Instant) {
@@ -71,10 +80,11 @@ struct ValueSpread {
           _ = interner.id(ofSmall: small)
         }
         indexOfValue[value.description] = values.count
-        values.append((value.description, entry.time))
+        values.append(Value(text: value.description, added: entry.time, add: entry.index))
         reached += repeatElement(nil, count: recording.nodes.count)
-      } else if entry.kind == .ok, let node = entry.node.flatMap({ indexOfNode[$0] }) {
-        note(value.description, node, entry.time)
+      } else if entry.kind == .ok, let index = indexOfValue[value.description] {
+        values[index].known = values[index].known ?? entry.index
+        if let node = entry.node.flatMap({ indexOfNode[$0] }) { note(index, node, entry.time) }
       }
     }
     return !values.isEmpty
@@ -91,9 +101,35 @@ struct ValueSpread {
       }
       isSet = true
       guard let node else { continue }
-      for element in lists[node].ids where element < values.count { note(element, node, entry.time) }
+      for element in lists[node].ids where element < values.count {
+        note(element, node, entry.time)
+        if entry.index < values[element].known ?? .max { values[element].known = entry.index }
+      }
     }
     return isSet
+  }
+
+  private mutating func takeFinalReads() {
+    let history = recording.history
+    var (last, finals) = ([Int?](repeating: nil, count: recording.nodes.count), [(node: Int, read: Int)]())
+    for read in history.entries(of: "read", .ok) {
+      guard let node = read.node.flatMap({ indexOfNode[$0] }) else { continue }
+      let invocation = history.invocationIndex(of: read.index)
+      if history.outline(of: invocation).isFinal { finals.append((node, read.index)) }
+      if invocation > last[node].map(history.invocationIndex) ?? -1 { last[node] = read.index }
+    }
+    if finals.isEmpty { finals = last.enumerated().compactMap { node, read in read.map { (node, $0) } } }
+    for (node, read) in finals {
+      let present = Set(history[read].value.flatMap { interner.ids(ofElements: $0) } ?? [])
+      let invocation = history.invocationIndex(of: read)
+      for (index, value) in values.enumerated() where !present.contains(index) {
+        // An add that had ended before is due if any read returned its value, even a later one.
+        guard let known = value.known, min(known, history.partner(of: value.add) ?? .max) < invocation else {
+          continue
+        }
+        isMissed[place(index, node)] = true
+      }
+    }
   }
 
   /// A client's request counts too: the node has the value even if its acknowledgement never comes.
@@ -197,40 +233,5 @@ struct ValueSpread {
     case UInt8(ascii: ","), UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: ":"), UInt8(ascii: "}"): true
     default: false
     }
-  }
-}
-
-extension ValueSpread {
-  /// The picture.
-  var matrix: Matrix {
-    func longest(_ index: Int) -> Int { times(of: index).map { delay(index, $0) ?? .max }.max() ?? 0 }
-    let missing = values.indices.map { times(of: $0).count { $0 == nil } }
-    let ranks = values.indices.map { (-missing[$0], -longest($0), $0) }
-    let shown = ranks.sorted(by: <).prefix(Self.valueLimit).map(\.2).sorted()
-    let delays = shown.flatMap { index in times(of: index).compactMap { delay(index, $0) } }.sorted()
-    let slow = 3 * (delays.isEmpty ? 0 : delays[delays.count / 2])
-    let rows = recording.nodes.enumerated().map { node, name in
-      Matrix.Row(
-        name: name,
-        cells: shown.map { index in
-          guard let delay = delay(index, reached[place(index, node)]) else {
-            return Matrix.Cell("never", .bad)
-          }
-          return Matrix.Cell("\(delay)", delay > slow ? .late : .good)
-        })
-    }
-    let part = shown.count < values.count ? ", the \(shown.count) slowest of \(values.count.grouped)" : ""
-    return Matrix(
-      title: "When each value reached each node, in ms after its add\(part)", columnName: "value",
-      columns: shown.map { values[$0].text }, rows: rows,
-      legend: [
-        (.good, "reached"), (.late, "more than three times the median"),
-        (.bad, "never, as far as can be seen"),
-      ])
-  }
-
-  /// Whole milliseconds from the add to an instant.
-  private func delay(_ value: Int, _ time: Instant?) -> Int? {
-    time.map { ($0 - values[value].added).nanoseconds / 1_000_000 }
   }
 }
