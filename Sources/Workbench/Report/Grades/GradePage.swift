@@ -17,7 +17,7 @@ package struct GradePage {
       }
       for (name, runs) in grade.challenges {
         page.element("h2", text: name)
-        page.element("table") { page in
+        page.element("table", ["class": "runs"]) { page in
           page.element("tbody") { page in for run in runs { Self.row(run, &page) } }
         }
       }
@@ -67,17 +67,20 @@ package struct GradePage {
 
   private static let stylesheet =
     """
-    *{box-sizing:border-box}body{margin:0;font:16px/1.55 \(Theme.sans)}main{max-width:960px;margin:0 auto;padding:32px 24px 80px}\
+    *{box-sizing:border-box}body{margin:0;overflow-wrap:anywhere;font:16px/1.55 \(Theme.sans)}main{max-width:960px;margin:0 auto;padding:32px 24px 80px}\
     h1{font-size:34px;line-height:1.2;margin:0 0 6px}h2{font-size:20px;margin:32px 0 4px}p{margin:0 0 6px;white-space:pre-line}\
     .scroll{overflow-x:auto}table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}th,td{text-align:left;vertical-align:top;\
     padding:8px 20px 8px 0;border-bottom:1px solid}th{font-size:14px;font-weight:500}td{overflow-wrap:anywhere}\
-    .pass,.fail{font-weight:600;white-space:nowrap}.number{white-space:nowrap}code{font:13px/1.5 \(Theme.mono);overflow-wrap:anywhere}
+    .pass,.fail{font-weight:600;white-space:nowrap}.number{white-space:nowrap}code{font:13px/1.5 \(Theme.mono);overflow-wrap:anywhere}\
+    .scroll td,.scroll th{overflow-wrap:normal}\
+    @media(max-width:600px){main{padding:20px 16px 56px}h1{font-size:27px}.runs tr{display:flex;flex-wrap:wrap}\
+    .runs td{border:0;padding-bottom:0}.runs td:last-child{width:100%;padding:4px 0 12px;border-bottom:1px solid}}
 
     """
     + Theme.stylesheet {
       """
       body{background:\($0.paper);color:\($0.ink)}a{color:\($0.kinds[0])}th,.note,code{color:\($0.muted)}\
-      th,td{border-color:\($0.line)}.fail{color:\($0.fail)}.pass{color:\($0.okText)}
+      th,td,.runs td:last-child{border-color:\($0.line)}.fail{color:\($0.fail)}.pass{color:\($0.okText)}
       """
     }
 }
