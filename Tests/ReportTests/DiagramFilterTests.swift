@@ -146,7 +146,7 @@ struct DiagramFilterTests {
                 diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
               }
               #expect(svg.messages.count == diagram.messageCount)
-              #expect(diagram.messageCount <= limit)
+              #expect(diagram.messageCount <= limit || !around.isEmpty)
               #expect(diagram.messageCount + omitted(.message) == recording.messages.count)
               #expect(svg.operations.count + omitted(.operation) == invocations.count)
               let head = svg.texts.joined(separator: " ")

@@ -25,7 +25,7 @@ struct LamportDiagramTests {
     #expect(svg.operations.count == 1)
     #expect(
       svg.operations[0].hasPrefix(
-        "operation 0: write 7\nby process 0 on n0\ninvoked 0.010 s\nok 0.040 s, after 30 ms"))
+        "operation 0: write 7\nby process 0 on n0, as c0\ninvoked 0.010 s\nok 0.040 s, after 30 ms"))
     #expect(svg.texts.contains("write 7"))
   }
 

@@ -79,6 +79,17 @@ struct ReportTests {
     #expect(!page.contains("The same holds"))
   }
 
+  /// The values that became stable say nothing of the others.
+  @Test func aRunThatLostValuesHasNoTimeUntilStable() throws {
+    let recording = Recording(
+      nodes: ["n0"], [op("broadcast", "1", 10...20), op("broadcast", "2", 10...20), read("[1]", 30...45)], [])
+    let results = Results(
+      history: recording.history, network: NetworkStatistics(), workload: SetFullChecker(add: "broadcast"))
+    let page = try #require(report(recording, results)["index.html"])
+    #expect(!page.contains("until stable") && page.contains("<dt>value lost</dt><dd>1</dd>"))
+    #expect(!results.consoleText.contains("stable after") && results.consoleText.contains("; 1 value lost."))
+  }
+
   @Test func aPassingRunSaysSo() throws {
     let (recording, results, _) = Recording.broadcast(faults: [])
     #expect(results.validity == .valid)

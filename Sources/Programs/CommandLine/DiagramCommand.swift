@@ -14,8 +14,8 @@ struct DiagramCommand: ParsableCommand {
     abstract: "Draws the messages of a run, or writes them for other programs.",
     discussion: """
       RUN is the directory of a run, such as store/latest, its name in the store, or a workload. Without --around, \
-      --from or --to, an invalid run is drawn around its first anomaly, and any other run from its beginning. The top \
-      of the picture counts what is not drawn.
+      --from or --to, an invalid run is drawn around its first anomaly, an aborted run up to its end, and any other \
+      run from its beginning. The top of the picture counts what is not drawn.
 
       The formats: svg, a picture; mermaid, a sequence diagram for Markdown (at most \
       \(MermaidDiagram.defaultLimit) messages by default, and Mermaid itself refuses more than \
@@ -38,7 +38,8 @@ struct DiagramCommand: ParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      Draw the causal past and future of these operations, by their indices in history.jsonl, separated by commas.
+      Draw the causal past and future of these operations, by their indices in history.jsonl, separated by commas. \
+      No limit cuts these operations or their own messages.
       """, valueName: "indices"), transform: FlagValue.indices)
   var around: [Int]?
 
@@ -138,11 +139,14 @@ struct DiagramCommand: ParsableCommand {
     }
     let isWhole = [around == nil, from == nil, to == nil, nodes == nil, self.types == nil].allSatisfy(\.self)
     let isNarrowed = around != nil || from != nil || to != nil || format == .perfetto
-    return DiagramFilter(
-      around: isNarrowed ? around ?? [] : run.anomalies.first ?? [],
-      from: from.map(Self.instant), to: to.map(Self.instant), nodes: nodes ?? [],
-      types: self.types ?? [],
-      limit: limit ?? (isWhole && format == .svg ? DiagramFilter.excerptLimit : format.defaultLimit))
+    var filter = (isNarrowed ? nil : run.proof) ?? DiagramFilter(around: around ?? [])
+    // Whoever chooses what to draw wants more than the proof.
+    filter.isNarrow = filter.isNarrow && isWhole && limit == nil
+    filter.keepsEnd = !isNarrowed && run.interruption != nil
+    (filter.from, filter.to) = (from.map(Self.instant), to.map(Self.instant))
+    (filter.nodes, filter.types) = (nodes ?? [], self.types ?? [])
+    filter.limit = limit ?? (isWhole && format == .svg ? DiagramFilter.excerptLimit : format.defaultLimit)
+    return filter
   }
 
   /// Throws for a name that the run does not have. `%` in the sentence stands for it.

@@ -42,5 +42,13 @@ extension Recording {
     let omission = run.network.journal.omission(nodes: run.options.nodes, operations: run.progress.invoked)
     notes = omission.map { [$0] } ?? []
     skippedFaults = run.options.skippedFaults
+    abortTime = run.abortTime
+  }
+}
+
+extension TestRun {
+  /// When a failure ended the run, on the history's clock; nil if none did.
+  var abortTime: Instant? {
+    if case .failed = phase { Instant.zero + (now - origin) } else { nil }
   }
 }

@@ -51,6 +51,7 @@ public struct RunFiles {
     // The start of operations on the nodes' clock is known only now.
     var facts = facts
     facts["origin"] = .integer(run.origin.nanoseconds)
+    facts["aborted"] = run.abortTime.map { .integer($0.nanoseconds) }
     let messageOmission = run.network.journal.omission(
       nodes: run.options.nodes, operations: run.progress.invoked)
     let notes = [messageOmission].compactMap { $0 } + records.stateOmissions(since: run.origin)

@@ -14,6 +14,8 @@ public struct StoredRun: Sendable {
   public let recording: Recording
   /// For each anomaly in the stored results, the entries of the history that show it.
   public let anomalies: [[Int]]
+  /// The proof of the first of them, as the run's `messages.svg` shows it; nil if there is none.
+  package let proof: DiagramFilter?
   /// The members of `options.json`, or else those options that Maelstrom's log names; empty if there is neither.
   public let options: JSONObject
   /// The workload that the options or the path name; nil if neither does.
@@ -55,9 +57,22 @@ public struct StoredRun: Sendable {
     interruption = Self.interruption(options, summary)
     network = results?["net"].flatMap(NetworkStatistics.init)
     anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []
+    proof = summary?.anomalies.first { !$0.operations.isEmpty }.map {
+      DiagramFilter(proof: $0.operations, messages: $0.messages)
+    }
     ownDirectory = options == nil ? nil : location.directory
     isMaelstroms = options == nil && (network != nil || log?.isMaelstroms == true)
 
+    var recording = try Self.recording(of: history, options, at: location, path)
+    recording.abortReason = interruption
+    self.recording = recording
+    self.warnings = warnings
+  }
+
+  /// Reads the messages, logs and states beside a history.
+  private static func recording(
+    of history: History, _ options: JSONValue?, at location: Location, _ path: String
+  ) throws(StoredRunError) -> Recording {
     let nodes = options?["nodes"]?.strings ?? location.nodes(in: history)
     let concurrency = options?["concurrency"]?.integer ?? history.concurrency
     guard concurrency > 0, options == nil || !nodes.isEmpty else {
@@ -67,9 +82,10 @@ public struct StoredRun: Sendable {
     let logs = nodes.map { node in location.directory.map { LogExcerpt.lines(of: node, in: $0) } ?? [] }
     var recording = Recording(
       nodes: nodes, concurrency: concurrency, history: history, messages: messages?.records ?? [], logs: logs,
-      marks: Self.origin(options).map { LogText.marks(of: logs, origin: $0) } ?? [])
+      marks: instant(options?["origin"]).map { LogText.marks(of: logs, origin: $0) } ?? [])
     recording.notes = options?["notes"]?.strings ?? []
-    recording.skippedFaults = Self.skippedFaults(options)
+    recording.abortTime = instant(options?["aborted"])
+    recording.skippedFaults = skippedFaults(options)
     if messages == nil { recording.notes.append(location.missingMessages) }
     if let line = messages?.cut {
       recording.notes.append("messages.jsonl is cut off at line \(line): later messages are not drawn.")
@@ -78,8 +94,7 @@ public struct StoredRun: Sendable {
       recording.states = file.states.records
       recording.notes += file.notes
     }
-    self.recording = recording
-    self.warnings = warnings
+    return recording
   }
 
   /// The workload that the options name, or else a component of the path: a store has a directory for each
@@ -104,9 +119,9 @@ public struct StoredRun: Sendable {
     return (try? SimulationPlan([PlanOption.withoutFaults.name: numbers]))?.options.skippedFaults ?? []
   }
 
-  /// The start of operations on the nodes' clock; nil if it is not known.
-  private static func origin(_ options: JSONValue?) -> Instant? {
-    guard case .integer(let nanoseconds)? = options?["origin"] else { return nil }
+  /// The instant that a number of nanoseconds names; nil for any other value.
+  private static func instant(_ value: JSONValue?) -> Instant? {
+    guard case .integer(let nanoseconds)? = value else { return nil }
     return try? Instant(recorded: nanoseconds)
   }
 }

@@ -133,7 +133,7 @@ private struct MarkedDiagram {
     let trace = Trace(recording)
     let filter = DiagramFilter(
       from: window.from, to: window.to, nodes: recording.nodes, limit: Comparison.limit)
-    drawing = DiagramDrawing(trace, DiagramSelection(trace, filter), focus: [])
+    drawing = DiagramDrawing(trace, DiagramSelection(trace, filter))
     markY = drawing.layout.y(at: mark)
   }
 
@@ -167,7 +167,7 @@ extension ComparisonPage {
     .panes{display:grid;grid-template-columns:repeat(2,minmax(0,1fr));gap:16px}figure{margin:0}\
     figcaption{font-weight:650}.pane{overflow:auto;border:1px solid;border-radius:8px;max-height:90vh}\
     .pane svg{display:block}.difference path{stroke-width:2;fill:none;stroke-dasharray:8 4}\
-    @media(max-width:700px){.panes{grid-template-columns:1fr}main{padding:16px}}
+    @media(max-width:700px){.panes{grid-template-columns:minmax(0,1fr)}main{padding:16px}}
 
     """
 

@@ -10,14 +10,14 @@ import EddyWire
 /// operations. Columns are written as ``NumberColumn``.
 struct EmbeddedRun {
   /// The maximum length of a value, a result or a log line, in bytes.
-  private static let textLimit = 120
+  static let textLimit = 120
   /// The maximum number of log lines.
   private static let markLimit = 4000
 
   private let report: Report
   private let trace: Trace
   private let window: EmbeddedWindow
-  private let stories: [Story]
+  private let stories: [EmbeddedStory]
   private let bodies: EmbeddedBodies
   /// The invocations embedded, by the position of their events; a completion belongs to its invocation.
   private var operations: [Int] = []
@@ -32,38 +32,43 @@ struct EmbeddedRun {
     self.report = report
     self.trace = trace
     let focus = Self.focus(report, trace)
-    window = EmbeddedWindow(trace, around: focus, limit: messageLimit)
+    stories = report.stories.map { EmbeddedStory(name: $0.name, $0.example, trace) }
+    let references = report.references
+    let messages =
+      stories.flatMap(\.selection.messages)
+      + references.messages.compactMap(trace.recording.index(ofMessage:))
+    let entries = stories.flatMap(\.selection.operations) + references.entries
+    let cited = Set(
+      messages.map { trace.sends[$0] } + entries.compactMap { trace.eventOfEntry[$0] }
+        + stories.flatMap(\.selection.marks))
+    window = EmbeddedWindow(trace, around: focus, cited: cited, limit: messageLimit)
     let middle = trace.events.isEmpty ? 0 : trace.sends.firstIndex { $0 >= focus } ?? trace.sends.count
-    stories = Self.stories(report, trace)
-    bodies = EmbeddedBodies(
-      report.recording, window.messages, around: middle, first: Set(stories.flatMap(\.selection.messages)))
-    for index in window.events { admit(trace.events[index]) }
-  }
-
-  /// The index of the event that matters most: the last one of the first anomaly's operations.
-  private static func focus(_ report: Report, _ trace: Trace) -> Int {
-    guard let entries = report.results?.anomalies.first(where: { !$0.operations.isEmpty })?.operations else {
-      return 0
-    }
-    let wanted = Set(entries)
-    return trace.events.lastIndex {
-      ($0.kind == .invoke || $0.kind == .complete) && wanted.contains($0.subject)
-    } ?? 0
-  }
-
-  private mutating func admit(_ event: Trace.Event) {
-    switch event.kind {
-    case .invoke, .complete:
-      let invocation = history.invocationIndex(of: event.subject)
-      guard operationOfEntry[invocation] == nil else { return }
+    bodies = EmbeddedBodies(report.recording, window.messages, around: middle, first: Set(messages))
+    for index in window.events where trace.events[index].kind.concernsOperation {
+      let invocation = history.invocationIndex(of: trace.events[index].subject)
+      guard operationOfEntry[invocation] == nil else { continue }
       operationOfEntry[invocation] = operations.count
       operations.append(invocation)
-    case .log:
-      guard marks.count < Self.markLimit else { return }
-      indexOfMark[event.subject] = marks.count
-      marks.append(event.subject)
-    default: break
     }
+    marks = chooseMarks(around: focus, cited: cited)
+    indexOfMark = Dictionary(uniqueKeysWithValues: zip(marks, 0...))
+  }
+
+  /// The index of the event that matters most: the end of the first wrong answer, or of a run that was aborted.
+  private static func focus(_ report: Report, _ trace: Trace) -> Int {
+    if let answer = report.stories.first.flatMap({ trace.events(ofOperation: $0.example.operations[0]) }) {
+      return answer.completion ?? answer.invocation
+    }
+    return trace.abort == nil ? 0 : max(0, trace.events.count - 1)
+  }
+
+  /// The log lines embedded, in order: those of stories, then those nearest to the focus, chatter last.
+  private func chooseMarks(around focus: Int, cited: Set<Int>) -> [Int] {
+    let ranked = window.events.filter { trace.events[$0].kind == .log }.map { index in
+      let rank = cited.contains(index) ? 0 : trace.chatter[trace.events[index].subject] ? 2 : 1
+      return (rank, abs(index - focus), index)
+    }
+    return ranked.sorted(by: <).prefix(Self.markLimit).map(\.2).sorted().map { trace.events[$0].subject }
   }
 
   /// The JSON text in UTF-8, which can stand in a `script` element: it has no `<`.
@@ -79,6 +84,15 @@ struct EmbeddedRun {
       }
       writer.field("messageCount", trace.recording.messages.count)
       writer.field("operationCount", history.invocationCount)
+      writer.field("markCount", trace.recording.marks.count)
+      if let abort = trace.abort {
+        writer.field("abort") {
+          $0.object {
+            $0.field("time", abort.time.microseconds)
+            $0.field("label", abort.label)
+          }
+        }
+      }
       writer.field("events") { $0.object { writeEvents(&$0) } }
       writer.field("messages") { $0.object { writeMessages(&$0) } }
       writer.field("bodies", bodies.texts)
@@ -95,7 +109,9 @@ struct EmbeddedRun {
       }
       writer.field("states") { $0.array { list in for state in states { write(state, &list) } } }
       writer.field("proof", (report.results?.anomalies ?? []).flatMap(\.examples).flatMap(\.operations))
-      writer.field("stories") { $0.array { list in for story in stories { write(story, &list) } } }
+      writer.field("stories") {
+        $0.array { list in for story in stories { story.write(indexOfMark, &list) } }
+      }
       writer.field("command", report.command)
     }
     let bytes = writer.bytes
@@ -120,6 +136,7 @@ extension EmbeddedRun {
       $0.field("role", role)
       $0.field("name", lane.name.cut(to: Self.textLimit))
       $0.field("node", lane.node.flatMap { report.recording.nodes.firstIndex(of: $0) } ?? -1)
+      if let thread = lane.thread { $0.field("thread", thread) }
     }
   }
 
@@ -195,14 +212,16 @@ extension EmbeddedRun {
     let completion = history.completion(of: invocation)
     writer.object {
       $0.field("entry", index)
-      $0.field("lane", trace.lane(of: invocation) ?? 0)
+      $0.field("lane", trace.lane(ofEntry: index) ?? 0)
       $0.field("f", invocation.function)
-      if let value = invocation.value { $0.field("value", value.description.cut(to: Self.textLimit)) }
+      if let value = invocation.value { $0.field("value", value.readable.cut(to: Self.textLimit)) }
+      if invocation.value?.steps != nil { $0.field("hasSteps", true) }
       guard let completion else { return }
       $0.field("end", completion.index)
       $0.field("outcome", completion.kind.rawValue)
+      if trace.style(ofOperation: index) == .legal { $0.field("isLegal", true) }
       if completion.kind == .ok, let result = completion.value, result != invocation.value {
-        $0.field("result", result.description.cut(to: Self.textLimit))
+        $0.field("result", result.readable.cut(to: Self.textLimit))
       }
       if let error = completion.error { $0.field("error", "\(error)".cut(to: Self.textLimit)) }
     }
@@ -214,6 +233,7 @@ extension EmbeddedRun {
       $0.field("lane", mark.node)
       $0.field("level", LogText(mark.text)?.level.rawValue ?? "info")
       $0.field("text", mark.text.cut(to: Self.textLimit))
+      if trace.chatter[index] { $0.field("isChatter", true) }
     }
   }
 
@@ -238,45 +258,6 @@ extension EmbeddedRun {
           }
         }
       }
-    }
-  }
-}
-
-// MARK: - Stories
-
-extension EmbeddedRun {
-  private struct Story {
-    var name: String
-    var example: Anomaly.Example
-    var selection: DiagramSelection
-  }
-
-  /// The maximum number of messages of a story that follows no value.
-  private static let storyLimit = 30
-
-  /// The story of each example of an anomaly: its operations, and the messages that carried its value or are nearest to
-  /// the operations.
-  private static func stories(_ report: Report, _ trace: Trace) -> [Story] {
-    report.stories.map { name, example in
-      let isNarrow = example.value != nil
-      var filter = DiagramFilter(
-        around: example.operations, messages: example.messages,
-        limit: isNarrow ? DiagramFilter.excerptLimit : storyLimit)
-      filter.isNarrow = isNarrow
-      return Story(name: name, example: example, selection: DiagramSelection(trace, filter))
-    }
-  }
-
-  private func write(_ story: Story, _ writer: inout JSONWriter) {
-    writer.object {
-      $0.field("name", story.name)
-      if let value = story.example.value { $0.field("value", value.description.cut(to: Self.textLimit)) }
-      $0.field("proof", story.example.operations)
-      // A story without a value is about these.
-      $0.field("causes", story.example.value == nil ? story.example.messages : [])
-      $0.field("operations", story.selection.operations)
-      $0.field("messages", story.selection.messages.map { trace.recording.messages[$0].id })
-      $0.field("marks", story.selection.marks.compactMap { indexOfMark[trace.events[$0].subject] })
     }
   }
 }

@@ -1,7 +1,8 @@
 import EddyHistory
 import EddyTiming
 
-/// The part of a run that its page embeds: all of it, or a stretch of time around the most important event.
+/// The part of a run that its page embeds: all of it, or a stretch of time around the most important event and
+/// whatever else the page speaks of.
 struct EmbeddedWindow {
   /// The maximum number of messages embedded: a browser draws and searches as many without delay.
   static let messageLimit = 100_000
@@ -17,11 +18,13 @@ struct EmbeddedWindow {
 
   /// - Parameters:
   ///   - focus: The index of the event that the stretch is to contain in its middle.
+  ///   - cited: The indices of events that are embedded wherever they are, each with the rest of its message or
+  ///     operation.
   ///   - limit: The maximum number of messages.
   ///   - operationLimit: The maximum number of operations.
   /// - Complexity: O(events).
   init(
-    _ trace: Trace, around focus: Int, limit: Int = Self.messageLimit,
+    _ trace: Trace, around focus: Int, cited: Set<Int> = [], limit: Int = Self.messageLimit,
     operationLimit: Int = Self.operationLimit
   ) {
     events = Array(trace.events.indices)
@@ -41,7 +44,8 @@ struct EmbeddedWindow {
     excerpt = trace.events[stretch.lowerBound].time...trace.events[stretch.upperBound - 1].time
     var isInside = Array(repeating: false, count: messages.count)
     var hasOperation = Array(repeating: false, count: history.count)
-    for event in trace.events[stretch] {
+    // Any order: they only set flags.
+    for event in trace.events[stretch] + cited.map({ trace.events[$0] }) {
       if event.kind.concernsMessage { isInside[event.subject] = true }
       if event.kind.concernsOperation { hasOperation[history.invocationIndex(of: event.subject)] = true }
     }
@@ -50,7 +54,8 @@ struct EmbeddedWindow {
       let event = trace.events[index]
       if event.kind.concernsMessage { return isInside[event.subject] }
       return event.kind.concernsOperation
-        ? hasOperation[history.invocationIndex(of: event.subject)] : stretch.contains(index)
+        ? hasOperation[history.invocationIndex(of: event.subject)]
+        : stretch.contains(index) || cited.contains(index)
     }
   }
 

@@ -91,7 +91,7 @@ private struct MermaidWriter {
   // MARK: Notes
 
   private mutating func add(operation: Operation) {
-    guard let lane = trace.lane(of: operation) else { return }
+    guard let lane = trace.lane(ofEntry: operation.index) else { return }
     let completion = trace.recording.history.completion(of: operation)
     let outcome = completion.map { "\($0.kind.rawValue) after \(($0.time - operation.time).short)" }
     note(

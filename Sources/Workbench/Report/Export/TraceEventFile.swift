@@ -140,7 +140,7 @@ private struct TraceEventWriter {
     let completion = trace.recording.history.completion(of: invocation)
     let end = completion?.time ?? max(invocation.time, selection.window.upperBound)
     return event(
-      "X", invocation.label(completion), "operation", on: trace.lane(of: invocation) ?? 0,
+      "X", invocation.label(completion), "operation", on: trace.lane(ofEntry: invocation.index) ?? 0,
       at: invocation.time,
       [
         "dur": microseconds(end - invocation.time),

@@ -28,6 +28,8 @@ public struct Report {
     _ recording: Recording, results: Results?, failure: String? = nil, notes: [String] = [],
     options: JSONObject, command: String
   ) {
+    var recording = recording
+    recording.abortReason = failure ?? recording.abortReason
     self.recording = recording
     self.results = results
     self.failure = failure
@@ -53,7 +55,7 @@ public struct Report {
       $0.element.picture("figure-\($0.offset + 1)")
     }
     let valuePictures = self.valuePictures
-    let diagram = LamportDiagram(trace, filter: filter(limit: DiagramFilter.excerptLimit))
+    let diagram = LamportDiagram(trace, filter: filter)
     let page = ReportPage(
       self, trace, diagram, valuePictures: valuePictures, operationPlots: operationPlots,
       messagePlots: messagePlots)
@@ -68,7 +70,10 @@ public struct Report {
 
   /// Pictures of the workload's values: the spread of each value of a set, the range of a counter.
   private var valuePictures: [Picture] {
-    let spread = ValueSpread(recording).map { MatrixDrawing($0.matrix).picture("values") }
+    let hasLosses = results?.summary.lostValues != nil
+    let spread = ValueSpread(recording, hasLosses: hasLosses).map {
+      MatrixDrawing($0.matrix).picture("values")
+    }
     return [spread, CounterPlot(recording.history)?.picture].compactMap { $0 }
   }
 
@@ -82,23 +87,37 @@ public struct Report {
     return Array(all.filter { !$0.1.operations.isEmpty }.prefix(Self.storyLimit))
   }
 
-  /// The entries of the history that the page is about, the most important one last.
-  private var focus: [Int] {
-    let proofs = stories.flatMap(\.example.operations)
-    if let first = stories.first?.example.operations.max() { return proofs + [first] }
-    let history = recording.history
-    return history.faults.isEmpty ? [] : history.entries { !$0.isClient }.prefix(1).map(\.index)
+  /// The entries of the history and the `id`s of the messages that the page's accounts link to.
+  var references: (entries: [Int], messages: [Int]) {
+    let anomalies = results?.anomalies ?? []
+    let examples = anomalies.flatMap(\.examples)
+    let targets = examples.flatMap { ReferenceText($0.text).parts.compactMap(\.target) }
+    func numbers(_ prefix: String) -> [Int] {
+      targets.compactMap { $0.hasPrefix(prefix) ? Int($0.dropFirst(prefix.count)) : nil }
+    }
+    return (examples.flatMap(\.operations) + numbers("#op-"), numbers("#m-"))
   }
 
-  /// The most relevant part of the run: the operations of the first anomaly with their causal past and
-  /// future; without an anomaly the time around the first fault; else the beginning.
-  func filter(limit: Int) -> DiagramFilter {
+  /// The entries of the history that the page is about, the most important one last.
+  private var focus: [Int] {
+    let history = recording.history
+    if let story = stories.first { return references.entries + [story.example.operations[0]] }
+    if recording.abortReason != nil { return references.entries + history.indices.suffix(1) }
+    let fault = history.faults.isEmpty ? [] : history.entries { !$0.isClient }.prefix(1).map(\.index)
+    return references.entries + (fault.isEmpty ? [0] : fault)
+  }
+
+  /// The most relevant part of the run: the proof of the first anomaly; the end of a run that was aborted; the time
+  /// around the first fault; else the beginning.
+  private var filter: DiagramFilter {
     if let story = stories.first {
-      return DiagramFilter(around: story.example.operations, messages: story.example.messages, limit: limit)
+      return DiagramFilter(proof: story.example.operations, messages: story.example.messages)
     }
-    if failure == nil, let fault = recording.history.faults.first {
-      return DiagramFilter(from: max(.zero, fault.start - .milliseconds(200)), limit: limit)
+    var filter = DiagramFilter(limit: DiagramFilter.excerptLimit)
+    filter.keepsEnd = recording.abortReason != nil
+    if !filter.keepsEnd, let fault = recording.history.faults.first {
+      filter.from = max(.zero, fault.start - .milliseconds(200))
     }
-    return DiagramFilter(limit: limit)
+    return filter
   }
 }

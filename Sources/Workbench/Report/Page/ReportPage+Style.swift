@@ -29,7 +29,10 @@ extension ReportPage {
     details{border-bottom:1px solid;padding:8px 0}summary{cursor:pointer}.note{font-size:14px;padding:6px 0}details pre{margin:8px 0}\
     section:not(:has(#walk)){content-visibility:auto;contain-intrinsic-size:auto 500px;margin-inline:-8px;padding-inline:8px}\
     @media(max-width:600px){main{padding:0 16px 56px}h1{font-size:27px}section{margin-top:38px}\
-    .options div{grid-template-columns:1fr;gap:0}header{padding-top:24px}.figures{grid-template-columns:1fr 1fr}}
+    .options div{grid-template-columns:1fr;gap:0}header{padding-top:24px}.figures{grid-template-columns:1fr 1fr}}\
+    @media print{main{max-width:none;padding:0}nav{display:none}.verdict{print-color-adjust:exact}section:not(:has(#walk)){content-visibility:visible}\
+    h2{break-after:avoid}figure,.scroll{overflow:visible}.plot,.anomaly .plot{max-width:100%;min-width:0;break-inside:avoid}\
+    pre,.entries td{white-space:pre-wrap}pre{overflow-wrap:anywhere}}
 
     """
 

@@ -1,7 +1,8 @@
 import EddyHistory
 import EddyVerdicts
 
-/// The walk through the run: a diagram that the page's script draws from embedded data, or without scripts a picture.
+/// The walk through the run: a diagram that the page's script draws from embedded data, or without scripts and on
+/// paper a picture.
 extension ReportPage {
   var hasMessages: Bool { !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty }
 
@@ -16,8 +17,8 @@ extension ReportPage {
           p.element("a", ["href": "messages.svg"], text: "messages.svg")
           p.text(":")
         }
-        noscript.element("figure", ["class": "diagram", "tabindex": "0"]) { $0.raw(diagram.element) }
       }
+      section.element("figure", ["class": "diagram", "tabindex": "0"]) { $0.raw(diagram.element) }
     }
   }
 
@@ -61,7 +62,8 @@ extension ReportPage {
     .state{content-visibility:auto;contain-intrinsic-size:auto 400px}.states td,.states th{font-size:13px;overflow-wrap:anywhere}.states th[scope=row]{font-weight:600}\
     .states td>div{font-family:\(Theme.mono);font-size:12px}.states .lacks{font-weight:600}\
     @media(max-width:860px){.split{grid-template-columns:minmax(0,1fr)}.diagram-canvas{height:60vh}}\
-    @media print{.toolbar,.scrub,.keys,.status{display:none}}
+    .shown{font-size:14px;margin-bottom:8px}.shown button{margin-left:10px}@media screen{#walk:not([hidden])~.diagram{display:none}}\
+    @media print{#walk{display:none}.diagram{max-height:none;overflow:visible;border:0}.diagram svg{max-width:100%;height:auto}}
 
     """
 
@@ -69,7 +71,7 @@ extension ReportPage {
     let plain = [
       ("paper", theme.paper), ("panel", theme.panel), ("ink", theme.ink), ("muted", theme.muted),
       ("line", theme.line), ("client", theme.client), ("ok", theme.ok), ("fail", theme.fail),
-      ("info", theme.info),
+      ("info", theme.info), ("legal", OutcomeStyle.legal.colour(in: theme)),
       ("open", theme.open), ("fault", theme.fault), ("focus", theme.focus),
     ]
     let kinds = theme.kinds.enumerated().map { ("kind\($0.offset)", $0.element) }

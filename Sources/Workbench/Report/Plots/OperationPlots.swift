@@ -12,10 +12,11 @@ struct OperationPlots {
     /// Its latency.
     var milliseconds: Double
     var function: Int
-    var outcome: Operation.Kind
+    var outcome: OutcomeStyle
   }
 
   private let history: History
+  private let legalAnswers: LegalAnswers
   private let functions: [String]
   /// By label of the history's entries: the index of its function.
   private let functionOfLabel: [Int]
@@ -25,13 +26,14 @@ struct OperationPlots {
   private let hasLatency: Bool
 
   /// The outcomes, in the order of drawing and stacking.
-  private static let outcomes: [Operation.Kind] = [.ok, .info, .fail]
+  private static let outcomes: [OutcomeStyle] = [.ok, .legal, .info, .fail]
   /// The approximate number of windows of a plot.
   private static let windows = 50.0
 
   /// - Complexity: O(length of the history), as for each plot. No plot keeps a record of every operation.
   init(_ history: History) {
     self.history = history
+    legalAnswers = LegalAnswers(history)
     let labels = history.entryLabels
     var (isCompleted, end) = (labels.map { _ in false }, Instant?.none)
     for index in history.indices {
@@ -46,22 +48,22 @@ struct OperationPlots {
     faults = history.faults
     duration = end?.inSeconds ?? 1
     var latencies: [Double] = []
-    Self.forEachPoint(history, functionOfLabel) { latencies.append($0.milliseconds) }
+    for span in history.spans {
+      if let end = span.end { latencies.append((end - span.start).milliseconds) }
+    }
     scale = .fitting(latencies)
     hasLatency = latencies.contains { $0 > 0 }
   }
 
-  private static func forEachPoint(_ history: History, _ functionOfLabel: [Int], _ body: (Point) -> Void) {
+  private func forEachPoint(_ body: (Point) -> Void) {
     for span in history.spans {
       guard let end = span.end else { continue }
       body(
         Point(
           seconds: span.start.inSeconds, milliseconds: (end - span.start).milliseconds,
-          function: functionOfLabel[span.label], outcome: span.outcome))
+          function: functionOfLabel[span.label], outcome: OutcomeStyle(span, legalAnswers)))
     }
   }
-
-  private func forEachPoint(_ body: (Point) -> Void) { Self.forEachPoint(history, functionOfLabel, body) }
 
   /// All plots; only the rate if all latencies are zero, as between clients and nodes in virtual time.
   var all: [Picture] { hasLatency ? [latencies, quantiles, rate] : [rate] }
@@ -87,10 +89,8 @@ extension OperationPlots {
       functions.indices.map {
         PlotFrame.Key(symbol: mark("key \(style($0))", .ok, "M0 0h0"), text: functions[$0])
       }
-      + [Operation.Kind.fail, .info].filter { kind in paths.contains { $0.key.outcome == kind } }.map {
-        kind in
-        PlotFrame.Key(
-          symbol: mark("neutral", kind, Self.shape(kind)), text: kind == .fail ? "failed" : "indeterminate")
+      + Self.outcomes.dropFirst().filter { kind in paths.contains { $0.key.outcome == kind } }.map {
+        PlotFrame.Key(symbol: mark("neutral", $0, Self.shape($0)), text: $0.name)
       }
     return frame.picture("latency-raw", keys: keys) { svg in
       for outcome in Self.outcomes {
@@ -105,7 +105,7 @@ extension OperationPlots {
 
   private struct MarkKind: Hashable {
     var function: Int
-    var outcome: Operation.Kind
+    var outcome: OutcomeStyle
   }
 
   /// The marks of each kind, at half pixels.
@@ -126,7 +126,7 @@ extension OperationPlots {
     return paths
   }
 
-  private func mark(_ style: String, _ outcome: Operation.Kind, _ path: String) -> String {
+  private func mark(_ style: String, _ outcome: OutcomeStyle, _ path: String) -> String {
     var svg = Markup()
     svg.element("g", ["class": "dot \(style)"]) {
       $0.path(outcome.rawValue, path)
@@ -134,10 +134,11 @@ extension OperationPlots {
     return svg.string
   }
 
-  /// The path of a symbol around the origin: a dot, a cross or a triangle.
-  private static func shape(_ outcome: Operation.Kind) -> String {
+  /// The path of a symbol around the origin: a dot, a dash, a cross or a triangle.
+  private static func shape(_ outcome: OutcomeStyle) -> String {
     switch outcome {
-    case .ok, .invoke: "M0 0h0"
+    case .ok, .open: "M0 0h0"
+    case .legal: "M0 0m-2.5 0h5"
     case .fail: "M0 0m-4 -4l8 8m0 -8l-8 8"
     case .info: "M0 0m0 -5l5 9h-10z"
     }
@@ -210,11 +211,10 @@ extension OperationPlots {
     let highest = counts.map { $0.reduce(0, +) }.max() ?? 0
     let frame = frame("Operations completed per second", "1/s", .linear(upTo: Double(highest) / window))
     let used = Self.outcomes.indices.filter { outcome in counts.contains { $0[outcome] > 0 } }
-    let names = ["ok", "indeterminate", "failed"]
     let keys = used.map { outcome in
       var symbol = Markup()
       symbol.box("area \(Self.outcomes[outcome].rawValue)", -8, -7, 16, 14, radius: 2)
-      return PlotFrame.Key(symbol: symbol.string, text: names[outcome])
+      return PlotFrame.Key(symbol: symbol.string, text: Self.outcomes[outcome].name)
     }
     return frame.picture("rate", keys: keys) { svg in
       for outcome in used {

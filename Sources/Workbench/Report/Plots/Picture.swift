@@ -42,7 +42,7 @@ struct Picture {
     .plot{font:12px \(Theme.sans)}.plot .title{font-size:15px;font-weight:600}\
     .plot .tick,.plot .unit{font-size:11px;font-variant-numeric:tabular-nums}.plot .grid{stroke-width:1}\
     .plot .dot path,.plot .line path{fill:none;stroke-linecap:round;stroke-linejoin:round}\
-    .plot .dot .ok{stroke-width:4;stroke-opacity:.65}.plot .key .ok{stroke-width:9;stroke-opacity:1}.plot .dot .fail,.plot .dot .info{stroke-width:1.6}\
+    .plot .dot .ok{stroke-width:4;stroke-opacity:.65}.plot .key .ok{stroke-width:9;stroke-opacity:1}.plot .dot .legal,.plot .dot .fail,.plot .dot .info{stroke-width:1.6}\
     .plot .line path{stroke-width:1.8}.plot .q1{stroke-dasharray:8 3}.plot .q2{stroke-dasharray:4 3}\
     .plot .q3{stroke-dasharray:1 4}.plot .value{font-size:11px;font-variant-numeric:tabular-nums}
 
@@ -56,8 +56,8 @@ struct Picture {
       .plot .lost{fill:\(theme.fail)}.plot .servers{fill:\(theme.kinds[0])}.plot .clients{fill:\(theme.client)}\
       .plot .empty{fill:\(theme.panel)}.plot .onfull{fill:\(theme.paper)}.plot .neutral path{stroke:\(theme.muted)}
       """
-    for (name, colour) in [("ok", theme.ok), ("fail", theme.fail), ("info", theme.info)] {
-      css += ".plot .area.\(name){fill:\(colour);fill-opacity:.75}"
+    for style in OutcomeStyle.allCases {
+      css += ".plot .area.\(style.rawValue){fill:\(style.colour(in: theme));fill-opacity:.75}"
     }
     for (number, colour) in theme.kinds.enumerated() { css += ".plot .f\(number) path{stroke:\(colour)}" }
     return css

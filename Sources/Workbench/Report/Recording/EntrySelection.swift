@@ -26,7 +26,9 @@ struct EntrySelection: RandomAccessCollection {
       chosen.formUnion(start..<start + count)
     }
     choose(around: focus.last ?? 0, Self.limit)
-    for entry in focus where history.indices.contains(entry) { choose(around: entry, Self.share) }
+    for entry in focus where history.indices.contains(entry) && !chosen.contains(entry) {
+      choose(around: entry, Self.share)
+    }
     // Any order: the result is sorted. An operation is drawn whole.
     let partners = chosen.compactMap { history.partner(of: $0) }
     indices = chosen.union(partners).sorted()

@@ -25,6 +25,11 @@ public struct LogText {
     event = words[4].split(separator: " ").prefix { !$0.contains("=") }.joined(separator: " ")
   }
 
+  /// The level that a line begins with; nil if it begins with none. O(1).
+  static func level(of text: String) -> Level? {
+    Level(rawValue: String(text.prefix(8).prefix { $0 != " " }))
+  }
+
   /// The exact value of a text such as `1234.567`.
   private static func nanoseconds(milliseconds text: Substring) -> Int? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)

@@ -1,6 +1,6 @@
 public import EddyHistory
 public import EddyNetwork
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 /// The data of a run that reports and diagrams show: nodes, history, messages and logs.
@@ -25,6 +25,10 @@ public struct Recording: Sendable {
   public var notes: [String] = []
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.
   package var skippedFaults: Set<Int> = []
+  /// When the run was aborted; nil if it was not, or if that is not known.
+  package var abortTime: Instant?
+  /// Why the run was aborted; nil if it was not.
+  package var abortReason: String?
 
   public init(
     nodes: [String], concurrency: Int, history: History, messages: [MessageRecord], logs: [[String]] = [],
@@ -42,6 +46,12 @@ public struct Recording: Sendable {
   /// The numbers by which `--without-faults` knows the faults of the history.
   var faultNumbers: [Int] {
     Array((0...).lazy.filter { !skippedFaults.contains($0) }.prefix(history.faults.count))
+  }
+
+  /// The index in ``messages`` of the message with this `id`; nil if the recording lacks it. O(log n).
+  func index(ofMessage id: Int) -> Int? {
+    let index = messages.partitioningIndex { $0.id >= id }
+    return index < messages.count && messages[index].id == id ? index : nil
   }
 
   /// Whether the recording has every message of the run: their numbers have no gap. It has none of a run of Maelstrom.

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 
 /// The events of a run on lanes, in an order that is consistent with happens-before.
 ///
@@ -9,7 +10,7 @@ import EddyTiming
 /// Distributed System", 1978). At one instant a lane receives before it sends, because a send usually is the
 /// response to a receipt, unless the order of the messages shows that the receipt came later.
 struct Trace {
-  /// A process with totally ordered events: a node, a client thread, a service, or all clients of setup.
+  /// A process with totally ordered events: a node, a client, a service, or all clients of setup.
   struct Lane {
     enum Role: Hashable { case node, client, setup, service }
 
@@ -17,6 +18,8 @@ struct Trace {
     var name: String
     /// The node itself, or the node of a client; nil for other roles.
     var node: String?
+    /// The thread that runs a client. A new client takes the place of one whose operation had an unknown outcome.
+    var thread: Int?
   }
 
   struct Event {
@@ -50,18 +53,19 @@ struct Trace {
   var eventOfEntry: [Int: Int] = [:]
   /// By message: the lanes of sender and receiver.
   var links: [(from: Int, to: Int)] = []
+  /// By index of an invocation in the history: the requests of its operation.
+  var requests = Groups()
+  private(set) var replies = ReplyIndex([], [])
+  /// By mark: whether it is one of so many plain log lines of its node that pictures leave them out.
+  private(set) var chatter: [Bool] = []
 
   let recording: Recording
+  private let legalAnswers: LegalAnswers
   private var laneOfName: [String: Int] = [:]
-  private var laneOfThread: [Int: Int] = [:]
+  /// By label of the history's entries: the lane of its client; nil if it names none.
+  private var laneOfLabel: [Int?] = []
   /// By lane and time: the greatest depth of a receipt so far.
   private var receiveDepth: [LaneTime: Int] = [:]
-
-  /// When a client sends or receives a message.
-  private struct MessageEvent {
-    var time: Instant
-    var depth: Int
-  }
 
   private struct LaneTime: Hashable {
     var lane: Int
@@ -74,8 +78,11 @@ struct Trace {
   init(_ recording: Recording, around focus: [Int]? = nil) {
     self.recording = recording
     entries = EntrySelection(recording.history, around: focus)
+    legalAnswers = LegalAnswers(recording.history)
     openLanes()
     placeMessages()
+    replies = ReplyIndex(recording.messages, links)
+    chatter = recording.chatter(links)
     placeOperations()
     placeLogs()
     order()
@@ -91,34 +98,46 @@ extension Trace {
       lanes.append(Lane(role: .node, name: name, node: name))
     }
     // A client has few labels but many operations.
-    var isKnown = recording.history.entryLabels.map { _ in false }
     let history = recording.history
+    laneOfLabel = history.entryLabels.map { _ in nil }
     for index in history.indices {
       let outline = history.outline(of: index)
-      guard outline.isClient, outline.kind == .invoke, !isKnown[outline.label] else { continue }
-      let operation = history[index]
-      isKnown[outline.label] = operation.client != nil
-      guard case .client(let process) = operation.process else { continue }
-      let thread = process % recording.concurrency
-      let name = operation.client ?? "process \(thread)"
-      let lane = laneOfThread[thread] ?? open(Lane(role: .client, name: name, node: operation.node))
-      laneOfThread[thread] = lane
+      guard outline.isClient, laneOfLabel[outline.label] == nil,
+        case .client(let process) = history.process(of: index)
+      else { continue }
+      let label = history.entryLabels[outline.label]
+      let name = label.client ?? Self.name(of: process)
+      let lane =
+        laneOfName[name]
+        ?? open(Lane(role: .client, name: name, node: label.node, thread: process % recording.concurrency))
       laneOfName[name] = lane
+      if label.client != nil { laneOfLabel[outline.label] = lane }
     }
   }
+
+  /// The name of a client that the history does not name.
+  private static func name(of process: Int) -> String { "process \(process)" }
 
   private mutating func open(_ lane: Lane) -> Int {
     lanes.append(lane)
     return lanes.count - 1
   }
 
-  private mutating func lane(of name: String) -> Int {
-    if let lane = laneOfName[name] { return lane }
+  private mutating func lane(of name: String, type: String) -> Int {
+    if let lane = laneOfName[name] {
+      // The client of a unit test sends `init` too.
+      guard lanes[lane].role == .client, type == "init" || type == "init_ok" else { return lane }
+      return self.lane(named: "setup", .setup)
+    }
     // Clients without operations, which send `init` and the workload's setup, share a lane.
     let isClient = name.utf8.first == UInt8(ascii: "c") && Int(name.dropFirst()) != nil
-    let key = isClient ? "setup" : name
-    let lane = laneOfName[key] ?? open(Lane(role: isClient ? .setup : .service, name: key))
-    laneOfName[key] = lane
+    let lane = isClient ? self.lane(named: "setup", .setup) : self.lane(named: name, .service)
+    laneOfName[name] = lane
+    return lane
+  }
+
+  private mutating func lane(named name: String, _ role: Lane.Role) -> Int {
+    let lane = laneOfName[name] ?? open(Lane(role: role, name: name))
     laneOfName[name] = lane
     return lane
   }
@@ -127,12 +146,11 @@ extension Trace {
   func isClient(_ lane: Int) -> Bool { lanes[lane].role == .client || lanes[lane].role == .setup }
 
   /// The lane of an entry of the history; nil for the nemesis.
-  func lane(of entry: Operation) -> Int? { lane(of: entry.process) }
-
-  /// The lane of a client; nil for the nemesis.
-  func lane(of process: Operation.Process) -> Int? {
-    guard case .client(let process) = process else { return nil }
-    return laneOfThread[process % recording.concurrency]
+  func lane(ofEntry index: Int) -> Int? {
+    let history = recording.history
+    guard case .client(let process) = history.process(of: index) else { return nil }
+    return laneOfLabel[history.outline(of: history.invocationIndex(of: index)).label]
+      ?? laneOfName[Self.name(of: process)]
   }
 }
 
@@ -142,7 +160,8 @@ extension Trace {
   private mutating func placeMessages() {
     events.reserveCapacity(recording.messages.count * 2 + entries.count)
     for (index, message) in recording.messages.enumerated() {
-      let (from, to) = (lane(of: message.source), lane(of: message.destination))
+      let from = lane(of: message.source, type: message.type)
+      let to = lane(of: message.destination, type: message.type)
       links.append((from, to))
       let depth = receiveDepth[LaneTime(lane: from, time: message.sent)].map { $0 + 1 } ?? 0
       events.append(Event(time: message.sent, depth: depth, kind: .send, lane: from, subject: index))
@@ -156,36 +175,6 @@ extension Trace {
         let depth = drop.time == message.sent ? depth + 1 : 0
         events.append(Event(time: drop.time, depth: depth, kind: .drop, lane: to, subject: index))
       }
-    }
-  }
-
-  /// Gives an invocation the depth of its request and a completion that of its reply, because several
-  /// operations may follow one another at one instant of virtual time.
-  private mutating func placeOperations() {
-    // By lane, in the order of time and depth.
-    var (sends, receipts) = (lanes.map { _ in [MessageEvent]() }, lanes.map { _ in [MessageEvent]() })
-    for event in events where lanes[event.lane].role == .client {
-      let place = MessageEvent(time: event.time, depth: event.depth)
-      if event.kind == .send { sends[event.lane].append(place) }
-      if event.kind == .receive { receipts[event.lane].append(place) }
-    }
-    for lane in lanes.indices {
-      sends[lane].sort { ($0.time, $0.depth) < ($1.time, $1.depth) }
-      receipts[lane].sort { ($0.time, $0.depth) < ($1.time, $1.depth) }
-    }
-    var last: [Int: (time: Instant, depth: Int)] = [:]
-    for index in entries {
-      let entry = recording.history.outline(of: index)
-      guard entry.isClient, let lane = lane(of: recording.history.process(of: index)) else { continue }
-      let reached = last[lane].flatMap { $0.time == entry.time ? $0.depth : nil } ?? 0
-      let beside = entry.kind == .invoke ? sends[lane] : receipts[lane]
-      let next = beside.partitioningIndex { ($0.time, $0.depth) >= (entry.time, reached) }
-      let depth = next < beside.count && beside[next].time == entry.time ? beside[next].depth : reached
-      last[lane] = (entry.time, depth)
-      events.append(
-        Event(
-          time: entry.time, depth: depth, kind: entry.kind == .invoke ? .invoke : .complete, lane: lane,
-          subject: index))
     }
   }
 
@@ -279,6 +268,26 @@ extension Trace {
     let client = events[operation.lowerBound].lane
     return events[operation].lastIndex { $0.lane == client && $0.kind == .receive }
       .map { sends[events[$0].subject] }
+  }
+
+  /// The events of the operation that has an entry of the history; nil if the trace has no such operation.
+  func events(ofOperation entry: Int) -> (invocation: Int, completion: Int?)? {
+    let history = recording.history
+    guard history.indices.contains(entry) else { return nil }
+    let invocation = history.invocationIndex(of: entry)
+    return eventOfEntry[invocation].map { ($0, history.partner(of: invocation).flatMap { eventOfEntry[$0] }) }
+  }
+
+  /// How pictures show the operation with this invocation.
+  func style(ofOperation invocation: Int) -> OutcomeStyle {
+    OutcomeStyle(recording.history.span(at: invocation), legalAnswers)
+  }
+
+  /// When the run was aborted, and a few words on why; nil if it was not.
+  var abort: (time: Instant, label: String)? {
+    guard let reason = recording.abortReason else { return nil }
+    let time = [recording.abortTime, events.last?.time].compactMap(\.self).max() ?? .zero
+    return (time, "aborted: " + String(reason.prefix { $0 != "\n" }).shortened(to: 90))
   }
 
   /// The events of a message: its sending, then the arrivals and losses of its copies.

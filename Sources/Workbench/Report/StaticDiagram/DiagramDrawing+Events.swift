@@ -4,14 +4,20 @@ import EddyTiming
 import EddyWire
 
 extension DiagramDrawing {
-  /// Draws arrows, boxes and marks, then labels where they do not overlap, those of operations first.
+  /// Draws arrows, boxes and marks, then labels where they do not overlap, those of operations first, and of
+  /// these the wrong answer's.
   func drawEvents(_ svg: inout Markup) {
     var labels = LabelPlacer()
     for message in selection.messages { drawMessage(message, &svg) }
     for operation in selection.operations { drawOperation(operation, &svg) }
     for mark in selection.marks { drawMark(mark, &svg) }
     repeatNames(&svg, &labels)
-    for operation in selection.operations { labelOperation(operation, &svg, &labels) }
+    func rank(_ index: Int) -> Int {
+      index == selection.wrongAnswer ? 0 : selection.cited.contains(index) ? 1 : 2
+    }
+    for operation in selection.operations.sorted(by: { (rank($0), $0) < (rank($1), $1) }) {
+      labelOperation(operation, &svg, &labels)
+    }
     for mark in selection.marks { labelMark(mark, &svg, &labels) }
     labelMessages(&svg, &labels)
   }
@@ -135,7 +141,7 @@ extension DiagramDrawing {
 extension DiagramDrawing {
   /// The box of an operation, from its invocation to its completion, clipped to the picture.
   private func box(_ invocation: Operation) -> LabelPlacer.Box? {
-    guard let lane = trace.lane(of: invocation), let x = layout.laneX[lane] else { return nil }
+    guard let lane = trace.lane(ofEntry: invocation.index), let x = layout.laneX[lane] else { return nil }
     let completion = trace.recording.history.completion(of: invocation)
     let start = y(of: invocation) ?? layout.top - 14
     let end = completion.map { y(of: $0) ?? layout.bottom + 14 } ?? layout.bottom + 14
@@ -144,18 +150,14 @@ extension DiagramDrawing {
 
   private func y(of entry: Operation) -> Double? { layout.y(ofEntry: entry.index) }
 
-  private func isFocused(_ invocation: Operation) -> Bool {
-    let completion = trace.recording.history.completion(of: invocation)
-    return focus.contains(invocation.index) || completion.map { focus.contains($0.index) } == true
-  }
-
   private func drawOperation(_ index: Int, _ svg: inout Markup) {
     let history = trace.recording.history
     let invocation = history[index]
     guard let box = box(invocation) else { return }
     let completion = history.completion(of: invocation)
-    let outcome = completion?.kind.rawValue ?? "open"
-    svg.element("g", ["class": "op \(outcome)\(isFocused(invocation) ? " focus" : "")"]) { svg in
+    let emphasis =
+      index == selection.wrongAnswer ? " focus wrong" : selection.cited.contains(index) ? " focus" : ""
+    svg.element("g", ["class": "op \(trace.style(ofOperation: index).rawValue)\(emphasis)"]) { svg in
       svg.element("title", text: invocation.tooltip(completion))
       svg.box("", box.x, box.y, box.width, box.height, radius: 3)
     }
@@ -165,13 +167,27 @@ extension DiagramDrawing {
     let invocation = trace.recording.history[index]
     guard let box = box(invocation) else { return }
     let completion = trace.recording.history.completion(of: invocation)
-    let isFocused = isFocused(invocation)
-    let limit = isFocused ? 40 : max(14, Int((layout.spacing * 1.5 - 12) / 5.7))
-    let text = ((isFocused ? "#\(index) " : "") + invocation.label(completion)).shortened(to: limit)
-    let width = textWidth(text, size: 10)
-    for y in [box.y + 10, box.y + box.height / 2 + 4, box.y + box.height] {
-      guard labels.reserve(.init(x: box.x - 4 - width, y: y - 9, width: width, height: 11)) else { continue }
-      svg.label(isFocused ? "where b" : "where", box.x - 4, y, text, anchor: .end)
+    let isCited = selection.cited.contains(index)
+    let isWrong = index == selection.wrongAnswer
+    let label = invocation.label(completion)
+    var lines = [label.shortened(to: max(14, Int((layout.spacing * 1.5 - 12) / 5.7)))]
+    if isCited {
+      let text = "#\(index)\(completion.map { "–\($0.index)" } ?? "") \(label)"
+      lines = wrap(text, width: DiagramLayout.citedLabelWidth, size: 10).map { $0.shortened(to: 36) }
+    }
+    if isWrong { lines.insert(trace.recording.history.blame(ofOperation: index), at: 0) }
+    let (width, height) = (lines.map { textWidth($0, size: 10) }.max() ?? 0, 11 * Double(lines.count))
+    let places = [box.y + 10, box.y + box.height / 2 + 4, box.y + box.height]
+    // An operation of a proof is named even if there is no room beside it.
+    let further = isCited ? (1...8).map { box.y + box.height + 11 * Double($0) } : []
+    for y in places + further {
+      guard labels.reserve(.init(x: box.x - 4 - width, y: y - 9, width: width, height: height)) else {
+        continue
+      }
+      for (number, line) in lines.enumerated() {
+        let style = isWrong ? "where b wrong" : isCited ? "where b" : "where"
+        svg.label(style, box.x - 4, y + 11 * Double(number), line, anchor: .end)
+      }
       return
     }
   }

@@ -1,28 +1,29 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 
 /// Draws a selection of a trace as SVG.
 struct DiagramDrawing {
   let trace: Trace
   let selection: DiagramSelection
   let layout: DiagramLayout
-  /// Indices of entries of the history whose operations are emphasized.
-  let focus: Set<Int>
   let legend: DiagramLegend
   private let faults: [FaultInterval]
+  /// By fault: the column of its bar.
+  private let columns: [Int]
   private let width: Double
 
   private static let faultColumn = 18.0
   private static let padding = 16.0
 
-  init(_ trace: Trace, _ selection: DiagramSelection, focus: Set<Int>) {
+  init(_ trace: Trace, _ selection: DiagramSelection) {
     self.trace = trace
     self.selection = selection
-    self.focus = focus
     faults = trace.recording.history.faults.filter { $0.overlaps(selection.window) }
-    let boundaries = faults.flatMap { [$0.start] + ($0.end.map { [$0] } ?? []) }
+    columns = Self.columns(of: faults)
+    let boundaries = (faults.flatMap { [$0.start, $0.end] } + [trace.abort?.time]).compactMap(\.self)
       .filter { selection.window.contains($0) }
-    let left = DiagramLayout.axisWidth + Double(Set(faults.map(\.fault)).count) * Self.faultColumn
+    let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
     let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
     width = max(draft.width, 760)
@@ -43,8 +44,10 @@ struct DiagramDrawing {
     drawAxis(&content)
     drawLanes(&content)
     drawEvents(&content)
+    drawAbort(&content)
     return DiagramPicture(
-      title: "Lamport diagram: \(legend.title)", width: width, height: layout.bottom + 44,
+      title: "Lamport diagram: \(legend.title)", width: width,
+      height: layout.bottom + (selection.showsAbort ? 56 : 44),
       content: content.string)
   }
 }
@@ -52,18 +55,40 @@ struct DiagramDrawing {
 // MARK: - Faults
 
 extension DiagramDrawing {
+  /// Gives each kind of fault a column, and more if several of the kind are in force at once.
+  private static func columns(of faults: [FaultInterval]) -> [Int] {
+    var (columns, count) = (faults.map { _ in 0 }, 0)
+    for kind in Fault.allCases {
+      var ends: [Instant] = []
+      for (index, fault) in faults.enumerated() where fault.fault == kind {
+        let column = ends.firstIndex { $0 <= fault.start } ?? ends.count
+        if column == ends.count { ends.append(fault.start) }
+        ends[column] = fault.end ?? Instant(nanoseconds: .max)
+        columns[index] = count + column
+      }
+      count += ends.count
+    }
+    return columns
+  }
+
   private func drawFaults(_ svg: inout Markup) {
     guard !faults.isEmpty else { return }
-    let columns = Fault.allCases.filter { fault in faults.contains { $0.fault == fault } }
     svg.element("g", ["class": "faults"]) { svg in
-      for interval in faults {
+      for (interval, column) in zip(faults, columns) {
         let top = max(layout.top, layout.y(at: interval.start)) - 6
         let bottom = (interval.end.map { layout.y(at: $0) } ?? layout.bottom) + 6
-        let column = Double(columns.firstIndex(of: interval.fault) ?? 0)
-        drawBar(interval, x: DiagramLayout.axisWidth + column * Self.faultColumn, top, bottom, &svg)
+        drawBar(interval, x: DiagramLayout.axisWidth + Double(column) * Self.faultColumn, top, bottom, &svg)
         drawLanes(under: interval, top, bottom, &svg)
       }
     }
+  }
+
+  /// Ends the lanes with a line that says why the run was aborted.
+  private func drawAbort(_ svg: inout Markup) {
+    guard selection.showsAbort, let abort = trace.abort else { return }
+    let y = layout.bottom + 20
+    svg.path("abort", "M76 \(px: y)H\(px: width - 12)")
+    svg.label("wrong b", 76, y + 16, "\(abort.time.seconds), \(abort.label)")
   }
 
   /// Draws a bar with the fault's name beside the time axis, and a faint tint over all lanes.
@@ -125,11 +150,12 @@ extension DiagramDrawing {
     }
   }
 
-  /// A time on the axis, with more decimals for a shorter picture.
+  /// A time on the axis, with more decimals for a shorter picture. It is truncated, as in accounts.
   private func tick(_ time: Instant) -> String {
     let window = selection.window.upperBound - selection.window.lowerBound
-    let decimals = window >= .seconds(1) ? 3 : window >= .milliseconds(50) ? 4 : 6
-    return "\(time.inSeconds.fixed(decimals)) s"
+    let (decimals, unit) =
+      window >= .seconds(1) ? (3, 1_000_000) : window >= .milliseconds(50) ? (4, 100_000) : (6, 1000)
+    return "\(Instant(nanoseconds: time.nanoseconds / unit * unit).inSeconds.fixed(decimals)) s"
   }
 
   /// The distance after which the names of the lanes are repeated, in pixels, so that they stay visible.

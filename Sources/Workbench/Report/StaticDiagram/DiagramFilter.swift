@@ -10,8 +10,13 @@ public struct DiagramFilter: Sendable, Hashable {
   /// The `id`s of messages that matter beside these operations.
   public var messages: [Int]
   /// Whether of the messages only ``messages`` and those of the operations in ``around`` are shown, without what came
-  /// before and after.
+  /// before and after. Those of an operation are its requests, what nodes and services sent for it while it ran, and the
+  /// replies.
   public var isNarrow = false
+  /// Whether ``around`` proves an anomaly: its first operation is marked as the wrong answer.
+  package var isProof = false
+  /// Whether the limit keeps the last messages instead of the first.
+  package var keepsEnd = false
   /// The earliest time shown; nil for no restriction.
   public var from: Instant?
   /// The latest time shown; nil for no restriction.
@@ -20,8 +25,8 @@ public struct DiagramFilter: Sendable, Hashable {
   public var nodes: [String]
   /// Only messages of these types. Empty: no restriction.
   public var types: [String]
-  /// The maximum number of messages. With ``around``, those nearest to the operations and ``messages``
-  /// are shown, else the first.
+  /// The maximum number of messages: the first, or with ``around`` those nearest to the operations. The operations
+  /// themselves, their own messages and ``messages`` are shown even if they are more.
   public var limit: Int
 
   /// The default limit: more messages are neither readable nor fast in a browser.
@@ -42,5 +47,13 @@ public struct DiagramFilter: Sendable, Hashable {
     self.nodes = nodes
     self.types = types
     self.limit = limit
+  }
+}
+
+extension DiagramFilter {
+  /// The proof of an anomaly and nothing else: operations, the wrong answer first, and the `id`s of further messages.
+  package init(proof operations: [Int], messages: [Int]) {
+    self.init(around: operations, messages: messages, limit: Self.excerptLimit)
+    (isNarrow, isProof) = (true, true)
   }
 }

@@ -38,13 +38,16 @@ struct DiagramLayout {
   /// messages.
   private let rowHeight: Double
   private static let laneGap = 8.0
+  /// The room for the label of an operation that the picture is about.
+  static let citedLabelWidth = 200.0
 
   init(_ trace: Trace, _ selection: DiagramSelection, boundaries: [Instant], left: Double, top: Double) {
     self.top = top
     bottom = top
     rowHeight = selection.messages.count > 200 ? 10 : 16
     spacing = min(130, max(50, 1040 / Double(max(1, selection.lanes.count))))
-    placeLanes(trace, selection.lanes, left: left)
+    placeLanes(
+      trace, selection.lanes, left: left, labelWidth: selection.cited.isEmpty ? 0 : Self.citedLabelWidth + 24)
     placeRows(trace, Self.drawnEvents(trace, selection), boundaries)
   }
 
@@ -63,9 +66,9 @@ struct DiagramLayout {
 
   /// Places the lanes. A client is close to its node, on the left of it, with room for the labels of its
   /// operations on its left.
-  private mutating func placeLanes(_ trace: Trace, _ lanes: [Int], left: Double) {
+  private mutating func placeLanes(_ trace: Trace, _ lanes: [Int], left: Double, labelWidth: Double) {
     let isClientFirst = lanes.first.map { trace.lanes[$0].role == .client } ?? false
-    var x = left + (isClientFirst ? max(Self.margin, spacing * 1.5) : Self.margin)
+    var x = left + (isClientFirst ? max(Self.margin, spacing * 1.5, labelWidth) : Self.margin)
     for (index, lane) in lanes.enumerated() {
       if index > 0 {
         let isTogether =
@@ -123,10 +126,7 @@ struct DiagramLayout {
         }
       }
       let gap = advance(time, depth)
-      let end = drawn[start...].firstIndex {
-        trace.events[$0].time != time || trace.events[$0].depth != depth
-      }
-      let row = drawn[start..<(end ?? drawn.endIndex)]
+      let row = Self.row(of: drawn[start...], trace)
       for index in row { y = max(y, minimumY(index, trace, lastOnLane)) }
       for index in row {
         eventY[index] = y
@@ -141,6 +141,19 @@ struct DiagramLayout {
       if let gap = advance(boundary, 0) { rows.append(Row(time: boundary, y: y, gap: gap)) }
     }
     bottom = y
+  }
+
+  /// The first events, which share a position: those of one instant and depth, up to an invocation on a lane on which
+  /// another operation has just ended. Else its request would touch both boxes.
+  private static func row(of drawn: ArraySlice<Int>, _ trace: Trace) -> ArraySlice<Int> {
+    let first = trace.events[drawn[drawn.startIndex]]
+    var completed: Set<Int> = []
+    return drawn.prefix { index in
+      let event = trace.events[index]
+      if event.kind == .complete { completed.insert(event.lane) }
+      return (event.time, event.depth) == (first.time, first.depth)
+        && !(event.kind == .invoke && completed.contains(event.lane))
+    }
   }
 
   /// The highest position that an event may have: below the previous event on its lane and below the send of

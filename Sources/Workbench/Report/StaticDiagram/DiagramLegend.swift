@@ -43,14 +43,18 @@ struct DiagramLegend {
     self.width = width
     let messages = selection.messages.map { trace.recording.messages[$0] }
     let (from, to) = (selection.window.lowerBound.clock, selection.window.upperBound.clock)
+    func part(_ count: Int, of all: Int, _ noun: String) -> String {
+      (count < all ? "\(count.grouped) of " : "") + all.counted(noun)
+    }
     title =
-      "\(selection.messages.count.counted("message")) and \(selection.operations.count.counted("operation")) "
-      + "between \(from) and \(to)"
+      "\(part(messages.count, of: trace.recording.messages.count, "message")) and "
+      + "\(part(selection.operations.count, of: trace.recording.history.invocationCount, "operation")) shown, "
+      + "\(from) to \(to)"
     let types = Self.types(trace, selection)
     classOfType = types.classOfType
     let notShown = selection.omissions.map(\.description).joined(separator: "; ")
     let sentences = trace.recording.notes + (notShown.isEmpty ? [] : ["Not shown: \(notShown)."])
-    lines = sentences.isEmpty ? [] : Self.wrap(sentences.joined(separator: " "), width)
+    lines = sentences.isEmpty ? [] : wrap(sentences.joined(separator: " "), width: width, size: Self.textSize)
     for (type, count) in types.counts {
       items.append(Item(symbol: .message(classOfType[type] ?? "tc"), text: "\(type) (\(count.grouped))"))
     }
@@ -98,14 +102,10 @@ struct DiagramLegend {
   }
 
   private mutating func addOperations(_ trace: Trace, _ selection: DiagramSelection) {
-    let history = trace.recording.history
-    let outcomes = selection.operations.map { history.completion(of: history[$0])?.kind }
-    let names: [(Operation.Kind?, String, String)] = [
-      (.ok, "ok", "operation: ok"), (.fail, "fail", "failed"), (.info, "info", "indeterminate"),
-      (nil, "open", "never completed"),
-    ]
-    for (outcome, style, name) in names where outcomes.contains(outcome) {
-      items.append(Item(symbol: .operation(style), text: name))
+    let styles = Set(selection.operations.map(trace.style))
+    for style in OutcomeStyle.allCases where styles.contains(style) {
+      items.append(
+        Item(symbol: .operation(style.rawValue), text: style == .ok ? "operation: ok" : style.name))
     }
   }
 
@@ -114,18 +114,6 @@ struct DiagramLegend {
     for entry in entries.sorted(by: { ($0.tint, $0.text) < ($1.tint, $1.text) }) {
       items.append(Item(symbol: .fault(entry.tint.style), text: entry.text))
     }
-  }
-
-  private static func wrap(_ text: String, _ width: Double) -> [String] {
-    var lines: [String] = []
-    for word in text.split(separator: " ") {
-      if let last = lines.last, textWidth("\(last) \(word)", size: textSize) <= width {
-        lines[lines.count - 1] += " \(word)"
-      } else {
-        lines.append(String(word))
-      }
-    }
-    return lines
   }
 
   private mutating func flow() {

@@ -17,46 +17,75 @@ struct DiagramSelection {
   private(set) var window: ClosedRange<Instant> = .zero ... .zero
   private(set) var omissions: [LamportDiagram.Omission] = []
 
+  /// The indices in the history of the invocations of the operations that the filter is around.
+  let cited: Set<Int>
+  /// That of the wrong answer; nil if the operations prove nothing.
+  let wrongAnswer: Int?
+
   /// Whether the limit ends the picture before the end that the filter demands.
   private var isCut = false
+  /// The indices of the messages that no limit cuts.
+  private var essential: Set<Int> = []
   private let trace: Trace
   private let filter: DiagramFilter
 
-  init(_ trace: Trace, _ filter: DiagramFilter) {
+  /// - Parameter thinsLogs: Whether the lines of talkative nodes are left out if they would hide the messages.
+  init(_ trace: Trace, _ filter: DiagramFilter, thinsLogs: Bool = false) {
     self.trace = trace
     self.filter = filter
-    let candidates = matchingMessages()
-    let matter = Set(filter.messages)
-    let cone =
-      filter.around.isEmpty
-      ? nil
-      : CausalCone(
-        trace, around: filter.around,
-        messages: trace.recording.messages.indices.filter { matter.contains(trace.recording.messages[$0].id) }
-      )
-    messages = cone.map { nearest(candidates, in: $0) } ?? first(candidates)
+    let invocations = filter.around.compactMap { trace.events(ofOperation: $0) }
+      .map { trace.events[$0.invocation].subject }
+    cited = Set(invocations)
+    wrongAnswer = filter.isProof ? invocations.first : nil
+    var cone: CausalCone?
+    if filter.around.isEmpty {
+      messages = withinLimit(matchingMessages(named: []))
+    } else {
+      let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
+      essential = Self.messages(of: invocations.uniqued(), and: named, trace)
+      cone = filter.isNarrow ? nil : CausalCone(trace, around: filter.around, messages: named)
+      messages = nearest(matchingMessages(named: Set(named)), in: cone)
+    }
     window = findWindow()
-    operations = findOperations(cone)
-    marks = findMarks(cone)
+    operations = findOperations()
+    marks = findMarks(cone, thinsLogs: thinsLogs)
     lanes = findLanes()
   }
+
+  /// Whether the picture reaches the instant at which the run was aborted.
+  var showsAbort: Bool { trace.abort.map { window.contains($0.time) } ?? false }
 }
 
 // MARK: - Messages
 
 extension DiagramSelection {
-  /// The messages that match the times, nodes and types of the filter.
-  private mutating func matchingMessages() -> [Int] {
+  /// The messages of some operations, and some others. One of these alone tells little, so each comes with its request
+  /// or its replies, and with the call whose answer it was sent upon, such as the read before a write.
+  private static func messages(of operations: [Int], and named: [Int], _ trace: Trace) -> Set<Int> {
+    let answers = named.compactMap { trace.receipts(leadingTo: $0).first }.map { trace.events[$0].subject }
+      .filter { !trace.isClient(trace.links[$0].to) && trace.replies.request(of: $0) != nil }
+    var all = Set(named + answers + (named + answers).compactMap(trace.replies.request))
+    all.formUnion(named.flatMap(trace.replies.replies))
+    for operation in operations {
+      all.formUnion(OperationMessages(ofEntry: operation, in: trace)?.indices ?? [])
+    }
+    return all
+  }
+
+  /// The messages that match the times, nodes and types of the filter. Those that it names may be of setup or routine.
+  private mutating func matchingMessages(named: Set<Int>) -> [Int] {
     var (kept, outside, elsewhere, otherType, routine) = ([Int](), 0, 0, 0, 0)
     for index in trace.recording.messages.indices {
       let message = trace.recording.messages[index]
-      if message.end < earliest || message.sent > latest || isSetup(index) {
+      let isEarly =
+        (message.end < earliest || isSetup(index)) && (filter.from != nil || !named.contains(index))
+      if isEarly || message.sent > latest {
         outside += 1
       } else if !admits(trace.links[index].from) || !admits(trace.links[index].to) {
         elsewhere += 1
       } else if !filter.types.isEmpty, !filter.types.contains(message.type) {
         otherType += 1
-      } else if filter.types.isEmpty, Self.isRoutine(message.type) {
+      } else if filter.types.isEmpty, Self.isRoutine(message.type), !named.contains(index) {
         routine += 1
       } else {
         kept.append(index)
@@ -96,38 +125,38 @@ extension DiagramSelection {
     return filter.nodes.contains(node)
   }
 
-  /// The first messages, up to the limit.
-  private mutating func first(_ candidates: [Int]) -> [Int] {
-    let kept = Array(candidates.prefix(filter.limit))
-    let rest = candidates.count - kept.count
-    if let next = candidates.dropFirst(kept.count).first {
-      isCut = true
-      omit(
-        rest, .message,
-        "sent from \(trace.recording.messages[next].sent.clock) on, \(limitReason)"
-      )
+  /// The first or the last messages, up to the limit.
+  private mutating func withinLimit(_ candidates: [Int]) -> [Int] {
+    let rest = candidates.count - filter.limit
+    guard rest > 0 else { return candidates }
+    let messages = trace.recording.messages
+    if filter.keepsEnd {
+      omit(rest, .message, "sent until \(messages[candidates[rest - 1]].sent.clock), \(limitReason)")
+      return Array(candidates[rest...])
     }
-    return kept
+    isCut = true
+    omit(rest, .message, "sent from \(messages[candidates[filter.limit]].sent.clock) on, \(limitReason)")
+    return Array(candidates[..<filter.limit])
   }
 
-  /// The messages of the causal past and future that are nearest to what matters, up to the limit.
-  private mutating func nearest(_ candidates: [Int], in cone: CausalCone) -> [Int] {
-    let all = candidates.filter { cone.hasInPast($0, trace) || cone.hasInFuture($0, trace) }
+  /// The essential messages, and up to the limit those of the causal past and future that are nearest to them.
+  private mutating func nearest(_ candidates: [Int], in cone: CausalCone?) -> [Int] {
+    let (own, others) = (candidates.filter(essential.contains), candidates.filter { !essential.contains($0) })
+    guard let cone else {
+      omit(others.count, .message, "that the anomaly is not about")
+      return own
+    }
+    let related = others.filter { cone.hasInPast($0, trace) || cone.hasInFuture($0, trace) }
     omit(
-      candidates.count - all.count, .message,
+      others.count - related.count, .message,
       "in neither the causal past nor the causal future of the chosen operations"
     )
-    guard filter.isNarrow || all.count > filter.limit else { return all }
-    let byDistance = all.map { (distance: cone.distance(of: $0, trace), message: $0) }
-      .sorted { ($0.distance, $0.message) < ($1.distance, $1.message) }
-    if filter.isNarrow {
-      let kept = byDistance.prefix { $0.distance == 0 }.prefix(filter.limit)
-      omit(all.count - kept.count, .message, "that the anomaly is not about")
-      return kept.map(\.message).sorted()
-    }
-    omit(
-      all.count - filter.limit, .message, "further away in the causal past or future, \(limitReason)")
-    return byDistance.prefix(filter.limit).map(\.message).sorted()
+    let room = max(0, filter.limit - own.count)
+    let reason =
+      own.count > filter.limit ? "because the chosen operations alone exceed the limit" : limitReason
+    omit(related.count - room, .message, "further away in the causal past or future, \(reason)")
+    let byDistance = related.map { (cone.distance(of: $0, trace), $0) }.sorted(by: <)
+    return (own + byDistance.prefix(room).map(\.1)).sorted()
   }
 
   private var limitReason: String { "because at most \(filter.limit.grouped) are drawn" }
@@ -146,62 +175,85 @@ extension DiagramSelection {
       let message = trace.recording.messages[index]
       times += [message.sent] + message.received + message.dropped.map(\.time)
     }
-    for index in filter.around where trace.recording.history.indices.contains(index) {
-      times.append(trace.recording.history[index].time)
+    // Any order: only the extremes count.
+    for invocation in cited {
+      let span = trace.recording.history.span(at: invocation)
+      times += [span.start, span.end ?? span.start]
     }
-    let whole = messages.isEmpty ? trace.events.map(\.time).filter { $0 >= earliest && $0 <= latest } : times
-    let start = filter.from ?? whole.min() ?? .zero
-    let end = (isCut ? nil : filter.to) ?? whole.max() ?? start
+    if times.isEmpty { times = trace.events.map(\.time).filter { $0 >= earliest && $0 <= latest } }
+    if let abort = trace.abort, !isCut, cited.isEmpty { times.append(abort.time) }
+    let start = filter.from ?? times.min() ?? .zero
+    let end = (isCut ? nil : filter.to) ?? times.max() ?? start
     return start...max(start, end)
   }
 
-  private mutating func findOperations(_ cone: CausalCone?) -> [Int] {
+  /// The operations of the time shown; around some, only these and those that have a message in the picture.
+  private mutating func findOperations() -> [Int] {
     let history = trace.recording.history
-    let busyTimes = timesByLane()
+    let requests = filter.around.isEmpty ? nil : drawnRequests
     var kept: [Int] = []
-    for index in trace.entries {
-      let invocation = history.outline(of: index)
-      guard invocation.isClient, invocation.kind == .invoke,
-        let lane = trace.lane(of: history.process(of: index))
+    for index in trace.entries where history.outline(of: index).kind == .invoke {
+      let span = history.span(at: index)
+      guard span.start <= window.upperBound, span.end.map({ $0 >= window.lowerBound }) ?? true,
+        let lane = trace.lane(ofEntry: index), admits(lane)
       else { continue }
-      let end = invocation.partner.map { history.outline(of: $0).time }
-      let isInTime = invocation.time <= window.upperBound && end.map { $0 >= window.lowerBound } ?? true
-      guard isInTime, admits(lane) else { continue }
-      let isFocused = filter.around.contains(index) || invocation.partner.map(filter.around.contains) ?? false
-      // If the limit cuts the cone, operations without messages are omitted.
-      let isInCone =
-        cone.map {
-          isFocused
-            || $0.contains(index, invocation.partner)
-              && busyTimes[lane].contains { $0 >= invocation.time && $0 <= end ?? $0 }
-        } ?? true
-      if isInCone { kept.append(index) }
+      let isDrawn = requests.map { drawn in trace.requests[index].contains { drawn.contains(Int($0)) } }
+      if isDrawn != false || cited.contains(index) { kept.append(index) }
     }
-    omit(max(0, kept.count - filter.limit), .operation, limitReason)
-    omit(history.invocationCount - kept.count, .operation, "outside the part shown")
-    return Array(kept.prefix(filter.limit))
+    let others = kept.filter { !cited.contains($0) }
+    let room = max(0, filter.limit - (kept.count - others.count))
+    omit(others.count - room, .operation, limitReason)
+    omit(
+      history.invocationCount - kept.count, .operation,
+      filter.isNarrow ? "that the anomaly is not about" : "outside the part shown")
+    return (kept.filter(cited.contains) + (filter.keepsEnd ? others.suffix(room) : others.prefix(room)))
+      .sorted()
   }
 
-  /// By lane: the times at which it sends or receives a message drawn.
-  private func timesByLane() -> [[Instant]] {
-    var times: [[Instant]] = Array(repeating: [], count: trace.lanes.count)
-    for index in messages {
-      times[trace.links[index].from].append(trace.recording.messages[index].sent)
-      times[trace.links[index].to] += trace.recording.messages[index].received
-    }
-    return times
+  /// The requests of clients that are drawn, or whose replies are.
+  private var drawnRequests: Set<Int> {
+    Set(
+      messages.compactMap { index in
+        let link = trace.links[index]
+        return trace.isClient(link.from)
+          ? index : trace.isClient(link.to) ? trace.replies.request(of: index) : nil
+      })
   }
 
-  private mutating func findMarks(_ cone: CausalCone?) -> [Int] {
-    let kept = trace.events.indices.filter { index in
+  private mutating func findMarks(_ cone: CausalCone?, thinsLogs: Bool) -> [Int] {
+    let busyTimes = filter.isNarrow ? busyTimes : nil
+    let start = trace.events.partitioningIndex { $0.time >= window.lowerBound }
+    let end = trace.events.partitioningIndex { $0.time > window.upperBound }
+    let inside = (start..<end).filter { index in
       let event = trace.events[index]
-      return event.kind == .log && window.contains(event.time) && admits(event.lane)
-        && (cone?.contains(event: index) ?? true)
+      return event.kind == .log && admits(event.lane) && cone?.contains(event: index) ?? true
+        && busyTimes.map { times in
+          // In real time a line comes a little after its cause, or before its effect.
+          let own = times[event.lane] ?? []
+          let next = own.partitioningIndex { $0 >= event.time - Self.logDelay }
+          return next < own.count && own[next] <= event.time + Self.logDelay
+        } ?? true
     }
-    omit(trace.recording.marks.count - kept.count, .logLine, "outside the part shown")
-    omit(max(0, kept.count - filter.limit), .logLine, limitReason)
-    return Array(kept.prefix(filter.limit))
+    omit(trace.recording.marks.count - inside.count, .logLine, "outside the part shown")
+    var kept = inside
+    if thinsLogs, inside.count > max(Self.fewMarks, messages.count / 4) {
+      kept.removeAll { trace.chatter[trace.events[$0].subject] }
+      omit(inside.count - kept.count, .logLine, "of nodes that log very much")
+    }
+    omit(kept.count - filter.limit, .logLine, limitReason)
+    return Array(filter.keepsEnd ? kept.suffix(filter.limit) : kept.prefix(filter.limit))
   }
+
+  /// By lane: the times at which it sends or receives a message drawn, in order.
+  private var busyTimes: [Int: [Instant]] {
+    let events = messages.flatMap(trace.events(of:)).sorted().map { trace.events[$0] }
+    return Dictionary(grouping: events, by: \.lane).mapValues { $0.map(\.time) }
+  }
+
+  /// The longest time between a message of a proof and a log line that is shown with it.
+  private static let logDelay = Duration.milliseconds(1)
+  /// The number of log lines that hide nothing.
+  private static let fewMarks = 8
 
   /// The lanes used: setup, each node with its clients on its left, then the services.
   private func findLanes() -> [Int] {
@@ -212,7 +264,11 @@ extension DiagramSelection {
     }
     for index in marks { isUsed[trace.events[index].lane] = true }
     for index in operations {
-      if let lane = trace.lane(of: trace.recording.history.process(of: index)) { isUsed[lane] = true }
+      if let lane = trace.lane(ofEntry: index) { isUsed[lane] = true }
+    }
+    // A node that fails by itself may have sent nothing.
+    if !isUsed.contains(true), showsAbort {
+      for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
     }
     for name in filter.nodes {
       if let lane = trace.recording.nodes.firstIndex(of: name) { isUsed[lane] = true }

@@ -41,10 +41,10 @@ public struct LamportDiagram: Sendable {
   }
 
   init(_ trace: Trace, filter: DiagramFilter) {
-    let selection = DiagramSelection(trace, filter)
+    let selection = DiagramSelection(trace, filter, thinsLogs: filter.from == nil && filter.to == nil)
     omissions = selection.omissions
     messageCount = selection.messages.count
-    picture = DiagramDrawing(trace, selection, focus: Set(filter.around)).picture
+    picture = DiagramDrawing(trace, selection).picture
   }
 
   /// The picture as an SVG file, with colours for light and dark backgrounds.
@@ -89,11 +89,14 @@ extension LamportDiagram {
       .lamport .mark.error path{stroke:\(theme.fail);fill:\(theme.fail)}\
       .lamport .tc path{stroke:\(theme.client)}.lamport text.tc{fill:\(theme.muted)}
       """
-    for (name, colour) in [
-      ("ok", theme.ok), ("fail", theme.fail), ("info", theme.info), ("open", theme.open),
-    ] {
-      css += ".lamport .\(name) rect{fill:\(colour);stroke:\(colour);fill-opacity:.3}"
+    for style in OutcomeStyle.allCases {
+      let colour = style.colour(in: theme)
+      css += ".lamport .\(style.rawValue) rect{fill:\(colour);stroke:\(colour);fill-opacity:.3}"
     }
+    css += """
+      .lamport .op.wrong rect{fill:\(theme.fail);stroke:\(theme.fail);fill-opacity:.8}\
+      .lamport text.wrong{fill:\(theme.fail)}.lamport .abort{stroke:\(theme.fail);stroke-width:2}
+      """
     for (number, colour) in theme.kinds.enumerated() {
       css += ".lamport .t\(number) path{stroke:\(colour)}.lamport text.t\(number){fill:\(colour)}"
     }

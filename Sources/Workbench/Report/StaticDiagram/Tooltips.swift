@@ -32,23 +32,13 @@ extension Journal.DropReason {
 }
 
 extension Operation {
-  /// The function with its argument and result, shortened: `broadcast 7`, `read → [1,2]`.
-  func label(_ completion: Operation?) -> String {
-    var text = function
-    if let value, value.description != "null" { text += " \(value.description.shortened(to: 60))" }
-    if let result = completion?.value, completion?.kind == .ok, result != value, result.description != "null"
-    {
-      text += " → \(result.description.shortened(to: 60))"
-    }
-    return text
-  }
-
   /// All fields of an operation.
   func tooltip(_ completion: Operation?) -> String {
     var lines = ["operation \(index): \(function)\(isFinal ? " (final)" : "")"]
-    if let value { lines[0] += " " + excerpt(value.description) }
+    if let value { lines[0] += " " + excerpt(value.readable) }
     if case .client(let process) = process {
-      lines.append("by process \(process)\(node.map { " on \($0)" } ?? "")")
+      lines.append(
+        "by process \(process)\(node.map { " on \($0)" } ?? "")\(client.map { ", as \($0)" } ?? "")")
     }
     lines.append("invoked \(time.clock)")
     guard let completion else { return (lines + ["never completed"]).joined(separator: "\n") }
@@ -57,7 +47,7 @@ extension Operation {
     )
     if let error = completion.error { lines.append("\(error)") }
     if completion.kind == .ok, let result = completion.value, result != value {
-      lines.append("→ " + excerpt(result.description))
+      lines.append("→ " + excerpt(result.readable))
     }
     return lines.joined(separator: "\n")
   }

@@ -1,0 +1,36 @@
+import EddyHistory
+import EddyNetwork
+import EddyVerdicts
+import EddyWire
+
+/// The proof of an example of an anomaly, as the page's diagram shows it: the same selection as in `messages.svg`.
+struct EmbeddedStory {
+  let selection: DiagramSelection
+  private let name: String
+  private let example: Anomaly.Example
+  private let trace: Trace
+
+  /// - Parameter name: The name of the anomaly.
+  init(name: String, _ example: Anomaly.Example, _ trace: Trace) {
+    self.name = name
+    self.example = example
+    self.trace = trace
+    selection = DiagramSelection(
+      trace, DiagramFilter(proof: example.operations, messages: example.messages), thinsLogs: true)
+  }
+
+  /// - Parameter indexOfMark: By index of a mark in the recording: its number among those embedded.
+  func write(_ indexOfMark: [Int: Int], _ writer: inout JSONWriter) {
+    writer.object {
+      $0.field("name", name)
+      if let value = example.value { $0.field("value", value.description.cut(to: EmbeddedRun.textLimit)) }
+      $0.field("proof", example.operations)
+      if let answer = selection.wrongAnswer {
+        $0.field("blame", trace.recording.history.blame(ofOperation: answer))
+      }
+      $0.field("operations", selection.operations)
+      $0.field("messages", selection.messages.map { trace.recording.messages[$0].id })
+      $0.field("marks", selection.marks.compactMap { indexOfMark[trace.events[$0].subject] })
+    }
+  }
+}

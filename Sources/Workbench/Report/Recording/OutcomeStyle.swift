@@ -1,0 +1,44 @@
+import EddyHistory
+import EddyVerdicts
+
+/// How pictures show the end of an operation. The raw value is the class in style sheets.
+enum OutcomeStyle: String, CaseIterable {
+  case ok
+  /// A failure that correct nodes give too. It is not red, which would make their runs look broken.
+  case legal
+  case info, fail, open
+
+  init(_ operation: OperationSpan, _ legalAnswers: LegalAnswers) {
+    guard let completion = operation.completion else {
+      self = .open
+      return
+    }
+    self =
+      switch operation.outcome {
+      case .ok: .ok
+      case .fail: legalAnswers.contains(completion) ? .legal : .fail
+      case .info, .invoke: .info
+      }
+  }
+
+  /// The name in a legend.
+  var name: String {
+    switch self {
+    case .ok: "ok"
+    case .legal: "refused, a legal answer"
+    case .info: "indeterminate"
+    case .fail: "failed"
+    case .open: "never completed"
+    }
+  }
+
+  func colour(in theme: Theme) -> String {
+    switch self {
+    case .ok: theme.ok
+    case .legal: theme.kinds[0]
+    case .info: theme.info
+    case .fail: theme.fail
+    case .open: theme.open
+    }
+  }
+}
