@@ -109,7 +109,8 @@ test("a moving view draws some of many messages and operations, and at rest it d
   const lanes = [{ role: "node", name: "n0", node: 0 }, { role: "node", name: "n1", node: 1 }, { role: "client", name: "c1", node: 0 }];
   const run = new page.Run(runData({ lanes, events, messages, operations }));
   const filter = new page.Filter(run);
-  const view = Object.assign(new page.View(new page.Layout(run, true, filter)), { width: 600, height: 900, lanes: filter.lanes });
+  const view = Object.assign(new page.View(new page.Layout(run, true, filter)), { width: 600, height: 900 });
+  view.arrange(filter);
   view.show(view.layout.start, view.layout.end);
   const drawn = (scene) => {
     const diagram = new page.Diagram(run, palette);
@@ -167,10 +168,9 @@ test("a story is shown alone, and nothing else takes room", () => {
     nodes: ["n0", "n1", "n2"],
     messages: [[0, 1, "gossip"], ...Array.from({ length: 50 }, () => [2, 1, "ping"]), [1, 0, "gossip"]],
     events: [["send", 0, 0], ["receive", 0, 10], ...Array.from({ length: 50 }, (_, index) => ["send", index + 1, 20 + index]), ["send", 51, 1000], ["receive", 51, 1010]],
-    stories: [{ name: "lost", proof: [], causes: [51], operations: [], messages: [0, 51], marks: [] }],
+    stories: [{ name: "lost", proof: [], operations: [], messages: [0, 51], marks: [] }],
   }));
   const [story] = run.stories;
-  assert.equal(story.focus, run.send[51], "what is known as the cause is looked at first");
   const filter = new page.Filter(run, story);
   assert.deepEqual(Array.from(filter.message.keys()).filter((message) => filter.message[message] === 1), [0, 51]);
   assert.deepEqual(filter.lanes, [0, 1]);
@@ -281,7 +281,7 @@ test("a view as SVG and as Mermaid has its messages", () => {
   const layout = new page.Layout(chain, true, new page.Filter(chain));
   const view = Object.assign(new page.View(layout), { width: 800, height: 600 });
   const filter = new page.Filter(chain);
-  view.lanes = filter.lanes;
+  view.arrange(filter);
   view.show(layout.start, layout.end);
   const surface = new page.SVGSurface("sans-serif");
   new page.Diagram(chain, palette).draw(surface, view, { filter, related: null, selection: null, instant: null, cursor: -1 });

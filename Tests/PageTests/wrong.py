@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """A node that is wrong in every workload, for tests of pages: it answers at once, and tells the others afterwards.
 
-With HOSTILE in the environment it prints names, values and log lines that a careless page would run.
+With HOSTILE in the environment it prints names, values and log lines that a careless page would run. With CRASH=S it ends
+after S seconds. With TALK it logs three lines for each message.
 """
 import json
 import os
 import sys
+import threading
 
 workload = sys.argv[1]
 hostile = "</script><img src=x onerror='window.attacked=1'>\u202e\u0007<svg onload=window.attacked=1>" if "HOSTILE" in os.environ else ""
@@ -97,7 +99,16 @@ def copy(body):
         registers[key] = registers.get(key, []) + [value] if function == "append" else value
 
 
+def crash():
+    print("out of luck", file=sys.stderr, flush=True)
+    os._exit(3)
+
+
+if "CRASH" in os.environ:
+    threading.Timer(float(os.environ["CRASH"]), crash).start()
 for line in sys.stdin:
+    if "TALK" in os.environ:
+        print("received", line.strip(), "thinking", sep="\n", file=sys.stderr, flush=True)
     message = json.loads(line)
     body = message["body"]
     kind = body["type"]

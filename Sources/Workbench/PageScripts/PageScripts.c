@@ -16,6 +16,8 @@ static const unsigned char run_script[] = {
 #embed "run/palette.js" suffix(, )
 #embed "run/surface.js" suffix(, )
 #embed "run/view.js" suffix(, )
+#embed "run/labels.js" suffix(, )
+#embed "run/margins.js" suffix(, )
 #embed "run/diagram.js" suffix(, )
 #embed "run/overview.js" suffix(, )
 #embed "run/states.js" suffix(, )
@@ -27,6 +29,7 @@ static const unsigned char run_script[] = {
 #embed "run/toolbar.js" suffix(, )
 #embed "run/input.js" suffix(, )
 #embed "run/explorer.js" suffix(, )
+#embed "run/figures.js" suffix(, )
 #embed "run/main.js" suffix(, )
 #embed "wrapper/close.js"
 };

@@ -42,12 +42,22 @@ function faultBehind(run, event) {
   return run.faults.find((fault) => fault.kind === kind && fault.start <= time && time <= (fault.end ?? Infinity));
 }
 
+// A body as it is shown: a long one with a line for each member.
 function pretty(body) {
   try {
-    const text = JSON.stringify(JSON.parse(body), null, 1);
-    return text.length < 200 ? JSON.stringify(JSON.parse(body)) : text;
+    const members = Object.entries(JSON.parse(body)).map(([key, value]) => `${JSON.stringify(key)}:${JSON.stringify(value)}`);
+    return body.length < 120 ? body : `{\n ${members.join(",\n ")}\n}`;
   } catch {
     return body;
+  }
+}
+
+// The steps of the transaction in a body; undefined if it has none.
+function stepsOf(body) {
+  try {
+    return JSON.parse(body).txn.map(stepOf).join(", ");
+  } catch {
+    return undefined;
   }
 }
 
@@ -92,9 +102,19 @@ class Details {
     if (selection.kind === "message") return this.#aboutMessage(selection.index);
     if (selection.kind === "operation") return this.#aboutOperation(this.run.operations[selection.index]);
     if (selection.kind === "fault") return this.#aboutFault(this.run.faults[selection.index]);
-    const mark = this.run.marks[selection.index];
-    const time = seconds(this.run.time[this.run.markEvent[selection.index]]);
-    return [element("h3", {}, `Log line of ${visible(this.run.laneName(mark.lane))} at ${time}`), element("pre", {}, visible(mark.text))];
+    return this.#aboutMark(selection.index);
+  }
+
+  // The lines that a node logs at one instant may share a circle, so they are shown together.
+  #aboutMark(index) {
+    const { run } = this;
+    const { lane } = run.marks[index];
+    const time = run.time[run.markEvent[index]];
+    const lines = run.marks.filter((mark, other) => mark.lane === lane && run.time[run.markEvent[other]] === time);
+    return [
+      element("h3", {}, `Log line${lines.length === 1 ? "" : "s"} of ${visible(run.laneName(lane))} at ${seconds(time)}`),
+      element("pre", { tabindex: "0" }, lines.map(({ text }) => visible(text)).join("\n")),
+    ];
   }
 
   #facts(pairs) {
@@ -107,10 +127,12 @@ class Details {
     const sent = run.time[run.send[message]];
     const ends = Array.from(run.arrivals.of(message), (event) => this.#arrival(event, sent));
     const body = run.bodyOf(message);
+    const steps = stepsOf(body);
     const route = `${visible(run.laneName(run.from[message]))} → ${visible(run.laneName(run.to[message]))}`;
     return [
       element("h3", {}, `Message ${run.number[message]}: ${visible(run.types[run.type[message]])}, ${route}`),
-      this.#facts([["sent", seconds(sent)], ...ends, ends.length === 0 && ["received", "never; it was in flight at the end"]]),
+      this.#facts([["sent", seconds(sent)], ...ends, ends.length === 0 && ["received", "never; it was in flight at the end"],
+        steps !== undefined && ["steps", element("code", {}, visible(steps))]]),
       body === undefined
         ? element("p", { class: "note" }, `The page does not have the body. It is in messages.jsonl, "id":${run.number[message]}.`)
         : element("pre", { tabindex: "0" }, visibleLines(pretty(body))),
@@ -132,9 +154,10 @@ class Details {
     const client = visible(run.laneName(operation.lane));
     const node = run.lanes[operation.lane].node;
     return [
-      element("h3", {}, `Operation ${operation.entry}${operation.end === undefined ? "" : `–${operation.end}`}: ${visible(shortened(`${operation.f} ${operation.value ?? ""}`, 80))}`),
+      element("h3", {}, `Operation ${operation.entry}${operation.end === undefined ? "" : `–${operation.end}`}: ${labelOfOperation({ ...operation, result: undefined }, 80)}`),
       this.#facts([
         ["by", `${client}${node >= 0 ? ` on ${visible(run.nodes[node])}` : ""}`],
+        operation.hasSteps && ["steps", element("code", {}, visible(operation.value))],
         ["invoked", seconds(start)],
         operation.complete < 0 ? ["completed", "never"]
           : [operation.outcome, `${seconds(run.time[operation.complete])}, after ${duration(run.time[operation.complete] - start)}`],

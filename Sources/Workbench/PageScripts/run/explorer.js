@@ -2,6 +2,8 @@
 
 // The least and the greatest distance of two events in pixels at which a view opens.
 const READABLE_STEP = 12, WIDE_STEP = 24;
+// The room before the first event and after the last one of a view that is fitted, in pixels.
+const LABEL_ROOM = 22;
 
 // The view moves as long as frames follow each other within this time, in milliseconds.
 const MOVING_INTERVAL = 60;
@@ -45,6 +47,8 @@ class Explorer {
       input: () => this.lookAt(Number(this.slider.value) * 1000) });
     this.toolbar = buildToolbar(this);
     this.status = element("p", { class: "status", role: "status" });
+    this.shownNote = element("span", { role: "status" });
+    this.wholeButton = button("Show the whole run", () => this.showWhole());
     this.lanesNote = element("span");
     const turn = (label, name, part) => button(label, () => {
       this.view.shift += part * this.view.breadth;
@@ -56,7 +60,7 @@ class Explorer {
     this.root.replaceChildren(
       ...(run.excerpt ? [element("p", { class: "note" }, this.#excerptNote())] : []),
       this.toolbar, this.overviewCanvas, element("label", { class: "scrub" }, "Instant ", this.slider),
-      this.lanesBar,
+      element("p", { class: "shown" }, this.shownNote, this.wholeButton), this.lanesBar,
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
         element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
       this.status, this.statePanel.element, buildKeys());
@@ -71,12 +75,12 @@ class Explorer {
     const { run } = this;
     const parts = [[run.messageCount, run.totalMessages, "message"], [run.operations.length, run.totalOperations, "operation"]]
       .filter(([shown, all]) => shown < all).map(([shown, all, name]) => `${counted(shown, name)} of ${all.toLocaleString("en-US")}`);
-    return `This page has ${parts.join(" and ")}, those from ${seconds(run.excerpt[0])} to ${seconds(run.excerpt[1])}. ` +
+    return `This page has ${parts.join(" and ")}, those from ${seconds(run.excerpt[0])} to ${seconds(run.excerpt[1])}` +
+      `${run.stories.length > 0 ? " and those that the accounts cite" : ""}. ` +
       "All are in messages.jsonl and history.jsonl; eddy diagram draws any part.";
   }
 
-  // Shows a story of the run, or with null all of it: the whole of it where that is readable, else around what matters.
-  // Filters are cleared, and nothing is selected.
+  // Shows a story of the run, or with null all of it. Filters are cleared, and nothing is selected.
   show(story, hasSetup = undefined) {
     const { run, view } = this;
     Object.assign(this, { filter: new Filter(run, story, hasSetup), selection: null, related: null, cursor: -1 });
@@ -85,31 +89,46 @@ class Explorer {
     this.toolbar.replaceWith(toolbar);
     this.toolbar = toolbar;
     this.#arrange();
-    const { start, end } = view.layout;
-    const readable = view.length / READABLE_STEP;
-    // Servers talk to each other before operations begin.
-    const begin = run.operations.length > 0 && !this.filter.hasSetup ? Math.max(start, view.layout.startOf(0)) : start;
-    const focus = story === null ? begin + readable / 2 : this.#middleOf(selectionOf(run, story.focus));
-    if (end - start + 2 <= readable) view.show(start - 1, Math.max(end + 1, start + view.length / WIDE_STEP));
-    else view.show(focus - readable / 2, focus + readable / 2);
+    this.#fit();
     this.instant = story === null ? view.layout.timeAt(view.to) : run.time[story.focus];
     this.#updatePanels();
   }
 
-  // The position in the middle of a message or an operation.
-  #middleOf(selection) {
-    const positions = Array.from(eventsOf(this.run, selection), (event) => this.view.layout.position[event]);
-    const [first, last] = positions.reduce(([low, high], each) => [Math.min(low, each), Math.max(high, each)], [Infinity, -Infinity]);
-    return (first + last) / 2;
+  // Leaves a story for the whole run, at the story's wrong answer.
+  showWhole() {
+    const { story } = this.filter;
+    this.show(null);
+    if (story !== null) this.lookAt(this.run.time[story.focus]);
   }
+
+  // Opens the view: on all of a story; on as much of the whole run as is readable, from its beginning or up to where it was
+  // aborted.
+  #fit() {
+    const { run, view, filter: { story, hasSetup, columns } } = this;
+    const { start, end } = view.layout;
+    const readable = view.length / READABLE_STEP;
+    // Room for the labels of the first and the last operation.
+    const margin = Math.max(1, (LABEL_ROOM * (end - start)) / (view.length - 2 * LABEL_ROOM));
+    // Servers talk to each other before operations begin.
+    const begin = run.operations.length > 0 && !hasSetup ? Math.max(start, view.layout.startOf(0)) : start;
+    if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
+    else if (run.abort) view.show(end + 3 - readable, end + 3);
+    else view.show(begin, begin + readable);
+    view.shift = 0;
+    this.#revealLane(run.operations[story?.answer]?.lane ?? columns.find(([lane]) => run.lanes[lane].role === "node")?.[0]);
+    this.fitted = this.#viewpoint;
+  }
+
+  get #viewpoint() { return `${this.view.top} ${this.view.scale} ${this.view.shift}`; }
 
   // Places what the filter shows.
   #arrange() {
     const { view, filter } = this;
     view.layout = new Layout(this.run, view.layout.compact, filter);
-    view.lanes = filter.lanes;
+    view.arrange(filter);
     view.clamp();
-    this.#announce(`${counted(filter.shown, "message")} of ${this.run.messageCount.toLocaleString("en-US")} shown`);
+    setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : ": the proof of the anomaly."}`);
+    this.wholeButton.hidden = filter.story === null;
     this.schedule();
   }
 
@@ -121,10 +140,17 @@ class Explorer {
     if (this.filter.onlyRelated) this.filterChanged();
     if (this.cursor >= 0) this.instant = this.run.time[this.cursor];
     else if (selection?.kind === "fault") this.instant = this.run.faults[selection.index].start;
-    const fragment = fragmentOf(this.run, selection);
-    if (fragment !== location.hash.slice(1)) location.hash = fragment;
+    this.#address(fragmentOf(this.run, selection));
     this.#updatePanels();
     this.schedule();
+  }
+
+  // Makes the address name the selection, unless it does: an operation has two numbers. Setting an empty `location.hash`
+  // would scroll to the top of the page.
+  #address(fragment) {
+    const named = selectionOfFragment(this.run, location.hash.slice(1));
+    if (fragment === (named === undefined ? location.hash.slice(1) : fragmentOf(this.run, named))) return;
+    history.pushState(null, "", `${location.href.split("#")[0]}${fragment === "" ? "" : `#${fragment}`}`);
   }
 
   // Goes to an event and brings it into view.
@@ -135,15 +161,17 @@ class Explorer {
     if (!this.filter.showsEvent(event)) this.show(null, true);
     this.select(selectionOf(this.run, event), event);
     const position = this.view.layout.position[event];
-    const margin = 30 / this.view.scale;
+    // A long story is too dense to be read as a whole.
+    if (this.filter.story !== null && this.view.layout.compact && this.view.scale < READABLE_STEP / 2) this.view.zoom(READABLE_STEP / this.view.scale, position);
+    const margin = (LABEL_ROOM - 1) / this.view.scale;
     if (position < this.view.from + margin || position > this.view.to - margin) this.view.centre(position);
     this.#revealLane(this.run.lane[event]);
     this.schedule();
   }
 
   #revealLane(lane) {
-    const place = this.filter.lanes.indexOf(lane);
-    if (place < 0) return;
+    const place = this.filter.placeOf.get(lane);
+    if (place === undefined) return;
     const at = this.view.across(place);
     if (at < 0 || at > this.view.breadth) this.view.shift += at - this.view.breadth / 2;
     this.view.clamp();
@@ -154,7 +182,7 @@ class Explorer {
     const { run, filter } = this;
     const start = this.cursor >= 0 ? this.cursor : run.eventsUntil(this.view.layout.timeAt(this.view.from)) - direction;
     for (let event = start + direction; event >= 0 && event < run.eventCount; event += direction) {
-      if (filter.showsEvent(event) && filter.lanes.includes(run.lane[event])) return this.visit(event);
+      if (filter.showsEvent(event) && filter.placeOf.has(run.lane[event])) return this.visit(event);
     }
     return undefined;
   }
@@ -183,9 +211,14 @@ class Explorer {
     }
     const selection = selectionOfFragment(this.run, fragment);
     if (selection === undefined || (!isAgain && fragment === fragmentOf(this.run, this.selection))) return undefined;
-    this.select(selection);
-    if (selection.kind === "fault") this.lookAt(this.instant);
-    else this.visit(this.cursor);
+    if (selection.kind === "fault") {
+      if (this.view.layout.stretchOf(this.run.faults[selection.index]) === undefined) this.show(null);
+      this.select(selection);
+      this.lookAt(this.instant);
+    } else {
+      // A link to the end of an operation leads to that end.
+      this.visit(selection.kind === "operation" ? this.run.eventOfEntry(Number(fragment.slice("op-".length))) : eventsOf(this.run, selection)[0]);
+    }
     return this.#comeIntoView();
   }
 
@@ -204,9 +237,10 @@ class Explorer {
   }
 
   setAcross(isAcross) {
-    this.view.isAcross = isAcross;
-    this.view.clamp();
-    this.schedule();
+    this.#reshape(() => {
+      this.view.isAcross = isAcross;
+      this.view.arrange(this.filter);
+    });
   }
 
   filterChanged() {
@@ -218,10 +252,18 @@ class Explorer {
   }
 
   resize() {
-    this.view.width = this.canvas.clientWidth || 600;
-    this.view.height = this.canvas.clientHeight || 400;
+    // On paper a picture takes the place of the diagram.
+    if (this.canvas.clientWidth === 0 && this.view.width > 0) return;
     this.overview.resize();
+    this.#reshape(() => Object.assign(this.view, { width: this.canvas.clientWidth || 600, height: this.canvas.clientHeight || 400 }));
+  }
+
+  // Changes the room that the view has. A view that nobody has moved stays fitted.
+  #reshape(change) {
+    const isFitted = this.fitted === this.#viewpoint;
+    change();
     this.view.clamp();
+    if (isFitted) this.#fit();
     this.schedule();
   }
 
@@ -266,7 +308,7 @@ class Explorer {
     this.#noteMovement();
     this.diagram.draw(this.surface, view, this.scene);
     this.overview.draw(this.overviewSurface, view.layout.timeAt(view.from), view.layout.timeAt(view.to), this.instant);
-    const note = this.diagram.stride > 1 ? `Every ${this.diagram.stride}th message is drawn. Zoom in to see all.` : "";
+    const note = this.diagram.stride > 1 ? `One message in ${this.diagram.stride} is drawn. Zoom in to see all.` : "";
     setText(this.drawnNote, note);
     this.#noteLanes();
   }
@@ -274,13 +316,14 @@ class Explorer {
   // Says which nodes are in view, unless all are.
   #noteLanes() {
     const { run, view, filter } = this;
-    const nodes = filter.lanes.map((lane, place) => ({ lane: run.lanes[lane], at: view.across(place) })).filter(({ lane }) => lane.role === "node");
+    const nodes = filter.columns.map(([lane], place) => ({ lane: run.lanes[lane], at: view.across(place) })).filter(({ lane }) => lane.role === "node");
     const inView = nodes.filter(({ at }) => at >= 0 && at <= view.breadth);
     this.lanesBar.hidden = inView.length === nodes.length;
     this.lanesBefore.disabled = !nodes.some(({ at }) => at < 0);
     this.lanesAfter.disabled = !nodes.some(({ at }) => at > view.breadth);
-    const names = inView.length === 0 ? "No node" : `${visible(inView[0].lane.name)} to ${visible(inView.at(-1).lane.name)}`;
-    setText(this.lanesNote, `${names} of ${counted(nodes.length, "node")} are in view`);
+    const [first, last] = [inView[0], inView.at(-1)].map((node) => visible(node?.lane.name ?? "None"));
+    const all = counted(nodes.length, "node");
+    setText(this.lanesNote, inView.length > 1 ? `${first} to ${last} of ${all} are in view` : `${first} of ${all} is in view`);
   }
 
   // While the view moves, less is drawn. Once it rests, it is drawn again with all that there is room for.

@@ -4,10 +4,10 @@ class Filter {
   // `story` is one of the run's, or null for all of it. Setup is the same in every run, so it is left out unless it is all
   // that happened.
   constructor(run, story = null, hasSetup = run.operations.length === 0) {
-    Object.assign(this, { run, story, hasSetup, value: "", onlyLost: false, onlyRelated: false });
+    Object.assign(this, { run, story, hasSetup, value: "", onlyLost: false, onlyRelated: false, hasChatter: story !== null });
     this.nodes = new Set(run.nodes.keys());
-    // Segments that only open, watch or end connections are hidden at first.
-    this.types = new Set([...run.types.keys()].filter((type) => !/^tcp (?!reset)/.test(run.types[type])));
+    // Segments that only open, watch or end connections are hidden at first. A story has those that it needs.
+    this.types = new Set([...run.types.keys()].filter((type) => story !== null || !/^tcp (?!reset)/.test(run.types[type])));
     this.apply(null);
   }
 
@@ -15,7 +15,7 @@ class Filter {
   apply(related) {
     const { run, story } = this;
     const showsNode = (lane) => (run.lanes[lane].node < 0 || this.nodes.has(run.lanes[lane].node)) &&
-      (this.hasSetup || run.lanes[lane].role !== "setup");
+      (this.hasSetup || story !== null || run.lanes[lane].role !== "setup");
     const matches = this.#matcher();
     const bodies = this.value === "" ? null : run.bodies.map(matches);
     this.message = new Uint8Array(run.messageCount);
@@ -26,18 +26,28 @@ class Filter {
         (story === null || story.messages.has(message)) &&
         (!this.onlyLost || run.isLost(message)) && this.#isRelated(related, run.send[message]) ? 1 : 0;
     }
-    if (bodies !== null || story !== null) this.#addPartners(showsNode);
+    if (bodies !== null) this.#addPartners(showsNode);
     this.operation = run.operations.map((operation, index) =>
       showsNode(operation.lane) && (story === null || story.operations.has(index)) &&
       this.#isRelated(related, operation.invoke, operation.complete) &&
       (this.value === "" || this.proves(operation) || matches(`${operation.value ?? ""} ${operation.result ?? ""}`)));
     this.mark = run.marks.map((mark, index) =>
       showsNode(mark.lane) && (story === null || story.marks.has(index)) && this.#isRelated(related, run.markEvent[index]) &&
-      (this.value === "" || matches(mark.text)));
+      (this.value === "" ? this.hasChatter || !mark.isChatter : matches(mark.text)));
     const isUsed = this.#usedLanes();
     this.lanes = [...run.lanes.keys()].filter((lane) => showsNode(lane) && isUsed[lane]);
     this.lanes.sort((a, b) => this.#place(a) - this.#place(b) || a - b);
+    this.#shareColumns();
     this.shown = this.message.reduce((sum, isShown) => sum + isShown, 0);
+  }
+
+  // What is shown, of all that the run has: "30 of 212 messages and 3 of 90 operations shown".
+  get summary() {
+    const { run } = this;
+    const count = (flags) => flags.filter(Boolean).length;
+    const parts = [[this.shown, run.totalMessages, "message"], [count(this.operation), run.totalOperations, "operation"],
+      [count(this.mark), run.totalMarks, "log line"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
+    return `${[parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" and ")} shown`;
   }
 
   showsEvent(event) {
@@ -65,6 +75,12 @@ class Filter {
     return proof.has(operation.entry) || proof.has(operation.end);
   }
 
+  // What the operation with this index is called if the story shown, or without one any story, begins with it; undefined for others.
+  blameOf(operation) {
+    const { story } = this;
+    return (story === null ? this.run.stories : [story]).find(({ answer }) => answer === operation)?.blame;
+  }
+
   #isRelated(related, ...events) {
     return !this.onlyRelated || related === null || events.some((event) => event >= 0 && related[event] > 0);
   }
@@ -84,7 +100,26 @@ class Filter {
       if (isShown === 1) used[run.from[message]] = used[run.to[message]] = true;
     });
     this.operation.forEach((isShown, operation) => { used[run.operations[operation].lane] ||= isShown; });
+    this.mark.forEach((isShown, mark) => { used[run.marks[mark].lane] ||= isShown; });
     return used;
+  }
+
+  // Gives each lane a column: `columns` are lists of lanes, and `placeOf` has the index of each lane's column. Outside a
+  // story, a client that takes the place of another after a time-out takes its column too: a long run has thousands.
+  #shareColumns() {
+    const { run } = this;
+    [this.columns, this.placeOf] = [[], new Map()];
+    const latest = new Map();
+    for (const lane of this.lanes) {
+      const { thread, node } = run.lanes[lane];
+      const key = `${thread}:${node}`;
+      const before = thread === undefined || this.story !== null ? undefined : latest.get(key);
+      const isFree = before !== undefined && run.time[run.lastEnd[before]] <= run.time[run.onLane.of(lane)[0]];
+      const place = isFree ? this.placeOf.get(before) : this.columns.push([]) - 1;
+      this.columns[place].push(lane);
+      this.placeOf.set(lane, place);
+      latest.set(key, lane);
+    }
   }
 
   // Setup, then each node with its clients on its left, then the services.

@@ -72,8 +72,19 @@ function labelOf(run, message, about = undefined) {
   return visible(shortened(`${run.types[run.type[message]]}${value === "" ? "" : ` ${value}`}`, 28));
 }
 
-function labelOfOperation(operation) {
-  const value = operation.value === undefined || operation.value === "null" ? "" : ` ${operation.value}`;
-  const result = operation.result === undefined || operation.result === "null" ? "" : ` → ${operation.result}`;
-  return visible(shortened(`${operation.f}${value}${result}`, 40));
+// An operation with its argument and result: "read 3 → 7". Of a transaction the steps say all: "append 3 12, r 3 [10,11]".
+function labelOfOperation({ f, value, result, hasSteps }, limit = 40) {
+  const part = (sign, text) => (text === undefined || text === "null" ? "" : `${sign}${text}`);
+  return visible(shortened(hasSteps ? result ?? value : `${f}${part(" ", value)}${part(" → ", result)}`, limit));
+}
+
+// How an operation ended, as the history says it.
+const outcomeOf = (operation) => operation.outcome ?? "never completed";
+
+// The name of an operation's colour. A failure that correct nodes give too, such as that of a compare-and-set, is not red.
+const styleOf = (operation) => (operation.isLegal ? "legal" : operation.outcome ?? "open");
+
+// "30 of 212 messages", or "212 messages" if these are all.
+function share(count, all, noun) {
+  return `${count < all ? `${count.toLocaleString("en-US")} of ` : ""}${counted(all, noun)}`;
 }

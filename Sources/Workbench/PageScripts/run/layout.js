@@ -6,6 +6,14 @@ function compactGap(microseconds) {
   return microseconds <= 0 ? 0 : 1 + Math.min(5, Math.log2(1 + microseconds / 10000));
 }
 
+// The least distance in steps of an event from the one before it in its column. A request stands close to the beginning of
+// its operation and a reply close to the end, and lines that a node logs together are one circle.
+function stepsBetween(run, before, event) {
+  const [first, second] = [run.kind[before], run.kind[event]];
+  if (first === LOG && second === LOG) return 0;
+  return (first === INVOKE && second === SEND) || (first === RECEIVE && second === COMPLETE) ? 0.3 : 1;
+}
+
 class Layout {
   // `compact` keeps the order and shortens what is idle; otherwise positions are milliseconds. Only the events that
   // `filter` shows take room. O(events).
@@ -13,8 +21,8 @@ class Layout {
     Object.assign(this, { run, compact });
     this.position = new Float64Array(run.eventCount);
     // By event shown: its time, and the greatest position until then.
-    this.times = new Float64Array(run.eventCount);
-    this.reach = new Float64Array(run.eventCount);
+    this.times = new Float64Array(run.eventCount + 1);
+    this.reach = new Float64Array(run.eventCount + 1);
     this.#place(filter);
     this.#boundMessages(filter);
     this.#boundOperations(filter);
@@ -23,7 +31,9 @@ class Layout {
   #place(filter) {
     const { run, compact, position } = this;
     const step = compact ? 1 : 0.02;
-    const last = new Float64Array(run.lanes.length).fill(-Infinity);
+    // By column: the position of its last event, and that event.
+    const last = new Float64Array(filter.columns.length).fill(-Infinity);
+    const before = new Int32Array(filter.columns.length).fill(-1);
     let [row, furthest, time, count] = [0, 0, NaN, 0];
     for (let event = 0; event < run.eventCount; event += 1) {
       position[event] = furthest;
@@ -34,12 +44,21 @@ class Layout {
         time = run.time[event];
       }
       const kind = run.kind[event];
-      const lane = run.lane[event];
-      position[event] = Math.max(row, kind === DROP ? row : last[lane] + step);
+      const place = filter.placeOf.get(run.lane[event]);
+      position[event] = Math.max(row, kind === DROP ? row : last[place] + step * stepsBetween(run, before[place], event));
       if (kind === RECEIVE || kind === DROP) position[event] = Math.max(position[event], position[run.send[run.subject[event]]] + step);
-      if (kind !== DROP) last[lane] = position[event];
+      if (kind !== DROP) {
+        last[place] = position[event];
+        before[place] = event;
+      }
       furthest = count > 0 ? Math.max(furthest, position[event]) : position[event];
       [this.times[count], this.reach[count]] = [time, furthest];
+      count += 1;
+    }
+    if (run.abort && filter.story === null) {
+      // The lanes go on until the run was aborted.
+      furthest = compact ? furthest + Math.max(1, compactGap(run.abort.time - time) || 0) : Math.max(furthest, run.abort.time / 1000);
+      [this.times[count], this.reach[count], this.aborted] = [run.abort.time, furthest, furthest];
       count += 1;
     }
     [this.times, this.reach] = [this.times.subarray(0, count), this.reach.subarray(0, count)];
@@ -118,6 +137,15 @@ class Layout {
     if (next === times.length) return before + (compact ? 0 : Math.max(0, time / 1000 - before));
     return before + (reach[next] - before) * ((time - times[next - 1]) / (times[next] - times[next - 1]));
   }
+
+  // Where a fault begins and ends; undefined if it is over before the first event shown, or begins after the last.
+  stretchOf({ start, end }) {
+    if (!(start <= this.times.at(-1) && (end ?? Infinity) >= this.times[0])) return undefined;
+    return { from: this.startOf(start), to: end === undefined ? this.end : this.positionOf(end) };
+  }
+
+  // The position of a lane's first event.
+  beginningOf(lane) { return this.position[this.run.onLane.of(lane)[0]]; }
 
   // The position at which an instant begins: before all of its events.
   startOf(time) {

@@ -7,3 +7,4 @@ if (walkRoot && walkData) {
   // Tests drive the walk by this handle.
   window.eddyExplorer = new Explorer(run, walkRoot);
 }
+scrollFiguresToWhatIsWrong();

@@ -92,8 +92,9 @@ class Overview {
       if (operation.complete < 0) continue;
       const y = height - 6 - (this.#latency(operation) / this.longest) * (height - 14);
       const x = this.x(run.time[operation.complete]);
-      surface.rectangle(x - 1, y - 1, 2, 2, { fill: palette.outcome(operation.outcome) });
+      surface.rectangle(x - 1, y - 1, 2, 2, { fill: palette.outcome(operation) });
     }
+    if (run.abort) surface.rectangle(width - 3, 0, 3, height, { fill: palette.fail });
     this.#drawTimes(surface);
   }
 }

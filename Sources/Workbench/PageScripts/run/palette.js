@@ -4,7 +4,7 @@ class Palette {
   constructor(run, element) {
     const style = getComputedStyle(element);
     const colour = (name) => style.getPropertyValue(`--${name}`).trim();
-    for (const name of ["paper", "panel", "ink", "muted", "line", "client", "ok", "fail", "info", "open", "fault"]) {
+    for (const name of ["paper", "panel", "ink", "muted", "line", "client", "ok", "legal", "fail", "info", "open", "fault"]) {
       this[name] = colour(name);
     }
     this.faultText = this.ink;
@@ -40,9 +40,7 @@ class Palette {
     return this.kindOfType.has(type) ? this.kinds[this.kindOfType.get(type)] : this.client;
   }
 
-  outcome(outcome) {
-    return { ok: this.ok, fail: this.fail, info: this.info }[outcome] ?? this.open;
-  }
+  outcome(operation) { return this[styleOf(operation)]; }
 
   tint(name) {
     if (name.startsWith("side")) return this.sides[Number(name.slice(4)) % this.sides.length];

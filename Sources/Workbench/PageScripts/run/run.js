@@ -34,7 +34,7 @@ class Run {
     Object.assign(this, {
       nodes: data.nodes, lanes: data.lanes, bodies: data.bodies, operations: data.operations, marks: data.marks,
       faults: data.faults, command: data.command, excerpt: data.excerpt, totalMessages: data.messageCount,
-      totalOperations: data.operationCount ?? data.operations.length,
+      totalOperations: data.operationCount ?? data.operations.length, totalMarks: data.markCount ?? data.marks.length, abort: data.abort,
       reasons: data.events.reasons, causes: data.events.causes, types: data.messages.types, states: data.states ?? [], proof: new Set(data.proof ?? []),
     });
     this.#readMessages(data.messages);
@@ -43,15 +43,14 @@ class Run {
     this.stories = (data.stories ?? []).map((story) => this.#readStory(story));
   }
 
-  // A story is what explains an example of an anomaly. `entry` is the operation that matters most, and `value` what the story
-  // is about, if it is about a value. `focus` is the event to look at first: a message that is the cause, if one is known, else
-  // the end of that operation.
-  #readStory({ proof, causes, operations, messages, marks, ...rest }) {
+  // A story is the proof of an example of an anomaly. `entry` is the wrong answer, `answer` the index of its operation, and
+  // `focus` the event at which that ends. `value` is what the story is about, if it is about a value.
+  #readStory({ proof, operations, messages, marks, ...rest }) {
     const indices = (entries, indexOf) => new Set(entries.map((entry) => indexOf.get(entry)).filter((index) => index !== undefined));
-    const first = this.operations[this.operationOfEntry.get(proof[0])];
-    const cause = this.send[this.messageOfNumber.get(causes[0])];
+    const answer = this.operationOfEntry.get(proof[0]);
+    const { invoke, complete } = this.operations[answer] ?? { invoke: 0, complete: 0 };
     return {
-      ...rest, proof: new Set(proof), entry: proof[0], focus: cause ?? (first ? Math.max(first.invoke, first.complete) : 0), marks: new Set(marks),
+      ...rest, proof: new Set(proof), entry: proof[0], answer, focus: Math.max(invoke, complete), marks: new Set(marks),
       messages: indices(messages, this.messageOfNumber), operations: indices([...proof, ...operations], this.operationOfEntry),
     };
   }
@@ -103,12 +102,15 @@ class Run {
   #join() {
     this.send = new Int32Array(this.messageCount).fill(-1);
     for (const operation of this.operations) operation.invoke = operation.complete = -1;
+    // By lane: the event at which its last operation ends; Infinity if that never does.
+    this.lastEnd = this.lanes.map(() => Infinity);
     this.markEvent = new Int32Array(this.marks.length).fill(-1);
     for (let event = 0; event < this.eventCount; event += 1) {
       const subject = this.subject[event];
       if (this.kind[event] === SEND) this.send[subject] = event;
       if (this.kind[event] === INVOKE) this.operations[subject].invoke = event;
       if (this.kind[event] === COMPLETE) this.operations[subject].complete = event;
+      if (this.kind[event] === INVOKE || this.kind[event] === COMPLETE) this.lastEnd[this.lane[event]] = this.kind[event] === INVOKE ? Infinity : event;
       if (this.kind[event] === LOG) this.markEvent[subject] = event;
     }
     const arrives = (event) => this.kind[event] === RECEIVE || this.kind[event] === DROP;
@@ -152,7 +154,13 @@ class Run {
 
   get start() { return this.eventCount > 0 ? this.time[0] : 0; }
 
-  get end() { return this.eventCount > 0 ? this.time[this.eventCount - 1] : 0; }
+  get end() { return this.abort?.time ?? (this.eventCount > 0 ? this.time[this.eventCount - 1] : 0); }
+
+  // The event of an entry of the history; −1 if the page does not have it.
+  eventOfEntry(entry) {
+    const operation = this.operations[this.operationOfEntry.get(entry)];
+    return operation === undefined ? -1 : operation.entry === entry ? operation.invoke : operation.complete;
+  }
 
   // The number of events with a time of at most `time`. O(log n).
   eventsUntil(time) {

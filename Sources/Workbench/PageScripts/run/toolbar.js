@@ -39,6 +39,8 @@ function buildToolbar(explorer) {
     checkbox("Only causes and effects", false, changed((isOn) => { filter.onlyRelated = isOn; })),
     run.operations.length > 0 && run.lanes.some((lane) => lane.role === "setup") &&
       checkbox("Setup", filter.hasSetup, changed((isOn) => { filter.hasSetup = isOn; })),
+    filter.story === null && run.marks.some((mark) => mark.isChatter) &&
+      checkbox("All log lines", filter.hasChatter, changed((isOn) => { filter.hasChatter = isOn; })),
     checkbox("Shorten idle time", explorer.view.layout.compact, (isOn) => explorer.setCompact(isOn)),
     checkbox("Time to the right", explorer.view.isAcross, (isOn) => explorer.setAcross(isOn)),
     element("div", {}, button("SVG", () => explorer.saveSVG(), { "aria-label": "Save the view as SVG" }),
