@@ -86,6 +86,14 @@ import Testing
       lines.prefix(3).contains { $0.contains(/lin-kv refused n\d's compare-and-set/) }, "\(lines.prefix(4))")
   }
 
+  @Test func theLimitOfRepetitionsIsToldInRepetitions() throws {
+    let text = try report(
+      "-w broadcast --time-limit 6 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
+    #expect(
+      text.contains { $0.contains("need be a cause: the run was repeated with changes 4 times") },
+      "\(text.prefix(3))")
+  }
+
   @Test func aFloodIsNamed() throws {
     let lines = try report("-w broadcast --time-limit 1 --rate 4 --latency 2 --node-count 2", "flood")
     #expect(lines.prefix(3).contains { $0.contains("the same messages without end") }, "\(lines.prefix(4))")

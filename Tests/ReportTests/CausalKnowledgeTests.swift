@@ -62,7 +62,10 @@ struct CausalKnowledgeTests {
     let headline = CausalKnowledge(Trace(recording)).account(of: Anomaly.Example("", operations: [3, 0]))
       .headline
     #expect((headline?.contains("heard from n2 only: 2 of 4 nodes are no majority") ?? false) == (count == 4))
-    #expect((headline == nil) == (count == 3))
+    // If the second has asked a majority, the first should have.
+    #expect(
+      (headline?.hasPrefix("n0 acknowledged a `write` (operation 0) from its own state") ?? false)
+        == (count == 3))
   }
 
   @Test(arguments: ["error", "tcp reset", "tcp accept"])

@@ -23,6 +23,8 @@ public struct RunSummary: Sendable {
   public let reason: String?
   /// The anomalies of all checkers, the workload's first.
   public let anomalies: [Finding]
+  /// What most likely went wrong.
+  package let likelyCauses: [String]
   /// The number of operations that completed, and of those that succeeded.
   public let operations, okOperations: Int?
   /// The messages between servers for each operation, and the fraction of the operations that succeeded.
@@ -37,6 +39,7 @@ public struct RunSummary: Sendable {
     let verdict = results["valid?"]
     validity = verdict.map { $0 == true ? .valid : $0 == false ? .invalid : .unknown }
     failure = results["failure"]?.text
+    likelyCauses = results["likely-causes"]?.strings ?? []
     let parts: JSONObject = if case .object(let parts) = results { parts } else { [:] }
     reason = parts.compactMap { $0.value["reason"]?.text }.first
     let ordered = parts.filter { $0.key == "workload" } + parts.filter { $0.key != "workload" }

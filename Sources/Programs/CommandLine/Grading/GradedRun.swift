@@ -20,7 +20,7 @@ struct GradedRun {
   func judge(_ run: Job.End, arguments: [String]) -> Grade.Run {
     let text = run.lines.joined(separator: "\n")
     let figures = receipt.flatMap { try? ResultsReader.read($0.directory) }.map(RunFigures.init)
-    let explanation = figures?.summary.explanation
+    let (explanation, causes) = (figures?.summary.explanation, figures?.summary.likelyCauses ?? [])
     var problem: String? = run.excess
     if problem == nil {
       switch (run.exit, figures?.validity) {
@@ -34,6 +34,9 @@ struct GradedRun {
           text.split(separator: "\nUsage:").first.map(String.init) ?? "It printed nothing."
         problem = reason.shortened(to: 2_000)
       }
+    }
+    if run.excess == nil {
+      problem = problem.map { (causes.map { "Likely cause: \($0)" } + [$0]).joined(separator: "\n") }
     }
     let command = receipt?.command ?? (["eddy"] + arguments).map(\.shellQuoted).joined(separator: " ")
     let seconds = Double(run.duration.nanoseconds / 1_000_000) / 1000

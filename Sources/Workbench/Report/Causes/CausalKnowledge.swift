@@ -71,6 +71,14 @@ struct CausalKnowledge {
         "\(one.node) answered a `\(history[one.number].function)` (operation \(one.number)) \(source). It could not know yet of "
         + "the `\(history[other.number].function)` on \(other.node) (operation \(other.number))."
     }
+    // The wrong answer may be right for its node, if too few nodes had the operation that it misses.
+    if account.headline == nil, let (one, other) = own.last, overlap((other, one)) == nil,
+      let source = narrowSource(of: other)
+    {
+      account.headline =
+        "\(other.node) acknowledged a `\(recording.history[other.number].function)` (operation \(other.number)) \(source). "
+        + "\(one.node) could not know of it when it answered operation \(one.number)."
+    }
     guard unaware.isEmpty else { return account }
     for pair in pairs where !pair.earlier.isRead {
       if let overlap = overlap(pair) {

@@ -84,13 +84,20 @@ public struct Report {
   /// the run that explains each.
   var stories: [(name: String, example: Anomaly.Example)] {
     let all = (results?.anomalies ?? []).flatMap { anomaly in anomaly.examples.map { (anomaly.name, $0) } }
-    return Array(all.filter { !$0.1.operations.isEmpty }.prefix(Self.storyLimit))
+    return all.filter { !$0.1.operations.isEmpty }.prefix(Self.storyLimit)
+      + causes.filter { !$0.operations.isEmpty }.map { ("likely cause", $0) }
   }
+
+  /// The likely causes. Those that cite operations are the last ``stories``.
+  var causes: [Anomaly.Example] { results?.likelyCauses ?? [] }
+
+  /// The number of ``stories`` that are examples of anomalies.
+  var anomalyStoryCount: Int { stories.count - causes.count { !$0.operations.isEmpty } }
 
   /// The entries of the history and the `id`s of the messages that the page's accounts link to.
   var references: (entries: [Int], messages: [Int]) {
     let anomalies = results?.anomalies ?? []
-    let examples = anomalies.flatMap(\.examples)
+    let examples = anomalies.flatMap(\.examples) + causes
     let targets = examples.flatMap { ReferenceText($0.text).parts.compactMap(\.target) }
     func numbers(_ prefix: String) -> [Int] {
       targets.compactMap { $0.hasPrefix(prefix) ? Int($0.dropFirst(prefix.count)) : nil }

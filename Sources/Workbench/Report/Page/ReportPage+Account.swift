@@ -5,6 +5,24 @@ import EddyWire
 
 /// The account of an anomaly: its sentences, and the table of the operations that prove it.
 extension ReportPage {
+  /// Writes the likely causes, each with a link to its story if it has one.
+  func writeCauses(_ page: inout Markup) {
+    var stories = report.anomalyStoryCount..<report.stories.count
+    for cause in report.causes {
+      let story = cause.operations.isEmpty ? nil : stories.popFirst()
+      page.element("div", ["class": "cause"]) { box in
+        box.element("div", story.map { ["id": "account-\($0)"] as Markup.Attributes } ?? [:]) { account in
+          account.element("p") { p in
+            p.element("b", text: "\(report.results?.causeLabel ?? ""): ")
+            ReferenceText(cause.explanation).write(to: &p)
+          }
+        }
+        guard let story, hasMessages else { return }
+        box.element("p") { $0.element("a", ["href": "#story-\(story)"], text: "Show it in the diagram") }
+      }
+    }
+  }
+
   /// Writes what was promised and seen, then what happened in between.
   func writeAccount(of example: Anomaly.Example, _ page: inout Markup) {
     let (claim, steps, rest) = example.parts
@@ -73,7 +91,9 @@ extension ReportPage {
   }
 
   private static func value(of entry: Operation) -> String {
-    entry.value.map { $0.description == "null" ? "" : $0.description.shortened(to: 120) } ?? ""
+    entry.transactionText ?? entry.value.map {
+      $0.description == "null" ? "" : $0.description.shortened(to: 120)
+    } ?? ""
   }
 }
 

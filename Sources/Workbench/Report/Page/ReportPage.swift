@@ -96,9 +96,10 @@ extension ReportPage {
       header.element("p", ["class": "verdict"], text: verdict.word)
       header.element("h1", text: title)
       header.element("p", ["class": "lead"], text: lead)
+      writeCauses(&header)
       for note in report.notes { header.element("p", text: "Note: \(note)") }
       if let missing = report.missingFaults { header.element("p", text: missing) }
-      if let malformed = report.results?.malformedReplies { header.element("p", text: malformed) }
+      if let malformed = report.results?.remarkOnMalformedReplies { header.element("p", text: malformed) }
       if let silent = report.results?.silentNodes { header.element("p", text: silent) }
       writeFigures(&header)
     }
@@ -146,7 +147,7 @@ extension ReportPage {
     }
     let anomalies = report.results?.anomalies ?? []
     guard !anomalies.isEmpty else { return }
-    var stories = 0..<report.stories.count
+    var stories = 0..<report.anomalyStoryCount
     section("Anomalies", &page) { section in
       for anomaly in anomalies {
         section.element("article", ["class": "anomaly"]) { write(anomaly, &stories, &$0) }
@@ -204,40 +205,5 @@ extension ReportPage {
 
   private func write(_ picture: Picture, _ page: inout Markup) {
     page.element("figure") { $0.raw(picture.element) }
-  }
-}
-
-// MARK: - Logs
-
-extension ReportPage {
-  /// The maximum number of log lines on the page, in total and per node.
-  private static let logLimit = (all: 4000, each: 200)
-
-  private func writeLogs(_ page: inout Markup) {
-    guard report.recording.logs.contains(where: { !$0.isEmpty }) else { return }
-    let limit = min(Self.logLimit.each, max(10, Self.logLimit.all / max(1, report.recording.nodes.count)))
-    section("Node logs", &page) { section in
-      for (name, lines) in zip(report.recording.nodes, report.recording.logs) where !lines.isEmpty {
-        section.element("details") { details in
-          details.element("summary") { summary in
-            summary.element("b", text: name)
-            summary.text(" \(lines.count.counted("line"))")
-          }
-          if lines.count > limit {
-            details.element(
-              "p", ["class": "note"],
-              text: "The last \(limit); \((lines.count - limit).grouped) more are in node-logs/\(name).log.")
-          }
-          details.element("pre") { pre in for line in lines.suffix(limit) { writeLog(line, &pre) } }
-        }
-      }
-    }
-  }
-
-  private func writeLog(_ line: String, _ page: inout Markup) {
-    let text = line.shortened(to: 1000) + "\n"
-    let level = LogText(line)?.level
-    guard level == .warning || level == .error else { return page.text(text) }
-    page.element("span", ["class": level == .error ? "error" : "warning"], text: text)
   }
 }
