@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyReport
 import EddyTiming
+import EddyWire
 import HistoryScripts
 import Testing
 
