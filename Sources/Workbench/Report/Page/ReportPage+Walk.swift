@@ -63,7 +63,8 @@ extension ReportPage {
     .states td>div{font-family:\(Theme.mono);font-size:12px}.states .lacks{font-weight:600}\
     @media(max-width:860px){.split{grid-template-columns:minmax(0,1fr)}.diagram-canvas{height:60vh}}\
     .shown{font-size:14px;margin-bottom:8px}.shown button{margin-left:10px}@media screen{#walk:not([hidden])~.diagram{display:none}}\
-    @media print{#walk{display:none}.diagram{max-height:none;overflow:visible;border:0}.diagram svg{max-width:100%;height:auto}}
+    @media print{#walk,section:has(#walk)>h2,p:has(>a[href^="#story-"]){display:none}\
+    .diagram{max-height:none;overflow:visible;border:0}.diagram svg{max-width:100%;height:auto}}
 
     """
 
