@@ -39,11 +39,17 @@ import Testing
     #expect(example.operations == [7, 1, 2])
   }
 
-  @Test func aNodeThatCountsOnlyItsOwnAddsIsNamed() {
-    let history = History(add("2", 0...1), add("3", 2...3, on: "n1"), finalRead("3", 8...9, on: "n1"))
-    #expect(CounterChecker().check(history).explanations.contains("It is the sum of the adds on n1 alone."))
-    let signs = History(add("2", 0...1), add("-3", 2...3), finalRead("2", 8...9))
-    #expect(CounterChecker().check(signs).explanations.contains("It is the sum of the positive adds alone."))
+  @Test(arguments: [
+    ("2", "n0", 3, "It is the sum of the adds on n1 alone."),
+    ("-2", "n1", 3, "It is the sum of the positive adds alone."),
+    ("2", "n0", 1, nil),
+  ])
+  func aKindOfAddsThatIsMissingIsNamed(amount: String, node: String, count: Int, remark: String?) {
+    let missing = (0..<count).map { add(amount, $0...$0, on: node) }
+    let history = History(missing + [add("3", 4...5, on: "n1"), finalRead("3", 8...9, on: "n1")])
+    #expect(
+      CounterChecker().check(history).explanations.firstMatch(of: /It is the sum.*?\./).map { String($0.0) }
+        == remark)
   }
 
   /// Whichever node reads last.

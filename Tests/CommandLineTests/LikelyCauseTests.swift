@@ -18,7 +18,9 @@ import Testing
     let text = try eddy(
       ["simulate", "--store", store.path, "--seed", "1"] + words + ["--bin"] + bin
     ).text
-    return text.split(separator: "\n").filter { !$0.contains(/^(replay:|digest:|Repeating)/) }
+    return text.split(separator: "\n").filter {
+      !$0.contains(/^(replay:|digest:|Repeating)|of virtual time after/)
+    }
   }
 
   private static let partitions = "--nemesis partition --nemesis-interval 2 --time-limit 6 --latency 20"
@@ -74,7 +76,7 @@ import Testing
     #expect(results["likely-causes"]?[0] == .string(String(first)))
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
     let header = page.firstMatch(of: /(?s)<header.*?<\/header>/)?.0.replacing(/<[^>]*>/, with: "") ?? ""
-    #expect(header.contains("Likely cause: \(first.prefix { $0 != "`" })"))
+    #expect(header.contains("Likely cause: \(first.prefix { !"`\"".contains($0) })"))
     #expect(
       try eddy(["check", "latest", "--store", store.path]).text.contains(
         try Regex("^Likely cause: .*(\(pattern))")))
@@ -118,7 +120,7 @@ import Testing
     let text = try eddy([
       "grade", plan.path, "--output", grades.path, "--bin", Files.node("mistaken"), "--", "no-key",
     ]).text
-    for file in ["index.html", "grades.json"] {
+    for file in ["submission/grade.html", "grades.json"] {
       let content = try String(contentsOf: grades.appending(path: file), encoding: .utf8)
       #expect(content.contains("passes an error of lin-kv on"), "\(text)")
     }

@@ -51,8 +51,9 @@ struct CounterLedger {
       ("the adds on \(read.node ?? "")", adds.filter { $0.node == read.node }),
       ("the positive adds", adds.filter { $0.integer ?? 0 > 0 }),
     ]
+    // With fewer adds left out it may be a coincidence.
     let part = parts.first {
-      !$1.isEmpty && $1.count < adds.count && Self.sum($1) == Int128(read.integer ?? 0)
+      !$1.isEmpty && $1.count + 3 <= adds.count && Self.sum($1) == Int128(read.integer ?? 0)
     }
     return part.map { " It is the sum of \($0.0) alone." } ?? ""
   }
@@ -73,7 +74,8 @@ struct CounterLedger {
       ("of unknown outcome", adds.filter { !isAcknowledged($0) }),
     ]
     let parts = kinds.filter { !$0.1.isEmpty }.map { kind, adds in
-      let counts = Dictionary(grouping: adds) { $0.integer ?? 0 }.sorted { $0.key < $1.key }
+      let byAmount = Dictionary(grouping: adds) { $0.integer ?? 0 }
+      let counts = byAmount.sorted { $0.key < $1.key }
       let terms = counts.map { "\($0.value.count.grouped) × \($0.key)" }.joined(separator: ", ")
       return
         "\(Self.sum(adds)) \(kind) (\(counts.count <= Self.limit.adds ? terms : adds.count.counted("add")))"

@@ -180,9 +180,9 @@ private struct ProofSearch {
   private func completed(_ choice: [Member]) -> [Member] {
     let ended = choice.filter(\.operation.isDefinite).sorted(by: Member.completesBefore)
     var (members, indices) = (choice, Set(choice.map(\.index)))
-    let observers = Dictionary(grouping: choice.map(\.operation).filter(\.observes), by: \.expected)
+    let byValue = Dictionary(grouping: choice.map(\.operation).filter(\.observes), by: \.expected)
     // Any order: the members are sorted.
-    for (value, observers) in observers {
+    for (value, observers) in byValue {
       let writers = writers[value] ?? []
       let windows = observers.map { (start: separation(before: $0, among: ended), end: $0.completion) }
       let first = writers.partitioningIndex { [start = windows.map(\.start).min() ?? 0] in

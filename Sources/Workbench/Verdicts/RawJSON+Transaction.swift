@@ -13,23 +13,34 @@ extension Operation {
   ///
   /// - Parameter isShown: Whether a long list keeps an element, by the place of the read and the element.
   package func microOperations(showing isShown: (Int, RawJSON) -> Bool = { _, _ in false }) -> [String]? {
-    guard let steps = value?.arrayElements, !steps.isEmpty else { return nil }
-    var texts: [String] = []
-    for (place, step) in steps.enumerated() {
-      guard let parts = step.arrayElements, let name = try? parts.first?.decoded(as: String.self),
-        name == "r" && parts.count == 2 || ["r", "w", "append"].contains(name) && parts.count == 3
-      else { return nil }
-      let isOpen = name == "r" && kind != .ok && parts.last == .null
-      let value = parts.dropFirst(isOpen ? 3 : 2).map { value in
+    value?.stepParts?.enumerated().map { place, step in
+      let isOpen = step.function == "r" && kind != .ok && step.arguments.last == .null
+      let values = step.arguments.dropFirst().dropLast(isOpen ? 1 : 0).map { value in
         value.arrayElements?.abridged(separator: ",") { isShown(place, $0) } ?? value.excerpt
       }
-      texts.append(([name, parts[1].excerpt] + value).joined(separator: " "))
+      return ([step.function] + step.arguments.prefix(1).map(\.excerpt) + values).joined(separator: " ")
     }
-    return texts
   }
 }
 
 extension RawJSON {
+  /// The functions of the steps of transactions and of kafka's operations.
+  private static let stepFunctions: Set = ["r", "w", "append", "send", "poll"]
+
+  /// The steps of a transaction or of an operation of kafka; nil for any other value.
+  package var stepParts: [(function: String, arguments: [RawJSON])]? {
+    var reader = self.reader
+    guard reader.peek() == .array, (try? reader.beginArray()) != nil else { return nil }
+    var steps: [(function: String, arguments: [RawJSON])] = []
+    while (try? reader.nextElement()) == true {
+      guard let parts = (try? reader.readRaw())?.arrayElements, let function = parts.first?.decoded().text,
+        Self.stepFunctions.contains(function)
+      else { return nil }
+      steps.append((function, Array(parts.dropFirst())))
+    }
+    return steps.isEmpty ? nil : steps
+  }
+
   /// The elements of an array; nil for other values.
   fileprivate var arrayElements: [RawJSON]? {
     var reader = self.reader

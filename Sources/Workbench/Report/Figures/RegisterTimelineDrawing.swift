@@ -156,7 +156,8 @@ extension RegisterTimelineDrawing {
       + (offender.end.map { [($0, end(offender), "start")] } ?? [])
     for (time, x, anchor) in times {
       svg.element(
-        "text", ["class": "tick", "x": "\(px: x)", "y": "\(px: y)", "text-anchor": anchor], text: time.clock)
+        "text", ["class": "tick", "x": "\(px: x)", "y": "\(px: y)", "text-anchor": anchor], text: time.seconds
+      )
     }
   }
 

@@ -74,7 +74,9 @@ extension ReportPage {
       row.element("td", text: invocation.node ?? "")
       row.element("td", ["class": "number"], text: invocation.time.seconds)
       row.element("td", ["class": "number"], text: completion?.time.seconds ?? "never")
-      let request = [invocation.function, Self.value(of: invocation)].filter { !$0.isEmpty }
+      let request = [
+        invocation.transactionText == nil ? invocation.function : "", Self.value(of: invocation),
+      ].filter { !$0.isEmpty }
       row.element("td") { $0.element("code", text: request.joined(separator: " ")) }
       row.element("td") { cell in
         cell.text(completion?.kind.rawValue ?? "unknown")

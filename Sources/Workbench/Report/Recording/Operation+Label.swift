@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 extension Operation {
@@ -26,30 +27,14 @@ extension RawJSON {
   /// The value for a reader: the steps of a transaction, or else its JSON.
   var readable: String { steps ?? description }
 
-  /// The functions of the steps of transactions and of kafka's operations.
-  private static let stepFunctions: Set = ["r", "w", "append", "send", "poll"]
-
   /// The steps of a transaction, such as `append 3 12, r 3 [10,11], r 4`; nil for any other value.
   var steps: String? {
-    var (reader, steps) = (self.reader, [String]())
-    do throws(JSONError) {
-      guard reader.peek() == .array else { return nil }
-      try reader.beginArray()
-      while try reader.nextElement() {
-        guard reader.peek() == .array else { return nil }
-        let parts = try reader.readArray { (reader) throws(JSONError) in try reader.readRaw() }
-        guard let function = parts.first?.decoded().text, Self.stepFunctions.contains(function) else {
-          return nil
-        }
-        let rest = parts.dropFirst().filter { $0 != .null }.map(\.description).map {
-          // Nodes may write a space after each comma.
-          $0.utf8.contains(UInt8(ascii: "\"")) ? $0 : $0.filter { $0 != " " }
-        }
-        steps.append(([function] + rest).joined(separator: " "))
+    stepParts?.map { function, arguments in
+      let texts = arguments.filter { $0 != .null }.map(\.description).map {
+        // Nodes may write a space after each comma.
+        $0.utf8.contains(UInt8(ascii: "\"")) ? $0 : $0.filter { $0 != " " }
       }
-    } catch {
-      return nil
-    }
-    return steps.isEmpty ? nil : steps.joined(separator: ", ")
+      return ([function] + texts).joined(separator: " ")
+    }.joined(separator: ", ")
   }
 }
