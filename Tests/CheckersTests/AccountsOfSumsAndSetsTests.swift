@@ -40,15 +40,17 @@ import Testing
   }
 
   @Test(arguments: [
-    ("2", "n0", 3, "It is the sum of the adds on n1 alone."),
-    ("-2", "n1", 3, "It is the sum of the positive adds alone."),
+    ("2", "n0", 3, "The read has the sum of the adds on n1 alone."),
+    ("-2", "n1", 3, "The read has the sum of the positive adds alone."),
     ("2", "n0", 1, nil),
   ])
   func aKindOfAddsThatIsMissingIsNamed(amount: String, node: String, count: Int, remark: String?) {
     let missing = (0..<count).map { add(amount, $0...$0, on: node) }
     let history = History(missing + [add("3", 4...5, on: "n1"), finalRead("3", 8...9, on: "n1")])
     #expect(
-      CounterChecker().check(history).explanations.firstMatch(of: /It is the sum.*?\./).map { String($0.0) }
+      CounterChecker().check(history).explanations.firstMatch(of: /The read has the sum.*?\./).map {
+        String($0.0)
+      }
         == remark)
   }
 

@@ -61,7 +61,7 @@ struct UniqueIDsCheckerTests {
       result.explanations
         == "The id 7 was returned 2 times: on n0 at 0.005 s (operation 1), and on n2 at 0.025 s (operation "
         + "5). No node returned an id twice: the ids lack a part that tells the nodes apart.")
-    #expect(result.anomalies[0].operations == [1, 5])
+    #expect(result.anomalies[0].operations == [5, 1])
   }
 
   @Test func aDuplicateIsFoundHoweverItIsWritten() {

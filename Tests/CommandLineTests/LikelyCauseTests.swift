@@ -45,6 +45,22 @@ import Testing
     ),
     ("-w broadcast --time-limit 1 --latency 200", "circle", "A message goes round in a circle"),
     ("-w txn-rw-register --time-limit 4 --availability 0.9", "kept-lock", "while no other was running"),
+    (
+      "-w g-counter --time-limit 2 --latency 10", "spin",
+      #"It kept trying: \d+ of its calls were refused .* for "lock""#
+    ),
+    (
+      "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
+      "was counted again|operation \\d+ twice"
+    ),
+    (
+      "-w broadcast --time-limit 2 --rate 20 --latency 100 --concurrency 3n", "busy",
+      "No node passed .* was waiting for the answer to `take`"
+    ),
+    (
+      "-w broadcast --time-limit 3 --node-count 1 --nemesis kill --nemesis-interval 1", "flood.py",
+      "lacks it after a restart"
+    ),
     ("-w g-counter --time-limit 2", "no-key", "passes an error of lin-kv on .* take the initial value"),
     (
       "-w g-counter \(slow)", "again",
@@ -133,6 +149,13 @@ import Testing
     #expect(
       text.contains("\nValid") && !text.contains(/Likely cause|wait for each other|Committed offsets/),
       "\(text)")
+  }
+
+  @Test func aRightNodeOnASlowNetworkIsNotSaidToSpin() throws {
+    let flags = "-w kafka --node-count 3 --time-limit 0.3 --rate 2 --latency 2500 --seed 168".split(
+      separator: " ")
+    let text = try eddy(["simulate", "--store", store.path] + flags.map(String.init)).text
+    #expect(text.contains(/Likely cause: .* whose answer arrived only at/), "\(text)")
   }
 
   /// Right nodes, wherever their history ends.

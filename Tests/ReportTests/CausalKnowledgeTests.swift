@@ -48,6 +48,12 @@ struct CausalKnowledgeTests {
     #expect(account(passedOn)[0].hasSuffix("message 3 (`update`) arrived at 0.028 s."))
   }
 
+  @Test func aReplyThatWasSentBeforeAnOperationIsNotItsAnswer() {
+    let trips = [message("n0", "c0", "read_ok", 5, 15), message("c0", "n0", "read", 10, 10)]
+    let trace = Trace(Recording(nodes: ["n0"], [op("read", 10...20, .fail, error: "net-timeout")], trips))
+    #expect(trace.exchange(of: 0).map { $0.answer == nil } == true)
+  }
+
   @Test(arguments: [3, 4])
   func anAnswerThatRestsOnAMinorityIsNamed(count: Int) {
     let trips = [

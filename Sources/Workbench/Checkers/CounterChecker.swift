@@ -112,11 +112,12 @@ public struct CounterChecker: Checker {
     let rest = unknown == 0 ? "" : " and \(unknown) with unknown outcome"
     let error = Int128(read.integer ?? 0) - adds.definiteSum
     let difference = unknown == 0 ? ", \(error.magnitude) too \(error < 0 ? "low" : "high")" : ""
+    let zeros = adds.zeroCount == 0 ? "" : " (in \(adds.zeroCount) the amount is 0)"
     let hint = read.integer.flatMap { adds.hint(at: $0, history) }
     let ledger = CounterLedger(history, function: add)
     var example = Anomaly.Example(
-      "The final read \(read.whereAndWhen) returned \(read.shortValue)\(difference). With \(adds.definiteCount) "
-        + "acknowledged adds that sum up to \(adds.definiteSum)\(rest), it must be \(acceptable)."
+      "The final read \(read.whereAndWhen) returned \(read.shortValue)\(difference). With "
+        + "\(adds.definiteCount.counted("acknowledged add"))\(zeros) that \(adds.definiteCount == 1 ? "sums" : "sum") up to \(adds.definiteSum)\(rest), it must be \(acceptable)."
         + (hint?.sentence ?? ledger.remark(on: read)),
       steps: ledger.sentences, operations: [read.index] + ledger.cited + (hint.map { [$0.entry] } ?? []))
     example.concernsWholeRun = true
@@ -134,6 +135,8 @@ public struct CounterChecker: Checker {
 private struct Adds {
   private(set) var definiteSum: Int128 = 0
   private(set) var definiteCount = 0
+  /// The number of acknowledged adds of 0, which accounts do not list.
+  private(set) var zeroCount = 0
   /// The invocations of adds with unknown outcome.
   private(set) var indefinite: [Operation] = []
   /// The invocations of adds that failed with a definite error.
@@ -145,8 +148,10 @@ private struct Adds {
     for add in history.clientEntries where add.function == function && add.kind == .invoke {
       switch history.span(at: add.index).outcome {
       case .ok:
-        definiteSum += Int128(add.integer ?? 0)
+        let amount = add.integer ?? 0
+        definiteSum += Int128(amount)
         definiteCount += 1
+        if amount == 0 { zeroCount += 1 }
       case .fail: failed.append(add)
       default: indefinite.append(add)
       }

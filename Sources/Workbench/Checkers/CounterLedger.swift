@@ -55,7 +55,7 @@ struct CounterLedger {
     let part = parts.first {
       !$1.isEmpty && $1.count + 3 <= adds.count && Self.sum($1) == Int128(read.integer ?? 0)
     }
-    return part.map { " It is the sum of \($0.0) alone." } ?? ""
+    return part.map { " The read has the sum of \($0.0) alone." } ?? ""
   }
 
   private func isAcknowledged(_ add: Operation) -> Bool { history.span(at: add.index).outcome == .ok }

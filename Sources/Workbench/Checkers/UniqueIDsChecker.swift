@@ -83,7 +83,7 @@ public struct UniqueIDsChecker: Checker {
     let rest = completions.count > shown.count ? ", and \(completions.count - shown.count) times more" : ""
     return Anomaly.Example(
       "The id \(completions[0].shortValue) was returned \(completions.count) times: \(cited)\(rest).",
-      operations: shown.map(\.index))
+      operations: shown.reversed().map(\.index))
   }
 }
 

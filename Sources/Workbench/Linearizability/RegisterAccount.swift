@@ -26,7 +26,8 @@ struct RegisterAccount {
 
   var example: Anomaly.Example {
     // The latest operation before the wrong answer is what its node had to know.
-    let others = proof.others.map(whole).sorted { $0.lastEvent > $1.lastEvent }.map { Int($0.lastEvent) }
+    let ends = proof.others.map { Int(whole($0).lastEvent) }.sorted(by: >)
+    let others = ends.filter { $0 < offender.completion } + ends.filter { $0 > offender.completion }
     let origin = otherOrigin
     let cited =
       [Int(offender.completion), Int(offender.invocation)] + others.prefix(Self.limit.cited) + origin.entries
@@ -208,8 +209,9 @@ extension RegisterAccount {
   private var otherOrigin: (sentences: [String], entries: [Int]) {
     if let failed = failedWrite {
       let reason = failed.error.map { " because of \($0)" } ?? ""
+      let start = history.invocation(of: failed) ?? failed
       let sentence =
-        "The `\(failed.function)` \(failed.whereAndWhen) would have written \(needed), but it failed\(reason): a "
+        "The `\(failed.function)` invoked \(start.whereAndWhen) would have written \(needed), but it failed\(reason): a "
         + "definite error says that it had no effect."
       return ([sentence], [failed.index])
     }

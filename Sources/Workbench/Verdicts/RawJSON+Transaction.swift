@@ -25,16 +25,17 @@ extension Operation {
 
 extension RawJSON {
   /// The functions of the steps of transactions and of kafka's operations.
-  private static let stepFunctions: Set = ["r", "w", "append", "send", "poll"]
+  package static let stepFunctions = ["r", "w", "append", "send", "poll"]
 
   /// The steps of a transaction or of an operation of kafka; nil for any other value.
-  package var stepParts: [(function: String, arguments: [RawJSON])]? {
+  fileprivate var stepParts: [(function: String, arguments: [RawJSON])]? {
     var reader = self.reader
     guard reader.peek() == .array, (try? reader.beginArray()) != nil else { return nil }
     var steps: [(function: String, arguments: [RawJSON])] = []
     while (try? reader.nextElement()) == true {
       guard let parts = (try? reader.readRaw())?.arrayElements, let function = parts.first?.decoded().text,
-        Self.stepFunctions.contains(function)
+        Self.stepFunctions.contains(function),
+        parts.count == 3 || parts.count < 3 && ["r", "poll"].contains(function)
       else { return nil }
       steps.append((function, Array(parts.dropFirst())))
     }

@@ -101,7 +101,7 @@ import Testing
     #expect(offender(result) == [5, 4])
     #expect(
       result.explanations.contains(
-        "The `write` on n0 at 0.003 s (operation 3) would have written 4, but it failed because of "
+        "The `write` invoked on n0 at 0.002 s (operation 2) would have written 4, but it failed because of "
           + "temporarily-unavailable"))
   }
 

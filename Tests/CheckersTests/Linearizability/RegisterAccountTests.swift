@@ -80,7 +80,7 @@ import Testing
       op("write", "[1,4]", 4...5, .fail, error: "abort"),
       op("cas", "[1,[0,4]]", 6...7, .fail, error: "precondition-failed"),
       op("read", "[1,null]", result: "[1,4]", 8...9))
-    #expect(text.last?.contains("(operation 5) would have written 4, but it failed because of abort") == true)
+    #expect(text.last?.contains("(operation 4) would have written 4, but it failed because of abort") == true)
   }
 
   @Test func aProofAmongAHundredThousandOperationsIsShort() {

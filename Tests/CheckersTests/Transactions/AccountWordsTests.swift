@@ -128,7 +128,7 @@ struct AccountWordsTests {
     #expect(history[3].phrase == #"`w "k" 1, r 4 null`"#)
   }
 
-  @Test(arguments: ["7", "[]", "[1,2]", #"[["send",1,2]]"#, #"[["append",1]]"#, #"[["r",1,2],3]"#])
+  @Test(arguments: ["7", "[]", "[1,2]", #"[["drop",1,2]]"#, #"[["append",1]]"#, #"[["r",1,2],3]"#])
   func otherValuesAreNoTransactions(value: String) {
     #expect(History(op("txn", value, 0...1))[1].phrase == value)
   }

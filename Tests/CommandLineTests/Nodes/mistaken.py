@@ -40,6 +40,13 @@ def topology(body):
 
 @on("broadcast")
 def broadcast(body):
+    if mistake == "busy":
+        values.add(body["message"])
+        if lock.acquire(blocking=False):
+            for node in others():
+                call(node, "take", value=body["message"])
+            lock.release()
+        return
     with lock:
         values.add(body["message"])
         for node in others():
@@ -53,6 +60,11 @@ def broadcast(body):
         forward(body)
     if mistake in ("no-reply", "circle"):
         threading.Event().wait()
+
+
+@on("take")
+def take(body):
+    values.add(body["value"])
 
 
 @on("forward")
@@ -86,6 +98,15 @@ def total():
 
 @on("add")
 def add(body):
+    if mistake == "counted-again":
+        for node in others():
+            insist(node, "count", timeout=0.2, delta=body["delta"])
+        return count(body)
+    while mistake == "spin":
+        try:
+            call("lin-kv", "cas", key="lock", to=1, **{"from": 0})
+        except RPCError:
+            time.sleep(0.5)
     while True:
         old = total()
         try:
@@ -98,8 +119,18 @@ def add(body):
             pass
 
 
+@on("count")
+def count(body):
+    with lock:
+        commits["sum"] = commits.get("sum", 0) + body["delta"]
+
+
 @on("read")
 def read(body):
+    if mistake in ("counted-again", "spin"):
+        return {"value": commits.get("sum", 0)}
+    if mistake == "busy":
+        return {"messages": sorted(values)}
     if mistake in ("no-key", "again", "false-failure"):
         return {"value": total()}
     with lock:

@@ -28,7 +28,7 @@ class OperationList {
     const node = this.run.lanes[operation.lane].node;
     const place = node >= 0 ? `${this.run.nodes[node]}, ` : "";
     return element("li", {},
-      button(`${operation.entry} ${labelOfOperation(operation)}`, () => this.explorer.visit(operation.invoke), { class: styleOf(operation) }),
+      button(`${operation.entry}${operation.end === undefined ? "" : `–${operation.end}`} ${labelOfOperation(operation)}`, () => this.explorer.visit(operation.invoke), { class: styleOf(operation) }),
       element("span", { class: "note" }, visible(`${place}${seconds(this.run.time[operation.invoke])}, ${outcomeOf(operation)}`)));
   }
 }
@@ -41,7 +41,7 @@ function findOperations(run, text) {
     /^-?\d+$/.test(word) ? `(?<![\\w.-])${word}(?![\\w.])` : word.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")));
   return run.operations.filter((operation) => {
     const lane = run.lanes[operation.lane];
-    const all = [operation.entry, operation.f, operation.value, operation.result, operation.error, outcomeOf(operation), lane.name,
+    const all = [operation.entry, operation.end, operation.f, operation.value, operation.result, operation.error, outcomeOf(operation), lane.name,
       lane.node >= 0 ? run.nodes[lane.node] : ""].join(" ").toLowerCase();
     return patterns.every((pattern) => pattern.test(all));
   });

@@ -65,7 +65,7 @@ struct CausalKnowledge {
     for (one, other) in (own.isEmpty ? unaware : own).prefix(Self.limit) {
       add(one, knew: other, to: &account)
     }
-    if let (one, other) = own.first, let source = narrowSource(of: one) {
+    if let (one, other) = own.first ?? unaware.first, let source = narrowSource(of: one) {
       let history = recording.history
       account.headline =
         "\(one.node) answered a `\(history[one.number].function)` (operation \(one.number)) \(source). It could not know yet of "

@@ -14,6 +14,10 @@ struct MistakenTimeouts {
   /// A node that sends the next request sooner has not waited for the answer to the first.
   private static let shortestWait = Duration.milliseconds(5)
 
+  /// The number of repetitions that may be meant for another operation, after which the search ends: each costs a pass over the
+  /// history.
+  private static let doubtLimit = 50
+
   init(_ recording: Recording, _ calls: RemoteCalls) {
     self.recording = recording
     self.calls = calls
@@ -23,15 +27,20 @@ struct MistakenTimeouts {
   ///
   /// - Complexity: O(calls made during the operations).
   func repetition(among entries: some Sequence<Int>) -> AnomalyAccount {
-    for entry in entries {
+    var doubts = 0
+    for entry in entries where doubts < Self.doubtLimit {
       let invocation = history[history.invocationIndex(of: entry)]
       guard let node = invocation.node else { continue }
       let made = calls.made(by: node, during: history.time(of: entry))
       let effects = made.filter { hasTakenEffect($0) && carries($0, invocation) }
       for (place, first) in effects.enumerated() {
         guard let second = effects[(place + 1)...].first(where: { isAlike($0, first) }),
-          let reason = reason(toGiveUp: first, before: second, among: made), isAlone(invocation)
+          let reason = reason(toGiveUp: first, before: second, among: made)
         else { continue }
+        guard isAlone(invocation) else {
+          doubts += 1
+          break
+        }
         let sentence =
           "\(node) carried out operation \(entry) twice: it sent \(first.words), \(reason), and sent it again (message "
           + "\(second.request.id)). Both took effect."
@@ -62,9 +71,43 @@ struct MistakenTimeouts {
       return AnomalyAccount(
         causes: [.mistakenTimeout], sentences: [sentence],
         messages: [call.request, call.reply].compactMap { $0?.id },
-        headline: "A time-out was taken for a failure. \(sentence) Error 0 says that an outcome is unknown.")
+        headline:
+          "A time-out was taken for a failure. \(sentence) Reply with error 0 instead: it says that the outcome is unknown."
+      )
     }
     return AnomalyAccount()
+  }
+
+  /// A request to a node whose answer was lost, and that its sender followed up; empty if there is none. It explains a sum that
+  /// is too high on that node. A request that has the excess is preferred.
+  func lostAnswer(of node: String, excess: Int) -> AnomalyAccount {
+    let lost = calls.all.filter {
+      hasTakenEffect($0) && $0.end == nil && $0.reply?.dropped.isEmpty == false
+        && recording.nodes.contains($0.request.source)
+    }
+    let own = lost.filter { $0.request.destination == node }
+    guard let first = own.first(where: { $0.request.fieldTexts.contains("\(excess)") }) ?? own.first,
+      let reply = first.reply
+    else { return AnomalyAccount() }
+    let later = calls.made(by: first.request.source, during: first.request.sent...Instant(nanoseconds: .max))
+      .filter { $0.request.id > reply.id && isAlike($0, first) && $0.arrival != nil }
+    // A repetition may have a new number of its own.
+    let texts = Set(first.request.fieldTexts)
+    func likeness(_ call: RemoteCalls.Call) -> Int { call.request.fieldTexts.count(where: texts.contains) }
+    guard let most = later.map(likeness).max(), let second = later.first(where: { likeness($0) == most })
+    else {
+      return AnomalyAccount()
+    }
+    let sentence =
+      "\(first.request.source) sent \(first.words), the answer was lost (message \(reply.id)), and it sent another "
+      + "(message \(second.request.id))."
+    return AnomalyAccount(
+      causes: [.mistakenTimeout], sentences: [sentence],
+      messages: [first.request.id, reply.id, second.request.id],
+      losses: lost.compactMap(\.reply?.id),
+      headline:
+        "A request that was sent again was counted again: \(sentence) \(node) must know a repetition from a new one."
+    )
   }
 
   private func hasTakenEffect(_ call: RemoteCalls.Call) -> Bool {
@@ -72,9 +115,7 @@ struct MistakenTimeouts {
   }
 
   private func isAlike(_ a: RemoteCalls.Call, _ b: RemoteCalls.Call) -> Bool {
-    func key(_ call: RemoteCalls.Call) -> RawJSON? { try? Message(accepted: call.request.line).raw("key") }
-    return a.request.destination == b.request.destination && a.request.type == b.request.type
-      && key(a) == key(b)
+    a.request.destination == b.request.destination && a.request.type == b.request.type && a.key == b.key
   }
 
   /// Whether a request is made for an operation: it changes a number by the operation's amount, or has its last value.

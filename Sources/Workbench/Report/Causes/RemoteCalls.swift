@@ -17,6 +17,9 @@ struct RemoteCalls {
     /// When the reply arrived; nil if it did not.
     var end: Instant? { reply?.received.first }
 
+    /// The request's field `key`, which those to services have.
+    var key: RawJSON? { try? Message(accepted: request.line).raw("key") }
+
     /// Such as "`gossip` to n1 (message 20)".
     var words: String { "`\(request.type)` to \(request.destination) (message \(request.id))" }
   }

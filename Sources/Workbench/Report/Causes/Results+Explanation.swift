@@ -104,6 +104,9 @@ private struct Explainer {
   mutating func account(of example: Anomaly.Example, _ name: String) -> AnomalyAccount {
     if let timeout = mistakenTimeout(in: example, name) { return timeout }
     var account = deliveries.account(of: example.value)
+    if account.causes == [.unsent], let add = example.operations.min() {
+      tellPendingCall(during: add, to: &account)
+    }
     if example.concernsWholeRun {
       account = store.account(ofSum: example.operations[0], isFirst: isSumExplained == nil)
       isSumExplained = isSumExplained ?? !account.isEmpty
@@ -121,9 +124,32 @@ private struct Explainer {
     let needsNone = ["G0", "G1", "internal", "duplicated"].contains(where: name.hasPrefix)
     if needsNone { account.headline = nil }
     if account.headline == nil, !example.concernsWholeRun {
-      store.tellRetries(during: example.operations, to: &account)
+      store.tellRetries(during: example.operations[0], to: &account)
     }
     return account
+  }
+
+  /// By how much a read exceeds the sum of all adds; nil if it does not, or if there are decrements, whose loss would do the same.
+  private func excess(of read: Int) -> Int? {
+    let amounts = recording.history.entries(of: "add", .invoke).map { $0.value?.integer ?? 0 }
+    let excess = (recording.history[read].value?.integer ?? 0) &- amounts.reduce(0, &+)
+    return excess > 0 && amounts.allSatisfy { $0 >= 0 } ? excess : nil
+  }
+
+  /// Adds a call that a node was waiting for when it was given a value that it never passed on.
+  private mutating func tellPendingCall(during add: Int, to account: inout AnomalyAccount) {
+    let add = recording.history[add]
+    guard let node = add.node, add.time > .zero,
+      let call = calls.made(by: node, during: .zero...add.time).last(where: {
+        $0.end.map { $0 > add.time } ?? false
+      }),
+      let end = call.end, let reply = call.reply
+    else { return }
+    let sentence =
+      "When \(node) got it, it was waiting for the answer to \(call.words), which came at \(end.seconds)."
+    account.sentences.append(sentence)
+    account.messages += [call.request.id, reply.id]
+    account.headline = account.headline.map { "\($0) \(sentence)" }
   }
 
   private mutating func mistakenTimeout(in example: Anomaly.Example, _ name: String) -> AnomalyAccount? {
@@ -136,6 +162,11 @@ private struct Explainer {
     var account = timeouts.falseFailure(among: cited)
     if account.isEmpty, isSum || Self.repetitions.contains(name) {
       account = timeouts.repetition(among: isSum ? history.entries(of: "add", .ok).map(\.index) : cited)
+    }
+    if account.isEmpty, name == "wrong-sum", let node = history[cited[0]].node,
+      let excess = excess(of: cited[0])
+    {
+      account = timeouts.lostAnswer(of: node, excess: excess)
     }
     guard !account.isEmpty else { return nil }
     if isSum { isSumExplained = true }

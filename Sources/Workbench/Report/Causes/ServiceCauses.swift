@@ -134,28 +134,25 @@ extension ServiceCauses {
     return account
   }
 
-  /// Adds the first of some operations during which a service refused a compare-and-set of the node, and the node tried again.
-  func tellRetries(during operations: [Int], to account: inout AnomalyAccount) {
-    for operation in operations {
-      guard let exchange = trace.exchange(of: operation), let answer = exchange.answer else { continue }
-      let swaps = store.calls(
-        callsOfNode[exchange.node] ?? [], during: exchange.invocation..<answer, of: trace
-      )
+  /// Adds that a service refused a compare-and-set of the node during an operation, if the node then tried again.
+  func tellRetries(during operation: Int, to account: inout AnomalyAccount) {
+    guard let exchange = trace.exchange(of: operation), let answer = exchange.answer,
+      !["read", "poll"].contains(history[operation].function)
+    else { return }
+    let swaps = store.calls(callsOfNode[exchange.node] ?? [], during: exchange.invocation..<answer, of: trace)
       .map { store.calls[$0] }.filter { $0.type == "cas" }
-      guard let last = swaps.last, case .done? = last.answer,
-        let refused = swaps.first(where: {
-          if case .refused? = $0.answer { $0.key == last.key } else { false }
-        })
-      else { continue }
-      let (first, second) = (
-        trace.recording.messages[refused.request].id, trace.recording.messages[last.request].id
+    guard let last = swaps.last, case .done? = last.answer,
+      let refused = swaps.first(where: { if case .refused? = $0.answer { $0.key == last.key } else { false } }
       )
-      account.sentences.append(
-        "During operation \(operation), \(last.key.service) refused \(last.node)'s compare-and-set of \(last.key.name) (message "
-          + "\(first)), and took a later one (message \(second)). The answer must rest on that one.")
-      account.messages += [first, second]
-      return
-    }
+    else { return }
+    let (first, second) = (
+      trace.recording.messages[refused.request].id, trace.recording.messages[last.request].id
+    )
+    account.sentences.append(
+      "During operation \(operation), \(last.key.service) refused \(last.node)'s compare-and-set of \(last.key.name) (message "
+        + "\(first)), and took a later one (message \(second)). Is the answer still that of the first attempt?"
+    )
+    account.messages += [first, second]
   }
 
   private static func kind(of service: String) -> String {

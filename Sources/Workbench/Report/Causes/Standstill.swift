@@ -48,7 +48,7 @@ struct Standstill {
         case RPCError.preconditionFailed().code: " Another node was faster: read again, and try again."
         default: ""
         }
-      let key = (try? Message(accepted: call.request.line).raw("key")).map { " of \($0.excerpt)" } ?? ""
+      let key = call.key.map { " of \($0.excerpt)" } ?? ""
       return cause(
         "\(node) passes an error of \(reply.source) on to its client: its `\(call.request.type)`\(key) got error \(code), "
           + "\(end.error?.name ?? "") (message \(reply.id)), and so did the `\(end.function)` at \(end.time.seconds) "
@@ -69,7 +69,7 @@ struct Standstill {
       }
       ?? "no reply followed"
     let head =
-      "\(node) received `\(asked.request.type)` at \(arrival.seconds) (operation \(end.index)), and \(outcome)."
+      "\(node) received `\(asked.request.type)` at \(arrival.seconds) (operation \(history.invocationIndex(of: end.index))), and \(outcome)."
     let messages = recording.messages(during: arrival...max(arrival, end.time))
     if let circle = circle(from: node, among: messages) {
       let nodes = circle.map(\.source).uniqued().enumerated(limit: 5)
@@ -78,14 +78,22 @@ struct Standstill {
           + "message \(circle[0].id) on. \(head)", end, [asked.request] + circle.prefix(Self.shortestCircle))
     }
     let made = calls.made(by: node, during: history.time(of: end.index))
+    // Each attempt follows the refusal of the one before.
+    let refused = made.reduce(into: [RemoteCalls.Call]()) { attempts, call in
+      if call.code != nil, attempts.last.map({ $0.end.map { $0 <= call.request.sent } ?? false }) ?? true {
+        attempts.append(call)
+      }
+    }
+    if refused.count > 3, let last = refused.last {
+      let question = last.code == RPCError.preconditionFailed().code ? " Who holds what it waits for?" : ""
+      return cause(
+        "\(head) It kept trying: \(refused.count.grouped) of its calls were refused with error \(last.code ?? 0), the last "
+          + "being \(last.words)\(last.key.map { " for \($0.excerpt)" } ?? "").\(question)",
+        end,
+        [asked.request, last.request])
+    }
     if let call = made.first(where: { call in call.end.map { $0 > end.time } ?? true }) {
       return cause("\(head) \(fate(of: call, among: made))", end, [asked.request, call.request])
-    }
-    if let last = made.last, case let count = made.count(where: { $0.code != nil }), count > 2 {
-      let refused = made.last { $0.code != nil } ?? last
-      return cause(
-        "\(head) Meanwhile \(count.grouped) of its calls were refused, the last being \(refused.words), with error "
-          + "\(refused.code ?? 0).", end, [asked.request, refused.request])
     }
     let isEverAnswered = calls.all.contains { $0.request.type == asked.request.type && $0.reply != nil }
     let sent = messages.filter { $0.source == node && recording.nodes.contains($0.destination) }

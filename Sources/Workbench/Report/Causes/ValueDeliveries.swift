@@ -161,7 +161,7 @@ private struct ValueDelivery {
     case .undelivered:
       return "Nobody passed \(value) on to \(reader): the messages that contained it went to other nodes."
     default:
-      let since = arrival?.time ?? span.lowerBound
+      let since = isOwn ? span.lowerBound : arrival?.time ?? span.lowerBound
       let kills = faults.filter { $0.fault.endsNodes && $0.start >= since }
       return "\(reader) had \(value) at \(since.seconds), and "
         + (kills.stop(reader, during: since...span.upperBound)

@@ -214,8 +214,11 @@ extension EmbeddedRun {
       $0.field("entry", index)
       $0.field("lane", trace.lane(ofEntry: index) ?? 0)
       $0.field("f", invocation.function)
-      if let value = invocation.value { $0.field("value", value.readable.cut(to: Self.textLimit)) }
-      if invocation.value?.steps != nil { $0.field("hasSteps", true) }
+      if let value = invocation.value {
+        let steps = value.steps
+        $0.field("value", (steps ?? value.description).cut(to: Self.textLimit))
+        if steps != nil { $0.field("hasSteps", true) }
+      }
       guard let completion else { return }
       $0.field("end", completion.index)
       $0.field("outcome", completion.kind.rawValue)

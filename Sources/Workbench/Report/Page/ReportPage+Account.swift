@@ -24,10 +24,15 @@ extension ReportPage {
   }
 
   /// Writes what was promised and seen, then what happened in between.
-  func writeAccount(of example: Anomaly.Example, _ page: inout Markup) {
+  ///
+  /// - Parameter previous: The anomaly's first example, for a later one. Steps that it has too are not written again.
+  func writeAccount(of example: Anomaly.Example, after previous: Anomaly.Example?, _ page: inout Markup) {
     let (claim, steps, rest) = example.parts
-    page.element("p") { ReferenceText(claim).write(to: &$0) }
-    if !steps.isEmpty {
+    let isRepeated = !steps.isEmpty && steps == previous?.parts.steps
+    page.element("p") {
+      ReferenceText(claim + (isRepeated ? " The list is that of the first example." : "")).write(to: &$0)
+    }
+    if !steps.isEmpty, !isRepeated {
       page.element("ol") { list in
         for step in steps { list.element("li") { ReferenceText(step).write(to: &$0) } }
       }

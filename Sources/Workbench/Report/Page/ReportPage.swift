@@ -128,8 +128,8 @@ extension ReportPage {
         figures.append(("\(Int(exactly: time)?.grouped ?? time.short(3)) ms", "until stable, \(name)"))
       }
     } else if let quantiles = Quantiles(latencies.functions.flatMap { latencies.of($0, .ok) }) {
-      figures.append((Duration.nanoseconds(quantiles.median).short, "latency, median"))
-      figures.append((Duration.nanoseconds(quantiles.maximum).short, "latency, longest"))
+      figures.append((Duration.nanoseconds(quantiles.median).short, "latency if ok, median"))
+      figures.append((Duration.nanoseconds(quantiles.maximum).short, "latency if ok, longest"))
     }
     page.element("dl", ["class": "figures"]) { list in
       for figure in figures {
@@ -160,10 +160,10 @@ extension ReportPage {
   private func write(_ anomaly: Anomaly, _ stories: inout Range<Int>, _ article: inout Markup) {
     article.element("h3", text: anomaly.count == 1 ? anomaly.name : anomaly.countedName)
     if !anomaly.isOneCase { article.element("p", text: anomaly.explanation) }
-    for example in anomaly.examples {
+    for (number, example) in anomaly.examples.enumerated() {
       let story = example.operations.isEmpty ? nil : stories.popFirst()
       article.element("div", story.map { ["id": "account-\($0)"] as Markup.Attributes } ?? [:]) {
-        writeAccount(of: example, &$0)
+        writeAccount(of: example, after: number > 0 ? anomaly.examples[0] : nil, &$0)
       }
       if let figure = example.figure { write(figure.picture("figure"), &article) }
       writeOperations(of: example, &article)

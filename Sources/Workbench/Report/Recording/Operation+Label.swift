@@ -27,14 +27,46 @@ extension RawJSON {
   /// The value for a reader: the steps of a transaction, or else its JSON.
   var readable: String { steps ?? description }
 
-  /// The steps of a transaction, such as `append 3 12, r 3 [10,11], r 4`; nil for any other value.
+  /// The steps of a transaction, such as `append 3 12, r 3 [10,11], r 4`, or of an operation of kafka; nil for any other value.
+  ///
+  /// A page has the steps of thousands of operations, so this is one pass over the text that only drops brackets, white space and
+  /// nulls. It ends after more text than any label shows.
   var steps: String? {
-    stepParts?.map { function, arguments in
-      let texts = arguments.filter { $0 != .null }.map(\.description).map {
-        // Nodes may write a space after each comma.
-        $0.utf8.contains(UInt8(ascii: "\"")) ? $0 : $0.filter { $0 != " " }
+    withUnsafeBytes { bytes in
+      let start = bytes.lazy.filter { $0 > UInt8(ascii: " ") }
+      guard start.starts(with: "[[".utf8), Self.beginnings.contains(where: { start.starts(with: $0) }) else {
+        return nil
       }
-      return ([function] + texts).joined(separator: " ")
-    }.joined(separator: ", ")
+      var text: [UInt8] = []
+      text.reserveCapacity(Self.stepsLimit)
+      // `isName` holds while a step has had nothing but its function.
+      var (depth, isName, isInString, isEscaped) = (0, false, false, false)
+      for byte in bytes where text.count < Self.stepsLimit {
+        let isQuote = byte == UInt8(ascii: "\"") && !isEscaped
+        isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+        if isQuote { isInString.toggle() }
+        switch isQuote || isInString ? nil : Unicode.Scalar(byte) {
+        case nil: if !(isQuote && isName) { text.append(byte) }
+        case " ", "\t", "\n", "\r": break
+        case "[", "{":
+          depth += 1
+          isName = depth == 2
+          if depth > 2 { text.append(byte) }
+        case "]", "}":
+          if depth > 2 { text.append(byte) }
+          if depth == 2, text.suffix(5).elementsEqual(" null".utf8) { text.removeLast(5) }
+          depth -= 1
+        case ",":
+          isName = false
+          if depth != 2 { text.append(byte) }
+          if depth <= 2 { text.append(UInt8(ascii: " ")) }
+        default: text.append(byte)
+        }
+      }
+      return String(decoding: text, as: UTF8.self)
+    }
   }
+
+  private static let beginnings = stepFunctions.map { Array("[[\"\($0)\"".utf8) }
+  private static let stepsLimit = 500
 }

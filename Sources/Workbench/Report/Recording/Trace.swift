@@ -266,8 +266,11 @@ extension Trace {
   /// The event at which a node sends the reply to an operation, which lasts for these events; nil without a reply.
   private func answer(_ operation: Range<Int>) -> Int? {
     let client = events[operation.lowerBound].lane
-    return events[operation].lastIndex { $0.lane == client && $0.kind == .receive }
-      .map { sends[events[$0].subject] }
+    // The late reply to an operation that timed out may arrive during the next one.
+    return events[operation].lastIndex {
+      $0.lane == client && $0.kind == .receive && sends[$0.subject] > operation.lowerBound
+    }
+    .map { sends[events[$0].subject] }
   }
 
   /// The events of the operation that has an entry of the history; nil if the trace has no such operation.
