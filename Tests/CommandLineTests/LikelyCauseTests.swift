@@ -58,7 +58,7 @@ import Testing
       "No node passed .* was waiting for the answer to `take`"
     ),
     (
-      "-w broadcast --time-limit 3 --node-count 1 --nemesis kill --nemesis-interval 1", "flood.py",
+      "-w broadcast --time-limit 20 --node-count 1 --nemesis kill --nemesis-interval 3", "flood.py",
       "lacks it after a restart"
     ),
     ("-w g-counter --time-limit 2", "no-key", "passes an error of lin-kv on .* take the initial value"),

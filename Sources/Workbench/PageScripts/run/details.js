@@ -90,7 +90,7 @@ class Details {
     if (account === null) return [];
     const text = element("div", { class: "account" });
     text.append(...account.cloneNode(true).childNodes);
-    return [element("h3", {}, `Anomaly: ${story.name}`), text];
+    return [element("h3", {}, story.name === "likely cause" ? "Where it went wrong" : `Anomaly: ${story.name}`), text];
   }
 
   #hint() {

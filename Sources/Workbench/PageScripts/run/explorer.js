@@ -127,7 +127,7 @@ class Explorer {
     view.layout = new Layout(this.run, view.layout.compact, filter);
     view.arrange(filter);
     view.clamp();
-    setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : ": the proof of the anomaly."}`);
+    setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : ": those of the account."}`);
     this.wholeButton.hidden = filter.story === null;
     this.schedule();
   }
