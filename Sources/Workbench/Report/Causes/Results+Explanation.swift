@@ -229,7 +229,7 @@ struct AnomalyAccount {
   /// Whether a repetition of the run has confirmed the cause.
   var isConfirmed = false
 
-  var isEmpty: Bool { sentences.isEmpty }
+  var isEmpty: Bool { sentences.isEmpty && headline == nil }
 
   /// Greater if it explains more.
   var weight: Int { (headline == nil ? 0 : 2) + (isConfirmed ? 1 : 0) }
