@@ -86,7 +86,7 @@ test("operations are found by words, and each leads to its place", { skip }, asy
   await search("broadcast 7 OK");
   const found = await page.value(list);
   assert.equal(found.length, 1);
-  assert.match(found[0], /^\d+ broadcast 7\b/);
+  assert.match(found[0], /^\d+–\d+ broadcast 7\b/);
   await page.value("document.querySelector('.operations button').click()");
   assert.match(await page.value(heading), /broadcast 7$/);
   assert.ok(await page.value(isCursorInView));
