@@ -54,6 +54,19 @@ struct CausalKnowledgeTests {
     #expect(trace.exchange(of: 0).map { $0.answer == nil } == true)
   }
 
+  /// A checker of one's own may use the name, and cite no operation of a client.
+  @Test func aWrongSumThatCitesOnlyAFaultIsExplained() {
+    struct Blaming: Checker {
+      func check(_ history: History) -> CheckResult {
+        CheckResult(.invalid, anomalies: [Anomaly("wrong-sum", "It is wrong.", operations: [0])])
+      }
+    }
+    let recording = Recording(
+      nodes: ["n0"], [add("1", 10...20)], [], nemesis: [.nemesis("kill", 1, #"["n0"]"#)])
+    let results = Results(history: recording.history, workload: Blaming()).explained(by: recording)
+    #expect(results.anomalies.first?.explanation == "It is wrong.")
+  }
+
   @Test(arguments: [3, 4])
   func anAnswerThatRestsOnAMinorityIsNamed(count: Int) {
     let trips = [

@@ -1,9 +1,9 @@
 /// The order in which operations take effect on a path through a trace.
 struct LinearizationOrder<Slots: SlotSet> {
-  private(set) var cursor: TraceCursor<Slots>
-  private(set) var uses: EffectUses
+  private var cursor: TraceCursor<Slots>
+  private var uses: EffectUses
   /// The configuration that the steps so far have led to.
-  private(set) var configuration: Configuration<Slots>
+  private var configuration: Configuration<Slots>
   /// The operations that took effect, except for hidden writes.
   private var order: [Int] = []
   /// By hidden write: its place, an index in `order`.

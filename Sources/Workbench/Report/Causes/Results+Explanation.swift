@@ -163,8 +163,8 @@ private struct Explainer {
     if account.isEmpty, isSum || Self.repetitions.contains(name) {
       account = timeouts.repetition(among: isSum ? history.entries(of: "add", .ok).map(\.index) : cited)
     }
-    if account.isEmpty, name == "wrong-sum", let node = history[cited[0]].node,
-      let excess = excess(of: cited[0])
+    if account.isEmpty, name == "wrong-sum", let read = cited.first, let node = history[read].node,
+      let excess = excess(of: read)
     {
       account = timeouts.lostAnswer(of: node, excess: excess)
     }

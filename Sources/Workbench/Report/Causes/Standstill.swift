@@ -4,7 +4,7 @@ import EddyTiming
 import EddyVerdicts
 import EddyWire
 
-/// Says what became of the operation from which on a node's operations of a function did not succeed any more.
+/// Explains why a node makes no progress, from the first operations after which a function never succeeded on it.
 struct Standstill {
   private let recording: Recording
   private let calls: RemoteCalls
@@ -78,55 +78,71 @@ struct Standstill {
           + "message \(circle[0].id) on. \(head)", end, [asked.request] + circle.prefix(Self.shortestCircle))
     }
     let made = calls.made(by: node, during: history.time(of: end.index))
-    // Each attempt follows the refusal of the one before.
-    let refused = made.reduce(into: [RemoteCalls.Call]()) { attempts, call in
-      if call.code != nil, attempts.last.map({ $0.end.map { $0 <= call.request.sent } ?? false }) ?? true {
-        attempts.append(call)
-      }
-    }
-    if refused.count > 3, let last = refused.last {
-      let question = last.code == RPCError.preconditionFailed().code ? " Who holds what it waits for?" : ""
-      return cause(
-        "\(head) It kept trying: \(refused.count.grouped) of its calls were refused with error \(last.code ?? 0), the last "
-          + "being \(last.words)\(last.key.map { " for \($0.excerpt)" } ?? "").\(question)",
-        end,
-        [asked.request, last.request])
+    if let (last, sentence) = retries(among: made) {
+      return cause("\(head) \(sentence)", end, [asked.request, last.request])
     }
     if let call = made.first(where: { call in call.end.map { $0 > end.time } ?? true }) {
       return cause("\(head) \(fate(of: call, among: made))", end, [asked.request, call.request])
     }
-    let isEverAnswered = calls.all.contains { $0.request.type == asked.request.type && $0.reply != nil }
-    let sent = messages.filter { $0.source == node && recording.nodes.contains($0.destination) }
-    let rest =
-      !isEverAnswered
-      ? " No node ever replied to a `\(asked.request.type)`."
-      : !made.isEmpty
-        ? " Its \(made.count.counted("call")) meanwhile had answers."
-        : sent.first.map { " Its next message was `\($0.type)` to \($0.destination) (message \($0.id))." }
-          ?? " It sent nothing to other nodes meanwhile."
-    return cause(head + rest, end, [asked.request])
+    return cause("\(head) \(activity(after: asked.request, made, messages))", end, [asked.request])
   }
 
-  /// The journey of the first message that a node sent, if each receiver passed it on at once, and some did so again; else nil.
-  private func circle(from node: String, among messages: ArraySlice<MessageRecord>) -> [MessageRecord]? {
-    let nodes = Set(recording.nodes)
-    guard let first = messages.first(where: { $0.source == node && nodes.contains($0.destination) }) else {
-      return nil
+  /// The last of a node's attempts that were each refused, with a sentence; nil if there are at most three.
+  private func retries(among made: [RemoteCalls.Call]) -> (last: RemoteCalls.Call, sentence: String)? {
+    var attempts: [RemoteCalls.Call] = []
+    for call in made where call.code != nil {
+      // An attempt follows the refusal of the one before.
+      if let last = attempts.last, last.end.map({ $0 > call.request.sent }) ?? true { continue }
+      attempts.append(call)
     }
-    var journey = [first]
+    guard attempts.count > 3, let last = attempts.last, let code = last.code else { return nil }
+    let key = last.key.map { " for \($0.excerpt)" } ?? ""
+    let question = code == RPCError.preconditionFailed().code ? " Who holds what it waits for?" : ""
+    return (
+      last,
+      "It kept trying: \(attempts.count.grouped) of its calls were refused with error \(code), the last being "
+        + "\(last.words)\(key).\(question)"
+    )
+  }
+
+  /// What a node did after a request, if it was waiting for no call.
+  private func activity(
+    after request: MessageRecord, _ made: [RemoteCalls.Call], _ messages: ArraySlice<MessageRecord>
+  ) -> String {
+    guard isEverAnswered(request.type) else { return "No node ever replied to a `\(request.type)`." }
+    guard made.isEmpty else { return "Its \(made.count.counted("call")) meanwhile had answers." }
+    guard let next = firstMessage(of: request.destination, among: messages) else {
+      return "It sent nothing to other nodes meanwhile."
+    }
+    return "Its next message was `\(next.type)` to \(next.destination) (message \(next.id))."
+  }
+
+  private func isEverAnswered(_ type: String) -> Bool {
+    calls.all.contains { $0.request.type == type && $0.reply != nil }
+  }
+
+  /// The first message from a node to a node.
+  private func firstMessage(of node: String, among messages: ArraySlice<MessageRecord>) -> MessageRecord? {
+    messages.first { $0.source == node && recording.nodes.contains($0.destination) }
+  }
+
+  /// The hops of a node's first message, if each receiver passed it on at once and it came back to some; else nil.
+  private func circle(from node: String, among messages: ArraySlice<MessageRecord>) -> [MessageRecord]? {
+    guard let first = firstMessage(of: node, among: messages) else { return nil }
+    var hops = [first]
     for message in messages where message.id > first.id && message.type == first.type {
-      guard let last = journey.last, let arrival = last.received.first else { break }
+      guard let last = hops.last, let arrival = last.received.first else { break }
       if message.source == last.destination, (arrival...arrival + .milliseconds(10)).contains(message.sent),
         message.fieldTexts == first.fieldTexts
       {
-        journey.append(message)
+        hops.append(message)
       }
     }
-    return journey.count >= max(Self.shortestCircle, nodes.count + 1) ? journey : nil
+    return hops.count >= max(Self.shortestCircle, recording.nodes.count + 1) ? hops : nil
   }
 
-  /// Refusals of which most came while no other operation was running, and no fault was in force; nil if there are few. Then
-  /// only something that an earlier operation has left can be in the way.
+  /// Conflicts of transactions while no other one was running and before any fault, which suggest a lock that was not released.
+  /// Nil unless there are three, and they are a quarter of all conflicts.
   var idleRefusal: Anomaly.Example? {
     let (spans, faults) = (Array(history.spans), history.faults)
     var (busyUntil, refused, alone) = (-1, 0, [Operation]())
@@ -159,9 +175,8 @@ struct Standstill {
       return "\(head), which was lost (\(drop.reason.rawValue)). \(again)"
     }
     guard let reply = call.reply else {
-      let isEverAnswered = calls.all.contains { $0.request.type == type && $0.reply != nil }
       return
-        "\(head), which \(callee) never answered\(isEverAnswered ? "" : ": nobody ever replied to a `\(type)`")."
+        "\(head), which \(callee) never answered\(isEverAnswered(type) ? "" : ": nobody ever replied to a `\(type)`")."
     }
     if let time = call.end { return "\(head), whose answer arrived only at \(time.seconds)." }
     let reason = reply.dropped.first.map { "was lost (\($0.reason.rawValue))" } ?? "did not arrive"
@@ -184,7 +199,7 @@ struct Standstill {
 }
 
 extension Recording {
-  /// The messages that were sent in a span of time. O(log n).
+  /// The messages that were sent in a span of time. O(log n + their number).
   fileprivate func messages(during span: ClosedRange<Instant>) -> ArraySlice<MessageRecord> {
     messages[messages.partitioningIndex { $0.sent >= span.lowerBound }...].prefix {
       $0.sent <= span.upperBound
