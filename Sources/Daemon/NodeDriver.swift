@@ -27,7 +27,6 @@ final class NodeDriver {
   @exclusivity(unchecked) private var unnamedDirectory: String?
   private let output: BufferedOutput
   private let log: LogOutput
-  private let maximumLineLength: Int
   private var input: LineInput?
   private var signals: SourceID?
 
@@ -61,8 +60,8 @@ final class NodeDriver {
     // rest of the output would be written to a blocking file, and a slow reader would stop the loop.
     self.output = try BufferedOutput(output, on: loop, highWaterMark: options.outputHighWaterMark)
     log = LogOutput(try BufferedOutput(error, on: loop))
-    maximumLineLength = options.maximumLineLength
-    self.input = try LineInput(input, on: loop, maximumLength: maximumLineLength) { self.receive($0) }
+    node.maximumLineLength = options.maximumLineLength
+    self.input = try LineInput(input, on: loop, maximumLength: node.maximumLineLength) { self.receive($0) }
     self.output.onDrain = { self.resume() }
     self.output.onFailure = { self.outputFailed($0) }
     signals = try loop.onSignals([.terminate, .interrupt]) { _ in self.interrupt() }
@@ -124,7 +123,7 @@ extension NodeDriver {
       node.receive(bytes, at: loop.now)
       if node.outputCount >= Self.drainThreshold { drain() }
     case .overlong(let length):
-      let reason = "its \(length) bytes are more than the maximum of \(maximumLineLength)"
+      let reason = "its \(length) bytes are more than the maximum of \(node.maximumLineLength)"
       node.reportDroppedInput(reason, at: loop.now)
     case .end(nil):
       finish()

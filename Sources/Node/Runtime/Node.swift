@@ -40,6 +40,11 @@ public final class Node: @unchecked Sendable {
   /// An existential, so that nodes of all workloads have one type. It costs one indirect call per message.
   public let handler: any Handler
 
+  /// The length in bytes of the longest line that this node and its peers read: 64 MiB, or the daemon's `--max-line`.
+  ///
+  /// A longer line is dropped by its receiver, so a handler must cut what it sends. The driver sets it before `init`.
+  public var maximumLineLength = 64 << 20
+
   /// The node's disk; nil if it has none. A handler that needs a disk must check for it when it starts.
   public let storage: NodeStorage?
 
