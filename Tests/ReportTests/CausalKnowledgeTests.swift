@@ -101,6 +101,21 @@ struct CausalKnowledgeTests {
       account(both, second: 15...25) == ["From 0.015 s to 0.020 s operation 0 and operation 3 overlapped."])
   }
 
+  @Test func anOperationWithAGreaterNumberIsSaidToHaveBegunBeforeTheAnswer() {
+    let recording = Recording(
+      nodes: ["n0", "n1"], [op("cas", "[0,2]", 10...20, on: "n1"), op("write", "1", 15...25)],
+      [
+        message("c0", "n1", "cas", 10, 10), message("c1", "n0", "write", 15, 15),
+        message("n1", "c0", "cas_ok", 20, 20), message("n0", "c1", "write_ok", 25, 25),
+      ])
+    let sentences = CausalKnowledge(Trace(recording)).account(of: Anomaly.Example("", operations: [2, 3]))
+      .sentences
+    #expect(
+      sentences.map { $0.prefix { $0 != ":" } } == [
+        "n1 could not know of operation 3, which had begun at 0.015 s, when it answered operation 2"
+      ])
+  }
+
   /// The reply to what the client asked before is not the reply to this.
   @Test func anOperationWithoutAReplyIsNotExplained() {
     let recording = Recording(

@@ -84,11 +84,22 @@ struct ExplanationTests {
         == ["No message that contained 29 reached n1."])
   }
 
+  /// The protocol has three names in the envelope and three in the body. Elsewhere they are names as any other.
+  @Test(arguments: [
+    #""id":29"#, #""src":29"#, #""dest":[29]"#, #""job":{"id":29}"#, #""job":{"type":29}"#,
+    #""jobs":[{"msg_id":29}]"#,
+  ])
+  func aValueUnderANameOfTheProtocolIsSeen(field: String) {
+    var trip = message("n0", "n1", "gossip", 30, 35)
+    trip.body = #"{"type":"gossip",\#(field)}"#
+    #expect(circumstances([trip]) == ["n1 received 29 from n0 at 0.035 s (message 0)."])
+  }
+
   /// Numbers of messages are not what they carry, and clients' messages are no gossip. What was sent before
   /// the value was added means something else, so that nothing is said.
   @Test func whatCannotBeTheValueIsNotTakenForIt() {
     var trip = message("n0", "n1", "gossip", 30, 35)
-    trip.payload = #"{"msg_id":29,"in_reply_to":29}"#
+    trip.body = #"{"type":"gossip","msg_id":29,"in_reply_to":29}"#
     #expect(
       circumstances([trip]) == ["No message between nodes contained 29 as a number or a text of its own."])
     #expect(circumstances([message("n0", "n1", "gossip", 3, 4, payload: "29"), gossip(30)]).isEmpty)

@@ -204,8 +204,12 @@ extension CausalKnowledge {
     }
     let first = carriers.min { (trace.arrival(of: $0) ?? .max, $0) < (trace.arrival(of: $1) ?? .max, $1) }
     if earlier.future[answer], first.flatMap(trace.arrival).map({ $0 < answer }) != true { return }
+    // Else it would read as if the operation had come after the answer.
+    let begin =
+      earlier.number > later.number
+      ? ", which had begun at \(trace.events[earlier.invocation].time.seconds)," : ""
     account.sentences.append(
-      "\(later.node) could\(earlier.future[answer] ? "" : " not") know of operation \(earlier.number) when it answered "
+      "\(later.node) could\(earlier.future[answer] ? "" : " not") know of operation \(earlier.number)\(begin) when it answered "
         + "operation \(later.number): "
         + (first.map { fate(of: recording.messages[$0]) } ?? "nobody had sent it a message since") + ".")
     account.messages += first.map { [recording.messages[$0].id] } ?? []

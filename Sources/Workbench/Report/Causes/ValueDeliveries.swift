@@ -35,7 +35,7 @@ struct ValueDeliveries {
     where nodes.contains(message.source) && nodes.contains(message.destination) {
       var found: Set<String> = []
       message.visitPlainTexts { place, text in
-        if place.path == ".body.tcp" { isOpaque = true }
+        if place.path == ".tcp" { isOpaque = true }
         guard deliveries[text] != nil else { return }
         switch places.meaning(of: place) {
         case .value: found.insert(text)

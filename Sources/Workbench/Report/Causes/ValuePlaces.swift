@@ -160,13 +160,13 @@ extension MessageRecord {
   /// Calls `body` with the plain text of every number, string and key of the body, and its place, except under the keys
   /// of the protocol.
   ///
-  /// - Parameter takeArray: See ``JSONReader/visitPlainTexts(path:takingArrays:_:)``.
+  /// - Parameter takeArray: See ``JSONReader/visitPlainTexts(path:skipping:takingArrays:_:)``.
   func visitPlainTexts(
     takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
     _ body: (ValuePlaces.Place, String) -> Void
   ) {
     var reader = JSONReader(line)
-    try? reader.visitPlainTexts(takingArrays: takeArray) { body(ValuePlaces.Place(type: type, path: $0), $1) }
+    try? reader.visitBody(takingArrays: takeArray) { body(ValuePlaces.Place(type: type, path: $0), $1) }
   }
 }
 
@@ -183,15 +183,32 @@ extension RawJSON {
 }
 
 extension JSONReader {
-  /// The keys of the protocol, under which there are no values.
-  private static let ignored: Set = ["src", "dest", "id", "type", "msg_id", "in_reply_to"]
+  /// The keys of a body that are the protocol's. Deeper in it the same names may hold values.
+  private static let protocolKeys: Set = ["type", "msg_id", "in_reply_to"]
 
-  /// Calls `body` with the plain text of every number, string and key, except under the keys of the protocol, and with the
-  /// keys that lead there: nil for a key and within an array.
+  /// Reads a message's line, and visits the plain texts of its body.
+  fileprivate mutating func visitBody(
+    takingArrays takeArray: (inout JSONReader) -> Bool, _ body: (String?, String) -> Void
+  ) throws(JSONError) {
+    try beginObject()
+    while let key = try nextKey() {
+      guard key == "body" else {
+        _ = try readRaw()
+        continue
+      }
+      try visitPlainTexts(skipping: Self.protocolKeys, takingArrays: takeArray, body)
+    }
+  }
+
+  /// Calls `body` with the plain text of every number, string and key, and with the keys that lead there: nil for a key and
+  /// within an array.
   ///
-  /// - Parameter takeArray: Called before each array that is in no other one. It may read the array and return true.
+  /// - Parameters:
+  ///   - skipped: Keys of the outermost object that are left out with their values.
+  ///   - takeArray: Called before each array that is in no other one. It may read the array and return true.
   mutating func visitPlainTexts(
-    path: String? = "", takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
+    path: String? = "", skipping skipped: Set<String> = [],
+    takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
     _ body: (String?, String) -> Void
   ) throws(JSONError) {
     switch peek() {
@@ -202,7 +219,7 @@ extension JSONReader {
     case .object:
       try beginObject()
       while let key = try nextKey() {
-        if Self.ignored.contains(key) {
+        if skipped.contains(key) {
           _ = try readRaw()
         } else {
           body(nil, key)
