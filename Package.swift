@@ -124,9 +124,11 @@ let package = Package(
     library("Network", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Run", in: "Workbench/", ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
+    // Watches the code of simulated nodes in real time.
+    .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
     library(
       "Simulation", in: "Workbench/",
-      ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
+      ["CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
@@ -197,6 +199,9 @@ let package = Package(
     tests("HouseRulesTests", []),
     // A node with a disk as a program, for tests that kill it; no product.
     program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "StorageTesting"]),
+    // A workload of one's own whose handlers hang, print or leave their thread; no product.
+    program(
+      "MistakenHandler", folder: "Tests/MistakenHandler", ["Eddy", "EddyCommandLine", "EddyWorkbench"]),
     tests("TimingTests", ["EddyTiming"]),
     tests("EventLoopTests", ["EddyEventLoop", "CEddyEventLoop", "EddyProcess", "EddyTiming", "PipeTesting"]),
     tests("ProcessTests", ["EddyEventLoop", "EddyProcess", "EddyTiming", "PipeTesting"]),
@@ -287,7 +292,8 @@ let package = Package(
     tests(
       "CommandLineTests",
       [
-        "EddyTool", "EddyCommandLine", "EddyNodeTool", "DurableNode", "EddyEventLoop", "EddyProcess",
+        "EddyTool", "EddyCommandLine", "EddyNodeTool", "DurableNode", "MistakenHandler", "EddyEventLoop",
+        "EddyProcess",
         "EddyDaemon", "EddyProcessCluster", "EddyCheckers", "EddyStore",
         "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
         "EddyNode", "EddyTiming",

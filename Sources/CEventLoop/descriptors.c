@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
 #include <time.h>
@@ -27,6 +28,23 @@ int64_t eddy_monotonic_now(void) { return nanoseconds_of(CLOCK_BOOTTIME); }
 int64_t eddy_wall_clock_now(void) { return nanoseconds_of(CLOCK_REALTIME); }
 
 uint64_t eddy_current_thread(void) { return (uint64_t)pthread_self(); }
+
+static _Thread_local void *thread_context;
+
+void *eddy_thread_context(void) { return thread_context; }
+
+void eddy_set_thread_context(void *context) { thread_context = context; }
+
+int32_t eddy_divert_standard_output(void) {
+  // Without a standard error, what is printed is lost.
+  int32_t target = fcntl(STDERR_FILENO, F_GETFD) < 0 ? eddy_open_null() : eddy_duplicate(STDERR_FILENO);
+  if (target < 0) return target;
+  int32_t result = target == STDOUT_FILENO ? 0 : (int32_t)eddy_result_of(dup2(target, STDOUT_FILENO));
+  if (target != STDOUT_FILENO) close(target);
+  fflush(stdout);
+  setvbuf(stdout, NULL, _IOLBF, 0);
+  return result;
+}
 
 int32_t eddy_entropy(uint64_t *value) {
   int64_t result;

@@ -44,6 +44,7 @@ final class NodeDriver {
     let input = try StandardStream.input.open()
     let output = try StandardStream.output.open()
     let error = try StandardStream.error.open()
+    try System.divertStandardOutput()
     loop = try EventLoop()
     let seed = if let seed = options.seed { seed } else { try System.entropy() }
     let isNamed = options.dataDirectory.map { $0.naming("") == $0 } ?? true
@@ -54,6 +55,7 @@ final class NodeDriver {
     self.disk = (try? disk.get()) ?? nil
     let storage = isNamed ? self.disk.map { NodeStorage($0.recovered) } : NodeStorage()
     node = Node(handler, seed: seed, logLevel: options.logLevel, storage: storage)
+    node.thread = NodeThread { System.currentThread }
     // The output comes first: only this order makes restoring O_NONBLOCK safe. The streams may share one open
     // file, as on a terminal. Then the first of them to make the file non-blocking makes it block again when
     // it is closed. The input is closed while output may still be queued; if the input had come first, the
@@ -126,7 +128,7 @@ extension NodeDriver {
       let reason = "its \(length) bytes are more than the maximum of \(node.maximumLineLength)"
       node.reportDroppedInput(reason, at: loop.now)
     case .end(nil):
-      finish()
+      stop()
     case .end(let error?):
       hasFailed = true
       node.log(.error, "cannot read standard input", ["reason": "\(error)"])
@@ -233,7 +235,12 @@ extension NodeDriver {
   private func interrupt() {
     if wasInterrupted { loop.stop() }
     wasInterrupted = true
-    node.stop(at: loop.now)
+    stop()
+  }
+
+  /// Lets the handler say its last words, and finishes.
+  private func stop() {
+    if !isFinishing { node.stop(at: loop.now) }
     finish()
   }
 

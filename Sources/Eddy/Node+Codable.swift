@@ -22,18 +22,27 @@ extension Node {
 
   /// Sends a request with the members of an `Encodable` value, and waits for its reply.
   ///
-  ///     let state = try await node.call("n2", "state", ["since": 7]).decode(State.self)
+  ///     let state = try await node.call("n2", type: "state", ["since": 7]).decode(State.self)
   public func call(
-    _ destination: String, _ type: String, timeout: Duration = .seconds(1), _ body: some Encodable
+    _ destination: String, type: String, timeout: Duration = .seconds(1), _ body: some Encodable
   ) async throws(RPCError) -> Message {
     let fields = try JSONObject(encoding: body)
-    return try await call(destination, type, timeout: timeout) { $0.fields(of: fields) }
+    return try await call(destination, type: type, timeout: timeout) { $0.fields(of: fields) }
+  }
+
+  /// Sends a request with the members of an `Encodable` value, and runs `then` once with the outcome.
+  public func call(
+    _ destination: String, type: String, timeout: Duration = .seconds(1), _ body: some Encodable,
+    then: @escaping (Result<Message, RPCError>, Node) -> Void
+  ) throws(RPCError) {
+    let fields = try JSONObject(encoding: body)
+    call(destination, type: type, timeout: timeout, { $0.fields(of: fields) }, then: then)
   }
 }
 
 extension JSONWriter {
   fileprivate mutating func fields(of object: JSONObject) {
-    for (key, value) in object where !["type", "msg_id", "in_reply_to"].contains(key) {
+    for (key, value) in object where !Self.protocolFields.contains(key) {
       field(key: key, value)
     }
   }

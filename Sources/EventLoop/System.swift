@@ -20,6 +20,16 @@ public enum System {
   /// The thread that calls.
   public static var currentThread: UInt64 { eddy_current_thread() }
 
+  /// A pointer that each thread has for itself; nil at first.
+  package static var threadContext: UnsafeMutableRawPointer? {
+    get { eddy_thread_context() }
+    set { eddy_set_thread_context(newValue) }
+  }
+
+  /// From now on what is printed on standard output goes to standard error, line by line; so does what is still buffered.
+  /// Duplicates of standard output that were made before are not affected.
+  package static func divertStandardOutput() throws(Errno) { try Errno.check(eddy_divert_standard_output()) }
+
   /// Makes a write to a closed pipe fail with ``Errno/brokenPipe`` instead of ending the process.
   public static func ignoreBrokenPipes() {
     // SIGPIPE exists and may be ignored, so this cannot fail.

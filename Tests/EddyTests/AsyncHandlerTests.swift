@@ -45,7 +45,7 @@ extension Simulation {
   @Test func aHandlerWaitsForTheReplyOfAnotherNode() throws {
     let cluster = makeCluster([
       "ask": { request, node, _ in
-        let name = try await node.call("n2", "name").string("name")
+        let name = try await node.call("n2", type: "name").string("name")
         node.reply(to: request, type: "ask_ok") { $0.field("name", name) }
       }
     ])
@@ -58,7 +58,7 @@ extension Simulation {
     let cluster = makeCluster([
       "refuse": { _, _, _ in throw RPCError.preconditionFailed("not now") },
       "surprise": { _, _, _ in throw Surprise() },
-      "passOn": { _, node, _ in _ = try await node.call("n1", "refuse") },
+      "passOn": { _, node, _ in _ = try await node.call("n1", type: "refuse") },
     ])
     #expect(cluster.error("refuse")?.code == 22)
     #expect(cluster.error("surprise") == .crash("Surprise()"))
@@ -68,7 +68,7 @@ extension Simulation {
 
   @Test func aCallEndsAfterItsTimeout() {
     let cluster = makeCluster([
-      "ask": { _, node, _ in _ = try await node.call("n1", "silent", timeout: .milliseconds(300)) }
+      "ask": { _, node, _ in _ = try await node.call("n1", type: "silent", timeout: .milliseconds(300)) }
     ])
     cluster.advance(by: .seconds(1))
     let start = cluster.now
@@ -83,7 +83,9 @@ extension Simulation {
       [
         "group": { request, node, _ in
           let names = try await withThrowingTaskGroup { group in
-            for peer in node.peers { group.addTask { try await node.call(peer, "name").string("name") } }
+            for peer in node.peers {
+              group.addTask { try await node.call(peer, type: "name").string("name") }
+            }
             var names: [String] = []
             for try await name in group { names.append(name) }
             return names.sorted()
@@ -91,8 +93,8 @@ extension Simulation {
           node.reply(to: request, type: "group_ok") { $0.field("names", names) }
         },
         "pair": { request, node, _ in
-          async let a = node.call("n1", "name")
-          async let b = node.call("n2", "name")
+          async let a = node.call("n1", type: "name")
+          async let b = node.call("n2", type: "name")
           let names = [try await a.string("name"), try await b.string("name")]
           node.reply(to: request, type: "pair_ok") { $0.field("names", names) }
         },
@@ -112,7 +114,7 @@ extension Simulation {
       nodes: 5,
       [
         "majority": { request, node, _ in
-          let replies = try await node.call(node.peers, "name", enough: 2)
+          let replies = try await node.call(node.peers, type: "name", enough: 2)
           node.reply(to: request, type: "majority_ok") { $0.field("count", replies.count) }
         }
       ])
@@ -130,7 +132,7 @@ extension Simulation {
       "race": { request, node, handler in
         await withTaskGroup { group in
           for peer in ["n1", "n2"] {
-            group.addTask { (try? await node.call(peer, "silent", timeout: .seconds(60))) == nil }
+            group.addTask { (try? await node.call(peer, type: "silent", timeout: .seconds(60))) == nil }
           }
           group.addTask { (try? await node.sleep(for: .milliseconds(100))) == nil }
           _ = await group.next()
@@ -151,7 +153,8 @@ extension Simulation {
     let cluster = makeCluster([
       "stubborn": { _, node, _ in
         let task = node.task { node in
-          while (try? await node.call("n1", "silent")) == nil, node.now < Instant(nanoseconds: 3_000_000_000)
+          while (try? await node.call("n1", type: "silent")) == nil,
+            node.now < Instant(nanoseconds: 3_000_000_000)
           {}
         }
         task.cancel()
@@ -223,7 +226,9 @@ extension Simulation {
             let depth = try request.integer("depth")
             await withTaskGroup { group in
               for peer in node.peers where depth > 0 && node.random.below(3) == 0 {
-                group.addTask { _ = try? await node.call(peer, "spread") { $0.field("depth", depth - 1) } }
+                group.addTask {
+                  _ = try? await node.call(peer, type: "spread") { $0.field("depth", depth - 1) }
+                }
               }
               while await group.next() != nil { handler.notes.append("\(node.now)") }
             }
@@ -243,7 +248,7 @@ extension Simulation {
   @Test func aTaskThatLeavesTheThreadEndsTheProcessWithTheReason() async throws {
     let sleeping = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       // Long enough that the task waits: one whose time is up before it does goes on without leaving the thread.
-      let cluster = makeCluster(["sleep": { _, _, _ in try await Task.sleep(for: .seconds(2)) }])
+      let cluster = makeCluster(["sleep": { _, _, _ in try await ContinuousClock().sleep(for: .seconds(2)) }])
       cluster.advance(by: .seconds(1))
       cluster.post("n0", "sleep")
       // Keeps this thread: the task must not find it free.
@@ -253,7 +258,7 @@ extension Simulation {
     #expect(first.contains("wait with `node.sleep(for:)`"), "\(first)")
     let foreign = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
       let node = Node(Scripted([:]), seed: 1)
-      _ = try await node.call("n1", "name")
+      _ = try await node.call("n1", type: "name")
     }
     let second = String(decoding: foreign?.standardErrorContent ?? [], as: UTF8.self)
     #expect(second.contains("only a task of this node can wait"), "\(second)")
@@ -264,9 +269,9 @@ extension Simulation {
     final class Waiting: AsyncHandler {
       func handle(_ request: Message, on node: Node) async throws {
         switch request.type {
-        case "call": _ = try await node.call("n1", "sleep", timeout: .seconds(600))
+        case "call": _ = try await node.call("n1", type: "sleep", timeout: .seconds(600))
         case "sleep": try await node.sleep(for: .seconds(600))
-        default: _ = try await node.call(node.peers, "sleep", enough: 1, timeout: .seconds(600))
+        default: _ = try await node.call(node.peers, type: "sleep", enough: 1, timeout: .seconds(600))
         }
       }
     }

@@ -111,7 +111,9 @@ import Testing
   }
 
   @Test func whatAPausedNodeOfASimulationHasNotReadIsBounded() {
-    let host = NodeHost(count: 1, seed: 1, logLevel: .info) { _ in Chatterer() }
+    let host = NodeHost(count: 1, seed: 1, logLevel: .info, watch: StepWatch(seed: 1, names: ["n0"])) { _ in
+      Chatterer()
+    }
     host.limits.unreadInput = 1_000
     var unread: [Int] = []
     host.failed = { cause, _ in

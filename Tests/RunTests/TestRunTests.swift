@@ -77,7 +77,8 @@ struct TestRunTests {
     try answer(#require(requests().first), at: Self.at(1))
     let echo = try #require(requests().first)
     for _ in 0..<2 { try answer(echo, #","echo":\#(echo.raw("echo"))"#, at: Self.at(2)) }
-    #expect(run.remarks == [])
+    #expect(run.mistakes == [])
+    #expect(run.remarks.count == 1)
   }
 
   @Test func anInitThatIsAnsweredWithAWrongNumberIsExplained() throws {

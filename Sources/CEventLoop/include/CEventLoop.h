@@ -50,7 +50,14 @@ int32_t eddy_entropy(uint64_t *value);
 /// The thread that calls.
 uint64_t eddy_current_thread(void);
 
+/// A pointer that each thread has for itself; null at first.
+void *_Nullable eddy_thread_context(void);
+void eddy_set_thread_context(void *_Nullable context);
+
 // MARK: Descriptors
+
+/// Makes descriptor 1 a duplicate of 2, and the C library write each line of standard output at once.
+int32_t eddy_divert_standard_output(void);
 
 /// Reads or writes at most `count` bytes. Returns the number moved; a read returns 0 at the end of input.
 int64_t eddy_read(int32_t fd, void *buffer, size_t count);

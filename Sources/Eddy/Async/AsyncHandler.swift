@@ -5,7 +5,7 @@ public import EddyWire
 ///
 ///     final class Register: AsyncHandler {
 ///       func handle(_ request: Message, on node: Node) async throws {
-///         let newest = try await node.call("n2", "newest").integer("value")
+///         let newest = try await node.call("n2", type: "newest").integer("value")
 ///         node.reply(to: request, type: "read_ok") { $0.field("value", newest) }
 ///       }
 ///     }

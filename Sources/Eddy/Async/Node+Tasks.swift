@@ -15,60 +15,11 @@ extension Node {
   ///       }
   ///     }
   ///
-  /// Within it, task groups and `async let` work as usual. `Task { … }` and `Task.sleep` do not: they leave the node's
-  /// thread, which ends the process with a message.
+  /// Within it, task groups, `async let` and `Task.sleep(for:)` work as usual. `Task { … }` does not: it runs on another
+  /// thread, and ends the process with a message if it uses the node.
   @discardableResult
   public func task(_ body: @escaping (Node) async -> Void) -> Task<Void, Never> {
     NodeExecutor.of(self).start(body)
-  }
-
-  /// Sends a request and waits for its reply.
-  ///
-  ///     let reply = try await node.call("n2", "read")
-  ///
-  /// Throws the error that replies, `RPCError.timeout(_:)` when no reply has come within `timeout`, and
-  /// `RPCError.cancelled` when the task is cancelled.
-  ///
-  /// - Parameters:
-  ///   - destination: A node or a service.
-  ///   - type: The request's `type`.
-  ///   - timeout: The time to wait for the reply.
-  ///   - body: Writes the body's fields other than `type` and `msg_id`. It must not call the node.
-  public func call(
-    _ destination: String, _ type: String, timeout: Duration = .seconds(1),
-    _ body: (inout JSONWriter) -> Void = { _ in }
-  ) async throws(RPCError) -> Message {
-    try await wait { call(destination, type: type, timeout: timeout, body, then: $0) }
-  }
-
-  /// Sends a request to several nodes at once, and waits until enough of them have replied without an error.
-  ///
-  ///     let votes = try await node.call(node.peers, "vote", enough: node.cluster.count / 2)
-  ///
-  /// Returns the replies in the order in which they came; later ones are ignored. Throws the last error as soon as too many
-  /// have failed, and `RPCError.cancelled` when the task is cancelled.
-  public func call(
-    _ destinations: [String], _ type: String, enough: Int, timeout: Duration = .seconds(1),
-    _ body: (inout JSONWriter) -> Void = { _ in }
-  ) async throws(RPCError) -> [Message] {
-    precondition((0...destinations.count).contains(enough), "`enough` is from 0 to the number of nodes")
-    var replies: [Message] = []
-    var spare = destinations.count - enough
-    return try await wait { done in
-      if enough == 0 { done(.success([]), self) }
-      for destination in destinations {
-        call(destination, type: type, timeout: timeout, body) { result, node in
-          switch result {
-          case .success(let reply):
-            replies.append(reply)
-            if replies.count == enough { done(.success(replies), node) }
-          case .failure(let error):
-            spare -= 1
-            if spare < 0 { done(.failure(error), node) }
-          }
-        }
-      }
-    }
   }
 
   /// Waits for `duration`. Throws `RPCError.cancelled` when the task is cancelled.
@@ -95,7 +46,7 @@ extension Node {
     _ start: (@escaping (Result<Value, RPCError>, Node) -> Void) -> Void
   ) async throws(RPCError) -> Value {
     let executor = NodeExecutor.of(self)
-    guard withUnsafeCurrentTask(body: { $0?.unownedTaskExecutor }) == executor.asUnownedTaskExecutor() else {
+    guard executor.isOfCurrentTask else {
       fatalError(
         "only a task of this node can wait: `AsyncHandler.handle` or `node.task`, and their task groups")
     }
@@ -125,13 +76,17 @@ private final class Wait<Value>: @unchecked Sendable {
   init(_ executor: NodeExecutor) { self.executor = executor }
 
   func suspend(_ continuation: UnsafeContinuation<Void, Never>) {
-    if result == nil { self.continuation = continuation } else { continuation.resume() }
+    guard result == nil else { return continuation.resume() }
+    self.continuation = continuation
+    executor.waitCount += 1
   }
 
   func end(with result: Result<Value, RPCError>) {
     guard self.result == nil else { return }
     self.result = result
-    if let continuation = continuation.take() { executor.resume(continuation) }
+    guard let continuation = continuation.take() else { return }
+    executor.waitCount -= 1
+    executor.resume(continuation)
   }
 }
 

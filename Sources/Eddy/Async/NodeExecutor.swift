@@ -10,7 +10,7 @@ final class NodeExecutor: TaskExecutor, NodeTasks, @unchecked Sendable {
   /// keep the node from its input.
   private static let roundLimit = 1_000
 
-  private unowned let node: Node
+  unowned let node: Node
   private var ready: [UnownedJob] = []
   private var isRunning = false
   private var isScheduled = false
@@ -20,6 +20,9 @@ final class NodeExecutor: TaskExecutor, NodeTasks, @unchecked Sendable {
   /// The tasks that have not ended, by number.
   private var tasks: [Int: Task<Void, Never>] = [:]
   private var nextTask = 0
+  /// The number of tasks, those of groups included, that wait for the node.
+  var waitCount = 0
+  var waitingElsewhere: Int { max(0, tasks.count - waitCount - ready.count) }
   /// Whether the node is gone, and nothing will come that a task could wait for.
   private(set) var hasEnded = false
 
@@ -32,6 +35,16 @@ final class NodeExecutor: TaskExecutor, NodeTasks, @unchecked Sendable {
     node.tasks = executor
     return executor
   }
+
+  /// The executor whose task calls; nil if the caller is no task of a node.
+  static var current: NodeExecutor? {
+    guard let running = System.threadContext else { return nil }
+    let executor = Unmanaged<NodeExecutor>.fromOpaque(running).takeUnretainedValue()
+    return executor.isOfCurrentTask ? executor : nil
+  }
+
+  /// Whether the task that calls is one of this node's.
+  var isOfCurrentTask: Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor } == asUnownedTaskExecutor() }
 
   /// Starts a task, which runs until it first waits before this returns.
   func start(_ body: @escaping (Node) async -> Void) -> Task<Void, Never> {
@@ -72,7 +85,8 @@ final class NodeExecutor: TaskExecutor, NodeTasks, @unchecked Sendable {
     // In optimized code a precondition prints no reason.
     guard System.currentThread == thread else {
       fatalError(
-        "a task of a node was resumed on another thread: wait with `node.sleep(for:)`, not with `Task.sleep`")
+        "a task of a node was resumed on another thread: wait with `node.sleep(for:)` or `node.call`, not for a clock or a thread"
+      )
     }
     ready.append(UnownedJob(job))
     // A continuation of the handler's own was resumed outside of a task.
@@ -91,6 +105,9 @@ final class NodeExecutor: TaskExecutor, NodeTasks, @unchecked Sendable {
     guard !isRunning else { return }
     isRunning = true
     thread = System.currentThread
+    let outer = System.threadContext
+    System.threadContext = Unmanaged.passUnretained(self).toOpaque()
+    defer { System.threadContext = outer }
     var rounds = 0
     while !ready.isEmpty, rounds < Self.roundLimit {
       var round: [UnownedJob] = []

@@ -9,7 +9,7 @@ public protocol Handler: AnyObject {
   /// by default.
   func start(on node: Node)
 
-  /// Called once, when the process has been asked to end and can still send. Does nothing by default.
+  /// Called once, when the process ends and can still send: at the end of its input, SIGTERM or SIGINT. Does nothing by default.
   func stop(on node: Node)
 
   /// Called for every message that is neither `init` nor a reply to a

@@ -145,6 +145,7 @@ extension Node {
 
   @inline(__always)
   private func beginWriting() {
+    thread?.check()
     precondition(!isWriting, "a body must not call its node")
     isWriting = true
   }

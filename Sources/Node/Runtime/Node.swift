@@ -11,7 +11,7 @@ public import EddyTiming
 /// callbacks are passed, and only within them.
 ///
 /// Not thread-safe: a node belongs to one thread. It is `Sendable` for its own tasks, which run on that thread and share
-/// it.
+/// it. A `Task { … }` runs on another thread: if it uses the node, the process ends with a message that says so.
 public final class Node: @unchecked Sendable {
   // Every message uses the properties marked `exclusivity(unchecked)`: checking their accesses at run time
   // would cost more than writing a reply does. Only a body that calls its node while it writes could violate
@@ -23,10 +23,13 @@ public final class Node: @unchecked Sendable {
   @exclusivity(unchecked) private var name = ""
 
   /// The names of all nodes of the cluster, including this one, in the order that `init` gave.
-  public private(set) var cluster: [String] = []
+  public var cluster: [String] { place.cluster }
 
   /// This node's index in ``cluster``.
-  public private(set) var index = 0
+  public var index: Int { place.index }
+
+  /// What `init` has said beside the node's name.
+  @exclusivity(unchecked) private var place = (cluster: [String](), index: 0, isRestart: false)
 
   /// The instant of the event being handled.
   public var now: Instant { time }
@@ -52,7 +55,7 @@ public final class Node: @unchecked Sendable {
   ///
   /// Without a disk such a node has lost what it promised before, such as its vote. Under Maelstrom it is always
   /// false: Maelstrom does not say.
-  public private(set) var isRestart = false
+  public var isRestart: Bool { place.isRestart }
 
   /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
   /// called; nil if it does.
@@ -72,6 +75,8 @@ public final class Node: @unchecked Sendable {
   @exclusivity(unchecked) private var log: Log
   /// The node's tasks; nil while it has never had any.
   package var tasks: (any NodeTasks)?
+  /// The thread that may use the node; nil if its driver does not say.
+  @exclusivity(unchecked) package var thread: NodeThread?
   @exclusivity(unchecked) private var messageStorage: MessageStorage?
   /// The beginning of all messages of this node.
   @exclusivity(unchecked) private(set) var messageStart = JSONWriter(messagesFrom: "")
@@ -196,7 +201,8 @@ extension Node {
   /// Runs `action` once, `delay` after ``now``. O(log n) for n timers.
   @discardableResult
   public func after(_ delay: Duration, _ action: @escaping (Node) -> Void) -> TimerID {
-    timers.insert(.once(action), at: now + delay)
+    thread?.check()
+    return timers.insert(.once(action), at: now + delay)
   }
 
   /// Runs `action` at ``now`` plus every multiple of `interval`, without drift. O(log n) for n timers.
@@ -205,11 +211,15 @@ extension Node {
   @discardableResult
   public func every(_ interval: Duration, _ action: @escaping (Node) -> Void) -> TimerID {
     precondition(interval > .zero, "a repeating timer needs a positive interval")
+    thread?.check()
     return timers.insert(.repeating(interval, action), at: now + interval)
   }
 
   /// Cancels a timer. Does nothing if it has run or been cancelled. O(log n) for n timers.
-  public func cancel(_ timer: TimerID) { timers.remove(timer) }
+  public func cancel(_ timer: TimerID) {
+    thread?.check()
+    timers.remove(timer)
+  }
 
   /// Stops the node for good, because it cannot go on without being wrong: it cannot read what others have executed,
   /// for example.
@@ -234,23 +244,29 @@ extension Node {
     _ fields: @autoclosure () -> KeyValuePairs<String, String> = [:]
   ) {
     guard level >= log.level else { return }
+    thread?.check()
     log.append(level, at: now.description, node: id, event(), fields())
+  }
+
+  /// Writes a line with fields of any type, such as `["term": term, "leader": leader]`.
+  @_disfavoredOverload
+  public func log(
+    _ level: LogLevel, _ event: @autoclosure () -> String,
+    _ fields: @autoclosure () -> KeyValuePairs<String, Any?>
+  ) {
+    guard level >= log.level else { return }
+    log(level, event(), fields: fields().map { (key: $0.key, value: $0.value.map { "\($0)" } ?? "nil") })
   }
 
   /// Writes a line whose fields are known at run time only.
   package func log(_ level: LogLevel, _ event: String, fields: [(key: String, value: String)]) {
     guard level >= log.level else { return }
+    thread?.check()
     log.append(level, at: now.description, node: id, event, fields)
   }
 
   /// The minimum level of lines that are logged.
   public var logLevel: LogLevel { log.level }
-}
-
-/// The tasks of a node, for those who write handlers that wait.
-package protocol NodeTasks: AnyObject {
-  /// Cancels all: the node is gone.
-  func end()
 }
 
 // MARK: - Dispatch
@@ -298,11 +314,11 @@ extension Node {
       guard isFirst || (id == name && cluster == names) else {
         throw .malformedRequest("this node is already initialized as \"\(id)\" in another cluster or order")
       }
-      (self.name, cluster, self.index) = (name, names, index)
+      (self.name, place.cluster, place.index) = (name, names, index)
       messageStart = JSONWriter(messagesFrom: name)
       reply(to: message, type: "init_ok")
       guard isFirst else { return }
-      isRestart = (try? message.bool("restarted")) ?? false
+      place.isRestart = (try? message.bool("restarted")) ?? false
       handler.start(on: self)
       storage?.releaseRecovered()
     } catch {

@@ -45,6 +45,14 @@ struct SimulateCommand: ParsableCommand {
     transform: FlagValue.path)
   var store = "store"
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The real time after which a node without --bin fails if its code has not returned.",
+      valueName: "seconds"),
+    transform: FlagValue.positive)
+  var stepTimeout = 10
+
   var guardian: TrapGuard { .shared }
 
   func validate() throws {
@@ -91,6 +99,7 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     try checkNodes()
+    if flags.programs.bin == nil { guardian.prepare() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }
@@ -109,7 +118,7 @@ struct SimulateCommand: ParsableCommand {
       outcome = nodes.carryOut(plan, on: recordsStates && !logs.quiet ? Console() : nil)
     } else {
       let makeHandler = try factory(plan.options.workload)
-      let calls = guardian.calls(trap: trap, planted: flags.simulation.plantedTrap)
+      let calls = guardian.calls(trap: trap, planted: flags.simulation.plantedTrap, timeout: stepTimeout)
       outcome = plan.run(recordsStates: recordsStates, calls: calls) { _ in makeHandler() }
     }
     guard let outcome else {
@@ -133,6 +142,7 @@ struct SimulateCommand: ParsableCommand {
     switch try inFork(isQuiet: false, { try runHere(plan).rawValue }) {
     case nil: throw try runHere(plan)
     case .exited(let code): throw ExitCode(code)
+    case .trapped(let found) where found.reason == TrapGuard.endlessStep: throw try runHere(plan, trap: found)
     case .trapped(let found): throw try runHere(plan, trap: trap(of: plan) ?? found)
     case .crashed(let signal, _):
       Console().print("The run was interrupted by signal \(signal).")
@@ -143,7 +153,12 @@ struct SimulateCommand: ParsableCommand {
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     let console = Console()
     var outcome = try carryOut(plan, recordsStates: true, trap: trap)
-    if flags.simulation.shrink { outcome = try shrink(outcome, console) }
+    if flags.simulation.shrink {
+      // Many smaller runs have the step that does not end, and each takes its time-out.
+      var shrinking = self
+      if trap?.reason == TrapGuard.endlessStep { shrinking.stepTimeout = 1 }
+      outcome = try shrinking.shrink(outcome, console)
+    }
     logs.show(outcome, on: console)
     if flags.simulation.transcript {
       console.report(outcome.run.network.journal.transcript(log: outcome.log))

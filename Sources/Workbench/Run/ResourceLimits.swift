@@ -54,7 +54,7 @@ extension TestRun {
     case .noAnswer(let request):
       let patience = "It had \(options.initTimeout.short); --init-timeout gives it more."
       let hasChanges = options.messageChanges != MessageChanges()
-      return context.strayReply?.sentence
+      return context.replies.stray?.sentence
         ?? (hasChanges ? Self.remarkOnChanges : request == "init" ? patience : nil)
     default: return nil
     }

@@ -11,6 +11,8 @@ struct RunContext {
   enum Timer {
     /// The timeout of a client's request.
     case requestTimeout(client: Int)
+    /// A worker has waited long enough with a request.
+    case request(Request, worker: Int)
     /// The next operation is due.
     case nextOperation
     /// The nemesis acts.
@@ -25,6 +27,8 @@ struct RunContext {
     case probe(worker: Int)
     /// The liveness bound has passed.
     case endOfLiveness
+    /// Clients should be done by now.
+    case endOfOvertime
   }
 
   let options: TestOptions
@@ -37,8 +41,8 @@ struct RunContext {
   var history = History()
   /// The network clients, open and closed.
   var clients = ClientTable()
-  /// The first reply that answered no request; nil if there was none.
-  private(set) var strayReply: StrayReply?
+  /// The replies that were not as they should be.
+  var replies = OddReplies()
   /// The source of randomness, except for latencies and faults, which have their own.
   var random: SeededGenerator
   private(set) var timers = TimerQueue<Timer>()
@@ -79,11 +83,11 @@ struct RunContext {
 
   mutating func popDueTimer() -> Timer? { timers.popDue(at: now)?.element }
 
-  /// Keeps the first reply of the run that answers no request.
+  /// Notes a message that its client does not wait for.
   ///
-  /// - Parameter awaited: The `msg_id` of the request that the receiver has sent last.
-  mutating func noteIgnored(_ reply: Message, awaited: Int) {
-    strayReply = strayReply ?? StrayReply(reply, awaited: awaited)
+  /// - Parameter awaited: The `msg_id` of the request that the client has sent last; nil if it is closed.
+  mutating func noteIgnored(_ reply: Message, by client: Int, awaited: Int?) {
+    replies.noteIgnored(reply, by: client, awaited: awaited, at: relativeNow)
   }
 
   /// Opens a network client with a single request, and sends it. Returns the client's number.

@@ -10,6 +10,7 @@ extension TestRun {
   func run(_ timer: RunContext.Timer) {
     switch timer {
     case .requestTimeout(let client): timeOut(client)
+    case .request(let request, let worker): clients.send(delayed: request, on: worker, in: &context)
     case .nextOperation: clients.invokeNext(in: &context)
     case .nemesis where phase == .running:
       apply(nemesis?.act(at: now, leader: leader) ?? [])
@@ -18,6 +19,10 @@ extension TestRun {
     case .endOfOperations:
       phase = .draining
       clients.endOperations(at: now)
+      let overtime = Overtime(options, steps: clients.stepCount)
+      context.schedule(.endOfOvertime, at: now + overtime.duration)
+      self.overtime = overtime
+    case .endOfOvertime: overtime?.hasExpired = true
     case .endOfRecovery:
       phase = .final
       clients.beginFinalOperations(in: &context)
@@ -51,8 +56,16 @@ extension TestRun {
       clients.closeProbes(in: &context)
       beginRecovery()
     case .final where clients.isIdle: phase = .finished
-    default: break
+    default: if overtime?.isExceeded(bySteps: clients.stepCount) == true { giveUp() }
     }
+  }
+
+  /// Ends a run whose clients do not. The history says so, for whoever judges it.
+  private func giveUp() {
+    guard let overtime, !isFinished else { return }
+    let reason = overtime.reason(steps: clients.stepCount, in: phase, after: now - origin - options.timeLimit)
+    context.history.append(Results.earlyEnd(because: reason, at: context.relativeNow))
+    phase = .finished
   }
 
   private func beginOperations() {
@@ -97,6 +110,23 @@ extension TestRun {
 
   private func scheduleNemesis() {
     if let next = nemesis?.nextDeadline { context.schedule(.nemesis, at: next) }
+  }
+}
+
+extension TestRun.Phase {
+  /// A short name of the phase.
+  package var name: String {
+    switch self {
+    case .initializing: "starting the nodes"
+    case .setup: "setting up"
+    case .running: "running"
+    case .draining: "waiting for outstanding operations"
+    case .liveness: "waiting for an answer from every node"
+    case .recovering: "recovering"
+    case .final: "final operations"
+    case .finished: "finished"
+    case .failed: "failed"
+    }
   }
 }
 

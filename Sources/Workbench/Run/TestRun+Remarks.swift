@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyWire
 
@@ -7,14 +8,28 @@ import EddyWire
 extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
   public var remarks: [String] {
-    (oddLines.remarks(onRead: true) + mistakes + [remarkOnWaiting]).compactMap(\.self)
+    (oddLines.remarks(onRead: true) + mistakes + [
+      context.replies.repeated, remarkOnForgotten, remarkOnWaiting,
+    ]).compactMap(\.self)
   }
 
   /// Those of ``remarks`` that say why replies did not reach their clients.
   package var mistakes: [String] {
     let isAnyUnanswered = progress.failed + progress.indeterminate > 0
     return oddLines.remarks(onRead: false)
-      + [context.strayReply?.sentence, isAnyUnanswered ? unfinishedReply : nil].compactMap(\.self)
+      + [
+        context.replies.stray?.sentence, isAnyUnanswered ? unfinishedReply : nil,
+        remarkOnForgotten == nil ? nil : hintOnNodes,
+      ].compactMap(\.self)
+  }
+
+  /// A sentence on requests that never got a reply, if nothing disturbed the nodes by then.
+  private var remarkOnForgotten: String? {
+    guard options.messageChanges == MessageChanges(), context.replies.hasUnanswered,
+      context.replies.stray == nil,
+      oddLines.firstUnread == nil, unfinishedReply == nil
+    else { return nil }
+    return context.replies.forgotten(before: history.faults.first?.start)
   }
 
   /// Whether clients waited for answers during more than half of the time limit. Then a higher rate changes nothing.

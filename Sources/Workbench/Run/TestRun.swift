@@ -51,6 +51,10 @@ public final class TestRun {
   @exclusivity(unchecked) var oddLines = OddLines()
   /// A sentence about a node whose last line is a reply without a newline; nil if there is none.
   var unfinishedReply: String?
+  /// A sentence of the driver about a node, which may explain requests without replies.
+  package var hintOnNodes: String?
+  /// What clients may still do; nil before the time limit.
+  @exclusivity(unchecked) var overtime: Overtime?
 
   /// Creates a run. It begins with ``begin(at:)``.
   public init(_ options: TestOptions, workload: any Workload) {
@@ -261,16 +265,16 @@ extension TestRun {
   private func receive(_ message: Message, for client: Int) {
     switch context.clients.role(of: client) {
     case .initializing(let node, let timer):
-      guard message.inReplyTo == 1 else { return context.noteIgnored(message, awaited: 1) }
+      guard message.inReplyTo == 1 else { return context.noteIgnored(message, by: client, awaited: 1) }
       close(client, timer)
       context.network.admit(node)
       completeSetup(of: node, message, request: "init")
     case .settingUp(let node, let timer):
-      guard message.inReplyTo == 1 else { return context.noteIgnored(message, awaited: 1) }
+      guard message.inReplyTo == 1 else { return context.noteIgnored(message, by: client, awaited: 1) }
       close(client, timer)
       completeSetup(of: node, message, request: setup.request?.type ?? "")
     case .worker(let worker): clients.receive(message, for: worker, in: &context)
-    case nil: break
+    case nil: context.noteIgnored(message, by: client, awaited: nil)
     }
   }
 

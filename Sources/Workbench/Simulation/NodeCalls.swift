@@ -22,6 +22,8 @@ package struct NodeCalls {
   private let number: UnsafeMutablePointer<Int64>
   private let trap: Trap?
   private let planted: Int64?
+  /// When a call that does not end is made to trap; nil for never.
+  package var limit: StepWatch.Limit?
 
   /// - Parameters:
   ///   - number: Where the number of the call is written. It must outlive the run.

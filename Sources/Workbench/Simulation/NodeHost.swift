@@ -61,6 +61,7 @@ final class NodeHost: VirtualNodes {
 
   private let makeHandler: (Int) -> any Handler
   private let logLevel: LogLevel
+  let watch: StepWatch
   @exclusivity(unchecked) var slots: [Slot]
   /// The nodes' disks; empty if they have none.
   @exclusivity(unchecked) var disks: [SimulatedDisk] = []
@@ -90,9 +91,10 @@ final class NodeHost: VirtualNodes {
   @exclusivity(unchecked) var limits = ResourceLimits()
 
   init(
-    count: Int, seed: UInt64, logLevel: LogLevel, disks: DiskConditions? = nil,
+    count: Int, seed: UInt64, logLevel: LogLevel, disks: DiskConditions? = nil, watch: StepWatch,
     makeHandler: @escaping (Int) -> any Handler
   ) {
+    self.watch = watch
     self.makeHandler = makeHandler
     self.logLevel = logLevel
     slots = Array(repeating: Slot(), count: count)
@@ -104,7 +106,16 @@ final class NodeHost: VirtualNodes {
     self.disks = (0..<count).map { _ in SimulatedDisk(disks, random.split()) }
   }
 
-  deinit { for slot in slots { slot.node?.discard() } }
+  deinit { for node in slots.indices { discard(node) } }
+
+  /// Takes a node from its slot. Its tasks are cancelled, and may take their last steps.
+  private func discard(_ index: Int) {
+    guard let node = slots[index].node.take() else { return }
+    watch.step(of: node, index, at: node.now) { node.discard() }
+    _ = watch.takePrinted()
+  }
+
+  func hint(on node: Int) -> String? { watch.hint(on: slots[node].node, node) }
 
   var states: RecordedStates { stateRecorder?.takeAll() ?? RecordedStates() }
 
@@ -167,13 +178,13 @@ final class NodeHost: VirtualNodes {
   func call(_ index: Int, at now: Instant, _ body: (Node, Instant) -> Void) {
     guard let node = slots[index].node else { return }
     if let trap = calls?.begin() { return crash(index, trap.reason, at: now) }
-    body(node, slots[index].clock.local(now))
+    watch.step(of: node, index, at: now) { body(node, slots[index].clock.local(now)) }
     calls?.end()
   }
 
   /// Ends a node that has ended by itself, and reports it.
   private func crash(_ node: Int, _ reason: String, at now: Instant) {
-    slots[node].node.take()?.discard()
+    discard(node)
     let time = Double((now - origin()).nanoseconds / 1_000_000) / 1000
     failed(.crashed(status: "\(reason), at \(time) s"), node)
   }
@@ -184,18 +195,23 @@ final class NodeHost: VirtualNodes {
     slots[index].wakeUp = node.nextDeadline.map {
       events.insert(.timers(node: index), at: max(now, slots[index].clock.virtual($0)))
     }
-    for var text in node.takeLog() {
-      if let logged { text.withUTF8 { logged(UnsafeRawBufferPointer($0), index) } }
-      let line = LogLine(time: now, node: index, text: text)
-      logs.append(line, limit: limits.logsInMemory)
-    }
+    for text in watch.takePrinted() { appendToLog(text, of: index, at: now) }
+    for text in node.takeLog() { appendToLog(text, of: index, at: now) }
     node.drainOutput { output in _ = output.forEachLine { printed($0, index) } }
     if node.hasStopped { return crash(index, node.storageFailure ?? "", at: now) }
     passStorageWork(of: index, at: now)
     guard stateRecorder != nil else { return }
     calls?.resume()
-    stateRecorder?.noteStep(node, index, at: now)
+    watch.step(of: node, index, at: now) { stateRecorder?.noteStep(node, index, at: now) }
+    // A run is the same whether it is recorded or not.
+    _ = watch.takePrinted()
     calls?.end()
+  }
+
+  private func appendToLog(_ text: String, of node: Int, at now: Instant) {
+    var text = text
+    if let logged { text.withUTF8 { logged(UnsafeRawBufferPointer($0), node) } }
+    logs.append(LogLine(time: now, node: node, text: text), limit: limits.logsInMemory)
   }
 }
 
@@ -224,7 +240,7 @@ extension NodeHost {
 
   func kill(_ node: Int) {
     stateRecorder?.end(node)
-    slots[node].node.take()?.discard()
+    discard(node)
     slots[node].inbox = Inbox()
     if !disks.isEmpty { disks[node].crash() }
     if let wakeUp = slots[node].wakeUp.take() { events.remove(wakeUp) }

@@ -12,6 +12,8 @@ public final class SimulatedRun {
   /// The run. Its clock is virtual.
   public let run: TestRun
   private let nodes: any VirtualNodes
+  /// The same nodes, if they are objects of this process.
+  private var host: NodeHost?
 
   /// - Parameters:
   ///   - run: A run that has not begun.
@@ -35,6 +37,7 @@ public final class SimulatedRun {
   ) {
     let host = NodeHost(
       count: run.options.nodes.count, seed: Self.seed(of: run), logLevel: logLevel, disks: conditions.disks,
+      watch: StepWatch(seed: run.options.seed, names: run.options.nodes, limit: calls?.limit),
       makeHandler: makeHandler)
     host.limits = run.limits
     host.calls = calls
@@ -43,6 +46,7 @@ public final class SimulatedRun {
       host.stateRecorder = StateRecorder(nodes: run.options.nodes.count, limits: run.limits)
     }
     self.init(run, conditions: conditions, nodes: host)
+    self.host = host
   }
 
   /// - Parameters:
@@ -84,10 +88,16 @@ public final class SimulatedRun {
   /// Runs to the end.
   public func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
+    let watch = host?.watch
+    watch?.advance(in: run.phase, at: cluster.now)
     run.begin(at: cluster.now)
     carryOut(at: cluster.now)
-    while !run.isFinished, cluster.step(by: Instant(nanoseconds: .max)) {}
+    while !run.isFinished, cluster.step(by: Instant(nanoseconds: .max)) {
+      watch?.advance(in: run.phase, at: cluster.now)
+    }
+    watch?.advance(in: .finished, at: cluster.now)
     run.move(to: cluster.now)
+    run.hintOnNodes = run.options.nodes.indices.lazy.compactMap { self.host?.hint(on: $0) }.first
     for node in run.options.nodes.indices {
       if case let line = nodes.unfinishedLine(of: node), !line.isEmpty {
         run.noteUnfinishedLine(line, of: node)

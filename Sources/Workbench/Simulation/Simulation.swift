@@ -1,3 +1,4 @@
+import EddyCheckers
 public import EddyHistory
 public import EddyNetwork
 public import EddyNode
@@ -22,7 +23,7 @@ public final class Simulation {
   /// The number of the client that sends all requests.
   private static let client = 0
 
-  private let host: NodeHost
+  let host: NodeHost
   private var serviceNetwork: ServiceNetwork
   /// Set by the initializer after all other properties, because it refers to `self`.
   private var time: VirtualTime!
@@ -30,11 +31,16 @@ public final class Simulation {
   /// The nodes that have not answered `init`, by the `msg_id` of that request.
   private var starting: [Int: Int] = [:]
   private var nextRequestID: Int = 1
-  /// The requests of ``request(_:_:_:timeout:)`` and ``post(_:_:_:)`` with their replies. Each is an
+  /// The requests of ``request(_:_:_:timeout:file:line:)`` and ``post(_:_:_:)`` with their replies. Each is an
   /// operation of its own process, whose number is the request's `msg_id`. Faults are entries of the nemesis.
   private(set) package var history = History()
   /// The faults in force.
   private var faults: [FaultRecord] = []
+  /// The `msg_id`s of the requests that were answered.
+  private var answered: Set<Int> = []
+
+  /// Sentences on mistakes of nodes that fail no request, such as a second reply. The first is also written on standard error.
+  public private(set) var remarks: [String] = []
 
   /// Creates a cluster of `count` nodes and sends each its `init`.
   ///
@@ -51,7 +57,10 @@ public final class Simulation {
   ) {
     nodes = TestOptions.nodeNames(count)
     var random = SeededGenerator(seed: seed)
-    host = NodeHost(count: count, seed: random.next(), logLevel: logLevel, disks: disks) { _ in handler() }
+    host = NodeHost(
+      count: count, seed: random.next(), logLevel: logLevel, disks: disks,
+      watch: StepWatch(seed: seed, names: nodes)
+    ) { _ in handler() }
     serviceNetwork = ServiceNetwork(
       Network(nodes: count, latency: latency, random: random), nodes: nodes, seed: seed)
     host.failed = { [nodes] cause, node in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
@@ -114,6 +123,11 @@ extension Simulation: MessageCarrier {
 
   private func takeReply(_ reply: Message) {
     guard let id = reply.inReplyTo else { return }
+    guard answered.insert(id).inserted else {
+      remarks.append(reply.sentenceOnSecondReply(at: now))
+      if remarks.count == 1 { StepWatch.say("Note: \(remarks[0])") }
+      return
+    }
     if let node = starting.removeValue(forKey: id) {
       serviceNetwork.network.admit(node)
     } else {
@@ -128,21 +142,31 @@ extension Simulation: MessageCarrier {
 extension Simulation {
   /// Sends a request from a client and advances the clock until the reply arrives.
   ///
-  /// Returns the reply's body. Throws the error in the reply, or `RPCError.timeout` after `timeout`.
+  /// Returns the reply's body. Throws the error in the reply, or `RPCError.timeout` after `timeout`. The description of an
+  /// error names the node, the request and the line of the test; that of a timeout also says what the node did instead.
   @discardableResult
   public func request(
-    _ node: String, _ type: String, _ fields: JSONObject = [:], timeout: Duration = .seconds(5)
+    _ node: String, _ type: String, _ fields: JSONObject = [:], timeout: Duration = .seconds(5),
+    file: StaticString = #fileID, line: UInt = #line
   ) throws(RPCError) -> JSONObject {
+    let start = now
     let id = post(node, type, fields)
+    func explained(_ error: RPCError, _ sentences: String) -> RPCError {
+      var error = error
+      error.circumstances = .init("\(sentences) The request is that of \(file):\(line).")
+      return error
+    }
     advance(until: { replies[id] != nil }, limit: timeout)
     guard let reply = replies.removeValue(forKey: id) else {
       history.append(
         Operation(
           time: now, process: .client(id), kind: .info, function: type, value: Self.value(of: fields),
           error: OperationError(name: "net-timeout"), node: node, client: Self.clientName))
-      throw .timeout()
+      throw explained(.timeout(), silence(of: node, on: type, since: start))
     }
-    if reply.type == "error" { throw RPCError(reply: reply) }
+    if reply.type == "error" {
+      throw explained(RPCError(reply: reply), "\(node) answered `\(type)` so at \(now.seconds).")
+    }
     guard case .object(let body) = reply.body else { preconditionFailure("a body is an object") }
     return body
   }
@@ -176,9 +200,9 @@ extension Simulation {
     return id
   }
 
-  private static var clientName: String { "c\(client)" }
+  static var clientName: String { "c\(client)" }
 
-  /// Records the completion of a request. Ignores a second reply.
+  /// Records the completion of a request, unless it has timed out.
   private func record(_ reply: Message, to id: Int) {
     guard let invocation = history.openInvocation(of: .client(Int(id))) else { return }
     let isError = reply.type == "error"

@@ -1,4 +1,5 @@
 public import EddyHistory
+package import EddyTiming
 public import EddyWire
 
 /// The results of all checkers on one run, and the verdict that follows from them.
@@ -53,6 +54,12 @@ public struct Results: Sendable {
     silent = found?.finding
     self.net = net
     self.workload = workload.check(history)
+    if let last = history.last, !last.isClient, last.function == Self.earlyEndFunction,
+      case .string(let reason)? = last.value?.decoded()
+    {
+      leaveOut(Self.openToTheEnd, because: reason)
+      if validity == .invalid { self.workload.remark = "Also, \(reason)" }
+    }
   }
 
   /// The members of `results.json`, in its order.
@@ -141,6 +148,16 @@ extension Results {
   /// The anomalies that final operations prove: what nodes lack before, they may still learn.
   private static let openToTheEnd: Set = ["lost", "wrong-sum", "unseen", "lost-write"]
 
+  private static let earlyEndFunction = "give-up"
+
+  /// The last entry of a run that did not wait for its clients any longer. Its verdict is not valid.
+  ///
+  /// - Parameter reason: Sentences, of which the first begins in lower case.
+  package static func earlyEnd(because reason: String, at time: Instant) -> Operation {
+    Operation(
+      time: time, process: .nemesis, kind: .info, function: earlyEndFunction, value: RawJSON(string: reason))
+  }
+
   /// The results of a run that was interrupted: invalid only for what no later operation could have explained, and else
   /// unknown.
   ///
@@ -163,14 +180,19 @@ extension Results {
 
   private func without(_ names: Set<String>, because reason: String) -> Results {
     var results = self
-    results.mapParts { part in
+    results.leaveOut(names, because: reason)
+    return results
+  }
+
+  /// Removes anomalies. The verdict is unknown then, unless others are left.
+  private mutating func leaveOut(_ names: Set<String>, because reason: String) {
+    mapParts { part in
       part.anomalies.removeAll { names.contains($0.name) }
       if part.validity == .invalid, part.anomalies.isEmpty { part.validity = .valid }
       part.reason = nil
     }
-    guard results.validity != .invalid else { return results }
-    results.workload.validity = .unknown
-    results.workload.reason = reason
-    return results
+    guard validity != .invalid else { return }
+    workload.validity = .unknown
+    workload.reason = reason
   }
 }

@@ -43,7 +43,7 @@ final class RegisterNode: AsyncHandler {
 
   /// The newest version that this node and half of the others know.
   private func newest(_ key: JSONValue, on node: Node) async throws -> Version {
-    let replies = try await node.call(node.peers, "get", enough: node.cluster.count / 2) {
+    let replies = try await node.call(node.peers, type: "get", enough: node.cluster.count / 2) {
       $0.field("key", key)
     }
     for reply in replies { keep(try reply.decode(Version.self), key) }
@@ -53,7 +53,7 @@ final class RegisterNode: AsyncHandler {
   /// Returns when a majority has the version, or a newer one.
   private func spread(_ version: Version, _ key: JSONValue, on node: Node) async throws {
     keep(version, key)
-    _ = try await node.call(node.peers, "put", enough: node.cluster.count / 2) {
+    _ = try await node.call(node.peers, type: "put", enough: node.cluster.count / 2) {
       $0.field("key", key)
       $0.field("time", version.time)
       $0.field("writer", version.writer)

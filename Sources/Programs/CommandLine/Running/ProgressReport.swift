@@ -90,20 +90,3 @@ struct ProgressReport {
     return Double(last.completed - first.completed) / ((last.time - first.time).milliseconds / 1000)
   }
 }
-
-extension TestRun.Phase {
-  /// A short name of the phase.
-  var name: String {
-    switch self {
-    case .initializing: "starting the nodes"
-    case .setup: "setting up"
-    case .running: "running"
-    case .draining: "waiting for outstanding operations"
-    case .liveness: "waiting for an answer from every node"
-    case .recovering: "recovering"
-    case .final: "final operations"
-    case .finished: "finished"
-    case .failed: "failed"
-    }
-  }
-}

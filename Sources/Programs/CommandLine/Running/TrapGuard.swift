@@ -7,7 +7,7 @@ import EddySimulation
 ///
 /// These nodes are objects of the process that simulates them. So each run is carried out in a fork of this process. If
 /// that ends in the code of a node, this process learns in which call, and can repeat the run, which then fails there
-/// like one whose node has crashed.
+/// like one whose node has crashed. A call that does not end in time is made to trap.
 struct TrapGuard {
   enum End {
     /// The fork has exited with this code.
@@ -25,9 +25,15 @@ struct TrapGuard {
   private let number: UnsafeMutablePointer<Int64>?
   private let seedNumber: UnsafeMutablePointer<Int64>?
 
-  /// Used by the only thread.
+  /// 1 if the fork was ended because a step did not end.
+  private let isEndless: UnsafeMutablePointer<Int64>?
+
+  /// Used by one thread only.
   nonisolated(unsafe) static let shared = TrapGuard(
-    number: System.sharedNumber(), seedNumber: System.sharedNumber())
+    number: System.sharedNumber(), seedNumber: System.sharedNumber(), isEndless: System.sharedNumber())
+
+  /// The reason of a call that did not end.
+  static let endlessStep = "its code did not return within --step-timeout"
 
   /// The seed that a fork runs last.
   var seed: UInt64 {
@@ -35,13 +41,23 @@ struct TrapGuard {
     nonmutating set { seedNumber?.pointee = Int64(bitPattern: newValue) }
   }
 
+  /// Prepares this process for the code of nodes. What they print becomes their log.
+  func prepare() {
+    StepWatch.captureOutput()
+    // Whoever has started this process may have blocked the signal that ends an endless step.
+    SignalQueue.unblock(Self.traps.map(Signal.init))
+  }
+
   /// The counter for a run; nil if this process has no memory for it.
   ///
   /// - Parameters:
   ///   - trap: The call that is known to trap.
   ///   - planted: A call that is to trap.
-  func calls(trap: NodeCalls.Trap?, planted: Int64?) -> NodeCalls? {
-    number.map { NodeCalls(number: $0, trap: trap, planted: planted) }
+  ///   - timeout: The seconds of real time after which a call is taken for one that traps.
+  func calls(trap: NodeCalls.Trap?, planted: Int64?, timeout: Int) -> NodeCalls? {
+    var calls = number.map { NodeCalls(number: $0, trap: trap, planted: planted) }
+    calls?.limit = isEndless.map { StepWatch.Limit(seconds: timeout, isExceeded: $0) }
+    return calls
   }
 
   /// Calls `body` in a fork of this process, which exits with its result, and waits for that.
@@ -52,6 +68,7 @@ struct TrapGuard {
     // Without memory to share, a fork could not tell how it ended.
     guard let number, seedNumber != nil else { return nil }
     number.pointee = 0
+    isEndless?.pointee = 0
     guard case .success(let fork) = Result(catching: { try System.fork(isQuiet: isQuiet) }) else {
       return nil
     }
@@ -66,7 +83,7 @@ struct TrapGuard {
       guard call > 0, Self.traps.contains(signal.rawValue) else {
         return .crashed(signal, reason: reason)
       }
-      return .trapped(NodeCalls.Trap(call: call, reason: reason))
+      return .trapped(NodeCalls.Trap(call: call, reason: isEndless?.pointee == 1 ? Self.endlessStep : reason))
     }
   }
 

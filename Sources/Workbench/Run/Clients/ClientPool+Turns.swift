@@ -89,6 +89,9 @@ extension ClientPool {
 // MARK: - Final operations
 
 extension ClientPool {
+  /// Operations that need no request would otherwise follow each other on the stack.
+  private static let finalDepthLimit = 16
+
   /// Whether the workload has final operations.
   var hasFinalOperations: Bool { finalOperations(of: 0) != nil }
 
@@ -110,8 +113,10 @@ extension ClientPool {
     let next = operations.next(at: context.now, &context.random)
     workers[worker].assignment = next == nil ? .operations : .finalOperations(operations)
     guard let next else { return }
-    if next.due <= context.now {
+    if next.due <= context.now, finalDepth < Self.finalDepthLimit {
+      finalDepth += 1
       invoke(next.invocation, on: worker, in: &context)
+      finalDepth -= 1
     } else {
       context.schedule(.finalOperation(next.invocation, worker: worker), at: next.due)
     }

@@ -21,6 +21,10 @@ struct ClientPool {
   var nextTurn = 0
   /// The number of operations generated, without final ones.
   var generatedCount = 0
+  /// The number of steps that clients have taken: requests and completions.
+  private(set) var stepCount = 0
+  /// The number of final operations that are being invoked, each because the one before completed without a request.
+  var finalDepth = 0
   /// Greater than the numbers of all processes that have probed. New processes have at least this number.
   private var processFloor = 0
 
@@ -86,27 +90,36 @@ extension ClientPool {
 
   /// Takes a reply for a worker. Drops it if the worker does not wait for it.
   mutating func receive(_ reply: Message, for worker: Int, in context: inout RunContext) {
-    guard let pending = workers[worker].pending else { return }
-    guard reply.inReplyTo == pending.requestID else {
-      return context.noteIgnored(reply, awaited: pending.requestID)
+    guard let pending = workers[worker].pending, let id = pending.requestID, reply.inReplyTo == id else {
+      return context.noteIgnored(reply, by: workers[worker].client, awaited: workers[worker].lastRequestID)
     }
     context.cancel(pending.timer)
     workers[worker].pending = nil
-    if reply.type == "error" {
-      complete(
-        pending.invocation, outcome(of: RPCError(reply: reply), pending.invocation, worker), worker,
-        in: &context)
-    } else {
-      carryOut(workers[worker].receive(reply), pending.invocation, worker, in: &context)
+    guard reply.type == "error" else {
+      return carryOut(workers[worker].receive(reply), pending.invocation, worker, in: &context)
     }
+    let error = RPCError(reply: reply)
+    let step =
+      workers[worker].receive(error: error) ?? .complete(outcome(of: error, pending.invocation, worker))
+    carryOut(step, pending.invocation, worker, in: &context)
   }
 
-  /// Completes a worker's operation whose request has timed out.
+  /// Goes on with a worker's operation whose request has timed out.
   mutating func timeOut(_ worker: Int, in context: inout RunContext) {
-    guard let pending = workers[worker].pending else { return }
+    guard let pending = workers[worker].pending.take(), let id = pending.requestID else { return }
+    context.replies.noteTimeout(
+      of: id, by: workers[worker].client, pending.invocation.function,
+      on: context.options.nodes[workers[worker].node], at: context.relativeNow)
     let error = OperationError(name: "net-timeout")
     let failed = workers[worker].session.isIdempotent(pending.invocation)
-    complete(pending.invocation, failed ? .fail(error) : .info(error), worker, in: &context)
+    let step = workers[worker].receive(error: .noReply) ?? .complete(failed ? .fail(error) : .info(error))
+    carryOut(step, pending.invocation, worker, in: &context)
+  }
+
+  /// Sends the request that a worker has waited with.
+  mutating func send(delayed request: Request, on worker: Int, in context: inout RunContext) {
+    guard let pending = workers[worker].pending else { return }
+    carryOut(.send(request, after: .zero), pending.invocation, worker, in: &context)
   }
 
   private func outcome(of error: RPCError, _ invocation: Invocation, _ worker: Int) -> Outcome {
@@ -119,7 +132,11 @@ extension ClientPool {
   private mutating func carryOut(
     _ step: ClientStep, _ invocation: Invocation, _ worker: Int, in context: inout RunContext
   ) {
+    stepCount += 1
     switch step {
+    case .send(let request) where request.delay > .zero:
+      let timer = context.schedule(.request(request, worker: worker), at: context.now + request.delay)
+      workers[worker].pending = Worker.Pending(invocation: invocation, requestID: nil, timer: timer)
     case .send(let request):
       let (client, node) = (workers[worker].client, workers[worker].node)
       // A probe asks whether a node answers, not whether it does so as soon as the workload's clients demand.
@@ -149,7 +166,7 @@ extension ClientPool {
     switch workers[worker].assignment {
     case .operations: resumeOperations(in: &context)
     case .finalOperations: invokeNextFinal(on: worker, in: &context)
-    case .probe: continueProbe(after: outcome, on: worker, in: &context)
+    case .probe: continueProbe(after: outcome, of: invocation, on: worker, in: &context)
     }
   }
 
@@ -197,12 +214,12 @@ extension ClientPool {
   }
 
   private mutating func continueProbe(
-    after outcome: Outcome, on worker: Int, in context: inout RunContext
+    after outcome: Outcome, of invocation: Invocation, on worker: Int, in context: inout RunContext
   ) {
     guard case .probe(var probe) = workers[worker].assignment else { return }
-    probe.noteOutcome(outcome)
+    let isAnswer = probe.noteOutcome(outcome, of: invocation.function)
     workers[worker].assignment = .probe(probe)
-    if case .ok = outcome { return invokeProbe(on: worker, in: &context) }
+    if isAnswer { return invokeProbe(on: worker, in: &context) }
     if !probe.isOver { context.schedule(.probe(worker: worker), at: context.now + Self.probeInterval) }
   }
 

@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyTiming
 import EddyWire
 
@@ -6,8 +7,9 @@ struct Worker {
   /// An outstanding operation.
   struct Pending {
     let invocation: Invocation
-    /// The `msg_id` of the last request.
-    let requestID: Int
+    /// The `msg_id` of the request whose reply is awaited; nil while the client waits to send one.
+    let requestID: Int?
+    /// The end of the wait.
     let timer: TimerID
   }
 
@@ -67,6 +69,11 @@ struct Worker {
   mutating func invoke(_ invocation: Invocation) -> ClientStep { session.invoke(invocation) }
   mutating func receive(_ reply: Message) -> ClientStep { session.receive(reply) }
 
+  mutating func receive(error: RPCError) -> ClientStep? { session.receive(error: error) }
+
+  /// The `msg_id` of the last request; 0 before the first.
+  var lastRequestID: Int { nextRequestID - 1 }
+
   mutating func takeRequestID() -> Int {
     defer { nextRequestID += 1 }
     return nextRequestID
@@ -89,12 +96,15 @@ struct Probe {
   /// The next function to ask for; nil if none is left or the bound has passed.
   var next: String? { isOver ? nil : functions[answered] }
 
-  mutating func noteOutcome(_ outcome: Outcome) {
+  /// Returns whether the outcome is an answer.
+  mutating func noteOutcome(_ outcome: Outcome, of function: String) -> Bool {
+    let before = answered
     switch outcome {
     case .ok: answered += 1
-    case .fail: break
+    case .fail(let error): if LegalAnswers.isAnswer(error, toOwn: function) { answered += 1 }
     case .info: answered = 0
     }
+    return answered > before
   }
 
   mutating func expire() { isExpired = true }

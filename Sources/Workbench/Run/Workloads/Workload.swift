@@ -100,6 +100,8 @@ public struct Request {
   public var type: String
   /// Writes the fields beside `type` and `msg_id`.
   public var fields: (inout JSONWriter) -> Void
+  /// The time that the client waits before it sends the request of an operation. Its timeout begins afterwards.
+  public var delay = Duration.zero
 
   /// Creates a request; `fields` writes the fields of its body beside `type` and `msg_id`.
   public init(_ type: String, _ fields: @escaping (inout JSONWriter) -> Void = { _ in }) {
@@ -124,20 +126,33 @@ public enum ClientStep {
   case send(Request)
   /// End the operation.
   case complete(Outcome)
+
+  /// Wait for `delay`, then send a request and await its reply.
+  public static func send(_ request: Request, after delay: Duration) -> ClientStep {
+    var request = request
+    request.delay = delay
+    return .send(request)
+  }
 }
 
 /// A process's conversation with its node: a state machine without IO.
 public protocol Client {
   /// Begins an operation. The previous one has completed.
   mutating func invoke(_ invocation: Invocation) -> ClientStep
-  /// Takes the reply to the last request. The run itself handles errors and timeouts, with
-  /// ``isIdempotent(_:)``.
+  /// Takes the reply to the last request, unless that is an error.
   mutating func receive(_ reply: Message) -> ClientStep
+  /// Takes the error that replies to the last request, or a timeout if none has come in time.
+  ///
+  /// An error may be an answer, such as "no job waits", or a reason to try again. With nil, as by default, the operation
+  /// fails if the error is definite or ``isIdempotent(_:)`` says so; else its outcome is unknown.
+  mutating func receive(error: RPCError) -> ClientStep?
   /// Whether an operation without a definite reply may be recorded as failed, as a read may.
   func isIdempotent(_ invocation: Invocation) -> Bool
 }
 
 extension Client {
+  public mutating func receive(error: RPCError) -> ClientStep? { nil }
+
   /// Has no effect: every client may send several requests for an operation.
   public var mayRequestAgain: Bool { true }
 }
@@ -161,6 +176,7 @@ public struct SingleRequestClient: Client {
   let request: (Invocation) -> (Request, Schema)
   let result: (Invocation, Message) throws -> RawJSON?
   let idempotent: Set<String>
+  private var answer: ((Invocation, RPCError) -> Outcome?)?
   private var current: (Invocation, Schema)?
 
   /// - Parameters:
@@ -174,6 +190,21 @@ public struct SingleRequestClient: Client {
     self.idempotent = idempotent
     self.request = request
     self.result = result
+  }
+
+  /// The same client, for which some errors are answers.
+  ///
+  ///     client.onError { _, error in error.code == RPCError.Code.keyDoesNotExist ? .ok(.null) : nil }
+  ///
+  /// - Parameter outcome: The outcome of an operation that got an error or timed out; nil for the usual one.
+  public func onError(_ outcome: @escaping (Invocation, RPCError) -> Outcome?) -> SingleRequestClient {
+    var client = self
+    client.answer = outcome
+    return client
+  }
+
+  public mutating func receive(error: RPCError) -> ClientStep? {
+    current.flatMap { answer?($0.0, error) }.map { .complete($0) }
   }
 
   public mutating func invoke(_ invocation: Invocation) -> ClientStep {

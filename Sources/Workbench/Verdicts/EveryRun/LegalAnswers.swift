@@ -10,6 +10,18 @@ package struct LegalAnswers {
     "txn": ["txn-conflict"],
   ]
 
+  /// The functions of Eddy's own workloads.
+  private static let known: Set = [
+    "add", "assign", "broadcast", "cas", "echo", "generate", "poll", "read", "send", "subscribe", "txn",
+    "write",
+  ]
+
+  /// Whether an error answers a function of another workload. Only that workload's checker knows if it is the right answer.
+  package static func isAnswer(_ error: OperationError, toOwn function: String) -> Bool {
+    ["key-does-not-exist", "key-already-exists", "precondition-failed"].contains(error.name)
+      && !known.contains(function)
+  }
+
   private let history: History
   /// Whether the operations are those of registers, whose reads may find no key.
   private let hasRegisters: Bool
@@ -25,6 +37,7 @@ package struct LegalAnswers {
     let outline = history.outline(of: entry)
     guard outline.kind == .fail, let error = history.error(of: entry) else { return false }
     let function = history.entryLabels[outline.label].function
-    return Self.errors[function]?.contains(error.name) == true && (hasRegisters || function == "txn")
+    return Self.isAnswer(error, toOwn: function)
+      || Self.errors[function]?.contains(error.name) == true && (hasRegisters || function == "txn")
   }
 }

@@ -113,7 +113,7 @@ private struct Demand {
 
 /// The completions of one function on one node, by outcome.
 private struct Attempts {
-  /// The time of the first `ok` completion before the deadline.
+  /// The time of the first answer before the deadline.
   private(set) var answered: Instant?
   /// The first attempts without success, at most ``Anomaly/operationLimit``.
   private(set) var operations: [Int] = []
@@ -126,7 +126,8 @@ private struct Attempts {
 
   mutating func add(_ completion: Operation, deadline: Instant) {
     guard answered == nil else { return }
-    switch completion.kind {
+    let isRefused = completion.error.map { LegalAnswers.isAnswer($0, toOwn: completion.function) } ?? false
+    switch completion.kind == .fail && isRefused ? .ok : completion.kind {
     case .ok where completion.time <= deadline: answered = completion.time
     case .ok: late += 1
     case _ where completion.error?.name == "net-timeout": timedOut += 1

@@ -1,0 +1,97 @@
+import EddyCheckers
+import EddyHistory
+package import EddyTiming
+package import EddyWire
+
+/// The replies to clients that answer nothing, come twice or never come. No checker sees them, as clients ignore them.
+struct OddReplies {
+  private struct Key: Hashable {
+    let client: Int
+    let id: Int
+  }
+
+  /// The first reply that answered no request; nil if there was none.
+  private(set) var stray: StrayReply?
+  /// The requests that have timed out, and have had no reply since.
+  private var unanswered: [Key: (function: String, node: String, time: Instant)] = [:]
+  /// The first reply to a request that had one before, and the number of all.
+  private var second: (sentence: String, count: Int)?
+
+  var hasUnanswered: Bool { !unanswered.isEmpty }
+
+  mutating func noteTimeout(of id: Int, by client: Int, _ function: String, on node: String, at time: Instant)
+  {
+    unanswered[Key(client: client, id: id)] = (function, node, time)
+  }
+
+  /// - Parameter awaited: The `msg_id` of the request that the client has sent last; nil if it is closed.
+  mutating func noteIgnored(_ reply: Message, by client: Int, awaited: Int?, at time: Instant) {
+    if let id = reply.inReplyTo, unanswered.removeValue(forKey: Key(client: client, id: id)) != nil { return }
+    guard let awaited, awaited > 0 else { return }
+    if let id = reply.inReplyTo, (1...awaited).contains(id) {
+      second = (second?.sentence ?? reply.sentenceOnSecondReply(at: time), (second?.count ?? 0) + 1)
+    } else {
+      stray = stray ?? StrayReply(reply, awaited: awaited)
+    }
+  }
+
+  /// Sentences on replies that came twice; nil if there were none.
+  var repeated: String? {
+    second.map { $0.sentence + ($0.count > 1 ? " \($0.count.grouped) replies were such." : "") }
+  }
+
+  /// A sentence on the requests that timed out before an instant and never got a reply; nil if there are none.
+  func forgotten(before end: Instant?) -> String? {
+    let all = unanswered.filter { request in end.map { request.value.time < $0 } ?? true }
+    guard let first = all.min(by: { ($0.value.time, $0.key.client) < ($1.value.time, $1.key.client) }) else {
+      return nil
+    }
+    let (function, node, time) = first.value
+    return """
+      \(all.count.counted("request")) arrived and got no reply, without any fault. The first is for a `\(function)` on \(node), \
+      for which \(ClientTable.name(of: first.key.client)) waited until \(time.seconds).
+      """
+  }
+}
+
+extension Message {
+  /// Says that this is not the first reply to its request.
+  package func sentenceOnSecondReply(at time: Instant) -> String {
+    """
+    \(source) replied to a request of \(destination) that had a reply already, with `\(type)` at \(time.seconds). Only the \
+    first reply counts.
+    """
+  }
+}
+
+/// A reply that answers no request of its receiver, because its `in_reply_to` is missing or the number of no request.
+///
+/// Clients ignore it, as Maelstrom's do, so their request stays unanswered. Most often a node's first version copies
+/// the wrong field.
+struct StrayReply {
+  let node: String
+  let client: String
+  let type: String
+  /// As it is written; nil if there is none.
+  let inReplyTo: String?
+  /// The `msg_id` of the request that the client has sent last.
+  let awaited: Int
+
+  init(_ message: Message, awaited: Int) {
+    node = message.source
+    client = message.destination
+    type = message.type
+    inReplyTo = (try? message.raw("in_reply_to")).flatMap { $0 == .null ? nil : $0.excerpt }
+    self.awaited = awaited
+  }
+
+  /// A sentence about the mistake.
+  var sentence: String {
+    let number = inReplyTo.map { "the in_reply_to \($0)" } ?? "no in_reply_to"
+    let isString = inReplyTo?.first == "\""
+    return """
+      \(node) sent \(client) a message "\(type)" with \(number), but the request that \(client) waits for has the \
+      msg_id \(awaited). A reply has the msg_id of its request as in_reply_to\(isString ? ", as a number and not as a string" : "").
+      """
+  }
+}

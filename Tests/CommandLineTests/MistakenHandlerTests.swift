@@ -1,0 +1,76 @@
+import EddyProcess
+import Foundation
+import Testing
+
+/// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.
+@Suite final class MistakenHandlerTests {
+  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private static let program = Files.executable("MistakenHandler")
+
+  deinit { try? FileManager.default.removeItem(at: store) }
+
+  private func simulate(_ flags: String) throws -> (code: Int32, text: String) {
+    let common = ["simulate", "--store", store.path, "--node-count", "1", "--time-limit", "8"]
+    return try output(of: Self.program, common + flags.split(separator: " ").map(String.init))
+  }
+
+  private func daemon(_ mistake: String) throws -> DaemonProcess {
+    let daemon = try DaemonProcess(["daemon", mistake], program: Self.program)
+    daemon.write(Line.initialize)
+    for id in 2...4 { daemon.write(Line.request(#""type":"ping","msg_id":\#(id)"#)) }
+    return daemon
+  }
+
+  @Test func aStepThatDoesNotEndIsNamedAndFailsTheRun() throws {
+    let (code, text) = try simulate("--seed 7 --step-timeout 1 -- loop")
+    #expect(code == 255)
+    #expect(
+      text.contains(/Seed 7: the code of n0 has not returned for 1 s .* in the phase "running"/), "\(text)")
+    #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
+    #expect(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
+  }
+
+  @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
+    let (code, text) = try simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
+    #expect(code == 255)
+    #expect(text.contains("2 seeds, 2 failing") && text.contains("seed 2: ended early (crashed)"), "\(text)")
+  }
+
+  @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
+    let (code, text) = try simulate("--seed 1 -- thread")
+    #expect(code == 255)
+    #expect(text.contains(/node n0 crashed: .*a node was used from another thread.*node\.task/), "\(text)")
+  }
+
+  @Test func aReplyFromAnotherThreadIsNamedByTheDaemon() throws {
+    let daemon = try daemon("thread")
+    // The input stays open: at its end the daemon could exit before the task runs.
+    try daemon.run { !daemon.log.isEmpty || daemon.output.count > 3 }
+    #expect(daemon.log.first?.contains("a node was used from another thread") == true)
+    #expect(try daemon.waitForEnd().exit != .code(0))
+  }
+
+  @Test func aTaskThatWaitsForTheMachinesClockIsNamedInVirtualTime() throws {
+    let text = try simulate("--seed 1 -- clock").text
+    #expect(text.contains("n0 has 1 task waiting for something other than the node"), "\(text)")
+  }
+
+  @Test func whatAHandlerPrintsIsItsLog() throws {
+    let outcome = try daemon("print").finish()
+    #expect(outcome.log == ["request 3"])
+    #expect(outcome.output.allSatisfy { $0.hasPrefix("{") })
+    let (code, text) = try simulate("--seed 1 -- print")
+    #expect(code == 0 && !text.contains("request 3"), "\(text)")
+    #expect(
+      try String(contentsOf: store.appending(path: "latest/node-logs/n0.log"), encoding: .utf8).contains(
+        "request 3\n"))
+  }
+
+  @Test func aHandlerIsStoppedAtTheEndOfItsInput() throws {
+    let output = try daemon("none").finish().output
+    #expect(
+      output.suffix(2) == [
+        Line.reply(#""type":"ping_ok","in_reply_to":4"#), Line.reply(#""type":"goodbye""#),
+      ])
+  }
+}

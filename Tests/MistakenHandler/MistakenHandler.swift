@@ -1,0 +1,57 @@
+import Eddy
+import EddyCommandLine
+import EddyWorkbench
+
+/// A workload of one's own whose nodes make a mistake with their third request. `MistakenHandler daemon MISTAKE` is such a
+/// node; else it has the command line of `eddy`, with `-- MISTAKE`.
+@main struct MistakenHandler {
+  static func main() {
+    let arguments = CommandLine.arguments.dropFirst()
+    if arguments.first == "daemon" { Daemon.run(Pinged(mistake: arguments.last ?? "")) }
+    CommandLineTool.main(Pings.self) { Pinged(mistake: $0.last ?? "") }
+  }
+}
+
+private final class Pinged: Handler {
+  private let mistake: String
+  private var count = 0
+
+  init(mistake: String) { self.mistake = mistake }
+
+  func receive(_ request: Message, on node: Node) {
+    count += 1
+    switch count == 3 ? mistake : "" {
+    case "loop": while true { _ = node.random.next() }
+    case "thread": Task { node.reply(to: request, type: "ping_ok") }
+    case "clock": node.task { _ in try? await ContinuousClock().sleep(for: .seconds(600)) }
+    case "print":
+      print("request", count)
+      fallthrough
+    default: node.reply(to: request, type: "ping_ok")
+    }
+  }
+
+  func stop(on node: Node) { node.send(to: "c1", type: "goodbye") }
+}
+
+private struct Pings: Workload, Checker {
+  static let name = "pings"
+
+  init(_ options: TestOptions) {}
+
+  func makeClient(process: Int, node: String) -> any Client {
+    SingleRequestClient { _ in
+      (Request("ping"), .init("ping_ok"))
+    } result: { _, _ in
+      nil
+    }
+  }
+
+  func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
+    Invocation("ping")
+  }
+  var probedFunctions: [[String]] { [["ping"]] }
+  func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation { Invocation(function) }
+  var checker: any Checker { self }
+  func check(_ history: History) -> CheckResult { CheckResult(.valid) }
+}

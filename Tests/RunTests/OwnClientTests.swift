@@ -1,0 +1,184 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Testing
+
+/// What a workload of one's own can tell its clients, and what a run says of its nodes.
+struct OwnClientTests {
+  private struct Jobs: Workload {
+    static let name = "jobs"
+    var client: any Client = Jobs.simple
+    var final: (any FinalOperations)?
+
+    static var simple: SingleRequestClient {
+      SingleRequestClient {
+        (Request($0.function), .init($0.function + "_ok"))
+      } result: { _, _ in
+        nil
+      }
+    }
+
+    init(_ options: TestOptions) {}
+    func makeClient(process: Int, node: String) -> any Client { client }
+    func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {
+      Invocation(random.chance(0.5) ? "take" : "put")
+    }
+    var probedFunctions: [[String]] { [["take", "put"]] }
+    func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+      Invocation(function)
+    }
+    func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? { final }
+    var checker: any Checker { Lenient() }
+  }
+
+  private struct Lenient: Checker {
+    func check(_ history: History) -> CheckResult { CheckResult(.valid) }
+  }
+
+  /// Acknowledges `put`, and does with the nth other request what a test says.
+  private final class Queue: Handler {
+    private let take: (Message, Node, Int) throws(RPCError) -> Void
+    private var count = 0
+
+    init(_ take: @escaping (Message, Node, Int) throws(RPCError) -> Void) { self.take = take }
+
+    func receive(_ request: Message, on node: Node) throws(RPCError) {
+      guard request.type != "put" else { return node.reply(to: request, type: "put_ok") }
+      count += 1
+      try take(request, node, count)
+    }
+  }
+
+  /// Asks again after each error.
+  private struct Persistent: Client {
+    let pause: Duration
+    func invoke(_ invocation: Invocation) -> ClientStep { .send(Request(invocation.function)) }
+    func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
+    func receive(error: RPCError) -> ClientStep? { .send(Request("take"), after: pause) }
+    func isIdempotent(_ invocation: Invocation) -> Bool { false }
+  }
+
+  private struct Repeated: FinalOperations {
+    let pause: Duration
+    var count = Int.max
+    mutating func next(at now: Instant, _ random: inout SeededGenerator) -> (
+      invocation: Invocation, due: Instant
+    )? {
+      count -= 1
+      return count < 0 ? nil : (Invocation("put", isFinal: true), now + pause)
+    }
+    func observe(_ completion: Operation) {}
+  }
+
+  private func run(
+    _ change: (inout Jobs, inout TestOptions) -> Void = { _, _ in },
+    take: @escaping (Message, Node, Int) throws(RPCError) -> Void = { request, node, _ in
+      node.reply(to: request, type: "take_ok")
+    }
+  ) -> SimulationOutcome {
+    var options = TestOptions(
+      workload: "jobs", nodes: ["n0"], concurrency: 1, timeLimit: .seconds(20), rate: 2)
+    var jobs = Jobs(options)
+    change(&jobs, &options)
+    return SimulationPlan(options).run(jobs) { _ in Queue(take) }
+  }
+
+  private func takes(_ outcome: SimulationOutcome) -> [Operation] {
+    outcome.run.history.clientEntries.filter { $0.function == "take" && $0.kind != .invoke }
+  }
+
+  @Test func anErrorThatFollowsFromTheDataIsAnAnswer() {
+    let live = { (_: inout Jobs, options: inout TestOptions) in options.livenessBound = .seconds(5) }
+    let empty = run(live) { _, _, _ throws(RPCError) in throw .keyDoesNotExist("no job waits") }
+    #expect(empty.results.validity == .valid)
+    let broken = run(live) { _, _, _ throws(RPCError) in throw .temporarilyUnavailable() }
+    #expect(broken.symptom == .anomalies(["never-ok", "unresponsive"]))
+  }
+
+  @Test func aClientSaysWhatAnErrorMeans() {
+    let outcome = run({ jobs, _ in jobs.client = Jobs.simple.onError { $1.code == 1000 ? .ok(.null) : nil } })
+    {
+      _, _, count throws(RPCError) in throw RPCError(code: count == 3 ? 1001 : 1000, text: "")
+    }
+    #expect(takes(outcome).prefix(4).map(\.kind) == [.ok, .ok, .info, .ok])
+  }
+
+  @Test func aClientWaitsBetweenTwoRequestsForLongerThanItsTimeout() throws {
+    var times: [Instant] = []
+    let outcome = run({ jobs, _ in jobs.client = Persistent(pause: .seconds(6)) }) { request, node, count in
+      times.append(node.now)
+      // The first is refused, the second forgotten.
+      if count == 1 { node.reply(to: request, error: .abort()) }
+      if count > 2 { node.reply(to: request, type: "take_ok") }
+    }
+    #expect(zip(times, times.dropFirst()).prefix(2).map { $1 - $0 } == [.seconds(6), .seconds(11)])
+    #expect(try #require(takes(outcome).first).kind == .ok)
+  }
+
+  @Test func aSecondReplyIsMentioned() {
+    let outcome = run { _, _ in
+    } take: { request, node, count in
+      node.reply(to: request, type: "take_ok")
+      if count <= 2 { node.after(.seconds(count - 1)) { $0.reply(to: request, type: "take_ok") } }
+    }
+    #expect(outcome.results.validity == .valid)
+    #expect(outcome.run.remarks.count == 1)
+    #expect(
+      outcome.run.remarks.first?.contains(
+        /n0 replied to a request of c1 that had a reply already.* 2 replies were such/) == true)
+  }
+
+  @Test func aForgottenRequestIsMentionedAndALateReplyIsNot() {
+    let forgotten = run(take: { request, node, count in
+      if count != 2 { node.reply(to: request, type: "take_ok") }
+    })
+    #expect(
+      forgotten.run.remarks.first?.hasPrefix(
+        "1 request arrived and got no reply, without any fault. The first is for a `take` on n0") == true)
+    let late = run(take: { request, node, count in
+      node.after(.seconds(count == 2 ? 6 : 0)) { $0.reply(to: request, type: "take_ok") }
+    })
+    #expect(late.run.progress.indeterminate == 1)
+    #expect(late.run.remarks == [])
+  }
+
+  @Test(arguments: [Duration.zero, .milliseconds(100)])
+  func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
+    let outcome = run { jobs, _ in jobs.final = Repeated(pause: pause) }
+    #expect(outcome.results.validity == .unknown)
+    #expect(outcome.results.text.contains(#"the run was ended in the phase \"final operations\""#))
+    // Whoever judges the history alone finds the same.
+    #expect(Results(history: outcome.run.history, workload: outcome.checker).validity == .unknown)
+  }
+
+  @Test func finalOperationsWithoutRequestsAreGivenUpToo() {
+    struct Idle: Client {
+      func invoke(_ invocation: Invocation) -> ClientStep { .complete(.ok(nil)) }
+      func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
+      func isIdempotent(_ invocation: Invocation) -> Bool { true }
+    }
+    #expect(
+      run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results.validity
+        == .unknown)
+  }
+
+  @Test func anOperationWithoutEndIsGivenUp() {
+    let outcome = run({ jobs, _ in jobs.client = Persistent(pause: .seconds(1)) }) { request, node, count in
+      if count < 3 {
+        node.reply(to: request, type: "take_ok")
+      } else {
+        node.reply(to: request, error: .abort())
+      }
+    }
+    #expect(outcome.results.text.contains("waiting for outstanding operations"))
+    #expect(outcome.results.validity == .unknown)
+  }
+
+  @Test(arguments: [(Duration.seconds(3_600), 5), (.milliseconds(10), 5_000)])
+  func finalOperationsThatAreFewOrQuickComeToTheirEnd(pause: Duration, count: Int) {
+    #expect(run { jobs, _ in jobs.final = Repeated(pause: pause, count: count) }.results.validity == .valid)
+  }
+}
