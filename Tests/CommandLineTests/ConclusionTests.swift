@@ -96,9 +96,18 @@ import Testing
 @Suite struct LingeringNodeTests {
   @Test func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() async throws {
     let run = try WorkbenchRun(
-      "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet")
-    #expect(try await run.exitCode() == 0)
-    #expect(run.stored("node-logs/n0.log").contains("traced y"))
+      "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet",
+      "--init-timeout", "60")
+    try await run.start()
+    try await run.wait(for: "the node") { !run.nodeProcesses(1).isEmpty }
+    // It is none of the node's processes, which the run kills.
+    let tracer = Process()
+    tracer.executableURL = URL(filePath: Files.node("lingering"))
+    tracer.arguments = run.nodeProcesses(1).map(String.init)
+    try tracer.run()
+    defer { kill(tracer.processIdentifier, SIGKILL) }
+    try await run.end()
+    #expect(run.process.terminationStatus == 0)
     #expect(
       run.errors.contains(/Left behind: n0 \(process \d+\)\. The kernel had not ended them 5 s after SIGKILL/)
     )

@@ -6,14 +6,12 @@
 #include "eddy_result.h"
 
 #include <arpa/inet.h>
-#include <dirent.h>
 #include <fcntl.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
@@ -97,17 +95,39 @@ static int32_t receive_descriptors(int channel, eddy_host_space *space) {
   return 0;
 }
 
+/// Shows an entry of the working directory in /dev/shm too, if it is a directory or a program.
+static void show_in_shared_memory(void *context, const char *name) {
+  (void)context;
+  struct stat file;
+  char path[EDDY_PATH_CAPACITY];
+  snprintf(path, sizeof path, "/dev/shm/%s", name);
+  if (stat(name, &file) < 0 || !(file.st_mode & S_IXUSR)) return;
+  if ((S_ISDIR(file.st_mode) ? mkdir(path, 0755) : mknod(path, S_IFREG | 0755, 0)) < 0) return;
+  (void)mount(name, path, NULL, MS_BIND | MS_REC, NULL);
+}
+
+void eddy_make_own_shared_memory(void) {
+  (void)unshare(CLONE_NEWIPC);
+  // The working directory stays the machine's when the mount covers it.
+  if (chdir("/dev/shm") < 0) return;
+  if (mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777") < 0) return;
+  char unused;
+  eddy_list_directory(".", &unused, show_in_shared_memory);
+}
+
 static int32_t make_host(const char *name, uint32_t address, const char *hosts_path, int channel) {
   bool has_users;
   if (enter_new(&has_users) < 0) return -errno;
   if (mount("", "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0) return -errno;
   if (mount(hosts_path, "/etc/hosts", NULL, MS_BIND, NULL) < 0) return -errno;
   if (sethostname(name, strlen(name)) < 0) return -errno;
+  eddy_make_own_shared_memory();
   eddy_host_space space = {
       .device = make_interface(address),
       .network = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC),
       .mounts = open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC),
       .names = open("/proc/self/ns/uts", O_RDONLY | O_CLOEXEC),
+      .memory = open("/proc/self/ns/ipc", O_RDONLY | O_CLOEXEC),
       .users = has_users ? open("/proc/self/ns/user", O_RDONLY | O_CLOEXEC) : -1,
   };
   if (space.device < 0) return -errno;
@@ -135,27 +155,12 @@ int32_t eddy_host_make(const char *name, uint32_t address, const char *hosts_pat
   return result;
 }
 
-void eddy_host_clear(const eddy_host_space *space) {
-  struct stat host, other;
-  DIR *processes = opendir("/proc");
-  if (processes == NULL || fstat(space->network, &host) < 0) return;
-  for (struct dirent *entry; (entry = readdir(processes)) != NULL;) {
-    int32_t process = atoi(entry->d_name);
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/ns/net", process);
-    if (process > 1 && stat(path, &other) == 0 && other.st_ino == host.st_ino && other.st_dev == host.st_dev) {
-      kill(process, SIGKILL);
-    }
-  }
-  closedir(processes);
-}
-
 int32_t eddy_host_enter(const eddy_host_space *space) {
   char directory[EDDY_PATH_CAPACITY];
   if (getcwd(directory, sizeof directory) == NULL) return -errno;
   // First that of the users, which permits the others.
   if (space->users >= 0 && setns(space->users, CLONE_NEWUSER) < 0) return -errno;
   if (setns(space->network, CLONE_NEWNET) < 0 || setns(space->names, CLONE_NEWUTS) < 0) return -errno;
-  if (setns(space->mounts, CLONE_NEWNS) < 0) return -errno;
+  if (setns(space->memory, CLONE_NEWIPC) < 0 || setns(space->mounts, CLONE_NEWNS) < 0) return -errno;
   return (int32_t)eddy_result_of(chdir(directory));
 }

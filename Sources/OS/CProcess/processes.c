@@ -3,6 +3,7 @@
 #include "CProcess.h"
 #include "eddy_child.h"
 #include "eddy_result.h"
+#include "spawning.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -17,24 +18,22 @@
 /// waitid's P_PIDFD, which C libraries name only since glibc 2.36.
 enum { WAIT_FOR_PIDFD = 3 };
 
-/// The exit code of a child that could not execute the program.
-enum { COULD_NOT_EXECUTE = 127 };
+int eddy_enter_surroundings(const eddy_command *command) {
+  if (eddy_assign_standard_streams(command->standard_input, command->standard_output, command->standard_error) < 0) {
+    return -1;
+  }
+  if (command->host != NULL && eddy_host_enter(command->host) < 0) return -1;
+  return command->working_directory == NULL ? 0 : chdir(command->working_directory);
+}
 
-/// The child from fork to exec: only calls that are safe after forking a process that may
-/// have threads. Returns only when it fails, with errno set.
-static void execute(const eddy_command *command, pid_t parent) {
+void eddy_become_program(const eddy_command *command, pid_t parent) {
   if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0) return;
   // The parent may have died before that call.
-  if (getppid() != parent) _exit(COULD_NOT_EXECUTE);
+  if (getppid() != parent) _exit(EDDY_COULD_NOT_EXECUTE);
   if (setpgid(0, 0) < 0) return;
   eddy_reset_signals();
-  if (eddy_assign_standard_streams(command->standard_input, command->standard_output, command->standard_error) < 0) {
-    return;
-  }
-  if (command->host != NULL && eddy_host_enter(command->host) < 0) return;
   // Marked rather than closed: the failure pipe must stay open until exec succeeds.
   if (eddy_close_others_on_exec() < 0) return;
-  if (command->working_directory != NULL && chdir(command->working_directory) < 0) return;
   execv(command->path, (char *const *)command->arguments);
 }
 
@@ -54,10 +53,10 @@ int32_t eddy_spawn(const eddy_command *command, eddy_process *process) {
   if (pid == 0) {
     // Among the standard three it would be overwritten.
     int failure = fcntl(write_end, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-    if (failure >= 0) execute(command, parent);
+    if (failure >= 0 && eddy_enter_surroundings(command) == 0) eddy_become_program(command, parent);
     int32_t error = errno;
     eddy_write(failure, &error, sizeof error);
-    _exit(COULD_NOT_EXECUTE);
+    _exit(EDDY_COULD_NOT_EXECUTE);
   }
   result = (int32_t)eddy_result_of(pid);
   eddy_close(write_end);
@@ -225,8 +224,7 @@ int32_t eddy_fork_wait(int32_t child, eddy_exit *outcome) {
     if (!sigismember(&blocked, ends[i])) sigaction(ends[i], &before[i], NULL);
   }
   if (result < 0) return (int32_t)result;
-  bool signalled = WIFSIGNALED(status);
-  *outcome = (eddy_exit){.signalled = signalled, .status = signalled ? WTERMSIG(status) : WEXITSTATUS(status)};
+  *outcome = eddy_exit_of(status);
   return 0;
 }
 

@@ -43,29 +43,17 @@ public final class ChildProcess {
     standardError: borrowing Descriptor
   ) throws(Errno) {
     try self.init(
-      path, arguments, workingDirectory: workingDirectory, host: nil, standardInput: standardInput,
+      Launch(path, arguments, workingDirectory: workingDirectory), standardInput: standardInput,
       standardOutput: standardOutput, standardError: standardError)
   }
 
-  /// - Parameter host: The host on which the program runs; nil for this process's own.
   package init(
-    _ path: String, _ arguments: [String], workingDirectory: String?, host: HostSpace?,
-    standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor,
+    _ launch: Launch, standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor,
     standardError: borrowing Descriptor
   ) throws(Errno) {
-    let streams = (standardInput.number, standardOutput.number, standardError.number)
     var process = eddy_process()
-    let result = withArgumentVector([path] + arguments) { arguments in
-      withCharacters(workingDirectory) { directory in
-        var command = eddy_command(
-          path: arguments[0]!, arguments: arguments, working_directory: directory,
-          standard_input: streams.0, standard_output: streams.1, standard_error: streams.2, host: nil)
-        guard var space = host?.space else { return eddy_spawn(&command, &process) }
-        return withUnsafePointer(to: &space) {
-          command.host = $0
-          return eddy_spawn(&command, &process)
-        }
-      }
+    let result = launch.withCommand(standardInput.number, standardOutput.number, standardError.number) {
+      eddy_spawn($0, &process)
     }
     try Errno.check(result)
     self.process = process
@@ -139,8 +127,7 @@ public final class ChildProcess {
     let result = withUnsafePointer(to: process) { eddy_process_wait($0, timeout, &outcome) }
     switch result {
     case 0: return nil
-    case 1 where outcome.signalled: exit = .signal(Signal(rawValue: outcome.status))
-    case 1: exit = .code(outcome.status)
+    case 1: exit = Exit(outcome)
     default: exit = .unknown
     }
     Watchdog.forget(process.pid)
@@ -159,29 +146,6 @@ extension ChildProcess.Exit: CustomStringConvertible {
   }
 }
 
-/// Calls `body` with an argument vector: pointers to the strings, ended by a null pointer.
-package func withArgumentVector<Result>(
-  _ strings: [String], _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Result
-) -> Result {
-  var bytes: [CChar] = []
-  var offsets: [Int] = []
-  for string in strings {
-    offsets.append(bytes.count)
-    bytes.append(contentsOf: string.utf8CString)
-  }
-  return bytes.withUnsafeMutableBufferPointer { bytes in
-    body(offsets.map { bytes.baseAddress! + $0 } + [nil])
-  }
-}
-
-/// Calls `body` with the string's characters, or with a null pointer for nil.
-private func withCharacters<Result>(
-  _ string: String?, _ body: (UnsafePointer<CChar>?) -> Result
-) -> Result {
-  guard let string else { return body(nil) }
-  return string.withCString { body($0) }
-}
-
 extension Errno {
   /// Says why a program could not be started. The kernel's error may concern another file, such as an interpreter.
   package func explanation(ofStarting program: String) -> String {
@@ -195,6 +159,8 @@ extension Errno {
 }
 
 extension ChildProcess.Exit {
+  init(_ end: eddy_exit) { self = end.signalled ? .signal(Signal(rawValue: end.status)) : .code(end.status) }
+
   /// Says how a program ended that this process has not killed: a SIGKILL came from elsewhere.
   package var explanation: String {
     guard self == .signal(.kill) else { return description }

@@ -1,7 +1,7 @@
 import CEddyProcess
 package import EddyEventLoop
 
-/// A host of its own for a program: a name, an address, and a network whose packets pass through this process.
+/// A host of its own for a program: a name, an address, shared memory, and a network whose packets pass through this process.
 package final class HostSpace {
   /// Each read takes a packet that the host sends, each write gives it one.
   package let device: Descriptor
@@ -17,14 +17,10 @@ package final class HostSpace {
     try Errno.check(eddy_host_make(name, address, hostsPath, &space))
     self.space = space
     device = Descriptor(owning: space.device)
-    others = [space.network, space.mounts, space.names, space.users].filter { $0 >= 0 }
+    others = [space.network, space.mounts, space.names, space.memory, space.users].filter { $0 >= 0 }
   }
 
-  /// Kills all that runs there, also what has left the group of the program that started it.
-  package func clear() { withUnsafePointer(to: space) { eddy_host_clear($0) } }
-
   deinit {
-    clear()
     for other in others { _ = Descriptor(owning: other) }
   }
 }

@@ -1,6 +1,9 @@
+import CEddyProcess
 package import EddyEventLoop
 
 /// The processes that a process has started, and those that they have started, as they are now.
+///
+/// The keepers of its programs do not count; see ``KeptProgram``.
 package struct ProcessTree {
   /// Their number.
   package private(set) var count = 0
@@ -10,10 +13,13 @@ package struct ProcessTree {
   /// - Complexity: O(processes of this machine).
   package init(below root: Int32) throws(Errno) {
     var children: [Int32: [Int32]] = [:]
+    var keepers: Set<Int32> = []
     for process in try FileSystem.entries(of: "/proc").compactMap(Int32.init) {
-      if let parent = Self.parent(of: process) { children[parent, default: []].append(process) }
+      guard let (parent, name) = Self.parentAndName(of: process) else { continue }
+      children[parent, default: []].append(process)
+      if parent == root, name == EDDY_KEEPER_NAME { keepers.insert(process) }
     }
-    var rest = children[root] ?? []
+    var rest = (children[root] ?? []).flatMap { keepers.contains($0) ? children[$0] ?? [] : [$0] }
     while let process = rest.popLast() {
       count += 1
       residentMemory += System.residentMemory(of: process)
@@ -22,12 +28,13 @@ package struct ProcessTree {
   }
 
   /// Nil if the process has ended meanwhile.
-  private static func parent(of process: Int32) -> Int32? {
+  private static func parentAndName(of process: Int32) -> (Int32, String)? {
     guard let bytes = try? FileSystem.bytes(of: "/proc/\(process)/stat", limit: 4096),
       // The name, in parentheses, may contain anything.
-      let end = bytes.lastIndex(of: UInt8(ascii: ")"))
+      let start = bytes.firstIndex(of: UInt8(ascii: "(")), let end = bytes.lastIndex(of: UInt8(ascii: ")"))
     else { return nil }
     let words = bytes[end...].split(separator: UInt8(ascii: " "))
-    return words.count > 2 ? Int32(String(decoding: words[2], as: UTF8.self)) : nil
+    guard words.count > 2, let parent = Int32(String(decoding: words[2], as: UTF8.self)) else { return nil }
+    return (parent, String(decoding: bytes[(start + 1)..<end], as: UTF8.self))
   }
 }

@@ -83,7 +83,7 @@ extension System {
     var exit = eddy_exit()
     try Errno.check(eddy_fork_wait(child, &exit))
     return ForkEnd(
-      exit: exit.signalled ? .signal(Signal(rawValue: exit.status)) : .code(exit.status),
+      exit: ChildProcess.Exit(exit),
       errors: isQuiet ? (try? end(of: errors)) ?? "" : "")
   }
 

@@ -4,7 +4,7 @@ import CEddyProcess
 /// A process that outlives this one and then kills the process groups that this one has left running.
 ///
 /// The kernel kills the children of a process that is killed, but not what those have started, such as
-/// the node itself when a shell script runs it.
+/// the program itself when a shell script runs it.
 enum Watchdog {
   /// The descriptor that takes requests, negative if the watchdog could not be started. Opened for the
   /// first child and never closed: its closing tells the watchdog that this process has ended.

@@ -122,12 +122,13 @@ int32_t eddy_tick(int32_t milliseconds) {
 
 /// This process's own process id namespace, for programs that are started in no other.
 static int own_namespace = -1;
-/// The network, host names and files of the namespace that programs are started in; -1 for this process's.
-static int32_t entered_network = -1, entered_host = -1, entered_files = -1;
+/// The network, host names, files and shared memory of the namespace that programs are started in; -1 for this process's.
+static int32_t entered_network = -1, entered_host = -1, entered_files = -1, entered_memory = -1;
 
 void eddy_world_join(void) {
   if (entered_network >= 0) (void)setns(entered_network, CLONE_NEWNET);
   if (entered_host >= 0) (void)setns(entered_host, CLONE_NEWUTS);
+  if (entered_memory >= 0) (void)setns(entered_memory, CLONE_NEWIPC);
   if (entered_files >= 0) (void)setns(entered_files, CLONE_NEWNS);
 }
 
@@ -205,7 +206,8 @@ static int32_t open_namespace(const eddy_world *world, const char *kind) {
 
 int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *host, eddy_world *world) {
   *world = (eddy_world){
-      .first_process = -1, .name_space = -1, .network = -1, .host = -1, .files = -1, .clock_count = clock_count};
+      .first_process = -1, .name_space = -1, .network = -1, .host = -1, .files = -1, .memory = -1,
+      .clock_count = clock_count};
   int32_t wait_end, ready;
   int32_t result = eddy_pipe(&wait_end, &ready);
   if (result < 0) return result;
@@ -226,6 +228,7 @@ int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *
     world->name_space = open("/proc/thread-self/ns/pid_for_children", O_RDONLY | O_CLOEXEC);
     world->network = open_namespace(world, "net");
     world->host = open_namespace(world, "uts");
+    world->memory = open_namespace(world, "ipc");
     if (eddy_may_own_files()) world->files = open_namespace(world, "mnt");
   }
   eddy_close(wait_end);
@@ -239,6 +242,7 @@ int32_t eddy_world_enter(const eddy_world *world) {
   entered_network = world != NULL ? world->network : -1;
   entered_host = world != NULL ? world->host : -1;
   entered_files = world != NULL ? world->files : -1;
+  entered_memory = world != NULL ? world->memory : -1;
   return (int32_t)eddy_result_of(setns(world == NULL ? own_namespace : world->name_space, CLONE_NEWPID));
 }
 
@@ -248,6 +252,7 @@ void eddy_world_end(eddy_world *world) {
   if (world->network >= 0) close(world->network);
   if (world->host >= 0) close(world->host);
   if (world->files >= 0) close(world->files);
+  if (world->memory >= 0) close(world->memory);
   if (world->first_process <= 0) return;
   kill(world->first_process, SIGKILL);
   int64_t result;

@@ -2,7 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 
-/// A node's program as a child process, with pipes to and from it.
+/// A node's program with all processes that it starts, and pipes to and from it.
 ///
 /// It reports events to its owner until it is killed. It is killed at the latest when this object is
 /// released.
@@ -16,6 +16,8 @@ final class NodeProcess {
     case closed(Stream)
     /// The program ended by itself, and all its output has been reported. This is the last event.
     case ended(ChildProcess.Exit)
+    /// The program could not be executed. This is the only event.
+    case notStarted(reason: String)
   }
 
   /// A pipe that the program needs.
@@ -30,13 +32,13 @@ final class NodeProcess {
   /// The working directory of every node, as under Maelstrom.
   private static let workingDirectory = "/tmp"
 
-  /// The maximum time between the end of the program and that of its pipes, in either order. A process that the
-  /// program started outside of its group may hold a pipe open for ever. The kernel closes the pipes of an
+  /// The maximum time between the end of the program and that of its pipes, in either order. A process of the
+  /// node that cannot be killed may hold a pipe open for ever. The kernel closes the pipes of an
   /// ending program before it reports the end.
   private static let endTimeout = Duration.seconds(1)
 
   private unowned let loop: EventLoop
-  private let child: ChildProcess
+  private let child: KeptProgram
   private let input: BufferedOutput
   private var output: LineInput?
   /// Standard error, if this process reads it.
@@ -47,7 +49,7 @@ final class NodeProcess {
   /// The number of pipes from the program that have not ended.
   private var openPipes = 0
 
-  /// Starts the program. Throws the reason if it cannot be executed.
+  /// Starts the program, without waiting for it.
   ///
   /// - Parameters:
   ///   - host: Where it runs; nil for this process's own host.
@@ -74,15 +76,22 @@ final class NodeProcess {
     }
     output = try read(outputPipe.readEnd)
     input.onFailure = { [weak self] _ in self?.streamEnded(.input) }
-    try child.onExit(on: loop) { [weak self] in self?.programEnded($0) }
+    try child.onEnd(on: loop) { [weak self] end in
+      switch end {
+      case .ended(let exit): self?.programEnded(exit)
+      case .notStarted(let error):
+        self?.reportLast(.notStarted(reason: error.explanation(ofStarting: program.path)))
+      }
+    }
   }
 
   private static func start(
     _ program: Program, _ host: HostSpace?, _ input: borrowing Descriptor, _ output: borrowing Descriptor,
     _ error: borrowing Descriptor
-  ) throws(Errno) -> ChildProcess {
-    try ChildProcess(
-      program.path, program.arguments, workingDirectory: workingDirectory, host: host, standardInput: input,
+  ) throws(Errno) -> KeptProgram {
+    try KeptProgram(
+      Launch(program.path, program.arguments, workingDirectory: workingDirectory, host: host),
+      standardInput: input,
       standardOutput: output, standardError: error)
   }
 
@@ -95,23 +104,26 @@ final class NodeProcess {
     input.write("\n")
   }
 
-  /// Sends a signal to the program's process group.
-  func signal(_ signal: Signal) { child.signalGroup(signal) }
+  /// Stops all of the node's processes.
+  func pause() { child.pause() }
 
-  /// Kills the program without waiting for its end. Its unread output and unwritten input are discarded.
+  /// Lets them go on.
+  func resume() { child.resume() }
+
+  /// Kills all of the node's processes without waiting for their end. Its unread output and unwritten input are discarded.
   func kill() {
     handler = nil
-    child.signalGroup(.kill)
+    child.kill()
     output?.close()
     errors?.close()
     input.close()
   }
 
-  /// Waits for the end of the killed program, at most until `deadline`. Returns whether it has ended.
-  func waitForEnd(until deadline: Instant) -> Bool { child.wait(until: deadline) != nil }
+  /// Waits for the end of the killed processes, at most until `deadline`. Returns whether all have ended.
+  func waitForEnd(until deadline: Instant) -> Bool { child.wait(until: deadline) }
 
-  /// The program's process ID.
-  var processID: Int32 { child.id }
+  /// The program's process ID; nil until it has started.
+  var processID: Int32? { child.id }
 
   /// The number of input bytes that have not been written to the program's pipe.
   var unreadCount: Int { input.count }
@@ -176,9 +188,13 @@ extension NodeProcess {
   }
 
   private func reportEnd() {
-    guard let exit, let handler else { return }
+    if let exit { reportLast(.ended(exit)) }
+  }
+
+  private func reportLast(_ event: Event) {
+    guard let handler else { return }
     self.handler = nil
-    handler(.ended(exit))
+    handler(event)
   }
 }
 

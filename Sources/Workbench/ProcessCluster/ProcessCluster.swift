@@ -10,8 +10,9 @@ import EddyTiming
 /// for all deadlines of the run. Each turn first collects all lines that have arrived, then advances the run,
 /// and then writes once to each node that has messages.
 ///
-/// The programs end with the run, with this object, and with this process, however it ends. The process ignores
-/// SIGPIPE from the creation of this object on.
+/// A pause or a kill reaches every process that a node has started, in whatever group or session. All of them end with
+/// the run, with this object, and with this process, however it ends. The process ignores SIGPIPE
+/// from the creation of this object on.
 public final class ProcessCluster {
   /// The run. Its clock is the loop's.
   public let run: TestRun
@@ -39,6 +40,8 @@ public final class ProcessCluster {
   private let onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)?
   // Every message uses these properties, and no access is open during a call of another method.
   @exclusivity(unchecked) private var nodes: [NodeProcess?]
+  /// For each node that is down, its last life, whose processes may not have ended yet.
+  private var killed: [NodeProcess?]
   private var timer: TimerID?
   private var checkTimer: TimerID?
   @exclusivity(unchecked) private var isSettling = false
@@ -71,6 +74,7 @@ public final class ProcessCluster {
     self.loop = loop
     self.onLogLine = onLogLine
     nodes = Array(repeating: nil, count: run.options.nodes.count)
+    killed = Array(repeating: nil, count: run.options.nodes.count)
   }
 
   deinit { killAll() }
@@ -85,14 +89,10 @@ public final class ProcessCluster {
 
   /// Kills every program and waits for all of them to end, at most for `ChildProcess.endLimit`.
   public func killAll() {
-    let running = zip(run.options.nodes, nodes).compactMap { name, node in node.map { (name, $0) } }
-    nodes = nodes.map { _ in nil }
     // Kill all of them first, so that they end concurrently.
-    for (_, node) in running { node.kill() }
+    for node in nodes.indices { kill(node) }
     let deadline = System.monotonicNow + ChildProcess.endLimit
-    for (name, node) in running where !node.waitForEnd(until: deadline) {
-      leftBehind.append("\(name) (process \(node.processID))")
-    }
+    for node in nodes.indices { awaitEnd(of: node, until: deadline) }
   }
 
   /// A sentence that names the programs that did not end when they were killed; nil if all did.
@@ -101,7 +101,7 @@ public final class ProcessCluster {
     let seconds = ChildProcess.endLimit.components.seconds
     return """
       Left behind: \(leftBehind.joined(separator: ", ")). The kernel had not ended them \(seconds) s after SIGKILL, \
-      as when a process waits for a disk or a debugger.
+      as when a process waits for a disk or a debugger, or has become another user's.
       """
   }
 
@@ -206,18 +206,30 @@ extension ProcessCluster {
       if unread > run.limits.unreadInput / run.options.nodes.count, unreadCount > run.limits.unreadInput {
         fail(.unreadInput(bytes: unread), node)
       }
-    case .order(.kill, let node):
-      nodes[node]?.kill()
-      nodes[node] = nil
-      hosts?.host(of: node).clear()
-    case .order(.pause, let node): nodes[node]?.signal(.stop)
-    case .order(.resume, let node): nodes[node]?.signal(.continue)
+    case .order(.kill, let node): kill(node)
+    case .order(.pause, let node): nodes[node]?.pause()
+    case .order(.resume, let node): nodes[node]?.resume()
     }
+  }
+
+  private func kill(_ node: Int) {
+    guard let process = nodes[node].take() else { return }
+    process.kill()
+    killed[node] = process
+  }
+
+  /// Waits until the processes of a node that was killed have ended, at most until `deadline`.
+  private func awaitEnd(of node: Int, until deadline: Instant) {
+    guard let process = killed[node].take(), !process.waitForEnd(until: deadline) else { return }
+    let id = process.processID.map { " (process \($0))" } ?? ""
+    leftBehind.append(run.options.nodes[node] + id)
   }
 
   private func start(_ node: Int) {
     let name = run.options.nodes[node]
     if let hostsProblem { return fail(.notStarted(reason: hostsProblem), node) }
+    // Its last life may still have its ports and locks.
+    awaitEnd(of: node, until: System.monotonicNow + ChildProcess.endLimit)
     let program: Program
     do throws(Errno) {
       program = try self.program(of: name)
@@ -253,6 +265,7 @@ extension ProcessCluster {
     case .overlong(let length):
       fail(.overlongLine(length: length, limit: NodeProcess.maximumLineLength), node)
     case .closed(let stream): fail(.closed(stream: stream.rawValue), node)
+    case .notStarted(let reason): fail(.notStarted(reason: reason), node)
     case .ended(.code(0)): fail(.ended, node)
     case .ended(let exit): fail(.crashed(status: exit.explanation), node)
     }
@@ -271,7 +284,7 @@ extension ProcessCluster {
   /// which nodes write straight to their files.
   private func checkResources() {
     for (node, process) in nodes.enumerated() {
-      let bytes = process.map { System.residentMemory(of: $0.processID) } ?? 0
+      let bytes = process?.processID.map(System.residentMemory) ?? 0
       guard bytes > run.limits.nodeMemory else { continue }
       fail(.memory(bytes: bytes, limit: run.limits.nodeMemory), node)
       return settleAtEndOfTurn()

@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
-"""An echo node that cannot end when it is killed, as one that waits for a disk: a tracer of its own, which
-is in no process group of the run, holds on to it for ten seconds more."""
+"""An echo node that cannot end when it is killed, as one that waits for a disk: it answers once a tracer holds on to it.
+
+With the id of such a node as its argument, it is that tracer."""
 import ctypes
 import os
+import pathlib
+import sys
 import time
 from node import Node
 
@@ -17,14 +20,12 @@ def echo(body):
     return {"echo": body["echo"]}
 
 
+if len(sys.argv) > 1:
+    assert libc.ptrace(PTRACE_SEIZE, int(sys.argv[1]), None, None) == 0
+    time.sleep(120)
+    sys.exit()
 libc.prctl(PR_SET_PTRACER, ANY, 0, 0, 0)
-traced, tells = os.pipe()
-if os.fork() == 0:
-    os.setsid()
-    result = libc.ptrace(PTRACE_SEIZE, os.getppid(), None, None)
-    os.write(tells, b"y" if result == 0 else b"n")
-    os.closerange(0, 64)
-    time.sleep(10)
-    os._exit(0)
-node.log("traced " + os.read(traced, 1).decode())
+node.log(f"pid {os.getpid()}")
+while "TracerPid:\t0\n" in pathlib.Path("/proc/self/status").read_text():
+    time.sleep(0.02)
 node.run()

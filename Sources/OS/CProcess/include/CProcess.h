@@ -46,7 +46,7 @@ int64_t eddy_resident_memory(int32_t process);
 /// A host of a program's own: its namespaces, and the device by which this process reads the packets that the host
 /// sends, and writes those for it. All are descriptors, and the caller's to close.
 typedef struct {
-  int32_t device, network, mounts, names;
+  int32_t device, network, mounts, names, memory;
   /// -1 if this process needs none to enter the others.
   int32_t users;
 } eddy_host_space;
@@ -55,8 +55,10 @@ typedef struct {
 /// the file at `hosts_path`. Needs no privilege where users may make namespaces.
 int32_t eddy_host_make(const char *name, uint32_t address, const char *hosts_path, eddy_host_space *space);
 
-/// Kills every process on a host.
-void eddy_host_clear(const eddy_host_space *space);
+/// Gives the calling process, which has mounts of its own, objects of System V and a /dev/shm of its own, as far as that is
+/// permitted. The directories and programs in the machine's /dev/shm stay visible: they may be a node's program or a store,
+/// and are no shared memory. Changes the working directory.
+void eddy_make_own_shared_memory(void);
 
 /// Moves the calling process, which has one thread, to a host. Safe between fork and exec.
 int32_t eddy_host_enter(const eddy_host_space *space);
@@ -118,6 +120,51 @@ int32_t eddy_watchdog_start(void);
 /// Replaces this process by a program, with these arguments, the first of which is its name, and NULL behind them. The
 /// program has this process's standard streams, and default handling of signals. Returns only if that fails.
 int32_t eddy_execute(const char *path, char *_Nullable const arguments[_Nonnull]);
+
+// MARK: Programs with a keeper
+
+/// A process between this one and a program, which reaches all that the program starts, in whatever group or session. It
+/// kills all of that when the program ends, when it is ordered to, and when `channel` is closed, as by the end of this
+/// process. Then it ends too.
+typedef struct {
+  int32_t pid;
+  /// Readable when there is a report. The caller's to close.
+  int32_t channel;
+} eddy_keeper;
+
+/// The name of a keeper in lists of processes.
+#define EDDY_KEEPER_NAME "node-keeper"
+
+typedef enum : int32_t { EDDY_KEEPER_PAUSE, EDDY_KEEPER_RESUME, EDDY_KEEPER_KILL } eddy_keeper_order;
+
+typedef enum : int32_t {
+  /// The program runs: `program` is its id, and `keeper` the keeper's id in /proc.
+  EDDY_KEEPER_STARTED,
+  /// The program cannot be executed, because of `error`.
+  EDDY_KEEPER_NOT_STARTED,
+  /// The program has ended with `exit`.
+  EDDY_KEEPER_ENDED,
+  /// The keeper has ended with `exit`, and is reaped. The last report.
+  EDDY_KEEPER_GONE,
+} eddy_keeper_report_kind;
+
+typedef struct {
+  eddy_keeper_report_kind kind;
+  int32_t program, keeper, error;
+  eddy_exit exit;
+} eddy_keeper_report;
+
+/// Starts a keeper, which starts the program as `eddy_spawn` does. Waits for neither.
+int32_t eddy_keeper_start(const eddy_command *command, eddy_keeper *keeper);
+
+/// Gives an order, without waiting for its effect.
+void eddy_keeper_send(const eddy_keeper *keeper, eddy_keeper_order order);
+
+/// Waits at most `timeout` milliseconds for a report. Returns 1 and fills `report` if there is one, else 0.
+int32_t eddy_keeper_receive(const eddy_keeper *keeper, int32_t timeout, eddy_keeper_report *report);
+
+/// Sends SIGSTOP to the processes below a keeper that is not gone, by its id in /proc. May miss one that begins meanwhile.
+void eddy_stop_below(int32_t keeper);
 
 // MARK: Copies of this process
 

@@ -53,8 +53,8 @@ typedef struct {
   /// Reaps orphans. When it is killed, so is all that is in the namespaces.
   int32_t first_process;
   int32_t name_space;
-  /// The network, the names of the host, and the mounted files; -1 if these are the machine's.
-  int32_t network, host, files;
+  /// The network, the names of the host, the mounted files, and the objects of System V; -1 if these are the machine's.
+  int32_t network, host, files, memory;
   int32_t clock_count;
   /// Memory for clock pages, which programs of the namespace can have in common with this process; null if there is none.
   void *_Nullable clocks;

@@ -1,0 +1,54 @@
+import CEddyProcess
+
+/// A program to start, and where.
+package struct Launch {
+  /// The program's file; PATH is not searched.
+  private let path: String
+  /// Its name and its arguments.
+  private let words: [String]
+  private let workingDirectory: String?
+  private let host: HostSpace?
+
+  /// - Parameters:
+  ///   - name: The name that the program is told; nil for `path`.
+  ///   - workingDirectory: The directory in which the program starts; nil for this process's own.
+  ///   - host: The host on which the program runs; nil for this process's own.
+  package init(
+    _ path: String, _ arguments: [String], name: String? = nil, workingDirectory: String? = nil,
+    host: HostSpace? = nil
+  ) {
+    (self.path, self.workingDirectory, self.host) = (path, workingDirectory, host)
+    words = [name ?? path] + arguments
+  }
+
+  /// Calls `body` with the command that starts the program with these descriptors as its standard streams.
+  func withCommand(
+    _ input: Int32, _ output: Int32, _ errors: Int32, _ body: (UnsafePointer<eddy_command>) -> Int32
+  ) -> Int32 {
+    withArgumentVector(words) { words in
+      withArgumentVector([path] + (workingDirectory.map { [$0] } ?? [])) { paths in
+        withUnsafePointer(to: host?.space ?? eddy_host_space()) { space in
+          var command = eddy_command(
+            path: paths[0]!, arguments: words, working_directory: paths[1], standard_input: input,
+            standard_output: output, standard_error: errors, host: host == nil ? nil : space)
+          return body(&command)
+        }
+      }
+    }
+  }
+}
+
+/// Calls `body` with an argument vector: pointers to the strings, ended by a null pointer.
+package func withArgumentVector<Result>(
+  _ strings: [String], _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Result
+) -> Result {
+  var bytes: [CChar] = []
+  var offsets: [Int] = []
+  for string in strings {
+    offsets.append(bytes.count)
+    bytes.append(contentsOf: string.utf8CString)
+  }
+  return bytes.withUnsafeMutableBufferPointer { bytes in
+    body(offsets.map { bytes.baseAddress! + $0 } + [nil])
+  }
+}

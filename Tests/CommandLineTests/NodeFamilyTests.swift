@@ -1,0 +1,106 @@
+import EddyHistory
+import Foundation
+import Testing
+
+/// Faults and the end of `eddy test` reach every process of a node.
+@Suite final class NodeFamilyTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  /// Whether hosts can be made here.
+  private static let hasHosts =
+    (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
+  private static let hostFlags = hasHosts ? [[], ["--hosts"]] : [[String]()]
+
+  private func family(_ flags: [String], _ arguments: [String] = []) throws -> WorkbenchRun {
+    try WorkbenchRun(
+      ["-w", "echo", "--bin", Files.node("family"), "--node-count", "1", "--rate", "20"] + flags,
+      nodeArguments: [directory.path] + arguments)
+  }
+
+  /// Whether every process of the node has ended.
+  private var isGone: Bool {
+    let lock = open(directory.appending(path: "lock").path, O_RDONLY | O_CLOEXEC)
+    defer { close(lock) }
+    return flock(lock, LOCK_SH | LOCK_NB) == 0
+  }
+
+  /// For each of the four processes that stay, whether it is stopped.
+  private func areStopped() throws -> [Bool] {
+    try FileManager.default.contentsOfDirectory(atPath: directory.path).filter { $0.hasPrefix("pid-") }.map {
+      (try? String(contentsOfFile: "/proc/\($0.dropFirst(4))/stat", encoding: .utf8))?.contains(") T ")
+        == true
+    }
+  }
+
+  private var hops: Int { (try? Data(contentsOf: directory.appending(path: "hops")).count) ?? 0 }
+
+  @Test(arguments: hostFlags, [SIGINT, SIGKILL])
+  func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
+    let run = try family(flags + ["--time-limit", "600", "--fault", "pause n0 0.1..600"])
+    try await run.start()
+    try await eventually("the pause") { try areStopped() == [true, true, true, true] }
+    var counts: [Int] = []
+    try await eventually("the end of forks") {
+      counts.append(hops)
+      return counts.count > 10 && Set(counts.suffix(10)).count == 1
+    }
+    #expect(!isGone)
+    kill(run.process.processIdentifier, signal)
+    try await run.end()
+    if signal == SIGINT { #expect(isGone) }
+    try await eventually("the end of all processes") { isGone }
+  }
+
+  @Test func allGoOnAfterAPause() async throws {
+    let run = try family(["--time-limit", "600", "--fault", "pause n0 0.1..0.2"])
+    try await run.start()
+    try await eventually("the end of the pause") { run.stored("history.jsonl").contains("resume") }
+    let before = hops
+    try await eventually("running processes") {
+      try areStopped() == [false, false, false, false] && hops > before + 1
+    }
+    kill(run.process.processIdentifier, SIGKILL)
+    try await eventually("the end of all processes") { isGone }
+  }
+
+  /// A new life ends the run if a process of the last one has the lock.
+  @Test(arguments: hostFlags)
+  func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) async throws {
+    let run = try family(flags + ["--time-limit", "0.5", "--fault", "kill n0 at 0.2, restart at 0.201"])
+    let stranger = Process()
+    (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["600"])
+    try stranger.run()
+    defer { kill(stranger.processIdentifier, SIGKILL) }
+    #expect(try await run.exitCode() <= 2, "\(run.errors)")
+    #expect(try run.history().operations.contains { $0.function == "start" })
+    #expect(isGone)
+    #expect(isRunning(stranger.processIdentifier))
+  }
+
+  @Test func childrenEndWithANodeThatEndsByItself() async throws {
+    let run = try family([], ["ends"])
+    #expect(try await run.exitCode() == 255)
+    #expect(run.errors.contains("exit status 3"), "\(run.errors)")
+    #expect(isGone)
+  }
+
+  @Test(.enabled(if: hasHosts), arguments: [["test", "--hosts"], ["simulate"]])
+  func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
+    // A directory there stays visible: this one has the program.
+    let folder = "/dev/shm/\(directory.lastPathComponent)"
+    let file = "\(folder).memory"
+    defer { for path in [folder, file] { try? FileManager.default.removeItem(atPath: path) } }
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
+    for name in ["node", "sharing"] {
+      try FileManager.default.copyItem(atPath: Files.node(name), toPath: "\(folder)/\(name).py")
+    }
+    let flags = ["-w", "echo", "--node-count", "2", "--rate", "50", "--time-limit", "0.3", "--seed", "1"]
+    let run = try eddy(command + flags + ["--store", directory.path, "--bin", "\(folder)/sharing.py", file])
+    #expect(run.code == 0, "\(run.text)")
+    #expect(!FileManager.default.fileExists(atPath: file))
+  }
+}
