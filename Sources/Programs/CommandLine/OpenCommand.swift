@@ -33,9 +33,8 @@ struct OpenCommand: ParsableCommand {
     do throws(Errno) {
       page = try FileSystem.realPath("\(directory)/index.html")
     } catch {
-      let hasHistory = ["history.jsonl", "history.edn"].contains {
-        (try? FileSystem.length(of: "\(directory)/\($0)")) ?? 0 > 0
-      }
+      let hasHistory =
+        StoredFile.history(in: directory).flatMap { try? FileSystem.length(of: $0.path) } ?? 0 > 0
       throw FileProblem(
         "\(directory) has no page: \(error). "
           + (hasHistory

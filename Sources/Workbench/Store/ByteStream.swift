@@ -20,15 +20,18 @@ package struct ByteStream {
     -> Bool
   {
     var decoder = TextDecoder()
-    let isWhole = try readBytes { (bytes) throws(StoredRunError) in try decoder.decode(bytes, take) }
+    let isWhole = try readBytes(isCompressed: try isCompressed()) { (bytes) throws(StoredRunError) in
+      try decoder.decode(bytes, take)
+    }
     try decoder.decode(UnsafeRawBufferPointer(start: nil, count: 0), isLast: true, take)
     return isWhole
   }
 
-  private func readBytes(
-    _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
+  /// Passes all bytes to `take` as they are, whatever their encoding. Returns what ``read(_:)`` returns.
+  func readBytes(
+    isCompressed: Bool, _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
   ) throws(StoredRunError) -> Bool {
-    guard try isCompressed() else {
+    guard isCompressed else {
       try read(try attempt { () throws(Errno) in try FileSystem.open(path, for: .read) }, take)
       return true
     }

@@ -12,16 +12,15 @@ enum LogExcerpt {
   ///
   /// - Complexity: O(length of the file) in time, O(1) in memory.
   static func lines(of node: String, in directory: String) -> [String] {
-    guard let file = try? FileSystem.open("\(directory)/node-logs/\(node).log", for: .read) else { return [] }
+    guard let file = StoredFile("\(directory)/node-logs/\(node).log") else { return [] }
     var head: [UInt8] = []
     var tail: [UInt8] = []
     var omitted = 0
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: limit, alignment: 1)
-    defer { buffer.deallocate() }
-    while let count = try? file.read(into: buffer), count > 0 {
-      let room = min(count, limit - head.count)
-      head += buffer[..<room]
-      tail += buffer[room..<count]
+    // What can be read is shown.
+    _ = try? file.read { bytes in
+      let room = min(bytes.count, limit - head.count)
+      head += bytes[..<room]
+      tail += bytes[room...]
       if tail.count > 2 * limit { omitted += dropLines(&tail, leaving: limit) }
     }
     if tail.count > limit { omitted += dropLines(&tail, leaving: limit) }

@@ -1,5 +1,4 @@
 import EddyHistory
-import EddyProcess
 import EddyWire
 
 /// The options of a run in its `jepsen.log`: Jepsen logs the test with all its options before it starts.
@@ -14,12 +13,6 @@ struct MaelstromLog {
     (name: "workload", flags: ["-w", "--workload"]), ("consistency-models", ["--consistency-models"]),
     ("availability", ["--availability"]),
   ]
-
-  /// Nil if there is no such file.
-  init?(path: String) {
-    guard let bytes = try? FileSystem.contents(of: path) else { return nil }
-    self.init(bytes)
-  }
 
   init(_ bytes: [UInt8]) {
     isMaelstroms = bytes[...].firstRange(of: "maelstrom") != nil

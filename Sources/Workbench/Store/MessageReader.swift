@@ -1,7 +1,5 @@
-import EddyEventLoop
 import EddyHistory
 import EddyNetwork
-import EddyProcess
 import EddyWire
 
 /// Reads a `messages.jsonl`, whose end may be missing: a run may be killed, or its machine lose power.
@@ -14,19 +12,10 @@ struct MessageReader {
   /// Throws an error that names the line if a record is damaged and others follow it.
   ///
   /// The file is read piece by piece: only the records are in memory.
-  init(path: String) throws(StoredRunError) {
-    var lines = Lines(path: path)
-    do throws(Errno) {
-      let file = try FileSystem.open(path, for: .read)
-      let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 18, alignment: 1)
-      defer { buffer.deallocate() }
-      while let count = try file.read(into: buffer), count > 0 {
-        lines.take(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
-      }
-    } catch {
-      throw StoredRunError("\(path): \(error)")
-    }
-    try lines.finish()
+  init(_ file: StoredFile) throws(StoredRunError) {
+    var lines = Lines(path: file.path)
+    let isWhole = try file.read { lines.take($0) }
+    try lines.finish(isWhole: isWhole)
     cut = lines.cut
     records = lines.takeRecords()
   }
@@ -65,7 +54,8 @@ private struct Lines {
     rest += unfinished
   }
 
-  mutating func finish() throws(StoredRunError) {
+  mutating func finish(isWhole: Bool) throws(StoredRunError) {
+    if !isWhole { cut = number }
     // File systems may fill with zeros what had not been written.
     if rest.last == 0 {
       rest.removeSubrange((rest.lastIndex { $0 != 0 } ?? -1) + 1..<rest.count)

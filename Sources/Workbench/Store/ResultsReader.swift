@@ -1,6 +1,4 @@
-import EddyEventLoop
 import EddyHistory
-import EddyProcess
 public import EddyWire
 
 /// The results of a stored run.
@@ -14,25 +12,8 @@ public enum ResultsReader {
 
   /// Like ``read(_:)``, but throws what is wrong with a file.
   static func load(_ directory: String) throws(StoredRunError) -> JSONValue? {
-    if let bytes = try? FileSystem.contents(of: "\(directory)/results.json") {
-      return try parse("\(directory)/results.json") {
-        try JSONValue(parsing: String(decoding: bytes, as: UTF8.self))
-      }
-    }
-    if let bytes = try? FileSystem.contents(of: "\(directory)/results.edn") {
-      return try parse("\(directory)/results.edn") { try EDNReader.read(bytes) }
-    }
-    return nil
-  }
-
-  private static func parse(
-    _ path: String, _ body: () throws -> JSONValue
-  ) throws(StoredRunError) -> JSONValue {
-    do {
-      return try body()
-    } catch {
-      throw StoredRunError("\(path): \(error)")
-    }
+    if let file = StoredFile("\(directory)/results.json") { return try file.json() }
+    return try StoredFile("\(directory)/results.edn")?.json { try EDNReader.read($0) }
   }
 }
 

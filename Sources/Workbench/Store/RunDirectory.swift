@@ -19,7 +19,7 @@ public import EddyWire
 ///     index.html       the report; its pictures are `.svg` files beside it
 ///
 /// Each file is written beside its name and then renamed, so that none is ever half written. Only the history and the
-/// messages of real processes grow during the run.
+/// messages of real processes grow during the run. Files that `gzip` has compressed since are read too.
 ///
 /// The file `STORE/index.html` lists the runs; see ``StoreIndex``. The links `STORE/latest` and
 /// `STORE/WORKLOAD/latest` point to the run that was started last.
@@ -155,9 +155,8 @@ public struct RunDirectory: Sendable {
 
   /// Reads `messages.jsonl`; nil if the file does not exist.
   func messageReader() throws(StoredRunError) -> MessageReader? {
-    let path = "\(path)/\(Self.messages)"
-    guard (try? FileSystem.realPath(path)) != nil else { return nil }
-    return try MessageReader(path: path)
+    guard let file = StoredFile("\(path)/\(Self.messages)") else { return nil }
+    return try MessageReader(file)
   }
 
   private static let messages = "messages.jsonl"

@@ -30,7 +30,7 @@ public enum RunName {
   }
 
   private static func isRun(_ path: String) -> Bool {
-    files.contains { exists("\(path)/\($0)") }
+    files.contains { StoredFile("\(path)/\($0)") != nil }
   }
 
   private static let files = ["options.json", "history.jsonl", "results.json", "history.edn", "results.edn"]

@@ -25,14 +25,16 @@ struct StateReader {
   /// - Complexity: O(length of the file) in time.
   init(path: String, nodes: Int, limit: Int = StateChain.defaultLimit) throws(StoredRunError) {
     chain = StateChain(nodes: nodes, limit: limit)
-    _ = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
+    let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
       do throws(HistoryFileError) {
         try take(bytes)
       } catch {
         throw StoredRunError("\(path), line \(error.line): \(error.reason)")
       }
     }
-    if splitter.isCut { notes.append("\(path) is cut off: the nodes' states are not shown to the end.") }
+    if splitter.isCut || !isWhole {
+      notes.append("\(path) is cut off: the nodes' states are not shown to the end.")
+    }
     if let omission = states.omission(since: .zero) { notes.append(omission) }
   }
 

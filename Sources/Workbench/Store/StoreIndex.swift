@@ -49,7 +49,7 @@ public enum StoreIndex {
     entry.nodes = options["nodes"]?.strings?.count
     entry.seed = options["seed"].map { $0.text ?? $0.description }
     entry.faults = [options["nemesis"], options["fault"]].flatMap { $0?.strings ?? [] }
-    var reader = JSONReader((try? FileSystem.contents(of: "\(directory)/results.json")) ?? [])
+    var reader = JSONReader((try? StoredFile("\(directory)/results.json")?.contents()) ?? [])
     if let summary = try? RunSummary(reading: &reader) {
       (entry.verdict, entry.anomaly) = (summary.verdict, summary.anomalies.first?.name)
       (entry.operations, entry.messagesPerOperation) = (summary.operations, summary.messagesPerOperation)
@@ -62,7 +62,7 @@ public enum StoreIndex {
   /// object. The others, which may be long, are skipped.
   private static func members(_ names: Set<String>, of path: String) -> JSONObject {
     var members = JSONObject()
-    guard let bytes = try? FileSystem.contents(of: path) else { return members }
+    guard let bytes = try? StoredFile(path)?.contents() else { return members }
     var reader = JSONReader(bytes)
     do {
       try reader.beginObject()

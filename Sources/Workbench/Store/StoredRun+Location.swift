@@ -12,13 +12,9 @@ extension StoredRun {
     /// The path of the history.
     let history: String
 
-    /// The names of a history in a directory, in order of preference.
-    private static let histories = ["history.jsonl", "history.jsonl.gz", "history.edn", "history.edn.gz"]
-
     init(_ path: String) throws(StoredRunError) {
-      let found = Self.histories.lazy.map { "\(path)/\($0)" }.first(where: Self.exists)
-      if let found {
-        (directory, history) = (path, found)
+      if let found = StoredFile.history(in: path) {
+        (directory, history) = (path, found.path)
       } else if Self.exists("\(path)/.") {
         throw StoredRunError(
           "\(path) has no history: neither history.jsonl nor history.edn, nor either in gzip")
@@ -29,17 +25,12 @@ extension StoredRun {
 
     private static func exists(_ path: String) -> Bool { (try? FileSystem.realPath(path)) != nil }
 
-    func options() throws(StoredRunError) -> JSONValue? {
-      guard let path = directory.map({ "\($0)/options.json" }), Self.exists(path) else { return nil }
-      do {
-        return try JSONValue(parsing: String(decoding: try FileSystem.contents(of: path), as: UTF8.self))
-      } catch {
-        throw StoredRunError("\(path): \(error)")
-      }
-    }
+    private func file(_ name: String) -> StoredFile? { directory.flatMap { StoredFile("\($0)/\(name)") } }
+
+    func options() throws(StoredRunError) -> JSONValue? { try file("options.json")?.json() }
 
     /// The run's options in Maelstrom's log; nil if there is no log.
-    func maelstromLog() -> MaelstromLog? { directory.flatMap { MaelstromLog(path: "\($0)/jepsen.log") } }
+    func maelstromLog() -> MaelstromLog? { (try? file("jepsen.log")?.contents()).map(MaelstromLog.init) }
 
     /// The results of the last check. A file that cannot be read counts as none, with a warning: the run can be checked
     /// again.
@@ -59,7 +50,7 @@ extension StoredRun {
 
     /// The file of the nodes' states after each step; nil if there is none.
     func states(nodes: Int) throws(StoredRunError) -> StateReader? {
-      guard let path = directory.map({ "\($0)/\(StateReader.name)" }), Self.exists(path) else { return nil }
+      guard let path = file(StateReader.name)?.path else { return nil }
       return try StateReader(path: path, nodes: nodes)
     }
 
@@ -84,9 +75,8 @@ extension StoredRun {
 
     /// Names from n`first` on, as long as a node of that name has a log.
     private func nodesWithLogs(from first: Int) -> [String] {
-      guard let directory else { return [] }
       let names = (first...).lazy.map { "n\($0)" }
-      return Array(names.prefix { Self.exists("\(directory)/node-logs/\($0).log") })
+      return Array(names.prefix { file("node-logs/\($0).log") != nil })
     }
   }
 }

@@ -1,0 +1,64 @@
+import Foundation
+import Testing
+
+/// Stored runs whose files `gzip` has compressed.
+@Suite final class CompressedRunTests {
+  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws {
+    let made = try shell(
+      """
+      eddy simulate -w broadcast --node-count 3 --rate 20 --time-limit 2 --seed 1 --store . &&
+      cp -rL latest plain && echo 'a line of the log' > plain/node-logs/n0.log && cp -r plain packed && gzip -r packed
+      """)
+    try #require(made.code == 0, "\(made.text)")
+  }
+
+  deinit { try? FileManager.default.removeItem(at: store) }
+
+  private func shell(_ script: String) throws -> (code: Int32, text: String) {
+    try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
+    let path = "PATH='\(Files.executable(""))':$PATH; "
+    return try output(of: "/bin/sh", ["-c", path + script], in: store)
+  }
+
+  @Test func aCompressedRunIsDrawnComparedAndCheckedAsThePlainOne() throws {
+    let result = try shell(
+      """
+      set -e
+      for run in plain packed; do
+        eddy diagram $run --format perfetto -o $run.json
+        eddy check $run --output $run.checked --store .
+      done
+      cmp plain.json packed.json
+      cmp plain.checked/results.json packed.checked/results.json
+      grep -q 'a line of the log' packed.checked/index.html
+      eddy compare plain plain --store . > same
+      eddy compare plain packed --store . | cmp - same
+      """)
+    #expect(result.code == 0, "\(result.text)")
+    #expect(try shell("eddy open packed").text.contains("'eddy check packed' writes one"))
+  }
+
+  @Test func theListOfRunsSaysTheSameOfACompressedRun() throws {
+    let result = try shell(
+      """
+      mv index.html before && gzip latest/*.json* && eddy check plain --output again --store . && cmp before index.html
+      """)
+    #expect(result.code == 0, "\(result.text)")
+  }
+
+  @Test func aCompressedHistoryAloneIsARun() throws {
+    let result = try shell(
+      "mkdir alone && cp packed/history.jsonl.gz alone && eddy diagram alone && eddy compare alone plain --store ."
+    )
+    #expect(result.code == 0, "\(result.text)")
+  }
+
+  @Test func compressedFilesThatAreCutOffAreNamed() throws {
+    let messages = try shell("truncate -s -4 packed/messages.jsonl.gz; eddy diagram packed")
+    #expect(messages.code == 0 && messages.text.contains("messages.jsonl is cut off"), "\(messages.text)")
+    let options = try shell("truncate -s -4 packed/options.json.gz; eddy diagram packed")
+    #expect(options.text.contains("packed/options.json.gz is cut off or damaged"), "\(options.text)")
+  }
+}
