@@ -172,7 +172,7 @@ struct CheckCommand: ParsableCommand {
   /// The command that repeats the run, or else this check.
   private func command(of stored: StoredRun) -> String {
     if case .string(let replay)? = stored.options["replay"] { return replay }
-    return ([ThisProgram.name] + ThisProgram.arguments.map(\.shellQuoted)).joined(separator: " ")
+    return ThisProgram.command(ThisProgram.arguments)
   }
 
   /// The options that affect the verdict: those given by flags, or else the run's.

@@ -8,4 +8,9 @@ package enum ThisProgram {
   nonisolated(unsafe) package static var arguments = Array(CommandLine.arguments.dropFirst())
   /// Its workloads beside Eddy's. The first one is the default.
   nonisolated(unsafe) package static var workloads: [any Workload.Type] = []
+
+  /// The line that starts it with these arguments, quoted for a shell.
+  package static func command(_ arguments: [String]) -> String {
+    ([name] + arguments).map(\.shellQuoted).joined(separator: " ")
+  }
 }

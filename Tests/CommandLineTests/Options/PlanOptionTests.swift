@@ -21,6 +21,13 @@ import Testing
     }
   }
 
+  @Test func aFileOfOptionsGivesTheProgramBack() throws {
+    var generator = PlanGenerator(seed: 1)
+    var plan = generator.plan()
+    plan.programFlags = ["--bin", "./node.py", "--env", "A=b"]
+    #expect(try SimulationPlan(json: plan.json) == plan)
+  }
+
   @Test func theTextOfEachOptionGivesItsValueBack() throws {
     var generator = PlanGenerator(seed: 2)
     for _ in 0..<500 {

@@ -30,6 +30,8 @@ private func tickets(_ arguments: [String]) throws -> (code: Int32, text: String
   ])
   #expect(wrong.code == 1)
   #expect(wrong.text.contains("shrunk: "))
+  let findings = wrong.text.split(separator: "\n").filter { $0.hasPrefix("seed ") }
+  #expect(!findings.isEmpty && findings.allSatisfy { $0.contains("/tickets simulate ") })
   let replay = try #require(wrong.text.split(separator: "\n").first { $0.hasPrefix("replay: ") })
   let words = replay.split(separator: " ").dropFirst().map(String.init)
   #expect(words.first?.hasSuffix("/tickets") == true)

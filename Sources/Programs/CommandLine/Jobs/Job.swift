@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddyRun
 import EddyTiming
 
 /// A command of this program that runs as a child process. With `--batch` it reports in lines of JSON.
@@ -56,9 +57,10 @@ final class RunningJob {
     let pipe = try Pipe()
     let input = try FileSystem.open("/dev/null", for: .read)
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : pipe.writeEnd.number)
-    // Not its path, where another version may be by now.
+    // Not its path, where another version may be by now. It prints commands that begin with its name.
+    let words = [job.arguments[0], "--batch"] + job.arguments.dropFirst()
     child = try ChildProcess(
-      "/proc/self/exe", [job.arguments[0], "--batch"] + job.arguments.dropFirst(), standardInput: input,
+      Launch("/proc/self/exe", words, name: ThisProgram.name), standardInput: input,
       standardOutput: pipe.writeEnd, standardError: errors)
     output = try LineInput(pipe.readEnd, on: loop) { self.take($0) }
     try child.onExit(on: loop) { _ in

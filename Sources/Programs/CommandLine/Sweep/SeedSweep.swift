@@ -6,8 +6,12 @@ import EddyProcess
 /// at a time.
 ///
 /// A batch is this program with its own `--seeds` and `--batch`. It prints a ``SweepFinding`` for each failing seed, and
-/// for each whose run is in doubt. A batch that crashes is reported as a failure too.
+/// for each whose run is in doubt, and after each seed that it has run it. If its process ends early, the seed that it
+/// was at counts as a failure too, and another process goes on behind that seed.
 final class SeedSweep {
+  /// The seeds of a batch, and those of them that are left for a process.
+  private typealias Rest = (batch: ClosedRange<UInt64>, seeds: ClosedRange<UInt64>)
+
   private static let largestBatch: UInt64 = 50
   /// A run of programs takes so long that the start of a process for a few of them does not count. Small batches show
   /// progress, and an interrupted sweep loses little.
@@ -17,6 +21,8 @@ final class SeedSweep {
   private let seeds: ClosedRange<UInt64>
   /// The seeds that no batch has begun.
   private var waiting: SeedRanges
+  /// What is left of batches whose processes have ended early.
+  private var rests: [Rest] = []
   private let recorder: SweepRecorder?
   private let jobs: Int
   private let console: Console
@@ -31,6 +37,8 @@ final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   var endsAtFailure = false
+  /// The command that repeats the run of a seed; nil if there is none.
+  var command: (_ seed: UInt64) -> String? = { _ in nil }
 
   /// - Parameters:
   ///   - arguments: The arguments of this program.
@@ -93,14 +101,21 @@ final class SeedSweep {
     }
   }
 
+  /// The line with which a batch says that it has run a seed, and printed its findings.
+  static func receipt(for seed: UInt64) -> String { "{\"ran\":\(seed)}" }
+
   private func nextBatch(in slot: Int) -> Job? {
-    guard let batch = waiting.takeFirst(batchSize) else { return nil }
+    guard let rest = rests.popLast() ?? waiting.takeFirst(batchSize).map({ Rest($0, $0) }) else { return nil }
     let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
+    var last: UInt64?
     return Job(
-      arguments: [arguments[0], "--seeds", "\(batch.lowerBound)..\(batch.upperBound)"] + pin
+      arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin
         + arguments.dropFirst(),
-      reported: { if let finding = SweepFinding($0) { self.take(finding, of: batch) } },
-      ended: { self.end(batch, $0) })
+      reported: { fields in
+        if let seed = fields.number("ran"), rest.seeds.contains(seed) { last = seed }
+        if let finding = SweepFinding(fields) { self.take(finding, of: rest.batch) }
+      },
+      ended: { self.end(rest, after: last, $0) })
   }
 
   private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
@@ -110,17 +125,25 @@ final class SeedSweep {
     showProgress()
   }
 
-  private func end(_ batch: ClosedRange<UInt64>, _ end: Job.End) {
-    let isWhole = end.exit == .code(0) || end.exit == .code(1)
-    // A batch that the interruption killed has neither crashed nor run all its seeds.
-    if isWhole || !end.wasStopped { finished += batch.count }
-    if !isWhole, !end.wasStopped {
-      let text = "seeds \(batch.lowerBound)..\(batch.upperBound): \(end.exit)"
-      take(SweepFinding(seed: batch.lowerBound, kind: .ended, text: text), of: batch)
+  /// Takes the end of a process. Its exit code does not say whether it has run all seeds: a node's code may call `exit`.
+  ///
+  /// - Parameter last: The last seed that it has run; nil if none.
+  private func end(_ rest: Rest, after last: UInt64?, _ end: Job.End) {
+    defer { showProgress() }
+    if let last { finished += (rest.seeds.lowerBound...last).count }
+    if last == rest.seeds.upperBound {
+      // A sweep that goes on from the file tries a seed again whose process has ended.
+      if rest.seeds == rest.batch { recorder?.append(done: rest.batch) }
+    } else if !end.wasStopped {
+      let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
+      let text = ["seed \(seed)", "its process ended early (\(end.exit))", command(seed)].compactMap(\.self)
+      take(SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": ")), of: rest.batch)
+      finished += 1
+      if seed < rest.seeds.upperBound {
+        return rests.append((rest.batch, (seed + 1)...rest.seeds.upperBound))
+      }
     }
-    findings.end(batch)
-    if isWhole { recorder?.append(done: batch) }
-    showProgress()
+    findings.end(rest.batch)
   }
 
   /// Prints the findings that may be shown, and below them, on a terminal, how far the sweep is.

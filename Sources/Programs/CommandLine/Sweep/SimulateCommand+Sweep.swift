@@ -22,6 +22,7 @@ extension SimulateCommand {
       jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
       console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
+    sweep.command = { try? flags.plan(seed: $0).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
     console.report(sweep.summary)
@@ -64,8 +65,7 @@ extension SimulateCommand {
   private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> SweepRecorder? {
     guard let path = flags.simulation.findings else { return nil }
     let arguments = SeedSweep.withoutSweep(ThisProgram.arguments, or: ["--store"])
-    let words = [ThisProgram.name] + arguments.map(\.shellQuoted)
-    let title = SweepFile.Title(command: words.joined(separator: " "), seeds: seeds, part: part)
+    let title = SweepFile.Title(command: ThisProgram.command(arguments), seeds: seeds, part: part)
     do throws(SweepFile.Problem) { return try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")
     }
@@ -100,6 +100,7 @@ extension SimulateCommand {
           SweepFinding(seed: guardian.seed, kind: .failing, text: "eddy crashed: \(reason)", command: command)
             .json)
       }
+      console.pass(SeedSweep.receipt(for: guardian.seed))
       code = ExitCode(1)
       if guardian.seed == seeds.upperBound { return code }
       next = guardian.seed + 1
@@ -117,6 +118,7 @@ extension SimulateCommand {
         // The flags may not fit the plan that this seed draws.
         console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
       }
+      console.pass(SeedSweep.receipt(for: seed))
     }
     return code
   }

@@ -9,7 +9,7 @@ struct SweepFinding: Hashable {
     case undecided
     /// The run may not be reproducible.
     case doubtful
-    /// The process that ran several seeds ended; which of them ended it is not known.
+    /// The process that ran the seed ended before the run did, as when it was killed for its memory.
     case ended
   }
 

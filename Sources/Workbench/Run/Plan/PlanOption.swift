@@ -163,7 +163,7 @@ extension SimulationPlan {
 
   /// The command that repeats the run, quoted for a shell.
   public var command: String {
-    ([ThisProgram.name, "simulate"] + neededArguments).map(\.shellQuoted).joined(separator: " ")
+    ThisProgram.command(["simulate"] + neededArguments)
   }
 }
 
@@ -191,9 +191,8 @@ extension SimulationPlan {
       }
     }
     try self.init(texts)
-    if case .array(let arguments)? = json["arguments"] {
-      nodeArguments = arguments.compactMap { if case .string(let text) = $0 { text } else { nil } }
-    }
+    programFlags = json["program"]?.strings ?? []
+    nodeArguments = json["arguments"]?.strings ?? []
   }
 }
 
