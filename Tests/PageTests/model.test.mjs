@@ -8,8 +8,12 @@ import { load } from "./scripts.mjs";
 const page = load("run", [
   "Run", "Layout", "Filter", "States", "View", "SVGSurface", "Diagram", "cone", "relatives", "causeOf", "effectOf", "selectionOf",
   "decodeColumn", "signed", "seconds", "visible", "labelOf", "valueOf", "lacks", "mermaid", "mermaidText", "selectionOfFragment",
-  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf",
+  "fragmentOf", "escapeMarkup", "valueText", "tells", "changeOf", "duration",
 ]);
+
+test("a duration is never a thousand milliseconds", () => {
+  assert.deepEqual([999499, 999500, 1e6].map(page.duration), ["999\u00a0ms", "0.999\u00a0s", "1.000\u00a0s"]);
+});
 
 // n0 sends to n1 at 1 ms, which arrives at 3 and makes n1 send to n2, which is lost; n2 logs at 2 and sends to n0 at 4.
 const chain = new page.Run(runData({

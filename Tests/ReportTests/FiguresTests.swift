@@ -35,6 +35,9 @@ struct FiguresTests {
   @Test(arguments: [
     (0, "0 ms"), (900, "0.9 µs"), (12_345, "12 µs"), (3_456_000, "3.46 ms"), (34_560_000, "34.6 ms"),
     (345_600_000, "346 ms"), (1_250_000_000, "1.25 s"), (61_000_000_000, "61 s"),
+    (999_499, "999 µs"), (999_500, "1 ms"), (999_499_999, "999 ms"), (999_500_000, "1 s"),
+    (-999_960, "-1 ms"),
+    (-345_600_000, "-346 ms"),
   ])
   func durationsHaveTheUnitThatSuitsThem(nanoseconds: Int, text: String) {
     #expect(Duration.nanoseconds(nanoseconds).short == text)

@@ -93,11 +93,13 @@ extension Duration {
   /// The duration in a unit of its magnitude: `0 ms`, `12 µs`, `3.4 ms`, `1.25 s`.
   package var short: String {
     let nanoseconds = Double(self.nanoseconds)
-    return switch nanoseconds.magnitude {
+    let size = nanoseconds.magnitude
+    // What is rounded to a thousand belongs to the next unit.
+    return switch size {
     case 0: "0 ms"
-    case ..<1e6: "\((nanoseconds / 1e3).short(nanoseconds < 1e4 ? 1 : 0)) µs"
-    case ..<1e9: "\((nanoseconds / 1e6).short(nanoseconds < 1e7 ? 2 : nanoseconds < 1e8 ? 1 : 0)) ms"
-    default: "\((nanoseconds / 1e9).short(nanoseconds < 1e10 ? 2 : 1)) s"
+    case ..<999.5e3: "\((nanoseconds / 1e3).short(size < 1e4 ? 1 : 0)) µs"
+    case ..<999.5e6: "\((nanoseconds / 1e6).short(size < 1e7 ? 2 : size < 1e8 ? 1 : 0)) ms"
+    default: "\((nanoseconds / 1e9).short(size < 1e10 ? 2 : 1)) s"
     }
   }
 }

@@ -10,7 +10,8 @@ function seconds(microseconds) {
 
 // A duration: "0.25 ms", "98 ms", "1.204 s".
 function duration(microseconds) {
-  if (microseconds >= 1e6) return seconds(microseconds);
+  // What is rounded to a thousand belongs to the next unit.
+  if (microseconds >= 999500) return seconds(microseconds);
   return `${Number((microseconds / 1000).toPrecision(3))}\u00a0ms`;
 }
 
