@@ -13,11 +13,13 @@ import time
 import traceback
 
 TIMEOUT = 2  # The seconds that a call to the server may take.
+INIT_TIMEOUT = float(os.environ.get("EDDY_INIT_TIMEOUT", 10))  # The seconds that Eddy waits for the answer to `init`.
 READS = {"read", "poll", "list_committed_offsets"}  # If such a request fails, nothing has happened.
 
 
 class Failure(Exception):
-    """An operation that did not happen: 11 not available, 14 aborted, 20 no such key, 22 another value, 30 conflict."""
+    """An operation that did not happen: 10 not supported, 11 not available,
+    14 aborted, 20 no such key, 22 another value, 30 conflict."""
 
     def __init__(self, code: int, text: str) -> None:
         super().__init__(text)
@@ -30,7 +32,7 @@ class Adapter:
     Such a method takes the request and returns the reply's fields, if there are any. Requests run in threads.
     """
 
-    patience: float = 9  # How long `init` may take, in seconds. Eddy waits 10, and longer with --init-timeout.
+    patience: float = max(INIT_TIMEOUT - 1, INIT_TIMEOUT * 0.9)  # The seconds from the node's start to its answer to `init`.
     restarts = False  # Whether a server that ends by itself is started again a second later, as a service manager does.
     name: str  # The node's name, such as "n0". Its host has the same name.
     names: list[str]  # The names of all nodes.
@@ -111,7 +113,7 @@ class Adapter:
         self.name, self.names = request["node_id"], request["node_ids"]
         ready = threading.Event()
         threading.Thread(target=self._await, args=(ready,), daemon=True).start()
-        if not ready.wait(self.patience):
+        if not ready.wait(self.patience - _age()):
             log(f"The server does not answer yet: {type(self._reason).__name__}: {self._reason}")
         if os.environ.get("ROLES") == "yes":
             threading.Thread(target=self._tell_role, daemon=True).start()
@@ -146,6 +148,8 @@ class Adapter:
     def _answer(self, message: dict) -> None:
         request = message["body"]
         try:
+            if not hasattr(self, request["type"]):
+                raise Failure(10, f"the adapter has no method {request['type']}")
             fields = getattr(self, request["type"])(request)
             reply = {"type": request["type"] + "_ok", **(fields or {})}
         except Failure as error:
@@ -162,6 +166,15 @@ class Adapter:
 
 def log(text: str) -> None:
     print(text, file=sys.stderr, flush=True)
+
+
+def _age() -> float:
+    """The seconds since this process began: a busy machine takes some to start Python and to import a client library."""
+    if "EDDY_ENV" in os.environ:
+        return 0  # That takes no virtual time.
+    with open("/proc/self/stat") as file:
+        ticks = int(file.read().rpartition(")")[2].split()[19])
+    return time.clock_gettime(time.CLOCK_BOOTTIME) - ticks / os.sysconf("SC_CLK_TCK")
 
 
 _output = threading.Lock()

@@ -34,6 +34,38 @@ import Testing
     #expect(try python(code) == "3\n5\n5\n")
   }
 
+  @Test func aRequestWithoutAMethodIsNotSupported() throws {
+    let code = """
+      import server
+      server.Adapter()._answer({"src": "c1", "dest": "n0", "body": {"type": "cas", "msg_id": 1}})
+      """
+    #expect(try python(code).contains(#""code": 10, "text": "the adapter has no method cas""#))
+  }
+
+  /// Eddy's limit counts from the start of the process.
+  @Test func anAdapterWaitsForItsServerLessLongThanEddyWaitsForIt() throws {
+    let code = """
+      import os, threading, time
+      os.environ["EDDY_INIT_TIMEOUT"] = "600"
+      time.sleep(0.1)
+      import server
+      threading.Thread.start = lambda thread: None
+      threading.Event.wait = lambda event, seconds: print(500 < seconds <= 598.9) or True
+      server.Adapter().init({"node_id": "n0", "node_ids": ["n0"]})
+      """
+    #expect(try python(code) == "True\n")
+  }
+
+  @Test(arguments: ["test", "simulate"])
+  func programsAreToldTheLimitOfInit(command: String) throws {
+    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+    defer { try? FileManager.default.removeItem(atPath: store) }
+    let flags = ["-w", "echo", "--node-count", "1", "--init-timeout", "60", "--store", store]
+    let run = try eddy(
+      [command] + flags + ["--bin", "/bin/sh", "--", "-c", "echo $EDDY_INIT_TIMEOUT s left >&2; exit 1"])
+    #expect(run.text.contains("60 s left"), "\(run.text)")
+  }
+
   /// PostgreSQL's adapter on the primary, with shell scripts as its programs. A second attempt ends Python.
   private static let postgreSQL = """
     import glob, os, sys, tempfile, time

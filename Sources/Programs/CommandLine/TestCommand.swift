@@ -90,6 +90,9 @@ struct TestCommand: ParsableCommand {
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     var options = try flags.plan().options
+    if let variable = options.initTimeoutVariable {
+      try System.setVariable(variable.name, to: variable.value)
+    }
     if flags.consistencyModels == nil, let models = try ownPromise(options)?.models {
       options.consistencyModels = models
     }
@@ -155,7 +158,7 @@ struct TestCommand: ParsableCommand {
     if repetition.testCount > 1 {
       words.insert(contentsOf: ["--test-count", "1"], at: words.firstIndex(of: "--") ?? words.endIndex)
     }
-    return ([ThisProgram.name] + words.map(\.shellQuoted)).joined(separator: " ")
+    return ThisProgram.command(words)
   }
 
   /// What Eddy's own nodes promise; nil if other programs run.

@@ -50,7 +50,7 @@ struct ProgramSimulator {
     defer { host?.end() }
     let outcome = plan.run { run, seed in
       let made = TracedNodes(
-        launch(run.options.nodes, directory.path), names: run.options.nodes, seed: seed,
+        launch(run.options, directory.path), names: run.options.nodes, seed: seed,
         order: flags.order, processor: flags.processor)
       made.limits = run.limits
       made.recordsLines = flags.verify
@@ -74,7 +74,9 @@ struct ProgramSimulator {
     }
   }
 
-  private func launch(_ names: [String], _ directory: String) -> ProgramLaunch {
+  private func launch(_ options: TestOptions, _ directory: String) -> ProgramLaunch {
+    let names = options.nodes
+    let environment = environment + (options.initTimeoutVariable.map { ["\($0.name)=\($0.value)"] } ?? [])
     var launch = ProgramLaunch(path: program.path, environment: environment) {
       [program] node throws(ProgramLaunch.CannotStart) in
       let program = program.program(of: names[node]) ?? program
