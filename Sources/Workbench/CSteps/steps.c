@@ -50,6 +50,8 @@ static void *watch(void *unused) {
 static void start_watching(void) {
   sigset_t all, before;
   sigfillset(&all);
+  // Swift's runtime suspends other threads by it while it prints a backtrace.
+  sigdelset(&all, SIGPROF);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   pthread_t thread;
   if (pthread_create(&thread, NULL, watch, NULL) == 0) pthread_detach(thread);

@@ -136,7 +136,8 @@ package final class StepWatch {
           + "\(Instant(nanoseconds: Int(place.time)).seconds) of virtual time\(phase). Does it loop without end, or wait?"
       )
     }
-    guard let limit, seconds == limit.seconds else { return false }
+    // Again and again: after the first signal the runtime may print a backtrace and let the thread go on.
+    guard let limit, seconds >= limit.seconds else { return false }
     limit.isExceeded.pointee = 1
     return true
   }

@@ -45,7 +45,7 @@ typedef struct eddy_steps {
   struct eddy_steps *_Nullable next;
 } eddy_steps;
 
-/// Begins a watch. The first one starts a thread, which sleeps but for a look twice a second, and takes no signals.
+/// Begins a watch. The first one starts a thread, which sleeps but for a look twice a second.
 eddy_steps *eddy_steps_open(eddy_step_events events);
 void eddy_steps_close(eddy_steps *steps);
 
