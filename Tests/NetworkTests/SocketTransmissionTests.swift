@@ -18,30 +18,32 @@ struct TransmissionTests {
 
   private static func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
-  /// The instants of all deliveries until then, in milliseconds.
-  private mutating func deliveries(until end: Int) -> [Instant] {
-    var found: [Instant] = []
-    while let next = network.nextDeadline, next <= Self.at(end) {
-      while network.deliver(at: next) != nil { found.append(next) }
+  /// The receivers of all deliveries, all of which are due after the latency.
+  private mutating func deliveries() -> [Network.Endpoint] {
+    var found: [Network.Endpoint] = []
+    while let next = network.nextDeadline {
+      #expect(next == Self.at(10))
+      while let envelope = network.deliver(at: next) { found.append(envelope.destination) }
     }
     return found
   }
 
-  /// After 0.2 s, then after twice as long each time.
-  @Test mutating func aSegmentIsSentUntilItArrives() {
+  @Test mutating func aSegmentThatIsLostComesBackToItsSender() {
     cut()
     transmit()
-    #expect(deliveries(until: 1000) == [])
-    network.partition = Partition(nodes: 2)
-    #expect(deliveries(until: 100_000) == [Self.at(1440)])
-    #expect(network.nextDeadline == nil)
+    #expect(deliveries() == [.node(0)])
   }
 
-  @Test mutating func aDatagramIsSentOnce() {
+  @Test mutating func soDoesOneWhoseAcknowledgementIsLost() {
+    network.partition.drop(from: 1, to: 0)
+    transmit()
+    #expect(deliveries() == [.node(1), .node(0)])
+  }
+
+  @Test mutating func aDatagramIsLostSilently() {
     cut()
     transmit(isLossy: true)
-    #expect(deliveries(until: 1000) == [])
-    #expect(network.nextDeadline == nil)
+    #expect(deliveries() == [])
   }
 
   /// Otherwise each of two copies that are lost would lead to two more.
@@ -49,14 +51,13 @@ struct TransmissionTests {
     cut()
     network.duplication = 1
     transmit()
-    #expect(deliveries(until: 100_000) == [])
-    #expect(network.journal.messageCount < 12)
+    #expect(deliveries() == [.node(0)])
   }
 
   /// The host of a killed program stays up.
   @Test mutating func aHostReceivesWhileItsNodeIsDown() {
     network.kill(1, at: .zero)
     transmit()
-    #expect(deliveries(until: 1000) == [Self.at(10)])
+    #expect(deliveries() == [.node(1)])
   }
 }

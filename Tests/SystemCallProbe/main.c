@@ -12,7 +12,7 @@ int main(int count, char **arguments) {
       {"timers", probe_timers},       {"signals", probe_signals},   {"children", probe_children},
       {"machine", probe_machine},     {"servers", probe_servers},   {"clients", probe_clients},
       {"streams", probe_streams},     {"closing", probe_closing},   {"options", probe_options},
-      {"datagrams", probe_datagrams}, {"hosts", probe_hosts},
+      {"datagrams", probe_datagrams}, {"hosts", probe_hosts},       {"readiness", probe_readiness},
   };
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();
   if (count == 3 && strcmp(arguments[1], "campaign") == 0) run_campaign(strtoull(arguments[2], NULL, 10));

@@ -48,6 +48,7 @@ void probe_machine(void);
 void probe_servers(void);
 void probe_clients(void);
 void probe_streams(void);
+void probe_readiness(void);
 void probe_closing(void);
 void probe_options(void);
 void probe_datagrams(void);

@@ -24,6 +24,9 @@ void join(int ends[2]);
 /// Prints what poll finds when everything has arrived that is on its way on loopback.
 void show_events(const char *name, int socket);
 
+/// Prints what was read, and how much of it.
+void show_text(const char *name, ssize_t count, const char *bytes);
+
 /// Prints the error that a socket has, which takes it away.
 void show_error(const char *name, int socket);
 

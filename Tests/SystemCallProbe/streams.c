@@ -15,8 +15,7 @@
 /// More than the buffers of a connection hold.
 enum { large = 12 << 20 };
 
-/// Prints what was read, and how much of it.
-static void show_text(const char *name, ssize_t count, const char *bytes) {
+void show_text(const char *name, ssize_t count, const char *bytes) {
   if (count < 0) printf("%s: %s\n", name, strerrorname_np(errno));
   else printf("%s: %zd '%.*s'\n", name, count, (int)count, bytes);
 }

@@ -60,14 +60,26 @@ extension FakeMachine {
     return found == 0 ? nil : found
   }
 
+  func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? { nil }
+
+  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {
+    []
+  }
+
+  func contents(of descriptor: Int32, of process: VirtualProcess, at place: Int, count: Int) -> [UInt8]? {
+    nil
+  }
+
+  func setOption(_ name: Int32, to value: [UInt8], of descriptor: Int32, of process: VirtualProcess) {}
+
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? {
     guard let descriptor = sockets.names[name], !sockets.closed.contains(descriptor) else { return nil }
     sockets.datagrams[name, default: []].append(datagram)
     return true
   }
 
-  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess, isAsked: Bool) {
-    sockets.links[link] = .init(isConfirmed: !isAsked)
+  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess) {
+    sockets.links[link] = .init()
   }
 
   func open(_ link: Int, to name: Int) -> Bool {
@@ -86,6 +98,8 @@ extension FakeMachine {
   func takeReadyLinks() -> [Int] {
     sockets.links.keys.sorted().filter { sockets.links[$0]?.isClosed == false }
   }
+
+  func hasOutput(_ link: Int) -> Bool { sockets.links[link]?.written.isEmpty == false }
 
   func read(_ link: Int, atMost count: Int) -> LinkInput {
     guard let next = sockets.links[link]?.written.first else { return .nothing }

@@ -7,21 +7,8 @@ import Testing
 struct SocketTests {
   private let two = TwoHosts()
 
-  /// A connection from host 0 to host 1, accepted there as socket 9.
-  private func connect() throws {
-    two.socket(8, on: 1)
-    try two.listen(8, "0.0.0.0:80", on: 1)
-    two.socket(7, on: 0, isNonBlocking: true)
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-115))
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-114))
-    two.deliver()
-    let machine = two.hosts[1].machine
-    machine.descriptors[9] = .init(file: OpenFile(.stream))
-    two.hosts[1].kernel.returned(Call(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: two.hosts[1].main)
-  }
-
   @Test func aConnectionIsEstablishedOnce() throws {
-    try connect()
+    try two.connect()
     #expect(two.hosts[0].machine.sockets.links[0]?.isConfirmed == true)
     #expect(two.error(of: 7, on: 0) == 0)
     // As Linux has it: the first call after the answer succeeds.
@@ -34,7 +21,7 @@ struct SocketTests {
   }
 
   @Test func dataArrivesInOrderWhateverItsSegmentsDo() throws {
-    try connect()
+    try two.connect()
     let written = (0..<200).map { UInt8($0) }
     two.hosts[0].machine.sockets.links[0]!.written = written.map { .data([$0]) } + [.end]
     two.hosts[0].kernel.carryData()
@@ -48,7 +35,7 @@ struct SocketTests {
   }
 
   @Test func aSlowReaderStopsTheWriter() throws {
-    try connect()
+    try two.connect()
     two.hosts[1].machine.sockets.links[0]!.room = 100_000
     let megabytes = [UInt8](repeating: 7, count: 3 << 20)
     two.hosts[0].machine.sockets.links[0]!.written = [.data(megabytes)]
@@ -98,12 +85,14 @@ struct SocketTests {
     two.socket(7, on: 0)
     #expect(try two.call(.connect, 7, "93.184.216.34:80", on: 0) == .complete(-101))
     #expect(try two.call(.connect, 7, "10.0.0.3:80", on: 0) == .complete(-101))
+    // AF_VSOCK.
+    #expect(two.hosts[0].call(.socket, 40, 1) == .complete(-97))
     #expect(two.lines.isEmpty)
     #expect(two.hosts[0].remarks.first?.contains("93.184.216.34:80") == true)
   }
 
   @Test func dataForAClosedSocketIsRefused() throws {
-    try connect()
+    try two.connect()
     two.hosts[1].machine.sockets.links[0]!.written = [.closed]
     two.hosts[1].kernel.carryData()
     two.deliver()
@@ -117,7 +106,7 @@ struct SocketTests {
   }
 
   @Test func whoClosesWithoutReadingResetsTheConnection() throws {
-    try connect()
+    try two.connect()
     two.hosts[1].machine.sockets.links[0]!.written = [.aborted]
     two.hosts[1].kernel.carryData()
     two.deliver()
@@ -142,7 +131,7 @@ struct SocketTests {
 
   /// A socket without SO_REUSEADDR finds its port taken for a minute after its last connection.
   @Test func aPortIsNotFreeAtOnce() throws {
-    try connect()
+    try two.connect()
     two.hosts[1].machine.sockets.links[0]!.written = [.closed]
     two.hosts[1].kernel.carryData()
     two.deliver()
@@ -158,7 +147,7 @@ struct SocketTests {
 
   /// A host that is silent for too long ends a connection; one that answers does not.
   @Test(arguments: [true, false]) func aProgramMayGiveUpASilentHost(answers: Bool) throws {
-    try connect()
+    try two.connect()
     // SO_KEEPALIVE first, as programs do: it begins with two hours. Then 2 s of silence, 1 s apart, three times.
     for (level, name, value) in [(1, 9, 1), (6, 4, 2), (6, 5, 1), (6, 6, 3)] as [(UInt64, UInt64, Int32)] {
       two.hosts[0].set(value, at: 0x7000)

@@ -17,6 +17,39 @@ final class TwoHosts {
     }
   }
 
+  /// Lets time pass. In a partition, what a host sends is lost, and comes back to it if the network reports that.
+  ///
+  /// - Returns: The segments that were sent, with their times in milliseconds.
+  @discardableResult
+  func run(until end: Int, isCut: Bool = false) -> [(time: Int, segment: Segment)] {
+    var sent: [(time: Int, segment: Segment)] = []
+    let limit = Instant.zero + .milliseconds(end)
+    while true {
+      let time = hosts[0].kernel.now.nanoseconds / 1_000_000
+      deliver { lines in
+        sent += lines.compactMap { Segment($0.line) }.map { (time, $0) }
+        if isCut {
+          lines = lines.filter { Segment($0.line)?.content.isLossy == false }.map { ($0.line, 1 - $0.to) }
+        }
+      }
+      guard hosts[0].kernel.now < limit else { return sent }
+      let next = (hosts.compactMap(\.kernel.nextDeadline) + [limit]).min() ?? limit
+      for host in hosts { host.kernel.advance(to: next) }
+    }
+  }
+
+  /// A connection from socket 7 of host 0 to host 1, accepted there as socket 9.
+  func connect() throws {
+    socket(8, on: 1)
+    try listen(8, "0.0.0.0:80", on: 1)
+    socket(7, on: 0, isNonBlocking: true)
+    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-115))
+    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-114))
+    deliver()
+    hosts[1].machine.descriptors[9] = .init(file: OpenFile(.stream))
+    hosts[1].kernel.returned(Call(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: hosts[1].main)
+  }
+
   /// Makes a socket, whose number the test chooses.
   func socket(
     _ number: Int32, on host: Int, isStream: Bool = true, isV6: Bool = false, isNonBlocking: Bool = false

@@ -14,7 +14,9 @@ extension ProgramTests {
   @Suite struct ConformanceTests {
     static let probes = ["clocks", "waiting", "threads", "timers", "signals", "children", "machine"]
     /// Those of the internet's sockets. With the real kernel they are in a network of their own.
-    static let socketProbes = ["servers", "clients", "streams", "closing", "options", "datagrams", "hosts"]
+    static let socketProbes = [
+      "servers", "clients", "streams", "readiness", "closing", "options", "datagrams", "hosts",
+    ]
 
     /// The probe's path: beside the tests.
     private static let path =

@@ -53,10 +53,7 @@ public final class Kernel {
     case alarm(VirtualProcess)
     case timer(VirtualProcess, Int32)
     case descriptor(VirtualProcess, Int32)
-    /// The other host of a link has had enough time for its answer.
-    case patience(Int)
-    /// The other end of a link may have been silent for long.
-    case silence(Int)
+    case connection(ConnectionTimer)
   }
 
   unowned let machine: any Machine
@@ -77,7 +74,8 @@ public final class Kernel {
   var sockets: SocketTable
   /// Whether data has moved between sockets since a driver last set this to false: threads that wait may find something.
   public var hasMovedData = false
-  /// Called with a line for another node: a message from this host to that one, and whether the network may lose it for good.
+  /// Called with a line for another node: a message from this host to that one, and whether the network may lose it
+  /// silently. Otherwise ``receive(_:)`` gets the line back if it is lost.
   public var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
   /// - Parameters:
@@ -92,18 +90,26 @@ public final class Kernel {
   public var nextDeadline: Instant? { events.nextDeadline }
 
   /// Handles all events that are due by `now`.
-  public func advance(to now: Instant) {
+  ///
+  /// - Returns: Whether descriptors may have become ready. Then ``recheck(_:besides:)`` is due for all processes.
+  @discardableResult
+  public func advance(to now: Instant) -> Bool {
     self.now = max(self.now, now)
+    var hasChangedDescriptors = false
     while let due = events.popDue(at: now) {
       switch due.element {
       case .wake(let thread): endWait(of: thread)
       case .alarm(let process): ringAlarm(of: process)
       case .timer(let process, let id): expire(id, of: process)
-      case .descriptor(let process, let descriptor): expire(descriptor: descriptor, of: process)
-      case .patience(let link): endPatience(with: link)
-      case .silence(let link): noteSilence(of: link)
+      case .descriptor(let process, let descriptor):
+        expire(descriptor: descriptor, of: process)
+        hasChangedDescriptors = true
+      case .connection(let timer):
+        expire(timer)
+        hasChangedDescriptors = true
       }
     }
+    return hasChangedDescriptors
   }
 
   /// Decides what becomes of a call that a running thread is about to make, or made when it was held.

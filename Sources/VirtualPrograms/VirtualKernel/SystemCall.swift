@@ -172,6 +172,7 @@ extension SystemCall {
 /// The error numbers that the model returns, as on Linux.
 enum ErrorNumber: Int, Error {
   case notPermitted = 1
+  case noEntry = 2
   case interrupted = 4
   case tryAgain = 11
   case badAddress = 14
@@ -188,6 +189,7 @@ enum ErrorNumber: Int, Error {
   case addressInUse = 98
   case addressNotAvailable = 99
   case networkUnreachable = 101
+  case aborted = 103
   case reset = 104
   case isConnected = 106
   case notConnected = 107

@@ -20,10 +20,8 @@ extension Network {
     var isFromOldState = false
     /// Whether it is a ``SocketTransmission``, which reaches a host whether the node runs or not.
     package var isSegment = false
-    /// Whether it is lost for good if it does not arrive.
+    /// Whether its sender does not learn if it is lost.
     var isLossy = false
-    /// The number of times that it was sent before.
-    var attempts = 0
 
     /// The parsed line. O(length) if it has not been parsed yet.
     public var message: Message { parsed ?? Message(accepted: line) }
@@ -52,7 +50,8 @@ package struct SocketTransmission: Sendable {
   package var line: [UInt8]
   package var source: Int
   package var destination: Int
-  /// Whether it is lost for good if it does not arrive. Otherwise it is sent again.
+  /// Whether its sender does not learn if it is lost. Otherwise the line comes back to the sender if it, or its
+  /// acknowledgement, does not arrive. So acknowledgements need no messages.
   package var isLossy: Bool
 
   package init(line: [UInt8], source: Int, destination: Int, isLossy: Bool) {

@@ -38,10 +38,10 @@ public struct Network {
   private var inboxes = Inboxes()
   /// Messages that ``changes`` have delayed, ordered by the new time of their delivery.
   private var delayed = TimerQueue<Envelope>()
-  /// Segments that did not arrive, by the time at which they are sent again.
-  private var repeated = TimerQueue<Envelope>()
+  /// Segments without an acknowledgement, on their way back to their senders.
+  private var returned = TimerQueue<Envelope>()
   private var nextID = 0
-  /// The number of ``SocketTransmission``s sent, without repetitions.
+  /// The number of ``SocketTransmission``s sent.
   package private(set) var transmissionCount = 0
   /// The amount of all messages in flight.
   public private(set) var load = NetworkLoad()
@@ -58,7 +58,7 @@ public struct Network {
 
   /// The time of the next delivery; nil if no message is in flight. O(1).
   public var nextDeadline: Instant? {
-    .earliest(.earliest(inFlight.nextDeadline, delayed.nextDeadline), repeated.nextDeadline)
+    .earliest(.earliest(inFlight.nextDeadline, delayed.nextDeadline), returned.nextDeadline)
   }
 
   /// Sends a message. O(log n) in the number of messages in flight.
@@ -105,10 +105,10 @@ public struct Network {
     journal.sent(envelope, kind: kind, copies: second == nil ? 1 : 2, at: now)
     guard let first else {
       journal.dropped(envelope, at: now, because: .loss)
-      return sendAgain(envelope, at: now)
+      return returnToSender(envelope, at: now)
     }
     guard let second else { return carry(envelope, due: first, at: now) }
-    // Only one of two copies is sent again.
+    // Only one of two copies comes back.
     var duplicate = copy envelope
     duplicate.isLossy = true
     carry(envelope, due: first, at: now)
@@ -160,7 +160,7 @@ public struct Network {
   private mutating func drop(_ envelope: Envelope, at now: Instant, because reason: Journal.DropReason) {
     load.remove(envelope.line)
     journal.dropped(envelope, at: now, because: reason)
-    sendAgain(envelope, at: now)
+    returnToSender(envelope, at: now)
   }
 
   private func isCut(_ envelope: Envelope) -> Bool {
@@ -188,19 +188,16 @@ public struct Network {
   /// Removes and returns the next message that is due and not dropped; nil if there is none. O(log n).
   public mutating func deliver(at now: Instant) -> Envelope? {
     // Half of the calls find nothing in flight.
-    if load.messages == 0, repeated.isEmpty { return nil }
-    while let again = repeated.popDue(at: now)?.element {
-      transmissionCount += 1
-      send(again, at: now)
-    }
+    if load.messages == 0, returned.isEmpty { return nil }
     while let envelope = admission.takeReleased() ?? takeDelayed(at: now) ?? takeDue(at: now) {
       if !envelope.isSegment && admission.hold(envelope) || change(envelope, at: now) { continue }
       load.remove(envelope.line)
       statistics.received(involvingClient: envelope.involvesClient)
       journal.received(envelope, at: now)
+      if envelope.isSegment, isAnswerCut(envelope) { returnToSender(envelope, at: now) }
       return envelope
     }
-    return nil
+    return returned.popDue(at: now)?.element
   }
 
   /// Removes and returns the next due message whose receiver is up and not separated by a partition.
@@ -228,9 +225,6 @@ public struct Network {
 // MARK: - Segments
 
 extension Network {
-  /// The time after which a segment that did not arrive is sent again, as with TCP. It doubles each time.
-  private static let repetition = Duration.milliseconds(200)
-
   package mutating func transmit(_ transmission: SocketTransmission, at now: Instant) {
     transmissionCount += 1
     var envelope = Envelope(
@@ -241,12 +235,19 @@ extension Network {
     send(envelope, at: now)
   }
 
-  private mutating func sendAgain(_ envelope: Envelope, at now: Instant) {
+  private mutating func returnToSender(_ envelope: Envelope, at now: Instant) {
     guard envelope.isSegment, !envelope.isLossy else { return }
-    var again = envelope
-    again.attempts += 1
-    again.isDelayed = false
-    repeated.insert(again, at: now + Self.repetition * (1 << min(envelope.attempts, 9)))
+    var back = envelope
+    back.destination = envelope.source
+    returned.insert(back, at: now)
+  }
+
+  /// Whether a partition lets nothing go the opposite way.
+  private func isAnswerCut(_ envelope: Envelope) -> Bool {
+    guard case .node(let sender) = envelope.source, case .node(let receiver) = envelope.destination else {
+      return false
+    }
+    return partition.drops(from: receiver, to: sender)
   }
 }
 

@@ -32,6 +32,15 @@ int64_t eddy_socket_fill(int32_t socket);
 int64_t eddy_socket_send(int32_t socket, const void *bytes, size_t count);
 int64_t eddy_socket_receive(int32_t socket, void *bytes, size_t count);
 
+/// Reads bytes, and leaves them in the socket.
+int64_t eddy_socket_peek(int32_t socket, void *bytes, size_t count);
+
+/// Reads bytes at a place of a file that is to be sent.
+int64_t eddy_socket_read_file(int32_t file, void *bytes, size_t count, int64_t place);
+
+/// Sets an option of SOL_SOCKET.
+int32_t eddy_socket_set_option(int32_t socket, int32_t name, const void *value, size_t size);
+
 /// Sends a datagram to the socket with this name.
 int64_t eddy_socket_send_to(int32_t socket, const char *name, const void *_Nullable bytes, size_t count);
 

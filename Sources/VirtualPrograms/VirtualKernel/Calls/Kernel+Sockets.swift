@@ -36,6 +36,8 @@ extension Kernel {
     if call.int(0) == Int32(SocketAddress.Family.netlink), transport == Self.socketDiagnosis {
       return failure(.protocolNotSupported)
     }
+    // They lead to the host of a virtual machine, whatever network a program is in.
+    if call.int(0) == Self.virtualMachineFamily { return failure(.familyNotSupported) }
     // Raw sockets are the real kernel's, in a network of one host.
     guard SocketAddress.Family.isInternet(call.int(0)), kind == 1 || kind == 2 else { return .make }
     guard (0..<256).contains(transport) else { return failure(.invalid) }
@@ -43,6 +45,8 @@ extension Kernel {
     return .makeAs(Call(.socket, [UInt64(SocketAddress.Family.unix), call.arguments[1], 0, 0, 0, 0]))
   }
 
+  /// AF_VSOCK.
+  private static let virtualMachineFamily: Int32 = 40
   /// NETLINK_SOCK_DIAG.
   private static let socketDiagnosis: Int32 = 4
 
@@ -124,9 +128,13 @@ extension Kernel {
     }
     let isMapped = socket.isV6 && address.host.v4 != nil
     guard socket.local == nil, !isMapped || !socket.isSet(.onlyV6) else { return failure(.invalid) }
-    guard sockets.node(at: address.host) == sockets.node else { return failure(.addressNotAvailable) }
-    if address.port == 0 { address.port = sockets.takePort() }
-    guard bind(socket, to: address, thread) else { return failure(.addressInUse) }
+    guard
+      sockets.node(at: address.host) == sockets.node || SocketOption.freeBinding.contains(where: socket.isSet)
+    else {
+      return failure(.addressNotAvailable)
+    }
+    if address.port == 0 { address.port = takePort(for: socket) ?? 0 }
+    guard address.port != 0, bind(socket, to: address, thread) else { return failure(.addressInUse) }
     socket.isBoundByProgram = true
     return .complete(0)
   }
@@ -139,23 +147,28 @@ extension Kernel {
     return sockets.bind(socket, to: address, at: now)
   }
 
-  /// Gives a socket an address that its program has not chosen.
+  /// A free port for a socket, or for its connection from a host to an address; nil if there is none.
+  func takePort(for socket: Socket, way: (from: InternetAddress, to: SocketAddress)? = nil) -> UInt16? {
+    if let port = sockets.takePort(isStream: socket.isStream, for: way, at: now) { return port }
+    guard let process = socket.place?.process else { return nil }
+    carryData()
+    sockets.prune(machine.openSockets(process))
+    return sockets.takePort(isStream: socket.isStream, for: way, at: now)
+  }
+
+  /// Gives a socket an address that its program has not chosen. It stays without one if no port is free.
   func bindFreely(_ socket: Socket, at host: InternetAddress) {
-    guard !socket.isBoundByProgram else { return }
-    let port = socket.local?.port ?? sockets.takePort()
-    if socket.isStream {
-      socket.local = SocketAddress(host: host, port: port)
-    } else {
-      _ = sockets.bind(socket, to: SocketAddress(host: host, port: port), at: now)
-    }
+    guard !socket.isBoundByProgram, let port = socket.local?.port ?? takePort(for: socket) else { return }
+    _ = sockets.bind(socket, to: SocketAddress(host: host, port: port), at: now)
   }
 
   private func listen(_ socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
     guard socket.isStream else { return failure(.notSupported) }
-    guard socket.state == .idle || socket.state == .listening else { return failure(.invalid) }
-    if socket.local == nil {
-      _ = sockets.bind(socket, to: SocketAddress(host: socket.anyHost, port: sockets.takePort()), at: now)
+    guard socket.state == .idle && socket.link == nil || socket.state == .listening else {
+      return failure(.invalid)
     }
+    if socket.local == nil { bindFreely(socket, at: socket.anyHost) }
+    guard socket.local != nil else { return failure(.addressInUse) }
     if sockets.obstacles(to: socket).contains(where: { $0.state == .listening }) {
       sockets.prune(machine.openSockets(thread.process))
       guard !sockets.obstacles(to: socket).contains(where: { $0.state == .listening }) else {
@@ -173,14 +186,21 @@ extension Kernel {
 extension Kernel {
   private func setOption(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
     let option = SocketOption(level: call.int(1), name: call.int(2))
-    guard option.level != SocketOption.general || SocketOption.modelled.contains(option) else { return .make }
+    if socket.isStream, let refusal = option.refusalOfStreams {
+      remark("the socket option \(refusal.name) was asked for and refused")
+      return failure(refusal.error)
+    }
+    guard option.level != SocketOption.general || SocketOption.modelled.contains(option) else {
+      noteRealOption(option, of: socket, call, thread)
+      return .make
+    }
     guard option.isKnown(to: socket) else { return failure(.noSuchOption) }
     let length = Int(call.int(4))
     guard (1...256).contains(length), option == .onlyV6 ? socket.local == nil : true else {
       return failure(.invalid)
     }
     // A number, for all but names and the two of SO_LINGER.
-    let isName = option == .device || option == SocketOption(level: 6, name: 13)
+    let isName = option == .device || option == .congestion
     let count = isName ? length : option == .linger ? 8 : 4
     guard length >= count || ![SocketOption.general, 6].contains(option.level) else {
       return failure(.invalid)
@@ -189,9 +209,40 @@ extension Kernel {
       return failure(.badAddress)
     }
     guard option.admits(SocketOption.number(value)) else { return failure(.invalid) }
-    socket.options[option] = value
-    if let link = socket.link { watchAnew(over: link) }
+    return set(option, of: socket, to: value)
+  }
+
+  private func set(_ option: SocketOption, of socket: Socket, to value: [UInt8]) -> Decision {
+    let keptAlive = socket.isSet(.keepAlive)
+    switch option {
+    case .congestion:
+      guard let name = SocketOption.congestionControl(value) else { return failure(.noEntry) }
+      socket.options[option] = name
+    case .lowWaterMark:
+      let number = Int32(truncatingIfNeeded: SocketOption.number(value))
+      let mark = number < 0 ? Int32.max : max(1, number)
+      socket.options[option] = withUnsafeBytes(of: mark, Array.init)
+      socket.lowWaterMark = min(Int(mark), Link.window / 2)
+      applyLowWaterMark(of: socket)
+    default: socket.options[option] = value
+    }
+    guard let link = socket.link else { return .complete(0) }
+    if socket.isSet(.keepAlive) != keptAlive { watchOver(link) }
+    if option == .idleTime { watchOver(link, since: link.watch.heardAt) }
+    if option == .userTimeout { watchForStall(of: link) }
     return .complete(0)
+  }
+
+  /// Notes an option that the real kernel is about to set, if the model needs it too.
+  private func noteRealOption(
+    _ option: SocketOption, of socket: Socket, _ call: Call, _ thread: VirtualThread
+  ) {
+    guard socket.isStream, SocketOption.inherited.contains(option), call.int(4) >= 4,
+      let value = bytes(min(16, Int(call.int(4))), at: call.arguments[3], thread)
+    else { return }
+    socket.inheritance = socket.inheritance.filter { $0.option != option } + [(option, value)]
+    // The kernel takes twice of what is asked for, and has a least size.
+    if option == .sendBuffer { socket.sendBufferSize = max(4608, 2 * SocketOption.number(value)) }
   }
 
   private func getOption(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
@@ -207,11 +258,15 @@ extension Kernel {
     case .protocol: value = bytes(socket.isStream ? 6 : 17)
     case .information where socket.isStream:
       value = [socket.connectionState.rawValue] + option.initialValue.dropFirst()
+    // No process, user and group: only Unix sockets know their peer's.
+    case .peerCredentials: value = bytes(0) + bytes(-1) + bytes(-1)
     case .reuseAddress, .reusePort, .keepAlive: value = bytes(socket.isSet(option) ? 1 : 0)
     default:
       let isNative = option.level == SocketOption.general && !SocketOption.modelled.contains(option)
       if isNative { return .make }
-      guard option.isKnown(to: socket) else { return failure(.notSupported) }
+      guard option.isKnown(to: socket) else {
+        return failure(socket.isV6 || socket.hasOptions(at: option.level) ? .noSuchOption : .notSupported)
+      }
       value = socket.options[option] ?? option.initialValue
     }
     return tell(value, at: call.arguments[3], length: call.arguments[4], isCut: true, thread)

@@ -26,13 +26,15 @@ extension Kernel {
   /// The calls that receive from a socket.
   func receive(_ call: Call, _ thread: VirtualThread) -> Decision {
     guard var file = machine.inspect(call.int(0), by: thread) else { return .make }
-    if let decision = receiveAll(file, call, thread) { return decision }
     if call.transferFlags & TransferFlags.doesNotWait != 0 { file.isNonBlocking = true }
     return readStream(call.int(0), file, call, thread)
   }
 
   /// The calls that move bytes from one descriptor to another, and wait for the first.
   func move(_ call: Call, _ thread: VirtualThread) -> Decision {
+    if call.number == .sendfile, let socket = socket(of: call, thread), socket.isStream {
+      return sendFile(to: socket, call, thread)
+    }
     let descriptor = call.int(call.number == .sendfile ? 1 : 0)
     guard var file = machine.inspect(descriptor, by: thread), file.kind == .stream else { return .make }
     let flags = call.number == .splice ? call.arguments[5] : call.number == .tee ? call.arguments[3] : 0
@@ -50,30 +52,18 @@ extension Kernel {
 
   /// Reads from an internet socket.
   private func read(_ socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision {
+    if call.number == .accept || call.number == .accept4 { return accept(from: socket, file, call, thread) }
+    if socket.isStream { return read(fromStream: socket, file, call, thread) }
     let descriptor = call.int(0)
     dropNotice(of: socket, descriptor, thread.process)
-    // Data that a stream got before an error is read first. A stream at its end reads the end again.
-    if socket.error != nil,
-      !socket.isStream || machine.unreadCount(of: descriptor, of: thread.process) == 0,
-      let error = takeError(of: socket, call, thread)
-    {
-      return error == .brokenPipe ? .make : failure(error)
-    }
-    let accepts = call.number == .accept || call.number == .accept4
-    if accepts, !socket.isStream { return failure(.notSupported) }
-    if !accepts, socket.isStream, [.idle, .listening].contains(socket.state) {
-      return failure(.notConnected)
-    }
-    // Urgent data is data like any other here.
+    if let error = takeError(of: socket, call, thread) { return failure(error) }
     if call.transferFlags & TransferFlags.urgent != 0 { return failure(.invalid) }
     if let decision = awaitInput(descriptor, file, call, thread), decision != .make { return decision }
-    guard accepts else { return takeData(from: socket, call, thread) }
-    // The address that the real kernel knows is not the one that the program asks for.
-    return .makeAs(Call(call.number, [call.arguments[0], 0, 0, call.arguments[3], 0, 0]))
+    return takeData(from: socket, call, thread)
   }
 
   /// The decision on a call that finds nothing to read; nil if there is something to read.
-  private func awaitInput(_ descriptor: Int32, _ file: OpenFile, _ call: Call, _ thread: VirtualThread)
+  func awaitInput(_ descriptor: Int32, _ file: OpenFile, _ call: Call, _ thread: VirtualThread)
     -> Decision?
   {
     if file.isNonBlocking, let decision = makeUnseen(thread) { return decision }
@@ -120,6 +110,7 @@ extension Kernel {
   func poll(_ call: Call, _ thread: VirtualThread) -> Decision {
     guard var requests = pollRequests(call, thread.process) else { return .make }
     machine.poll(&requests, by: thread)
+    hideSpareLinks(in: &requests, thread.process)
     let found = requests.count { $0.found != 0 }
     if found == 0, isInterrupted(call, thread) { return .make }
     // A timeout in milliseconds, or a timespec.
@@ -211,6 +202,7 @@ extension Kernel {
     guard let sets = SelectSets(call, machine, process) else { return .make }
     var requests = sets.requests
     machine.poll(&requests, by: thread)
+    hideSpareLinks(in: &requests, process)
     let isOver = isOver(thread)
     // A descriptor that is not open is an error, which the real kernel reports.
     if requests.contains(where: { $0.found & PollRequest.notOpen != 0 }) { return .make }

@@ -12,10 +12,15 @@ extension Kernel {
     case .failure(let error): return failure(error)
     }
     address.host = address.host.target
-    let isNonBlocking = machine.inspect(call.int(0), by: thread)?.isNonBlocking ?? false
+    let file = machine.inspect(call.int(0), for: PollRequest.writable, by: thread) ?? OpenFile(.stream)
     switch socket.state {
+    case .connected where thread.hold != nil: return .complete(0)
     case .connected, .listening: return failure(.isConnected)
-    case .connecting: return answer(to: socket, call, thread, isNonBlocking, isFirst: false)
+    case .connecting:
+      if thread.hold == nil { socket.link?.firstCaller = nil }
+      return answer(to: socket, file, call, thread)
+    // Another thread has taken the error.
+    case .idle where thread.hold != nil: return failure(.aborted)
     case .idle: break
     }
     guard !socket.isSpent else {
@@ -27,50 +32,41 @@ extension Kernel {
       remark("\(address) is outside of the cluster and was refused: nothing leaves a run")
       return failure(.networkUnreachable)
     }
-    bindFreely(socket, at: sockets.source(toward: address.host))
-    if socket.local?.host.isAny == true { socket.local?.host = sockets.source(toward: address.host) }
+    let source = sockets.source(toward: address.host)
+    if !socket.isBoundByProgram {
+      socket.local = takePort(for: socket, way: (source, address)).map {
+        SocketAddress(host: source, port: $0)
+      }
+    }
+    if socket.local?.host.isAny == true { socket.local?.host = source }
     guard let local = socket.local, sockets.link(local, address) == nil else {
       return failure(.addressNotAvailable)
     }
     // From loopback no way leads to another host.
     guard node == sockets.node || !local.host.isLoopback else { return failure(.invalid) }
     (socket.remote, socket.state) = (address, .connecting)
-    let link = sockets.addLink(to: node, local: local, remote: address, .asked)
-    (socket.link, link.socket) = (link, socket)
-    if isNonBlocking { open(link, of: socket, call, thread, isAsked: true) }
-    events.insert(.patience(link.number), at: now + Self.patience)
-    send(.connect, on: link)
-    return answer(to: socket, call, thread, isNonBlocking, isFirst: true)
-  }
-
-  /// Time limit for the answer to a connection request, as with the usual six repetitions of Linux.
-  private static let patience = Duration.seconds(127)
-
-  /// Connects the real socket. If the program waits in connect(2), this is done only when the answer has come:
-  /// a refused socket can be connected again.
-  private func open(_ link: Link, of socket: Socket, _ call: Call, _ thread: VirtualThread, isAsked: Bool) {
-    machine.open(link.number, from: call.int(0), of: thread.process, isAsked: isAsked)
-    link.isConnected = true
+    let link = sockets.addLink(
+      takeSpareLink(of: socket, call, thread), to: node, local: local, remote: address, .asked)
+    (socket.link, link.socket, link.firstCaller) = (link, socket, thread)
+    machine.open(link.number, from: call.int(0), of: thread.process)
     socket.isSpent = true
+    request(link, since: now)
+    return answer(to: socket, file, call, thread)
   }
 
-  /// The decision on connect(2) for a socket that is connecting.
-  private func answer(
-    to socket: Socket, _ call: Call, _ thread: VirtualThread, _ isNonBlocking: Bool, isFirst: Bool
-  ) -> Decision {
+  /// The decision on connect(2) for a socket that is connecting. SO_SNDTIMEO ends the call, and not the request.
+  private func answer(to socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision
+  {
     if let error = takeError(of: socket, call, thread) { return failure(error) }
-    if let link = socket.link, link.state == .asked {
-      if isNonBlocking { return failure(isFirst ? .inProgress : .alreadyInProgress) }
-      socket.caller = thread
-      return hold(call, thread, .connection)
+    guard let link = socket.link, link.state == .asked else {
+      socket.state = .connected
+      return .complete(0)
     }
-    socket.state = .connected
-    if let link = socket.link, !link.isConnected {
-      open(link, of: socket, call, thread, isAsked: false)
-      exchange(link)
+    if file.isNonBlocking || isOver(thread) {
+      return failure(link.firstCaller === thread ? .inProgress : .alreadyInProgress)
     }
-    if let link = socket.link { watchOver(link) }
-    return .complete(0)
+    socket.callers = socket.callers.filter { $0 !== thread && $0.hold?.cause == .connection } + [thread]
+    return hold(call, thread, .connection, until: file.timeout.map { deadline(in: $0, thread.process) })
   }
 
   func isConnected(_ socket: Socket) -> Bool {
@@ -78,15 +74,19 @@ extension Kernel {
     return socket.state == .connected || socket.state == .connecting && socket.link?.state == .open
   }
 
-  /// Resumes the thread that waits in connect(2): the other end has answered, or never will.
-  func wakeCaller(of socket: Socket?) {
-    guard let caller = socket?.caller.take(), caller.hold?.cause == .connection else { return }
-    resume(caller, .decide)
+  /// Resumes the threads that wait in connect(2): the other end has answered, or never will.
+  func wakeCallers(of socket: Socket?) {
+    for caller in socket?.callers ?? [] where caller.hold?.cause == .connection { resume(caller, .decide) }
+    socket?.callers = []
   }
 
-  func endPatience(with number: Int) {
-    guard let link = sockets.links[number], link.state == .asked else { return }
-    abandon(link, .timedOut)
+  /// accept(2).
+  func accept(from socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision {
+    guard socket.isStream else { return failure(.notSupported) }
+    guard socket.state == .listening else { return failure(.invalid) }
+    if let decision = awaitInput(call.int(0), file, call, thread), decision != .make { return decision }
+    // The address that the real kernel knows is not the one that the program asks for.
+    return .makeAs(Call(call.number, [call.arguments[0], 0, 0, call.arguments[3], 0, 0]))
   }
 
   /// Sets up the socket of a connection that a program has accepted.
@@ -95,11 +95,16 @@ extension Kernel {
     let link = listener.backlog.removeFirst()
     let socket = sockets.add(id, isStream: true, isV6: listener.isV6)
     socket.options = listener.options
+    (socket.lowWaterMark, socket.sendBufferSize) = (listener.lowWaterMark, listener.sendBufferSize)
+    for (option, value) in listener.inheritance {
+      machine.setOption(option.name, to: value, of: descriptor, of: thread.process)
+    }
     socket.state = .connected
     socket.place = (descriptor, thread.process)
     (socket.local, socket.remote, socket.link) = (link.local, link.remote, link)
     if link.isOver { socket.error = link.isReset ? .reset : nil } else { link.socket = socket }
-    watchOver(link)
+    watchOver(link, since: link.watch.heardAt)
+    if socket.lowWaterMark > 1 { applyLowWaterMark(of: socket) }
     guard call.arguments[1] != 0 else { return }
     let room = machine.load(Int32.self, at: call.arguments[2], of: thread.process) ?? 0
     store(
@@ -110,13 +115,54 @@ extension Kernel {
   /// shutdown(2). The other end does not learn that a program has stopped reading.
   func shutDown(_ socket: Socket, _ call: Call) -> Decision {
     guard socket.state != .listening else { return .make }
+    let (reading, writing, both): (Int32, Int32, Int32) = (0, 1, 2)
+    guard (reading...both).contains(call.int(1)) else { return failure(.invalid) }
+    if let link = socket.link, link.state == .asked, !link.isOver {
+      abandon(link, .reset)
+      return .complete(0)
+    }
     guard isConnected(socket) else { return failure(.notConnected) }
-    let (reading, both): (Int32, Int32) = (0, 2)
-    guard let link = socket.link, call.int(1) == reading || call.int(1) == both else { return .make }
+    guard let link = socket.link else { return .make }
+    if call.int(1) != reading { link.isMute = true }
+    if call.int(1) == writing { return .make }
     link.isDeaf = true
-    link.unwritten = []
-    machine.endWriting(to: link.number)
+    showEnd(of: link)
     if call.int(1) == reading { return .complete(0) }
-    return .makeAs(Call(.shutdown, [call.arguments[0], 1, 0, 0, 0, 0]))
+    return .makeAs(Call(.shutdown, [call.arguments[0], UInt64(writing), 0, 0, 0, 0]))
+  }
+}
+
+// MARK: - Connecting again
+
+// A Unix socket can be connected only once. So if a request fails for which a thread waits in connect(2), the real socket stays
+// connected, and the next request has the same link of the machine.
+extension Kernel {
+  /// Keeps the machine's end of a link whose request has failed. A byte in the socket wakes all who wait for it.
+  func spare(_ link: Link, of socket: Socket) {
+    machine.confirm(link.number)
+    _ = machine.write([0], to: link.number)
+    machine.watch(link.number, input: false, room: false)
+    sockets.spareLinks[link.number] = socket
+    socket.isSpent = false
+  }
+
+  /// The number of a socket's spare link; nil if it has none.
+  private func takeSpareLink(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> Int? {
+    guard let number = socket.link?.number, sockets.spareLinks.removeValue(forKey: number) != nil else {
+      return nil
+    }
+    _ = machine.take(1, from: call.int(0), of: thread.process, leavesThem: false)
+    return number
+  }
+
+  /// Makes sockets with a spare link look like those that are not connected.
+  func hideSpareLinks(in requests: inout [PollRequest], _ process: VirtualProcess) {
+    guard !sockets.spareLinks.isEmpty else { return }
+    for index in requests.indices where requests[index].descriptor >= 0 {
+      guard let id = machine.socket(requests[index].descriptor, of: process), let link = sockets[id]?.link,
+        sockets.spareLinks[link.number] != nil
+      else { continue }
+      requests[index].found = requests[index].found & ~PollRequest.readable | PollRequest.hungUp
+    }
   }
 }

@@ -7,18 +7,22 @@ extension Kernel {
     transmit(
       Segment(from: link.local, to: link.remote, number: link.nextNumber, content: content), to: link.node)
     link.nextNumber += 1
+    if content.isAcknowledged { hear(link) }
   }
 
-  func transmit(_ segment: Segment, to node: Int) {
+  /// - Parameter isLossy: Whether it is sent only once, whatever it is.
+  func transmit(_ segment: Segment, to node: Int, isLossy: Bool = false) {
     guard node != sockets.node else { return sockets.ownSegments.append(segment) }
     let names = sockets.hosts.names
-    let isLossy = if case .datagram = segment.content { true } else { false }
-    sendLine(segment.line(from: names[sockets.node], to: names[node]), node, isLossy)
+    sendLine(
+      segment.line(from: names[sockets.node], to: names[node]), node, isLossy || segment.content.isLossy)
   }
 
-  /// Takes a line from another host. To be followed by ``recheck(_:besides:)``, as threads may wait for the data.
+  /// Takes a line from another host, or one of this host that was lost. To be followed by ``recheck(_:besides:)``, as threads
+  /// may wait for the data.
   public func receive(_ line: [UInt8]) {
     guard let segment = Segment(line), let node = sockets.hosts.node(at: segment.from.host) else { return }
+    guard node != sockets.node else { return noteLoss(of: segment) }
     take(segment, from: node)
     carryData()
   }
@@ -30,12 +34,11 @@ extension Kernel {
     default: break
     }
     guard let link = sockets.link(segment.to, segment.from) else {
+      if segment.content != .reset, sockets.absorbs(segment, at: now) { return }
       return segment.content == .reset ? refuseDatagrams(of: segment) : refuse(segment, of: node)
     }
-    link.silence.since = now
-    for next in link.arrivals.take(segment) where sockets.links[link.number] != nil {
-      take(next.content, link)
-    }
+    if link.state == .open { hear(link) }
+    for next in link.arrivals.take(segment) where !link.isOver { take(next.content, link) }
   }
 
   /// Answers a segment that no socket takes with a reset.
@@ -49,15 +52,15 @@ extension Kernel {
     guard sockets.link(segment.to, segment.from) == nil else { return }
     let link = sockets.addLink(to: node, local: segment.to, remote: segment.from, .open)
     _ = link.arrivals.take(segment)
-    let listener = sockets.receivers(at: segment.to, isStream: true).first {
+    let listener = sockets.receivers(at: segment.to, from: segment.from, isStream: true).first {
       machine.open(link.number, to: $0.number)
     }
     guard let listener else {
-      sockets.remove(link, at: now)
+      forget(link)
       return refuse(segment, of: node)
     }
     listener.backlog.append(link)
-    link.isConnected = true
+    hear(link)
     send(.accept, on: link)
   }
 
@@ -65,17 +68,18 @@ extension Kernel {
     switch content {
     case .accept:
       link.state = .open
-      if link.isConnected { machine.confirm(link.number) }
-      wakeCaller(of: link.socket)
+      hear(link)
+      watchOver(link)
+      machine.confirm(link.number)
+      wakeCallers(of: link.socket)
     case .data(let bytes):
       // Data for a closed socket is refused.
-      guard !link.isClosed else {
-        send(.reset, on: link)
-        return sockets.remove(link, at: now)
-      }
-      if link.isDeaf { link.taken += bytes.count } else { link.unwritten += bytes }
+      guard !link.isClosed else { return reset(link) }
+      link.unwritten += bytes
     case .end: link.hasReceivedEnd = true
-    case .window(let count): link.room += count
+    case .window(let count):
+      link.room += count
+      watchForStall(of: link)
     case .reset: return abandon(link, link.state == .asked ? .refused : .reset)
     case .question:
       return transmit(
@@ -91,13 +95,24 @@ extension Kernel {
     link.isReset = true
     // A program that has read the end of the data gets a broken pipe.
     socket?.error = link.hasReceivedEnd && error == .reset ? .brokenPipe : error
-    if link.isConnected, let socket, let place = socket.place {
+    if link.state == .asked, let socket, socket.callers.contains(where: { $0.hold?.cause == .connection }) {
+      spare(link, of: socket)
+    } else if let socket, let place = socket.place {
       machine.abort(link.number, socket.id, through: place.descriptor, of: place.process)
     } else {
       machine.close(link.number)
     }
+    forget(link)
+    wakeCallers(of: socket)
+    hasMovedData = true
+  }
+
+  /// Removes a link and its timers.
+  func forget(_ link: Link) {
+    if let timer = link.watch.timer.take() { events.remove(timer) }
+    if let timer = link.watch.stallTimer.take() { events.remove(timer) }
+    link.firstCaller = nil
     sockets.remove(link, at: now)
-    wakeCaller(of: socket)
   }
 }
 
@@ -113,26 +128,45 @@ extension Kernel {
         continue
       }
       var hasMoved = false
-      for number in machine.takeReadyLinks() {
-        if let link = sockets.links[number], exchange(link) { hasMoved = true }
+      let ready = (machine.takeReadyLinks() + sockets.writtenLinks).sorted()
+      sockets.writtenLinks = []
+      for number in ready {
+        if let link = sockets.links[number] {
+          if exchange(link) { hasMoved = true }
+        } else if sockets.spareLinks[number] != nil, closeIfUnused(number) {
+          sockets.spareLinks[number] = nil
+        }
       }
       guard hasMoved else { return }
       hasMovedData = true
     }
   }
 
+  /// Closes the machine's end of a link that is not open, if the program has closed its socket. Returns whether it has.
+  private func closeIfUnused(_ number: Int) -> Bool {
+    guard [.closed, .aborted].contains(machine.read(number, atMost: 0)) else { return false }
+    machine.close(number)
+    return true
+  }
+
   /// Moves data between a program's socket and the other end. Returns whether there was any.
   @discardableResult
   func exchange(_ link: Link) -> Bool {
-    guard link.isConnected, link.state == .open else { return false }
+    guard !link.isOver else { return false }
+    guard link.state == .open else {
+      if closeIfUnused(link.number) { forget(link) }
+      return false
+    }
     let hasWritten = writeAll(link)
     let hasRead = readAll(link)
-    if !link.isClosed, sockets.links[link.number] != nil {
-      machine.watch(link.number, input: link.room > 0 && !link.hasSentEnd, room: !link.unwritten.isEmpty)
+    if !link.isClosed, !link.isOver {
+      machine.watch(
+        link.number, input: link.room > 0 && !link.hasSentEnd,
+        room: !link.unwritten.isEmpty && !link.keepsData)
     }
-    if link.hasSentEnd, link.hasReceivedEnd, link.isClosed || link.unwritten.isEmpty {
+    if link.hasSentEnd, link.hasReceivedEnd, link.isClosed || link.isDeaf || link.unwritten.isEmpty {
       machine.close(link.number)
-      sockets.remove(link, at: now)
+      forget(link)
     }
     return hasWritten || hasRead
   }
@@ -140,26 +174,34 @@ extension Kernel {
   /// Writes received data to the program's socket, as far as it has room.
   private func writeAll(_ link: Link) -> Bool {
     guard !link.isClosed else { return false }
-    let count = link.unwritten.isEmpty ? 0 : machine.write(link.unwritten, to: link.number)
+    let count = link.unwritten.isEmpty || link.keepsData ? 0 : machine.write(link.unwritten, to: link.number)
+    if count > 0 { link.hasReachedMark = true }
     link.unwritten = link.unwritten.dropFirst(count)
     link.taken += count
     if link.taken >= Link.window / 4, !link.hasReceivedEnd {
       send(.window(link.taken), on: link)
       link.taken = 0
     }
-    if link.unwritten.isEmpty, link.hasReceivedEnd { machine.endWriting(to: link.number) }
+    if link.unwritten.isEmpty, link.hasReceivedEnd { showEnd(of: link) }
     return count > 0
+  }
+
+  /// Ends the data in the program's socket. Once only: each time is an event for epoll.
+  func showEnd(of link: Link) {
+    if !link.showsEnd { machine.endWriting(to: link.number) }
+    link.showsEnd = true
   }
 
   /// Sends what the program has written, as far as the other end has room.
   private func readAll(_ link: Link) -> Bool {
-    var hasRead = false
+    var hasRead = !link.outgoing.isEmpty
+    for start in stride(from: 0, to: link.outgoing.count, by: Link.segmentSize) {
+      send(Array(link.outgoing[start...].prefix(Link.segmentSize)), on: link)
+    }
+    link.outgoing = []
     while !link.isClosed, link.room > 0 || link.hasSentEnd {
       switch machine.read(link.number, atMost: link.hasSentEnd ? 0 : min(link.room, Link.segmentSize)) {
-      case .data(let bytes):
-        link.room -= bytes.count
-        send(.data(bytes), on: link)
-        watchOver(link)
+      case .data(let bytes): send(bytes, on: link)
       case .nothing: return hasRead
       case .end:
         end(link)
@@ -178,6 +220,12 @@ extension Kernel {
     return hasRead
   }
 
+  private func send(_ bytes: [UInt8], on link: Link) {
+    link.room -= bytes.count
+    send(.data(bytes), on: link)
+    if link.room == 0 { watchForStall(of: link) }
+  }
+
   private func end(_ link: Link) {
     guard !link.hasSentEnd else { return }
     send(.end, on: link)
@@ -187,12 +235,13 @@ extension Kernel {
 
   private func reset(_ link: Link) {
     send(.reset, on: link)
-    link.hasEndedFirst = false
-    sockets.remove(link, at: now)
+    (link.hasEndedFirst, link.hasReceivedEnd) = (false, false)
+    forget(link)
   }
 
-  /// Whether the program wants a reset when it closes the socket: SO_LINGER with a time of zero.
+  /// Whether closing the socket resets the connection: with data that is not read, or SO_LINGER with a time of zero.
   private func isAborted(_ link: Link) -> Bool {
+    if !link.unwritten.isEmpty, !link.isDeaf { return true }
     guard let value = link.socket?.options[.linger], value.count == 8 else { return false }
     return value[0] != 0 && value[4...].allSatisfy { $0 == 0 }
   }

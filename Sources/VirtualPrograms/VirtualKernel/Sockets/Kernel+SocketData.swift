@@ -12,19 +12,23 @@ extension Kernel {
   enum TransferFlags {
     static let urgent: UInt64 = 0x1
     static let peek: UInt64 = 0x2
+    static let discards: UInt64 = 0x20
     static let doesNotWait: UInt64 = 0x40
     static let waitsForAll: UInt64 = 0x100
+    static let errorQueue: UInt64 = 0x2000
+    static let noSignal: UInt64 = 0x4000
+    static let fastOpen: UInt64 = 0x2000_0000
   }
 
   /// A piece that a socket has room for, if it can be written at all.
-  private static let pieceSize = 1 << 15
+  static let pieceSize = 1 << 15
 
   /// The error that a socket's next call finds, whichever that is; nil if there is none.
   func takeError(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> ErrorNumber? {
     guard let error = socket.error.take() else { return nil }
     machine.clearError(of: call.int(0), of: thread.process)
     dropNotice(of: socket, call.int(0), thread.process)
-    if socket.state == .connecting { socket.state = .idle }
+    if socket.state == .connecting { socket.state = socket.link?.state == .open ? .connected : .idle }
     return error
   }
 
@@ -32,40 +36,7 @@ extension Kernel {
   func write(_ call: Call, _ thread: VirtualThread) -> Decision {
     guard let socket = socket(of: call, thread) else { return .make }
     guard socket.isStream else { return sendDatagram(from: socket, call, thread) }
-    if let error = takeError(of: socket, call, thread) {
-      return error == .brokenPipe ? .make : failure(error)
-    }
-    if [.idle, .listening].contains(socket.state) { return failure(.brokenPipe) }
-    if call.number == .sendto, call.arguments[4] != 0 {
-      // A connection has its address.
-      var plain = call
-      (plain.arguments[4], plain.arguments[5]) = (0, 0)
-      let decision = write(plain, thread)
-      return decision == .make ? .makeAs(plain) : decision
-    }
-    guard call.number != .sendmmsg, call.transferFlags & TransferFlags.doesNotWait == 0,
-      let file = machine.inspect(call.int(0), for: PollRequest.writable, by: thread), !file.isNonBlocking
-    else { return .make }
-    let regions = regions(of: call, thread)
-    let isLong = regions.reduce(0) { $0 + $1.count } > Self.pieceSize
-    var requests = [PollRequest(call.int(0), PollRequest.writable)]
-    machine.poll(&requests, by: thread)
-    if requests[0].found != 0, !isLong { return .make }
-    return move(regions, file.timeout, call, thread) {
-      machine.write(call.int(0), of: thread.process, from: $0.address, count: min($0.count, Self.pieceSize))
-    }
-  }
-
-  /// recv(2) that waits until all is there; nil if it is none.
-  func receiveAll(_ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision? {
-    let flags = call.transferFlags
-    guard flags & TransferFlags.waitsForAll != 0,
-      flags & (TransferFlags.doesNotWait | TransferFlags.peek) == 0,
-      socket(of: call, thread)?.isStream == true
-    else { return nil }
-    return move(regions(of: call, thread), file.timeout, call, thread) {
-      machine.read(call.int(0), of: thread.process, to: $0.address, count: $0.count)
-    }
+    return write(toStream: socket, call, thread)
   }
 
   /// Moves all bytes of the regions, or holds the thread until more can be moved.
@@ -73,7 +44,7 @@ extension Kernel {
   /// - Parameters:
   ///   - timeout: The maximum length of each wait, in nanoseconds; nil without end.
   ///   - piece: Moves some bytes of a region, and returns how many; nil if it would wait, 0 at the end.
-  private func move(
+  func move(
     _ regions: [Region], _ timeout: Int?, _ call: Call, _ thread: VirtualThread, _ piece: (Region) -> Int?
   ) -> Decision {
     var moved = thread.hold?.movedCount ?? 0
@@ -101,12 +72,12 @@ extension Kernel {
   }
 
   /// As much as the real kernel moves in one call.
-  private static let mostBytes: UInt64 = 0x7FFF_F000
+  static let mostBytes: UInt64 = 0x7FFF_F000
 
   /// The memory that a call reads or writes.
   func regions(of call: Call, _ thread: VirtualThread) -> [Region] {
     switch call.number {
-    case .writev: return vector(at: call.arguments[1], count: call.arguments[2], thread)
+    case .readv, .writev: return vector(at: call.arguments[1], count: call.arguments[2], thread)
     case .sendmsg, .recvmsg:
       // struct msghdr: the address and its length, then the vector and its length.
       guard let header = machine.words(4, at: call.arguments[1], of: thread.process) else { return [] }

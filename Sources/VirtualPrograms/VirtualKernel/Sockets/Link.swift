@@ -14,6 +14,7 @@ final class Link {
   /// The most bytes of data in a segment.
   static let segmentSize = 1 << 16
 
+  /// Its name for the machine.
   let number: Int
   let node: Int
   let local: SocketAddress
@@ -24,12 +25,16 @@ final class Link {
   /// Whether the table has forgotten it, and whether because of a reset.
   var isOver = false
   var isReset = false
-  /// Whether the machine has connected the program's socket.
-  var isConnected = false
+  /// The thread whose connect(2) has asked for it, until another such call is made.
+  var firstCaller: VirtualThread?
 
   /// The number of the next segment to send, and the bytes that may be sent.
   var nextNumber = 0
   var room = window
+  /// What the program has written past its real socket in this turn. There is room for it.
+  var outgoing: [UInt8] = []
+  /// Whether the program has ended writing with shutdown(2).
+  var isMute = false
   /// Whether everything has been sent, and whether the program has closed its socket.
   var hasSentEnd = false
   var isClosed = false
@@ -38,16 +43,41 @@ final class Link {
 
   /// What arrives, in the order in which it was sent.
   var arrivals = SegmentOrder()
-  /// Received data that the program's socket has no room for yet.
+  /// Received data that is not in the program's socket.
   var unwritten = ArraySlice<UInt8>()
   /// Whether the other end has no more data, beyond what is unwritten.
   var hasReceivedEnd = false
-  /// Whether the program reads no more. What comes is dropped.
+  /// Whether the program's socket shows the end of the data.
+  var showsEnd = false
+  /// Whether the program has ended reading with shutdown(2). What comes later stays unwritten, and can still be read.
   var isDeaf = false
+  /// Whether the program's socket has as many bytes as SO_RCVLOWAT asks for.
+  var hasReachedMark = false
   /// The bytes taken since the other end was told of them.
   var taken = 0
-  /// The time of the last segment from the other end, and the timer that checks it.
-  var silence: (since: Instant, timer: TimerID?) = (.zero, nil)
+
+  var watch = Watch()
+
+  /// What decides when a connection is given up.
+  struct Watch {
+    /// The last time at which the other end has sent or acknowledged something.
+    var heardAt = Instant.zero
+    /// The requests or probes of keep-alive since then.
+    var questions = 0
+    /// The time of the next request or probe.
+    var timer: TimerID?
+    /// The time at which the other end has had no room for too long.
+    var stallTimer: TimerID?
+    /// The number of segments of data that wait for their repetition.
+    var lostCount = 0
+    /// The times at which segments were first repeated, by their numbers.
+    var firstRepetitions: [Int: Instant] = [:]
+  }
+
+  /// Whether received data stays out of the program's socket, whatever room that has.
+  var keepsData: Bool {
+    isDeaf || !hasReachedMark && !hasReceivedEnd && unwritten.count < socket?.lowWaterMark ?? 0
+  }
 
   init(_ number: Int, to node: Int, local: SocketAddress, remote: SocketAddress, state: State) {
     self.number = number

@@ -25,6 +25,8 @@ struct Segment: Equatable {
   /// Its place among those of its connection and direction.
   var number = 0
   var content: Content
+  /// The number of times that it was sent before.
+  var repetition = 0
 }
 
 // MARK: - As a message
@@ -66,6 +68,7 @@ extension Segment {
           body.field("from", from.description)
           body.field("to", to.description)
           body.field("number", number)
+          if repetition > 0 { body.field("repetition", repetition) }
           switch content {
           case .data(let bytes), .datagram(let bytes):
             if let text = Self.text(bytes) {
@@ -109,6 +112,7 @@ extension Segment {
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)
+    repetition = (try? message.integer("repetition")) ?? 0
   }
 
   /// The bytes as text, if people can read them.

@@ -28,13 +28,19 @@ final class Socket {
   var error: ErrorNumber?
   /// Whether the real socket cannot be connected any more.
   var isSpent = false
-  /// The thread whose connect(2) waits for an answer.
-  var caller: VirtualThread?
+  /// The threads whose connect(2) waits for an answer.
+  var callers: [VirtualThread] = []
   /// The senders of the datagrams that the program has not read; nil for an empty one that only says that there is an
   /// ``error``, to those who wait for the socket.
   var senders: [SocketAddress?] = []
   /// Options set by setsockopt(2) that the real kernel does not know.
   var options: [SocketOption: [UInt8]] = [:]
+  /// Options that the real socket has, and that the sockets which it accepts get too.
+  var inheritance: [(option: SocketOption, value: [UInt8])] = []
+  /// The number of bytes that make it readable: SO_RCVLOWAT, as far as the other end can send them.
+  var lowWaterMark = 1
+  /// The number of bytes that a turn can write past the real socket: SO_SNDBUF.
+  var sendBufferSize = Link.window
   /// Its last known descriptor, and the process that had it.
   var place: (descriptor: Int32, process: VirtualProcess)?
 

@@ -28,15 +28,26 @@ public protocol SocketMachine: AnyObject {
   /// end.
   func read(_ descriptor: Int32, of process: VirtualProcess, to address: UInt64, count: Int) -> Int?
 
+  /// Writes bytes into a program's socket as the program would, without waiting. Returns how many; nil if it has no room,
+  /// and 0 if the other end is closed.
+  func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int?
+
+  /// Reads at most `count` bytes from a program's socket, without waiting.
+  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8]
+
+  /// Reads at most `count` bytes at a place of a program's file; nil if it is none that can be read so.
+  func contents(of descriptor: Int32, of process: VirtualProcess, at place: Int, count: Int) -> [UInt8]?
+
+  /// Sets an option of SOL_SOCKET of the real socket.
+  func setOption(_ name: Int32, to value: [UInt8], of descriptor: Int32, of process: VirtualProcess)
+
   /// Gives a datagram to a program's socket. Returns whether that has room; nil if it is closed.
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool?
 
   // MARK: Links
 
-  /// Connects a program's socket to this process.
-  ///
-  /// - Parameter isAsked: Whether it cannot be written until ``confirm(_:)``.
-  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess, isAsked: Bool)
+  /// Connects a program's socket to this process, unless the link is open still. It cannot be written until ``confirm(_:)``.
+  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess)
 
   /// Connects this process to a listening socket. Returns whether that listens, and has room.
   func open(_ link: Int, to name: Int) -> Bool
@@ -45,6 +56,9 @@ public protocol SocketMachine: AnyObject {
 
   /// The links that a program has written to or closed, or that have room again, in order.
   func takeReadyLinks() -> [Int]
+
+  /// Whether a program has written something that ``read(_:atMost:)`` has not read.
+  func hasOutput(_ link: Int) -> Bool
 
   /// Reads a program's output, at most `count` bytes.
   func read(_ link: Int, atMost count: Int) -> LinkInput

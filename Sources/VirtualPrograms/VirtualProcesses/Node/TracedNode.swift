@@ -163,7 +163,7 @@ final class TracedNode {
   private func move(to now: Instant) {
     if now > self.now { output = Output() }
     self.now = now
-    kernel.advance(to: now)
+    if kernel.advance(to: now) { recheck() }
   }
 
   /// Resumes the node's waiting threads that may find something.

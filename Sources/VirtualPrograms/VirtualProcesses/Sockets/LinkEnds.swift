@@ -45,7 +45,13 @@ final class LinkEnds {
   // MARK: Opening
 
   /// Connects a program's socket, of which this is a duplicate.
-  func open(_ link: Int, from program: Int32, isAsked: Bool) {
+  func open(_ link: Int, from program: Int32) {
+    if ends[link] == nil { connect(link, program) }
+    ends[link]?.filling = eddy_socket_fill(program)
+    watch(link, input: false, room: false)
+  }
+
+  private func connect(_ link: Int, _ program: Int32) {
     if !hasListener {
       listener = world.makeSocket(isStream: true)
       _ = eddy_socket_set_name(listener, prefix + "host")
@@ -54,8 +60,7 @@ final class LinkEnds {
     _ = eddy_socket_connect(program, prefix + "host")
     let descriptor = eddy_socket_accept(listener)
     guard descriptor >= 0 else { return }
-    ends[link] = End(descriptor: descriptor, filling: isAsked ? eddy_socket_fill(program) : 0)
-    if !isAsked { watch(link, input: true, room: false) }
+    ends[link] = End(descriptor: descriptor, filling: 0)
   }
 
   func open(_ link: Int, to listener: Int) -> Bool {
@@ -105,6 +110,8 @@ final class LinkEnds {
     let count = Int(eddy_watcher_take(watcher, &ready, Int32(ready.count)))
     return count > 0 ? ready[..<count].map(Int.init).sorted() : []
   }
+
+  func hasOutput(_ link: Int) -> Bool { ends[link].map { eddy_socket_unread($0.descriptor) > 0 } ?? false }
 
   func read(_ link: Int, atMost count: Int) -> LinkInput {
     guard let end = ends[link] else { return .closed }

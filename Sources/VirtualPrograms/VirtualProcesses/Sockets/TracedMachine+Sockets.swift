@@ -46,6 +46,34 @@ extension TracedMachine {
     }
   }
 
+  func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? {
+    transfer(descriptor, process) { eddy_socket_send($0, bytes, bytes.count) }
+  }
+
+  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {
+    let receive = leavesThem ? eddy_socket_peek : eddy_socket_receive
+    return bytes(count, descriptor, process) { receive($0, $1, count) } ?? []
+  }
+
+  func contents(of descriptor: Int32, of process: VirtualProcess, at place: Int, count: Int) -> [UInt8]? {
+    bytes(count, descriptor, process) { eddy_socket_read_file($0, $1, count, Int64(place)) }
+  }
+
+  /// The bytes, at most `count`, that a call reads from a program's descriptor; nil for an error.
+  private func bytes(
+    _ count: Int, _ descriptor: Int32, _ process: VirtualProcess,
+    _ read: (Int32, UnsafeMutableRawPointer) -> Int64
+  ) -> [UInt8]? {
+    var bytes = [UInt8](repeating: 0, count: max(1, count))
+    guard let found = with(descriptor, of: process, { read($0, &bytes) }), found >= 0 else { return nil }
+    bytes.removeLast(bytes.count - Int(found))
+    return bytes
+  }
+
+  func setOption(_ name: Int32, to value: [UInt8], of descriptor: Int32, of process: VirtualProcess) {
+    _ = with(descriptor, of: process) { eddy_socket_set_option($0, name, value, value.count) }
+  }
+
   /// Nil if the transfer would wait, 0 for an end or an error.
   private func transfer(_ descriptor: Int32, _ process: VirtualProcess, _ body: (Int32) -> Int64) -> Int? {
     let result = with(descriptor, of: process, body) ?? 0
@@ -56,8 +84,8 @@ extension TracedMachine {
 
   // MARK: Links
 
-  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess, isAsked: Bool) {
-    _ = with(descriptor, of: process) { links.open(link, from: $0, isAsked: isAsked) }
+  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess) {
+    _ = with(descriptor, of: process) { links.open(link, from: $0) }
   }
 
   func abort(_ link: Int, _ socket: SocketID, through descriptor: Int32, of process: VirtualProcess) {
@@ -73,6 +101,7 @@ extension TracedMachine {
   func open(_ link: Int, to name: Int) -> Bool { links.open(link, to: name) }
   func confirm(_ link: Int) { links.confirm(link) }
   func takeReadyLinks() -> [Int] { links.takeReady() }
+  func hasOutput(_ link: Int) -> Bool { links.hasOutput(link) }
   func read(_ link: Int, atMost count: Int) -> LinkInput { links.read(link, atMost: count) }
   func write(_ bytes: ArraySlice<UInt8>, to link: Int) -> Int { links.write(bytes, to: link) }
   func watch(_ link: Int, input: Bool, room: Bool) { links.watch(link, input: input, room: room) }
