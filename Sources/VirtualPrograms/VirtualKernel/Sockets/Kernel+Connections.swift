@@ -17,12 +17,19 @@ extension Kernel {
     case .connected where thread.hold != nil: return .complete(0)
     case .connected, .listening: return failure(.isConnected)
     case .connecting:
-      if thread.hold == nil { socket.link?.firstCaller = nil }
+      if thread.hold == nil { socket.link?.program.firstCaller = nil }
       return answer(to: socket, file, call, thread)
     // Another thread has taken the error.
     case .idle where thread.hold != nil: return failure(.aborted)
-    case .idle: break
+    case .idle:
+      return begin(connecting: socket, to: address, call, thread) ?? answer(to: socket, file, call, thread)
     }
+  }
+
+  /// Sends the request for a connection. Returns the failure if it cannot be sent.
+  private func begin(
+    connecting socket: Socket, to address: SocketAddress, _ call: Call, _ thread: VirtualThread
+  ) -> Decision? {
     guard !socket.isSpent else {
       remark(
         "a socket was connected again after a refusal without waiting, which is not modelled: make a new one")
@@ -47,11 +54,11 @@ extension Kernel {
     (socket.remote, socket.state) = (address, .connecting)
     let link = sockets.addLink(
       takeSpareLink(of: socket, call, thread), to: node, local: local, remote: address, .asked)
-    (socket.link, link.socket, link.firstCaller) = (link, socket, thread)
+    (socket.link, link.socket, link.program.firstCaller) = (link, socket, thread)
     machine.open(link.number, from: call.int(0), of: thread.process)
     socket.isSpent = true
     request(link, since: now)
-    return answer(to: socket, file, call, thread)
+    return nil
   }
 
   /// The decision on connect(2) for a socket that is connecting. SO_SNDTIMEO ends the call, and not the request.
@@ -63,7 +70,7 @@ extension Kernel {
       return .complete(0)
     }
     if file.isNonBlocking || isOver(thread) {
-      return failure(link.firstCaller === thread ? .inProgress : .alreadyInProgress)
+      return failure(link.program.firstCaller === thread ? .inProgress : .alreadyInProgress)
     }
     socket.callers = socket.callers.filter { $0 !== thread && $0.hold?.cause == .connection } + [thread]
     return hold(call, thread, .connection, until: file.timeout.map { deadline(in: $0, thread.process) })
@@ -123,9 +130,9 @@ extension Kernel {
     }
     guard isConnected(socket) else { return failure(.notConnected) }
     guard let link = socket.link else { return .make }
-    if call.int(1) != reading { link.isMute = true }
+    if call.int(1) != reading { link.program.isMute = true }
     if call.int(1) == writing { return .make }
-    link.isDeaf = true
+    link.program.isDeaf = true
     showEnd(of: link)
     if call.int(1) == reading { return .complete(0) }
     return .makeAs(Call(.shutdown, [call.arguments[0], UInt64(writing), 0, 0, 0, 0]))
@@ -142,13 +149,13 @@ extension Kernel {
     machine.confirm(link.number)
     _ = machine.write([0], to: link.number)
     machine.watch(link.number, input: false, room: false)
-    sockets.spareLinks[link.number] = socket
+    sockets.spareLinks.insert(link.number)
     socket.isSpent = false
   }
 
   /// The number of a socket's spare link; nil if it has none.
   private func takeSpareLink(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> Int? {
-    guard let number = socket.link?.number, sockets.spareLinks.removeValue(forKey: number) != nil else {
+    guard let number = socket.link?.number, sockets.spareLinks.remove(number) != nil else {
       return nil
     }
     _ = machine.take(1, from: call.int(0), of: thread.process, leavesThem: false)
@@ -160,7 +167,7 @@ extension Kernel {
     guard !sockets.spareLinks.isEmpty else { return }
     for index in requests.indices where requests[index].descriptor >= 0 {
       guard let id = machine.socket(requests[index].descriptor, of: process), let link = sockets[id]?.link,
-        sockets.spareLinks[link.number] != nil
+        sockets.spareLinks.contains(link.number)
       else { continue }
       requests[index].found = requests[index].found & ~PollRequest.readable | PollRequest.hungUp
     }

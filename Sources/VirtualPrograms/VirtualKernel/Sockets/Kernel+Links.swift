@@ -111,7 +111,7 @@ extension Kernel {
   func forget(_ link: Link) {
     if let timer = link.watch.timer.take() { events.remove(timer) }
     if let timer = link.watch.stallTimer.take() { events.remove(timer) }
-    link.firstCaller = nil
+    link.program.firstCaller = nil
     sockets.remove(link, at: now)
   }
 }
@@ -133,8 +133,8 @@ extension Kernel {
       for number in ready {
         if let link = sockets.links[number] {
           if exchange(link) { hasMoved = true }
-        } else if sockets.spareLinks[number] != nil, closeIfUnused(number) {
-          sockets.spareLinks[number] = nil
+        } else if sockets.spareLinks.contains(number), closeIfUnused(number) {
+          sockets.spareLinks.remove(number)
         }
       }
       guard hasMoved else { return }
@@ -164,7 +164,7 @@ extension Kernel {
         link.number, input: link.room > 0 && !link.hasSentEnd,
         room: !link.unwritten.isEmpty && !link.keepsData)
     }
-    if link.hasSentEnd, link.hasReceivedEnd, link.isClosed || link.isDeaf || link.unwritten.isEmpty {
+    if link.hasSentEnd, link.hasReceivedEnd, link.isClosed || link.program.isDeaf || link.unwritten.isEmpty {
       machine.close(link.number)
       forget(link)
     }
@@ -175,7 +175,7 @@ extension Kernel {
   private func writeAll(_ link: Link) -> Bool {
     guard !link.isClosed else { return false }
     let count = link.unwritten.isEmpty || link.keepsData ? 0 : machine.write(link.unwritten, to: link.number)
-    if count > 0 { link.hasReachedMark = true }
+    if count > 0 { link.program.hasReachedMark = true }
     link.unwritten = link.unwritten.dropFirst(count)
     link.taken += count
     if link.taken >= Link.window / 4, !link.hasReceivedEnd {
@@ -188,8 +188,8 @@ extension Kernel {
 
   /// Ends the data in the program's socket. Once only: each time is an event for epoll.
   func showEnd(of link: Link) {
-    if !link.showsEnd { machine.endWriting(to: link.number) }
-    link.showsEnd = true
+    if !link.program.showsEnd { machine.endWriting(to: link.number) }
+    link.program.showsEnd = true
   }
 
   /// Sends what the program has written, as far as the other end has room.
@@ -241,7 +241,7 @@ extension Kernel {
 
   /// Whether closing the socket resets the connection: with data that is not read, or SO_LINGER with a time of zero.
   private func isAborted(_ link: Link) -> Bool {
-    if !link.unwritten.isEmpty, !link.isDeaf { return true }
+    if !link.unwritten.isEmpty, !link.program.isDeaf { return true }
     guard let value = link.socket?.options[.linger], value.count == 8 else { return false }
     return value[0] != 0 && value[4...].allSatisfy { $0 == 0 }
   }

@@ -45,7 +45,9 @@ extension Kernel {
     -> Bool
   {
     guard call.readsIntoMemory else { return false }
-    if socket.lowWaterMark > 1 || !link.unwritten.isEmpty && (link.isDeaf || link.isOver) { return true }
+    if socket.lowWaterMark > 1 || !link.unwritten.isEmpty && (link.program.isDeaf || link.isOver) {
+      return true
+    }
     if call.transferFlags & TransferFlags.discards != 0 { return true }
     // struct msghdr begins with the place for the sender's address.
     return call.number == .recvmsg
@@ -72,7 +74,7 @@ extension Kernel {
     var isMapped = true
     let decision = move(regions, file.timeout, call, thread) { rest in
       let bytes = take(rest.count, from: socket, link, call, thread)
-      if bytes.isEmpty { return link.isOver || link.showsEnd ? 0 : nil }
+      if bytes.isEmpty { return link.isOver || link.program.showsEnd ? 0 : nil }
       isMapped = hand(bytes[...], to: [rest], call, thread)
       return isMapped ? bytes.count : 0
     }
@@ -130,10 +132,10 @@ extension Kernel {
     guard let link = socket.link, link.state == .open, let (descriptor, process) = socket.place else {
       return
     }
-    if !link.isOver, !link.isDeaf, !link.hasReceivedEnd {
+    if !link.isOver, !link.program.isDeaf, !link.hasReceivedEnd {
       let unread = machine.unreadCount(of: descriptor, of: process)
-      link.hasReachedMark = unread + link.unwritten.count >= socket.lowWaterMark
-      if !link.hasReachedMark, unread > 0 {
+      link.program.hasReachedMark = unread + link.unwritten.count >= socket.lowWaterMark
+      if !link.program.hasReachedMark, unread > 0 {
         let bytes = machine.take(unread, from: descriptor, of: process, leavesThem: false)
         link.unwritten = (bytes + link.unwritten)[...]
         link.taken -= bytes.count

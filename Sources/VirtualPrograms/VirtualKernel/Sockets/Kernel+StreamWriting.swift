@@ -73,7 +73,7 @@ extension Kernel {
 
   /// The decision on a call that writes to a socket which takes no data; nil if it does.
   private func refusal(toWrite socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision? {
-    if socket.state != .idle, let link = socket.link, !link.isOver, !link.isMute { return nil }
+    if socket.state != .idle, let link = socket.link, !link.isOver, !link.program.isMute { return nil }
     // The next call finds the error.
     if let moved = thread.hold?.movedCount, moved > 0 { return .complete(moved) }
     if let error = takeError(of: socket, call, thread), error != .brokenPipe { return failure(error) }

@@ -25,16 +25,12 @@ final class Link {
   /// Whether the table has forgotten it, and whether because of a reset.
   var isOver = false
   var isReset = false
-  /// The thread whose connect(2) has asked for it, until another such call is made.
-  var firstCaller: VirtualThread?
 
   /// The number of the next segment to send, and the bytes that may be sent.
   var nextNumber = 0
   var room = window
   /// What the program has written past its real socket in this turn. There is room for it.
   var outgoing: [UInt8] = []
-  /// Whether the program has ended writing with shutdown(2).
-  var isMute = false
   /// Whether everything has been sent, and whether the program has closed its socket.
   var hasSentEnd = false
   var isClosed = false
@@ -47,16 +43,25 @@ final class Link {
   var unwritten = ArraySlice<UInt8>()
   /// Whether the other end has no more data, beyond what is unwritten.
   var hasReceivedEnd = false
-  /// Whether the program's socket shows the end of the data.
-  var showsEnd = false
-  /// Whether the program has ended reading with shutdown(2). What comes later stays unwritten, and can still be read.
-  var isDeaf = false
-  /// Whether the program's socket has as many bytes as SO_RCVLOWAT asks for.
-  var hasReachedMark = false
   /// The bytes taken since the other end was told of them.
   var taken = 0
 
+  var program = ProgramSide()
   var watch = Watch()
+
+  /// What the program has asked for, and what its real socket shows.
+  struct ProgramSide {
+    /// The thread whose connect(2) has asked for the connection, until another such call is made.
+    var firstCaller: VirtualThread?
+    /// Whether it has ended writing with shutdown(2).
+    var isMute = false
+    /// Whether it has ended reading with shutdown(2). What comes later stays unwritten, and can still be read.
+    var isDeaf = false
+    /// Whether its socket shows the end of the data.
+    var showsEnd = false
+    /// Whether its socket has as many bytes as SO_RCVLOWAT asks for.
+    var hasReachedMark = false
+  }
 
   /// What decides when a connection is given up.
   struct Watch {
@@ -76,7 +81,8 @@ final class Link {
 
   /// Whether received data stays out of the program's socket, whatever room that has.
   var keepsData: Bool {
-    isDeaf || !hasReachedMark && !hasReceivedEnd && unwritten.count < socket?.lowWaterMark ?? 0
+    program.isDeaf
+      || !program.hasReachedMark && !hasReceivedEnd && unwritten.count < socket?.lowWaterMark ?? 0
   }
 
   init(_ number: Int, to node: Int, local: SocketAddress, remote: SocketAddress, state: State) {

@@ -17,8 +17,8 @@ struct SocketTable {
   /// Connections that have ended lately, by their local ports, and the time at which the old ones are removed.
   private var endings: [UInt16: [Ends: Ending]] = [:]
   private var nextSweep = Instant.zero
-  /// The sockets whose request has failed while the machine keeps their link for the next, by the links' numbers.
-  var spareLinks: [Int: Socket] = [:]
+  /// The numbers of links whose request has failed, and that the machine keeps for the socket's next request.
+  var spareLinks: Set<Int> = []
   /// The numbers of the links that have ``Link/outgoing`` data.
   var writtenLinks: [Int] = []
   /// Segments between programs of this host.
