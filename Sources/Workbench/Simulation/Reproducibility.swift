@@ -35,6 +35,9 @@ extension Reproducibility: CustomStringConvertible {
   /// `yes`, or `no: ` and the reasons.
   public var description: String { doubts.map { "no: \($0)" } ?? "yes" }
 
+  /// The remarks as sentences.
+  package var notes: [String] { remarks.map { "Virtual time: \($0)." } }
+
   /// The reasons in one text; nil if there are none.
   package var doubts: String? {
     guard !reasons.isEmpty else { return nil }

@@ -69,7 +69,8 @@ struct RunConclusion {
   /// Reports why a run could not be carried out, and writes the files that exist.
   func explain(_ reason: String, code: ExitCode) -> ExitCode {
     var (files, recording) = writeRun()
-    let reason = [reason, recording.storm].compactMap(\.self).joined(separator: "\n")
+    let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes ?? [])).joined(
+      separator: "\n")
     console.print(reason)
     files.write(failure: reason, of: recording)
     console.print(lastLine(files))
@@ -97,7 +98,7 @@ struct RunConclusion {
   private var noteOnReproducibility: [String] {
     guard let reproducibility else { return [] }
     let doubts = reproducibility.doubts.map { ["This run may not be reproducible: \($0)."] } ?? []
-    return doubts + reproducibility.remarks.map { "Virtual time: \($0)." }
+    return doubts + reproducibility.notes
   }
 
   private func writeRun() -> (RunFiles, Recording) {

@@ -130,7 +130,9 @@ extension SimulateCommand {
     if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
     if let doubt = outcome.doubt { pass(.undecided, doubt, outcome.plan.command) }
     guard let symptom = outcome.symptom else { return false }
-    pass(.failing, "\(symptom)", outcome.plan.command)
+    // A program may have crashed because of what it was refused.
+    let notes = outcome.failure == nil ? [] : outcome.reproducibility?.remarks ?? []
+    pass(.failing, (["\(symptom)"] + notes).joined(separator: "; "), outcome.plan.command)
     return true
   }
 }
