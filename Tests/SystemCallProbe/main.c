@@ -13,8 +13,10 @@ int main(int count, char **arguments) {
       {"machine", probe_machine},     {"servers", probe_servers},   {"clients", probe_clients},
       {"streams", probe_streams},     {"closing", probe_closing},   {"options", probe_options},
       {"datagrams", probe_datagrams}, {"hosts", probe_hosts},
+      {"batches", probe_batches},     {"local", probe_local},
   };
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();
+  if (count == 2 && strcmp(arguments[1], "flood") == 0) flood_output();
   if (count == 3 && strcmp(arguments[1], "campaign") == 0) run_campaign(strtoull(arguments[2], NULL, 10));
   if (count == 3 && strcmp(arguments[1], "alone") == 0) {
     enter_own_network();

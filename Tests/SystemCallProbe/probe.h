@@ -45,6 +45,8 @@ void probe_timers(void);
 void probe_signals(void);
 void probe_children(void);
 void probe_machine(void);
+void probe_local(void);
+void probe_batches(void);
 void probe_servers(void);
 void probe_clients(void);
 void probe_streams(void);
@@ -60,6 +62,9 @@ void enter_own_network(void);
 /// Prints random numbers as C++'s std::random_device draws them: from the processor, if that says that it has some. They
 /// are others in each real run.
 void draw_numbers(void);
+
+/// Writes more than a pipe holds to standard output, in one call, and ends.
+void flood_output(void);
 
 /// Runs a program of several threads that a seed has made. See campaign.c.
 void run_campaign(uint64_t seed);

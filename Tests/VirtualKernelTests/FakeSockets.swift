@@ -66,6 +66,10 @@ extension FakeMachine {
     return true
   }
 
+  func hasDatagramSocket(_ name: Int) -> Bool {
+    sockets.names[name].map { !sockets.closed.contains($0) } ?? false
+  }
+
   func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess, isAsked: Bool) {
     sockets.links[link] = .init(isConfirmed: !isAsked)
   }

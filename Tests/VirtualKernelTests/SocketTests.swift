@@ -227,10 +227,7 @@ struct SocketTests {
     two.hosts[1].set(Int32(16), at: 0x6000)
     two.hosts[1].machine.descriptors[5]?.found = PollRequest.readable
     let call = Call(.recvfrom, [5, 0x7000, 4, 0, 0x6100, 0x6000])
-    #expect(
-      two.hosts[1].kernel.decide(call, by: two.hosts[1].main)
-        == .makeAs(Call(.recvfrom, [5, 0x7000, 4, 0, 0, 0])))
-    two.hosts[1].kernel.returned(call, 4, by: two.hosts[1].main)
+    #expect(two.hosts[1].kernel.decide(call, by: two.hosts[1].main) == .complete(4))
     var bytes = [UInt8](repeating: 0, count: 16)
     _ = bytes.withUnsafeMutableBytes { two.hosts[1].machine.read(two.hosts[1].process, at: 0x6100, into: $0) }
     #expect(SocketAddress(bytes)?.description == "10.0.0.1:32768")

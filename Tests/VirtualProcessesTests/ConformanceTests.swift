@@ -44,6 +44,15 @@ extension ProgramTests {
       try compare([probe], natively: ["alone", probe], .fair)
     }
 
+    @Test func datagramsInBatchesAndGroupsAreThoseOfTheRealKernel() throws {
+      try compare(["batches"], natively: ["alone", "batches"], .fair)
+    }
+
+    @Test(arguments: [RunQueue.Order.fair, .random, .priorities])
+    func aCallThatWaitsForAnotherThreadDoesSoInVirtualTime(_ order: RunQueue.Order) throws {
+      try compare(["local"], order)
+    }
+
     /// The number of random programs that are compared. A long campaign has some hundred: one takes 0.2 s.
     static let campaignLength = ProcessInfo.processInfo.environment["EDDY_CAMPAIGN"].flatMap(Int.init) ?? 10
 

@@ -59,12 +59,9 @@ extension ProgramTests {
       #expect(run.host.reproducibility?.isCertain == false)
     }
 
-    @Test func timePassesForAProgramThatWaitsInTheKernel() throws {
-      let pipe = FileManager.default.temporaryDirectory.appendingPathComponent("pipe-\(UUID().uuidString)")
-        .path
-      defer { try? FileManager.default.removeItem(atPath: pipe) }
-      // Nobody opens the other end.
-      let run = shell("mkfifo \(pipe) && read line < \(pipe)", until: .seconds(5))
+    @Test(.enabled(if: hasPython)) func timePassesForAProgramThatWaitsInTheKernel() {
+      // preadv2 is not modelled, and nobody writes.
+      let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
       #expect(run.failure == nil)
       let probes = run.host.reproducibility?.reasons.map(\.count) ?? []
       #expect(probes.count == 1 && (1...40).contains(probes[0]))

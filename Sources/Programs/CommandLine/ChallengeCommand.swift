@@ -79,6 +79,7 @@ struct ChallengeCommand: ParsableCommand {
   func run() throws {
     let console = Console()
     guard !chosen.isEmpty else { return try showTable(on: console) }
+    if simulate { try ProgramSimulator.checkMachine(alternative: "Without --simulate, this command") }
     let rows = try chosen.map { challenge in
       let row = try take(challenge, console)
       console.report("\n\(ChallengeVerdict(row: row) { command(for: $0) }.text)\n")

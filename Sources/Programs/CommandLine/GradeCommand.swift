@@ -87,6 +87,7 @@ struct GradeCommand: ParsableCommand {
   func run() throws {
     let console = Console()
     let plan = try readPlan()
+    if !realTime { try ProgramSimulator.checkMachine(alternative: "With --real-time, this command") }
     try checkOutput()
     let paths = submissions.isEmpty ? [""] : submissions
     let runs = zip(names, paths).flatMap { name, path in

@@ -91,6 +91,7 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     try checkNodes()
+    if flags.programs.bin != nil { try ProgramSimulator.checkMachine() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }
@@ -194,7 +195,7 @@ struct SimulateCommand: ParsableCommand {
   ) -> ExitCode {
     let complaint = "This run has no files: \(error)"
     if let failure = outcome.failure {
-      console.print("\(failure)")
+      console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
       console.print(complaint)
       return .notCarriedOut
     }

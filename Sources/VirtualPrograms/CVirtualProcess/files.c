@@ -16,6 +16,14 @@
 /// The working directory of a node's programs. Some of them look at what is there, so it must not change from run to run.
 static const char WORKING_DIRECTORY[] = "/tmp/eddy-node";
 
+bool eddy_write_file(const char *path, const char *text) {
+  int file = open(path, O_WRONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool is_written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
+  close(file);
+  return is_written;
+}
+
 /// Shows the programs `text` as the content of the file `path`. `place` is the new file, on a temporary file system.
 static void replace_file(const char *path, const char *place, const char *text) {
   int file = open(place, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);

@@ -2,6 +2,7 @@
 #include "CEventLoop.h"
 #include "CVirtualProcess.h"
 #include "eddy_result.h"
+#include "tracing.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -19,8 +20,7 @@
 
 // MARK: Activity of a thread
 
-/// Reads a file of /proc as a string.
-static int32_t read_text(const char *path, char *text, size_t capacity) {
+int32_t eddy_read_text(const char *path, char *text, size_t capacity) {
   int file = open(path, O_RDONLY | O_CLOEXEC);
   if (file < 0) return -errno;
   int64_t count = eddy_read(file, text, capacity - 1);
@@ -32,13 +32,13 @@ static int32_t read_text(const char *path, char *text, size_t capacity) {
 int32_t eddy_thread_activity_of(int32_t process, int32_t thread, eddy_thread_activity *activity) {
   char path[64], text[512];
   snprintf(path, sizeof path, "/proc/%d/task/%d/stat", process, thread);
-  int32_t result = read_text(path, text, sizeof text);
+  int32_t result = eddy_read_text(path, text, sizeof text);
   if (result < 0) return result;
   // The name before the state may have parentheses itself.
   const char *end = strrchr(text, ')');
   *activity = (eddy_thread_activity){.state = end != NULL && end[1] == ' ' ? end[2] : '?', .call = -1};
   snprintf(path, sizeof path, "/proc/%d/task/%d/syscall", process, thread);
-  if (read_text(path, text, sizeof text) == 0 && text[0] >= '0' && text[0] <= '9') activity->call = atoi(text);
+  if (eddy_read_text(path, text, sizeof text) == 0 && text[0] >= '0' && text[0] <= '9') activity->call = atoi(text);
   return 0;
 }
 
@@ -59,7 +59,7 @@ static const char *field(const char *text, const char *name) {
 int32_t eddy_inner_id(int32_t thread) {
   char path[64], text[4096];
   snprintf(path, sizeof path, "/proc/%d/status", thread);
-  int32_t result = read_text(path, text, sizeof text);
+  int32_t result = eddy_read_text(path, text, sizeof text);
   if (result < 0) return result;
   const char *ids = field(text, "\nNSpid:");
   if (ids == NULL) return thread;
@@ -81,7 +81,7 @@ static uint64_t signals_in(const char *text, const char *name) {
 int32_t eddy_signal_sets_of(int32_t process, int32_t thread, eddy_signal_sets *sets) {
   char path[64], text[4096];
   snprintf(path, sizeof path, "/proc/%d/task/%d/status", process, thread);
-  int32_t result = read_text(path, text, sizeof text);
+  int32_t result = eddy_read_text(path, text, sizeof text);
   if (result < 0) return result;
   *sets = (eddy_signal_sets){
       .pending = signals_in(text, "\nSigPnd:") | signals_in(text, "\nShdPnd:"),
@@ -191,7 +191,13 @@ int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_fil
       .is_nonblocking = eddy_descriptor_is_nonblocking(descriptor) == 1,
       .socket = is_socket ? (int64_t)status.st_ino : -ENOTSOCK,
   };
-  if (is_socket && !file->is_nonblocking) file->timeout = timeout_of(descriptor, is_write);
+  if (S_ISFIFO(status.st_mode)) file->channel = EDDY_CHANNEL_PIPE;
+  if (!is_socket || file->is_nonblocking) return 0;
+  file->timeout = timeout_of(descriptor, is_write);
+  int type = 0;
+  socklen_t length = sizeof type;
+  (void)getsockopt(descriptor, SOL_SOCKET, SO_TYPE, &type, &length);
+  file->channel = type == SOCK_STREAM ? EDDY_CHANNEL_BYTES : EDDY_CHANNEL_PACKETS;
   return 0;
 }
 
@@ -203,7 +209,7 @@ int64_t eddy_descriptor_advance(int32_t descriptor, int64_t count) {
 static int32_t read_description(int32_t descriptor, char *text, size_t capacity) {
   char path[64];
   snprintf(path, sizeof path, "/proc/self/fdinfo/%d", descriptor);
-  return read_text(path, text, capacity);
+  return eddy_read_text(path, text, capacity);
 }
 
 int32_t eddy_descriptor_process(int32_t descriptor) {

@@ -14,6 +14,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -43,10 +44,10 @@ const char *eddy_trace_failed_step(void) {
 /// The largest number of traced calls: jumps of a filter are a byte long.
 enum { MAXIMUM_CALLS = 200 };
 
-/// Installs a filter that stops at the given calls, and at ioctl for the addresses of interfaces, and lets all others run.
-/// 32-bit calls, which have other numbers, fail.
+/// Installs a filter that stops at the given calls, at ioctl for the addresses of interfaces, and at fcntl and flock that
+/// wait for a lock. It lets all others run. 32-bit calls, which have other numbers, fail.
 static int install_filter(const eddy_traced_command *command) {
-  struct sock_filter filter[MAXIMUM_CALLS + 16];
+  struct sock_filter filter[MAXIMUM_CALLS + 32];
   // The last instructions are: run, look at the first argument, is it a standard stream, stop.
   int count = command->call_count + command->file_call_count;
   if (count > MAXIMUM_CALLS) return errno = E2BIG, -1;
@@ -59,6 +60,15 @@ static int install_filter(const eddy_traced_command *command) {
   filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
   filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, SIOCGIFADDR, 0, 2);
   filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, SIOCGIFNETMASK, 1, 0);
+  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
+  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fcntl, 0, 3);
+  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
+  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_SETLKW, 4, 0);
+  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_OFD_SETLKW, 3, 4);
+  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_flock, 0, 4);
+  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
+  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, LOCK_NB | LOCK_UN, 1, 0);
   filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
   filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
   for (int i = 0; i < count; i++) {
@@ -100,7 +110,8 @@ static step execute(const eddy_traced_command *command) {
   if (eddy_close_others_on_exec() < 0) return STEP_EXEC;
   if (eddy_enter_working_directory() < 0) return STEP_EXEC;
   limit_stack();
-  if (personality(ADDR_NO_RANDOMIZE) < 0) return STEP_PTRACE;
+  // Containers forbid it: see `eddy_trace_fixes_addresses`.
+  (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;
   if (install_filter(command) < 0) return STEP_SECCOMP;
   execve(command->path, (char *const *)command->arguments, (char *const *)command->environment);
@@ -126,6 +137,13 @@ static int32_t run_to_exec(pid_t pid, int32_t reports) {
   return -report.error;
 }
 
+/// Kills a program that is stopped at its exec.
+static void discard(pid_t pid) {
+  kill(pid, SIGKILL);
+  int64_t ended;
+  EDDY_UNINTERRUPTED(ended, waitpid(pid, NULL, __WALL));
+}
+
 /// Checks access to the memory and descriptors of the program, which is stopped at its exec. Kills it if there
 /// is none.
 static int32_t check_access(pid_t pid) {
@@ -139,13 +157,31 @@ static int32_t check_access(pid_t pid) {
   if (result >= 0) result = eddy_memory_write(pid, registers.rsp, &word, sizeof word);
   if (descriptor >= 0 && result >= 0) return 0;
   failed_step = descriptor < 0 ? STEP_DESCRIPTORS : STEP_MEMORY;
-  kill(pid, SIGKILL);
-  int64_t ended;
-  EDDY_UNINTERRUPTED(ended, waitpid(pid, NULL, __WALL));
+  discard(pid);
   return descriptor < 0 ? descriptor : (int32_t)result;
 }
 
 bool eddy_trace_is_supported(void) { return EDDY_VIRTUAL_TIME; }
+
+bool eddy_trace_fixes_addresses(void) {
+  int before = personality(ADDR_NO_RANDOMIZE);
+  if (before >= 0) personality((unsigned long)before);
+  return before >= 0;
+}
+
+int32_t eddy_trace_try(void) {
+  char *const arguments[] = {"eddy", NULL};
+  const int32_t no_call = 0;
+  int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+  // It is killed before its first instruction.
+  eddy_traced_command command = {
+      .path = "/proc/self/exe", .arguments = arguments, .environment = arguments + 1, .standard_input = null,
+      .standard_output = null, .standard_error = null, .calls = &no_call, .file_calls = &no_call};
+  int32_t pid = eddy_trace_spawn(&command);
+  if (null >= 0) eddy_close(null);
+  if (pid > 0) discard(pid);
+  return pid < 0 ? pid : 0;
+}
 
 int32_t eddy_trace_spawn(const eddy_traced_command *command) {
   if (!eddy_trace_is_supported()) return -ENOSYS;

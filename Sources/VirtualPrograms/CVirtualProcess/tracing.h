@@ -41,6 +41,9 @@ bool eddy_world_is_permitted(void);
 /// Forgets this process's own namespace. To be called after this process has moved to another one.
 void eddy_world_forget_own(void);
 
+/// Reads a file of /proc as a string.
+int32_t eddy_read_text(const char *path, char *text, size_t capacity);
+
 /// Writes a whole file that exists. Returns whether that was possible.
 bool eddy_write_file(const char *path, const char *text);
 

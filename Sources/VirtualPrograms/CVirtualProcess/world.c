@@ -9,9 +9,9 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -131,14 +131,6 @@ void eddy_world_join(void) {
   if (entered_files >= 0) (void)setns(entered_files, CLONE_NEWNS);
 }
 
-bool eddy_write_file(const char *path, const char *text) {
-  int file = open(path, O_WRONLY | O_CLOEXEC);
-  if (file < 0) return false;
-  bool is_written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
-  close(file);
-  return is_written;
-}
-
 void eddy_world_forget_own(void) {
   if (own_namespace >= 0) close(own_namespace);
   own_namespace = -1;
@@ -240,6 +232,11 @@ int32_t eddy_world_enter(const eddy_world *world) {
   entered_host = world != NULL ? world->host : -1;
   entered_files = world != NULL ? world->files : -1;
   return (int32_t)eddy_result_of(setns(world == NULL ? own_namespace : world->name_space, CLONE_NEWPID));
+}
+
+bool eddy_world_has_network(const eddy_world *world) {
+  struct stat own, other;
+  return fstat(world->network, &other) == 0 && stat("/proc/thread-self/ns/net", &own) == 0 && own.st_ino != other.st_ino;
 }
 
 void eddy_world_end(eddy_world *world) {

@@ -177,6 +177,12 @@ extension Kernel {
     // WNOWAIT leaves the child to be waited for again.
     let leaves: UInt64 = 0x0100_0000
     if options & leaves == 0 { thread.process.children.removeAll { $0 === ended } }
-    return .make
+    return call.arguments[isWait4 ? 3 : 4] == 0 ? .make : .observe
+  }
+
+  /// The real kernel has told what a child has used, which differs from run to run: the 18 words become zeros.
+  func hideUsage(of call: Call, _ process: VirtualProcess) {
+    let address = call.arguments[call.number == .wait4 ? 3 : 4]
+    _ = [Int](repeating: 0, count: 18).withUnsafeBytes { machine.write(process, at: address, $0) }
   }
 }

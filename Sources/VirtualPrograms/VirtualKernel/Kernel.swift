@@ -30,6 +30,8 @@ public final class Kernel {
     case observe
     /// The real kernel makes this call instead. ``Kernel/returned(_:_:by:)`` gets the program's call and the result.
     case makeAs(Call)
+    /// The real kernel makes this call instead, and ends it where it would wait. ``Kernel/attempted(_:by:)`` gets the result.
+    case attempt(Call)
     /// The thread waits.
     case hold
     /// The call ends the thread, or its process.
@@ -66,6 +68,14 @@ public final class Kernel {
   public var signalled: () -> Void = {}
   /// Called when a program asks for something that is refused, or that makes a run hard to repeat.
   public var remark: (String) -> Void = { _ in }
+  /// Called when a run depends on more than its seed.
+  public var doubt: (String) -> Void = { _ in }
+  /// Whether the real network of the programs is one of their own, from which nothing leaves.
+  public var hasOwnNetwork = true
+  /// The addresses outside of the cluster that programs have tried.
+  var outsiders: [SocketAddress] = []
+  /// The threads whose attempts have failed, in the order of their first ones. Some wait no more.
+  var contenders: [VirtualThread] = []
 
   public internal(set) var now = Instant.zero
   var events = TimerQueue<Event>()
@@ -112,23 +122,33 @@ public final class Kernel {
     if sockets.isBusy, call.number.looksAtSockets { carryData() }
     let before = thread.fruitlessCalls
     let decision = dispatch(call, thread)
+    // The real kernel makes a call that does not wait without a look, and that counts as fruitless.
+    thread.hasFoundReady =
+      call.number.waitsForDescriptor && thread.fruitlessCalls == before && before < Self.fruitlessLimit
     // Only calls in a row count.
     if thread.fruitlessCalls == before, decision != .hold || thread.hold?.cause != .descriptors {
       thread.fruitlessCalls = 0
     }
-    if decision != .hold { release(thread) }
+    switch decision {
+    case .hold, .attempt: break
+    default: release(thread)
+    }
     return decision
   }
 
-  private func dispatch(_ call: Call, _ thread: VirtualThread) -> Decision {
+  func dispatch(_ call: Call, _ thread: VirtualThread) -> Decision {
     switch call.number {
     case .read, .readv: read(call, thread)
-    case .write, .writev, .sendto, .sendmsg, .sendmmsg: write(call, thread)
-    case .socket, .bind, .listen, .connect, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt,
+    case .write, .writev, .sendto, .sendmsg, .sendmmsg: writeLocally(call, thread) ?? write(call, thread)
+    case .socket: makeRawSocket(call) ?? socketCall(call, thread)
+    case .bind, .listen, .connect, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt,
       .ioctl:
       socketCall(call, thread)
-    case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg: receive(call, thread)
-    case .splice, .tee, .sendfile: move(call, thread)
+    case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg:
+      receiveLocally(call, thread) ?? receive(call, thread)
+    case .splice, .tee, .sendfile: moveWithRoom(call, thread)
+    case .flock, .fcntl, .semop, .semtimedop, .msgsnd, .msgrcv, .mq_timedsend, .mq_timedreceive, .vmsplice:
+      contend(call, thread)
     case .poll, .ppoll: poll(call, thread)
     case .select, .pselect6: select(call, thread)
     case .epoll_wait, .epoll_pwait, .epoll_pwait2: waitForEvents(call, thread)
@@ -163,13 +183,14 @@ public final class Kernel {
     switch call.number {
     case .timerfd_create: created(Int32(result), call, thread.process)
     case .signalfd, .signalfd4: thread.process.hasSignalDescriptors = true
+    case .wait4, .waitid: hideUsage(of: call, thread.process)
     case .statfs, .fstatfs: inventDisk(call, thread.process)
     case .getdents, .getdents64: sortEntries(of: call, count: result, thread)
     case .socket, .accept, .accept4: madeSocket(call, Int32(result), by: thread)
     case .read where thread.readsStatistics:
       thread.readsStatistics = false
       hideStatistics(call, count: result, thread)
-    case .read, .recvfrom, .recvmsg: tellSender(of: call, to: thread)
+    case .recvfrom, .recvmsg: tellSender(of: call, to: thread)
     default: break
     }
   }
@@ -247,11 +268,12 @@ extension Kernel {
   private func endWait(of thread: VirtualThread) {
     guard let hold = thread.hold else { return }
     thread.hold?.isOver = true
+    thread.hold?.hasTimedOut = true
     thread.hold?.timer = nil
     switch hold.cause {
     case .futex: resume(thread, .complete(-ErrorNumber.timedOut.rawValue))
     case .fruitless(let result): resume(thread, .complete(result))
-    case .sleep, .descriptors, .connection, .child, .signal: resume(thread, .decide)
+    case .sleep, .descriptors, .connection, .child, .signal, .others: resume(thread, .decide)
     }
   }
 

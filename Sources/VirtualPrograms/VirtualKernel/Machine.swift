@@ -78,7 +78,17 @@ public struct OpenFile: Equatable, Sendable {
     case sockets(SocketList)
   }
 
+  /// What a stream carries.
+  public enum Channel: Equatable, Sendable {
+    case pipe
+    /// A socket of bytes, or of packets.
+    case bytes, packets
+    /// An event counter, a terminal, or a socket that does not wait.
+    case other
+  }
+
   public var kind: Kind
+  public var channel = Channel.other
   public var isNonBlocking: Bool
   /// Timeout of a read or write of a socket, in nanoseconds (SO_RCVTIMEO, SO_SNDTIMEO); nil for none.
   public var timeout: Int?

@@ -38,6 +38,18 @@ public enum SystemCall: Int32, CaseIterable, Sendable {
   /// It stops only for questions about the addresses of interfaces.
   case ioctl = 16
 
+  // Waiting for locks, semaphores, message queues and room in a pipe.
+  /// These two stop only if they wait for a lock.
+  case flock = 73
+  case fcntl = 72
+  case semop = 65
+  case semtimedop = 220
+  case msgsnd = 69
+  case msgrcv = 70
+  case mq_timedsend = 242
+  case mq_timedreceive = 243
+  case vmsplice = 278
+
   // Waiting for descriptors.
   case poll = 7
   case select = 23
@@ -159,13 +171,24 @@ extension SystemCall {
     }
   }
 
-  /// Calls that write into a descriptor. They may wait if it is a socket.
+  /// Whether it waits until a descriptor is ready, and takes what another thread may take too.
+  var waitsForDescriptor: Bool {
+    switch self {
+    case .read, .readv, .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg, .sendfile, .splice, .tee, .write,
+      .writev,
+      .sendto, .sendmsg, .epoll_wait, .epoll_pwait, .epoll_pwait2:
+      true
+    default: false
+    }
+  }
+
+  /// Calls that write into a descriptor. They may wait if it is a socket or a pipe.
   public static let output: [SystemCall] = [.write, .writev]
 
   /// The calls that always stop. Output into the standard streams needs no decision. Where the order of threads is drawn it
   /// stops nevertheless: programs give up locks around it, so that is where a race between threads shows.
   public static func stopping(_ order: RunQueue.Order) -> [SystemCall] {
-    allCases.filter { $0 != .ioctl && (order != .fair || !output.contains($0)) }
+    allCases.filter { ![.ioctl, .flock, .fcntl].contains($0) && (order != .fair || !output.contains($0)) }
   }
 }
 
@@ -174,6 +197,7 @@ enum ErrorNumber: Int, Error {
   case notPermitted = 1
   case interrupted = 4
   case tryAgain = 11
+  case accessDenied = 13
   case badAddress = 14
   case noDevice = 19
   case invalid = 22
@@ -189,6 +213,7 @@ enum ErrorNumber: Int, Error {
   case addressNotAvailable = 99
   case networkUnreachable = 101
   case reset = 104
+  case noBuffer = 105
   case isConnected = 106
   case notConnected = 107
   case timedOut = 110

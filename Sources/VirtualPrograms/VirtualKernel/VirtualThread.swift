@@ -23,6 +23,8 @@ public final class VirtualThread {
   public internal(set) var hold: Hold?
   /// The number of calls in a row that returned without having found anything.
   var fruitlessCalls = 0
+  /// Whether the last decision may rest on a look at a descriptor.
+  var hasFoundReady = false
   /// The number of times in a row that it was found waiting in the real kernel.
   public var kernelWaits = 0
   /// The place for the sender's address that its present call asks for.
@@ -49,6 +51,8 @@ public struct Hold {
     case descriptors
     /// The answer of another host to connect(2).
     case connection
+    /// Something that other threads do, and that only another attempt shows.
+    case others
     /// The end of a child process.
     case child
     /// A signal, unless it is in the set.
@@ -68,6 +72,15 @@ public struct Hold {
   var signalMask: UInt64?
   /// The number of bytes moved so far by a call that goes on until all are moved.
   var movedCount = 0
+  /// The number of bytes or messages that attempts move before the call returns.
+  var wantedCount = 0
+  /// The reading of the clock at which the timeout of recvmmsg(2) ends.
+  var batchEnd: Int?
+  /// Whether an attempt has failed, and whether no thread of the node has run since the last one.
+  var isContending = false
+  var isUnprompted = false
+  /// Whether any deadline of the call has come. A last attempt follows.
+  var hasTimedOut = false
   /// The deadline in the queue of events.
   var timer: TimerID?
   /// Whether the deadline has come.

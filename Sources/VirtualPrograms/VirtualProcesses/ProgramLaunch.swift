@@ -33,6 +33,36 @@ public struct ProgramLaunch: Sendable {
 }
 
 extension ProgramLaunch {
+  /// A system call that virtual time needs, and that this machine forbids or lacks.
+  package struct Obstacle: Error, CustomStringConvertible {
+    private let call: String
+    private let isMissing: Bool
+    /// The way to run in real time instead.
+    package var alternative = "'eddy test'"
+
+    /// Nil if a start has not failed, or because of its program.
+    init?(ofStart result: Int32) {
+      call = String(cString: eddy_trace_failed_step())
+      // ENOSYS
+      isMissing = result == -38
+      guard result < 0, call != "exec" else { return nil }
+    }
+
+    package var description: String {
+      let cause =
+        isMissing ? "which this kernel lacks or hides; Linux has it since 5.6" : "which is forbidden here"
+      return """
+        virtual time needs \(call), \(cause). In a container, allow it (docker run --cap-add SYS_PTRACE \
+        --security-opt seccomp=unconfined). \(alternative) runs the same program in real time and works without
+        """
+    }
+  }
+
+  /// Tries whether a program can be started in virtual time. Returns what prevents it; nil if nothing does.
+  package static func findObstacle() -> Obstacle? { Obstacle(ofStart: eddy_trace_try()) }
+}
+
+extension ProgramLaunch {
   /// The variables that programs find their files and settings by. Others, such as those of a terminal, differ from
   /// one shell to the next, and a run would differ with them.
   private static let kept: Set<String> = [

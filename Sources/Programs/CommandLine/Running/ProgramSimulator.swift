@@ -14,6 +14,15 @@ struct ProgramSimulator {
   let environment: [String]
   let flags: ProgramFlags
 
+  /// Refuses to begin where no program can run in virtual time: each run would fail, and its program get the blame.
+  ///
+  /// - Parameter alternative: The way to run in real time instead, if it is not `eddy test`.
+  static func checkMachine(alternative: String? = nil) throws {
+    guard var obstacle = ProgramLaunch.findObstacle() else { return }
+    obstacle.alternative = alternative ?? obstacle.alternative
+    throw obstacle
+  }
+
   /// Carries out a plan; twice, and compares, if the flags say so. Returns nil if there is no workload of its name.
   ///
   /// - Parameter console: The console for the progress of a slow run; nil for none.

@@ -76,6 +76,9 @@ int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *
 /// Puts programs that are started from now on into the namespaces of `world`; null for those of this process.
 int32_t eddy_world_enter(const eddy_world *_Nullable world);
 
+/// Whether the world's network is another than this process's.
+bool eddy_world_has_network(const eddy_world *world);
+
 /// Kills everything in the namespace, and unmaps its clocks.
 void eddy_world_end(eddy_world *world);
 
@@ -127,6 +130,12 @@ typedef struct {
 /// stamp counter raise SIGSEGV. Returns its process id. The kernel kills it when this process ends. EPERM if ptrace
 /// is forbidden here, EACCES or EINVAL if a seccomp filter is.
 int32_t eddy_trace_spawn(const eddy_traced_command *command);
+
+/// Starts a program as `eddy_trace_spawn` does, and kills it. Returns 0 if that was possible.
+int32_t eddy_trace_try(void);
+
+/// Whether addresses can be kept from being randomized. Programs start all the same if not.
+bool eddy_trace_fixes_addresses(void);
 
 /// Whether this processor is one that programs can be traced on: x86-64.
 bool eddy_trace_is_supported(void);
@@ -344,9 +353,13 @@ typedef enum : int32_t {
   EDDY_KIND_UNIX,
 } eddy_descriptor_kind;
 
+/// A pipe, or the type of a socket that waits.
+typedef enum : int32_t { EDDY_CHANNEL_OTHER, EDDY_CHANNEL_PIPE, EDDY_CHANNEL_BYTES, EDDY_CHANNEL_PACKETS } eddy_channel;
+
 /// The open file behind a descriptor.
 typedef struct {
   eddy_descriptor_kind kind;
+  eddy_channel channel;
   bool is_nonblocking;
   /// The inode of a socket, as `eddy_socket_id` returns it.
   int64_t socket;

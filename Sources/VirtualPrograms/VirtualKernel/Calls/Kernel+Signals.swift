@@ -72,7 +72,9 @@ extension Kernel {
         continue
       }
       let blocked = hold.signalMask ?? sets.blocked
-      if sets.hasDefaultAction(blocked: blocked) { return resume(thread, .make) }
+      if sets.hasDefaultAction(blocked: blocked) {
+        return resume(thread, hold.movedCount > 0 ? .complete(hold.movedCount) : .make)
+      }
       guard let signal = sets.caughtSignal(blocked: blocked | taken) else { continue }
       taken |= 1 << UInt64(signal - 1)
       // The real kernel exchanges the masks, and runs the handler.
@@ -110,20 +112,44 @@ extension Kernel {
   private func interrupt(_ thread: VirtualThread, _ hold: Hold, by signal: Int) {
     let restarts = thread.process.restartingSignals >> UInt64(signal - 1) & 1 != 0
     if hold.movedCount > 0 { return resume(thread, .complete(hold.movedCount)) }
+    if case .fruitless(let result) = hold.cause { return resume(thread, .complete(result)) }
     switch hold.call.number {
     case .nanosleep, .clock_nanosleep:
       storeRest(of: hold, thread)
       resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
     case .read, .readv, .write, .writev, .accept, .accept4, .recvfrom, .recvmsg, .sendto, .sendmsg, .connect,
       .wait4,
-      .waitid, .splice, .tee, .sendfile, .futex:
-      let canRestart = restarts && hold.deadline == nil
+      .waitid, .splice, .tee, .sendfile, .futex, .sendmmsg, .recvmmsg, .flock, .fcntl, .vmsplice,
+      .mq_timedsend,
+      .mq_timedreceive:
+      let canRestart = restarts && (hold.deadline == nil || hold.cause == .others && hold.wallReading != nil)
       resume(thread, canRestart ? .restart : .complete(-ErrorNumber.interrupted.rawValue))
-    case .poll, .ppoll, .select, .pselect6, .epoll_wait, .epoll_pwait, .epoll_pwait2, .recvmmsg:
-      if case .fruitless(let result) = hold.cause { return resume(thread, .complete(result)) }
+    case .poll, .ppoll, .select, .pselect6, .epoll_wait, .epoll_pwait, .epoll_pwait2, .semop, .semtimedop,
+      .msgsnd, .msgrcv:
       storeTimeoutLeft(thread)
       resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
     default: resume(thread, .restart)
+    }
+  }
+
+  /// Ends the held calls that do not survive when their process is stopped and continued, as signal(7) lists them. A call
+  /// that has moved some of its bytes returns their number.
+  public func interruptByStop(_ process: VirtualProcess) {
+    for thread in process.threads where !thread.isQueued {
+      guard let hold = thread.hold else { continue }
+      if case .fruitless = hold.cause { continue }
+      let fails =
+        switch hold.call.number {
+        case .epoll_wait, .epoll_pwait, .epoll_pwait2, .rt_sigtimedwait, .semop, .semtimedop: true
+        // Those of a socket with a timeout.
+        case .connect, .sendmmsg: hold.deadline != nil
+        default: hold.call.number.waitsForDescriptor && hold.deadline != nil
+        }
+      if hold.movedCount > 0 {
+        resume(thread, .complete(hold.movedCount))
+      } else if fails {
+        resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
+      }
     }
   }
 }

@@ -3,7 +3,10 @@
 extension Kernel {
   func socketCall(_ call: Call, _ thread: VirtualThread) -> Decision {
     if call.number == .socket { return makeSocket(call) }
-    guard let socket = socket(of: call, thread) else { return .make }
+    guard let socket = socket(of: call, thread) else {
+      return call.number == .connect ? connectLocally(call, thread) : .make
+    }
+    if !socket.isStream, let decision = datagramCall(socket, call, thread) { return decision }
     return switch call.number {
     case .bind: bind(socket, call, thread)
     case .listen: listen(socket, call, thread)
@@ -124,7 +127,9 @@ extension Kernel {
     }
     let isMapped = socket.isV6 && address.host.v4 != nil
     guard socket.local == nil, !isMapped || !socket.isSet(.onlyV6) else { return failure(.invalid) }
-    guard sockets.node(at: address.host) == sockets.node else { return failure(.addressNotAvailable) }
+    guard sockets.node(at: address.host) == sockets.node || !socket.isStream && address.host.isShared else {
+      return failure(.addressNotAvailable)
+    }
     if address.port == 0 { address.port = sockets.takePort() }
     guard bind(socket, to: address, thread) else { return failure(.addressInUse) }
     socket.isBoundByProgram = true

@@ -113,6 +113,7 @@ extension Kernel {
       set(&process.alarm, .alarm(process), at: deadline, interval: 0, process)
       return .complete(before)
     }
+    guard (0...2).contains(call.int(0)) else { return failure(.invalid) }
     let isReal = call.int(0) == Self.realTimer
     let old = call.number == .setitimer ? call.arguments[2] : call.arguments[1]
     if old != 0 {
@@ -192,6 +193,8 @@ extension Kernel {
       default: return failure(.invalid)
       }
     }
+    // No processor time passes.
+    if ClockID(call.int(0)) == .processor { signal = nil }
     guard machine.store(id, at: call.arguments[2], of: process) else { return failure(.badAddress) }
     process.nextTimer += 1
     process.timers[id] = PosixTimer(signal: signal, isWallClock: ClockID(call.int(0)) == .wall)

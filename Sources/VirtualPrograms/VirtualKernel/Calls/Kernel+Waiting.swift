@@ -50,8 +50,8 @@ extension Kernel {
 
   /// Reads from an internet socket.
   private func read(_ socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision {
+    guard socket.isStream else { return receiveDatagrams(from: socket, file, call, thread) }
     let descriptor = call.int(0)
-    dropNotice(of: socket, descriptor, thread.process)
     // Data that a stream got before an error is read first. A stream at its end reads the end again.
     if socket.error != nil,
       !socket.isStream || machine.unreadCount(of: descriptor, of: thread.process) == 0,

@@ -24,7 +24,7 @@ extension Kernel {
       return failure(.refused)
     }
     guard let node = sockets.node(at: address.host) else {
-      remark("\(address) is outside of the cluster and was refused: nothing leaves a run")
+      remarkOnOutside(address)
       return failure(.networkUnreachable)
     }
     bindFreely(socket, at: sockets.source(toward: address.host))

@@ -1,12 +1,6 @@
-// UDP: a datagram becomes a message to another node, or arrives at once on the same host.
+import EddyTiming
 
-/// The place in a program's memory for the address of the other end.
-struct SenderPlace {
-  var address: UInt64
-  var room: Int
-  /// Memory address at which the address's length is written.
-  var length: UInt64
-}
+// UDP: a datagram becomes a message to another node, or arrives at once on the same host.
 
 extension Kernel {
   /// connect(2) of a UDP socket: sets the address that it sends to by default, and the only one that it receives from.
@@ -16,154 +10,261 @@ extension Kernel {
       if !socket.isBoundByProgram { socket.local?.host = socket.anyHost }
       return .complete(0)
     }
-    // A socket of IPv6 may name an address of IPv4.
-    guard let bytes = bytes(Int(min(128, UInt32(bitPattern: call.int(2)))), at: call.arguments[1], thread)
-    else {
-      return failure(.badAddress)
+    return result { () throws(ErrorNumber) in
+      let address = try destination(at: call.arguments[1], length: call.int(2), of: socket, thread)
+      bindFreely(socket, at: source(toward: address.host, of: socket))
+      (socket.remote, socket.state) = (address, .connected)
+      return 0
     }
-    guard var address = SocketAddress(bytes) else { return failure(.invalid) }
-    guard socket.isV6 || address.host.v4 != nil else { return failure(.familyNotSupported) }
-    guard sockets.node(at: address.host) != nil else { return failure(.networkUnreachable) }
-    address.host = address.host.target
-    bindFreely(socket, at: sockets.source(toward: address.host))
-    (socket.remote, socket.state) = (address, .connected)
-    return .complete(0)
   }
 
-  private static let longestDatagram = 65_507
+  /// The decision on a call that returns a number or fails.
+  func result(of body: () throws(ErrorNumber) -> Int) -> Decision {
+    do { return .complete(try body()) } catch { return failure(error) }
+  }
+
+  /// Reads an address that a socket may send to.
+  private func destination(
+    at place: UInt64, length: Int32, of socket: Socket, _ thread: VirtualThread
+  ) throws(ErrorNumber) -> SocketAddress {
+    guard let bytes = bytes(Int(min(128, UInt32(bitPattern: length))), at: place, thread) else {
+      throw .badAddress
+    }
+    guard var address = SocketAddress(bytes) else { throw .invalid }
+    // A socket of IPv6 may name an address of IPv4.
+    guard socket.isV6 || address.host.v4 != nil else { throw .familyNotSupported }
+    address.host = address.host.target
+    if address.host.isBroadcast, !socket.isSet(DatagramOption.broadcast) { throw .accessDenied }
+    guard address.host.isShared || sockets.node(at: address.host) != nil else {
+      remarkOnOutside(address)
+      throw .networkUnreachable
+    }
+    return address
+  }
+
+  /// The address that a socket sends from if it has none of its own.
+  private func source(toward host: InternetAddress, of socket: Socket) -> InternetAddress {
+    guard host.isShared else { return sockets.source(toward: host) }
+    // The interface of multicast is an address of IPv4, or a number.
+    let interface = socket.options[DatagramOption.family(of: host).multicastInterface]
+    let isLoopback = host.isLoopback || host.isMulticast && interface?.first == (host.v4 == nil ? 1 : 127)
+    return isLoopback ? (host.v4 == nil ? .loopbackOfV6 : .loopback) : sockets.source(toward: host)
+  }
+}
+
+// MARK: - Sending
+
+extension Kernel {
+  /// The most datagrams that one is cut into.
+  private static let mostSegments = 128
 
   func sendDatagram(from socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
-    if let error = takeError(of: socket, call, thread) { return failure(error) }
     if call.number == .sendmmsg { return sendDatagrams(from: socket, call, thread) }
-    let address: SocketAddress
-    switch destination(of: socket, call, thread) {
-    case .success(let found): address = found
-    case .failure(let error): return failure(error)
+    return result { () throws(ErrorNumber) in
+      guard call.transferFlags & TransferFlags.urgent == 0 else { throw .notSupported }
+      var datagram =
+        if let corked = socket.datagrams.corked.take() { corked } else {
+          try addressedDatagram(of: socket, call, thread)
+        }
+      let regions = self.regions(of: call, thread)
+      let count = regions.reduce(0) { $0 + $1.count }
+      guard datagram.bytes.count + count <= (datagram.to.host.v4 == nil ? 65_527 : 65_507) else {
+        throw .messageTooLong
+      }
+      if let error = takeError(of: socket, call, thread) { throw error }
+      guard !socket.datagrams.isMute else { throw .brokenPipe }
+      for region in regions {
+        guard let part = bytes(region.count, at: region.address, thread) else { throw .badAddress }
+        datagram.bytes += part
+      }
+      let more: UInt64 = 0x8000
+      if call.transferFlags & more != 0 || socket.isSet(DatagramOption.cork) {
+        socket.datagrams.corked = datagram
+      } else if !send(datagram, from: socket) {
+        throw .invalid
+      }
+      return count
     }
-    guard address.port != 0 else { return failure(.invalid) }
-    guard let node = sockets.node(at: address.host) else { return failure(.networkUnreachable) }
-    let regions = regions(of: call, thread)
-    guard regions.reduce(0, { $0 + $1.count }) <= Self.longestDatagram else {
-      return failure(.messageTooLong)
-    }
-    var data: [UInt8] = []
-    for region in regions {
-      guard let part = bytes(region.count, at: region.address, thread) else { return failure(.badAddress) }
-      data += part
-    }
-    if socket.local == nil { bindFreely(socket, at: socket.anyHost) }
-    guard var local = socket.local else { return failure(.addressInUse) }
-    if local.host.isAny { local.host = sockets.source(toward: address.host) }
-    transmit(Segment(from: local, to: address, content: .datagram(data)), to: node)
-    return .complete(data.count)
   }
 
   /// sendmmsg(2): several, each a struct msghdr of 56 bytes with the number of bytes sent.
   private func sendDatagrams(from socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
-    let count = UInt64(min(1024, UInt32(bitPattern: call.int(2))))
-    for index in 0..<count {
-      let header = call.arguments[1] + 64 * index
-      let one = Call(.sendmsg, [call.arguments[0], header, call.arguments[3], 0, 0, 0])
+    for index in 0..<call.messageCount {
+      let one = call.message(index)
       let decision = sendDatagram(from: socket, one, thread)
       guard case .complete(let length) = decision, length >= 0 else {
-        return index == 0 ? decision : .complete(Int(index))
+        return index == 0 ? decision : .complete(index)
       }
-      machine.store(UInt32(length), at: header + 56, of: thread.process)
+      machine.store(UInt32(length), at: one.arguments[1] &+ 56, of: thread.process)
     }
-    return .complete(Int(count))
+    return .complete(call.messageCount)
   }
 
-  /// The destination of a call that sends: the address that it names, or that of connect(2).
-  private func destination(
+  /// A datagram without data, as the socket, the call's address and its control messages describe it.
+  private func addressedDatagram(
     of socket: Socket, _ call: Call, _ thread: VirtualThread
-  ) -> Result<SocketAddress, ErrorNumber> {
-    var place = (address: UInt64(0), count: UInt64(0))
-    if call.number == .sendto { place = (call.arguments[4], call.arguments[5]) }
-    if call.number == .sendmsg, let header = machine.words(2, at: call.arguments[1], of: thread.process) {
-      place = (header[0], header[1] & 0xFFFF_FFFF)
+  ) throws(ErrorNumber) -> OutgoingDatagram {
+    let header = call.number == .sendmsg ? try messageHeader(of: call, thread) : nil
+    let name =
+      call.number == .sendto ? (call.arguments[4], call.int(5)) : (header?.name ?? 0, header?.nameLength ?? 0)
+    let isNamed = name.0 != 0 && name.1 != 0
+    let named = isNamed ? try destination(at: name.0, length: name.1, of: socket, thread) : nil
+    guard let address = named ?? socket.remote else { throw .noDestination }
+    guard address.port != 0 else { throw .invalid }
+    if socket.local == nil { bindFreely(socket, at: socket.anyHost) }
+    guard var local = socket.local else { throw .tryAgain }
+    if local.host.isAny || local.host.isShared { local.host = source(toward: address.host, of: socket) }
+    var datagram = OutgoingDatagram(
+      from: local, to: address, marks: socket.marks(toward: address.host),
+      segmentLength: socket.number(DatagramOption.segmentLength))
+    if let header, header.controlLength > 0 {
+      guard header.controlLength <= 1 << 17 else { throw .noBuffer }
+      guard let control = bytes(Int(header.controlLength), at: header.control, thread) else {
+        throw .badAddress
+      }
+      guard let messages = ControlMessage.all(in: control) else { throw .invalid }
+      for message in messages { try apply(message, to: &datagram) }
     }
-    guard place.address != 0, place.count > 0 else {
-      return socket.remote.map { .success($0) } ?? .failure(.noDestination)
+    // From loopback no way leads to another host.
+    if datagram.from.host.isLoopback, let node = sockets.node(at: address.host), node != sockets.node {
+      throw .invalid
     }
-    guard let bytes = bytes(Int(min(place.count, 128)), at: place.address, thread) else {
-      return .failure(.badAddress)
-    }
-    guard var address = SocketAddress(bytes) else { return .failure(.invalid) }
-    guard socket.isV6 || address.host.v4 != nil else { return .failure(.familyNotSupported) }
-    address.host = address.host.target
-    return .success(address)
+    return datagram
   }
 
-  /// Gives a datagram to the socket that it is for, if there is one with room.
+  /// Sends a datagram, whole or in segments. Returns false, and sends nothing, if these would be too many.
+  func send(_ datagram: OutgoingDatagram, from socket: Socket) -> Bool {
+    let count = datagram.bytes.count
+    let length = datagram.segmentLength > 0 ? datagram.segmentLength : max(1, count)
+    guard count <= length * Self.mostSegments else { return false }
+    let nodes = self.nodes(reachedBy: datagram, from: socket)
+    for start in stride(from: 0, to: max(1, count), by: length) {
+      let part = Array(datagram.bytes[start..<min(count, start + length)])
+      let segment = Segment(
+        from: datagram.from, to: datagram.to, content: .datagram(part), marks: datagram.marks)
+      for node in nodes { transmit(segment, to: node) }
+    }
+    return true
+  }
+
+  private func nodes(reachedBy datagram: OutgoingDatagram, from socket: Socket) -> [Int] {
+    let host = datagram.to.host
+    guard host.isShared else { return sockets.node(at: host).map { [$0] } ?? [] }
+    if datagram.from.host.isLoopback || host.isLoopback { return [sockets.node] }
+    remarkOnOutside(datagram.to)
+    let staysHere = host.isMulticast && datagram.marks.hopLimit == 0
+    let comesBack = !host.isMulticast || socket.number(DatagramOption.family(of: host).multicastLoop) != 0
+    return sockets.hosts.names.indices.filter { $0 == sockets.node ? comesBack : !staysHere }
+  }
+}
+
+extension Socket {
+  /// The marks of its packets, unless a call gives others.
+  fileprivate func marks(toward host: InternetAddress) -> PacketMarks {
+    let family = DatagramOption.family(of: host)
+    let hopLimit = number(host.isMulticast ? family.multicastHopLimit : family.hopLimit)
+    // −1 stands for the usual value.
+    return PacketMarks(
+      hopLimit: UInt8(exactly: hopLimit) ?? (host.isMulticast ? 1 : 64),
+      trafficClass: UInt8(exactly: number(family.trafficClass)) ?? 0)
+  }
+}
+
+// MARK: - Arrival
+
+extension Kernel {
+  /// Gives a datagram to the sockets that it is for. One that has no room drops it.
   func deliver(_ bytes: [UInt8], _ segment: Segment, from node: Int) {
-    let receiver = sockets.receivers(at: segment.to, isStream: false).first {
-      $0.remote == nil || $0.remote == segment.from
+    let host = segment.to.host
+    let receivers = sockets.receivers(at: segment.to, isStream: false).filter {
+      !$0.datagrams.isClosed && ($0.remote == nil || $0.remote == segment.from)
     }
-    guard let receiver, let hasRoom = machine.deliver(bytes, to: receiver.number) else {
-      return refuse(segment, of: node)
+    guard host.isShared else {
+      let isTaken = Self.inOrderOfClaim(receivers, segment).contains { add(bytes, segment, to: $0) }
+      return isTaken ? () : refuse(segment, of: node)
     }
-    if hasRoom { receiver.senders.append(segment.from) }
+    if host.isMulticast {
+      // If one socket of a host has joined a group, all at the port get its packets.
+      while let member = sockets.members.first(where: { $0.datagrams.groups.contains(host) }) {
+        if machine.hasDatagramSocket(member.number) { break }
+        sockets.members.removeAll { $0 === member }
+      }
+      guard sockets.members.contains(where: { $0.datagrams.groups.contains(host) }) else { return }
+    }
+    for receiver in receivers { _ = add(bytes, segment, to: receiver) }
+  }
+
+  /// Sockets that share a port, as Linux prefers them: a connected one, then one that names the address, then the latest.
+  /// With SO_REUSEPORT the sender's address chooses among equals.
+  private static func inOrderOfClaim(_ receivers: [Socket], _ segment: Segment) -> [Socket] {
+    guard receivers.count > 1 else { return receivers }
+    func claim(_ socket: Socket) -> Int {
+      (socket.remote == nil ? 0 : 2) + (socket.local == segment.to ? 1 : 0)
+    }
+    let hash = (segment.from.host.low &* 65_537 &+ UInt64(segment.from.port)) &* 0x9E37_79B9_7F4A_7C15 >> 32
+    return (0...3).reversed().flatMap { rank in
+      let equals = receivers.filter { claim($0) == rank }.sorted { $0.number > $1.number }
+      let first = equals.first?.isSet(.reusePort) == true ? Int(hash % UInt64(equals.count)) : 0
+      return Array(equals[first...] + equals[..<first])
+    }
+  }
+
+  /// Adds a datagram to a socket's buffer, if that has room. Returns whether the socket is open.
+  private func add(_ bytes: [UInt8], _ segment: Segment, to socket: Socket) -> Bool {
+    let datagram = Datagram(
+      bytes: bytes, from: segment.from, to: segment.to, marks: segment.marks,
+      time: clock.monotonic.local(now).nanoseconds + clock.wall, dropCount: socket.datagrams.dropCount)
+    if socket.datagrams.add(datagram) {
+      showDatagrams(of: socket)
+    } else if !machine.hasDatagramSocket(socket.number) {
+      socket.datagrams = DatagramState.closed
+    }
+    return !socket.datagrams.isClosed
   }
 
   /// Reports to a connected sender that the other host has no socket for its datagram.
   func refuseDatagrams(of segment: Segment) {
-    guard
-      let sender = sockets.receivers(at: segment.to, isStream: false).first(where: {
-        $0.remote == segment.from
-      })
-    else { return }
-    sender.error = .refused
-    if sender.senders.contains(where: { $0 == nil }) { return }
-    if machine.deliver([], to: sender.number) == true { sender.senders.append(nil) }
+    for sender in sockets.receivers(at: segment.to, isStream: false) where sender.remote == segment.from {
+      sender.error = .refused
+      showDatagrams(of: sender)
+    }
   }
 
-  /// Removes the empty datagram that only signals an error.
+  /// Gives the real socket the datagrams that it lacks, as far as it has room.
+  func showDatagrams(of socket: Socket) {
+    while socket.datagrams.shownCount < socket.readableCount, !socket.datagrams.isClosed {
+      let bytes = socket.datagrams.unread.dropFirst(socket.datagrams.shownCount).first?.bytes ?? []
+      switch machine.deliver(bytes, to: socket.number) {
+      case true?: socket.datagrams.shownCount += 1
+      case false?: return
+      case nil: socket.datagrams = DatagramState.closed
+      }
+    }
+  }
+
+  /// Removes the empty datagram that only signals an error, once the program has taken the error.
   func dropNotice(of socket: Socket, _ descriptor: Int32, _ process: VirtualProcess) {
-    guard case .some(nil) = socket.senders.first else { return }
-    socket.senders.removeFirst()
+    while socket.datagrams.shownCount > socket.readableCount { dropCopy(of: socket, descriptor, process) }
+  }
+
+  /// Removes the first datagram of the real socket.
+  func dropCopy(of socket: Socket, _ descriptor: Int32, _ process: VirtualProcess) {
+    guard socket.datagrams.shownCount > 0 else { return }
+    socket.datagrams.shownCount -= 1
     _ = machine.read(descriptor, of: process, to: 0, count: 0)
   }
+}
 
-  // MARK: Reading
+extension Socket {
+  /// The number of datagrams that the real socket should have. An empty one wakes those who wait if there is an error, or if
+  /// reading has been shut down.
+  fileprivate var readableCount: Int { datagrams.unread.count + (error != nil || datagrams.isDeaf ? 1 : 0) }
+}
 
-  /// The decision on a call that reads: the real kernel makes it, without the sender's address.
-  func takeData(from socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
-    switch call.number {
-    case .recvfrom where !socket.isStream || call.arguments[4] != 0:
-      let room = machine.load(Int32.self, at: call.arguments[5], of: thread.process) ?? 0
-      thread.senderPlace = SenderPlace(address: call.arguments[4], room: Int(room), length: call.arguments[5])
-      var plain = call
-      (plain.arguments[4], plain.arguments[5]) = (0, 0)
-      return .makeAs(plain)
-    case .recvmsg where !socket.isStream:
-      // struct msghdr begins with the address and its length.
-      if let header = machine.words(2, at: call.arguments[1], of: thread.process) {
-        thread.senderPlace = SenderPlace(
-          address: header[0], room: Int(header[1] & 0xFFFF_FFFF), length: call.arguments[1] + 8)
-      }
-      return .observe
-    case .read where !socket.isStream: return .observe
-    default: return .make
-    }
-  }
-
-  /// Stores the sender's address after a read, if the program has asked for it.
-  func tellSender(of call: Call, to thread: VirtualThread) {
-    let place = thread.senderPlace.take()
-    guard let socket = socket(of: call, thread) else { return }
-    // A stream names no sender: the address has length 0.
-    if socket.isStream, let place { machine.store(Int32(0), at: place.length, of: thread.process) }
-    guard !socket.isStream, let sender = socket.senders.first else { return }
-    if call.transferFlags & TransferFlags.peek == 0 { socket.senders.removeFirst() }
-    if let sender, let place, place.address != 0 { store(sender, isV6: socket.isV6, at: place, thread) }
-  }
-
-  /// Writes an address, as far as there is room, and its whole length.
-  func store(_ address: SocketAddress, isV6: Bool, at place: SenderPlace, _ thread: VirtualThread) {
-    let bytes = address.bytes(isV6: isV6)
-    _ = bytes.prefix(max(0, place.room)).withUnsafeBytes {
-      machine.write(thread.process, at: place.address, $0)
-    }
-    machine.store(Int32(bytes.count), at: place.length, of: thread.process)
+extension DatagramState {
+  fileprivate static var closed: DatagramState {
+    var state = DatagramState()
+    state.isClosed = true
+    return state
   }
 }

@@ -25,6 +25,8 @@ struct Segment: Equatable {
   /// Its place among those of its connection and direction.
   var number = 0
   var content: Content
+  /// Those of a datagram.
+  var marks = PacketMarks()
 }
 
 // MARK: - As a message
@@ -76,6 +78,10 @@ extension Segment {
           case .window(let count): body.field("count", count)
           default: break
           }
+          if marks != PacketMarks() {
+            body.field("ttl", Int(marks.hopLimit))
+            body.field("tos", Int(marks.trafficClass))
+          }
           if let packet { body.field("packet", packet.base64) }
         }
       }
@@ -109,6 +115,11 @@ extension Segment {
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)
+    if kind == .datagram, let hopLimit = try? message.integer("ttl"),
+      let trafficClass = try? message.integer("tos")
+    {
+      marks = PacketMarks(hopLimit: UInt8(clamping: hopLimit), trafficClass: UInt8(clamping: trafficClass))
+    }
   }
 
   /// The bytes as text, if people can read them.

@@ -30,9 +30,7 @@ final class Socket {
   var isSpent = false
   /// The thread whose connect(2) waits for an answer.
   var caller: VirtualThread?
-  /// The senders of the datagrams that the program has not read; nil for an empty one that only says that there is an
-  /// ``error``, to those who wait for the socket.
-  var senders: [SocketAddress?] = []
+  var datagrams = DatagramState()
   /// Options set by setsockopt(2) that the real kernel does not know.
   var options: [SocketOption: [UInt8]] = [:]
   /// Its last known descriptor, and the process that had it.

@@ -31,6 +31,9 @@ public protocol SocketMachine: AnyObject {
   /// Gives a datagram to a program's socket. Returns whether that has room; nil if it is closed.
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool?
 
+  /// Whether a program still has the socket of UDP with this name.
+  func hasDatagramSocket(_ name: Int) -> Bool
+
   // MARK: Links
 
   /// Connects a program's socket to this process.

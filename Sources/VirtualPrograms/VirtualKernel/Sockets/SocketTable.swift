@@ -14,6 +14,8 @@ struct SocketTable {
   private var linkCount = 0
   /// The addresses of connections that ended here first, and until when they are taken.
   private var endings: [(address: SocketAddress, until: Instant)] = []
+  /// Sockets that have joined multicast groups. Some may be closed.
+  var members: [Socket] = []
   /// Segments between programs of this host.
   var ownSegments = ArraySlice<Segment>()
   /// The first port of those that the host chooses itself.

@@ -46,6 +46,12 @@ final class NodeStreams {
     return streams
   }
 
+  /// Whether a descriptor is open on a pipe or a socket that is not the node's output or log.
+  func isOtherChannel(_ descriptor: Int32) -> Bool {
+    let id = eddy_channel_id(descriptor)
+    return id >= 0 && id != eddy_channel_id(output.number) && id != eddy_channel_id(errors.number)
+  }
+
   /// The number of bytes that the program's pipe has no room for.
   var unwrittenCount: Int { unwritten.count }
 

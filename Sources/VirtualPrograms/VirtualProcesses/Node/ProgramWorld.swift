@@ -29,6 +29,9 @@ final class ProgramWorld {
     if result < 0 { return nil }
   }
 
+  /// Whether its network is another than the machine's.
+  var hasOwnNetwork: Bool { eddy_world_has_network(&world) }
+
   /// A Unix socket in the node's network.
   func makeSocket(isStream: Bool) -> Int32 { eddy_socket_make(&world, isStream) }
 

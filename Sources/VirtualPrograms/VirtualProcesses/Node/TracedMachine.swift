@@ -219,5 +219,12 @@ extension OpenFile {
       default: .file
       }
     self.init(kind, isNonBlocking: file.is_nonblocking, timeout: file.timeout == 0 ? nil : Int(file.timeout))
+    channel =
+      switch file.channel {
+      case EDDY_CHANNEL_PIPE: .pipe
+      case EDDY_CHANNEL_BYTES: .bytes
+      case EDDY_CHANNEL_PACKETS: .packets
+      default: .other
+      }
   }
 }

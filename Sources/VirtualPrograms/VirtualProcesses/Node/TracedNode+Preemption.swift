@@ -46,6 +46,7 @@ extension TracedNode {
         // The first thread of a process that a signal has ended: it is reported after the others.
         reapOthers(than: thread)
       case UInt8(ascii: "S"):
+        if eddy_thread_opens_pipe(thread.process.id, thread.id) { return leaveOpening(thread) }
         ticks += 1
         if ticks > Self.waitingTicks || thread.kernelWaits > 0 {
           return interrupt(thread, call: activity.call)
@@ -87,7 +88,7 @@ extension TracedNode {
   }
 
   /// Stops a thread. Returns another stop that came first, nil if it is stopped.
-  private func stop(_ thread: VirtualThread) -> Tracer.Stop? {
+  func stop(_ thread: VirtualThread) -> Tracer.Stop? {
     _ = eddy_trace_interrupt(thread.id)
     while true {
       switch Tracer.wait(for: thread.id) {
@@ -110,6 +111,7 @@ extension TracedNode {
   /// Stops a thread that waits in the kernel. It tries again a moment later.
   private func interrupt(_ thread: VirtualThread, call: Int32) -> Tracer.Stop? {
     if let other = stop(thread) { return other }
+    if takeOverWrite(of: thread) { return nil }
     // A full pipe depends on what was written and read, not on real time.
     if !Self.writes.contains(call) {
       report(NodeEvent(.uncertain, "system call \(call) of thread \(thread.id) waited in the kernel"))

@@ -21,12 +21,15 @@ extension TracedNode {
   func runTurn(of thread: VirtualThread) {
     execution.lastThread = thread
     execution.fileReads = 0
+    execution.waits.freeWrites = 0
     kernel.synchronizeClock(of: thread.process)
     var quantum: Int?
     var stopsAlone = 0
     var step = resume(thread)
     while step == .runs, !hasFailed {
+      execution.waits.hasRun = true
       guard let stop = waitForStop(of: thread) else { break }
+      if passes(stop, of: thread) { continue }
       guard !queue.isEmpty else {
         stopsAlone += 1
         if stopsAlone % RunQueue.stops == 0 { endTurn() }
@@ -73,6 +76,7 @@ extension TracedNode {
     }
     recheck(besides: hasInput || kernel.hasMovedData ? nil : execution.lastThread)
     kernel.hasMovedData = false
+    retryLocalWaits()
   }
 
   /// Continues a thread by its `resumption`.
@@ -84,17 +88,21 @@ extension TracedNode {
       _ = eddy_trace_restart_call(thread.id)
       return run(thread)
     case .decide:
-      guard let hold = thread.hold else { return run(thread) }
-      return carryOut(kernel.decide(hold.call, by: thread), thread, mayRest: false)
+      let isPostponed = thread.hold == nil
+      guard let call = thread.hold?.call ?? Tracer.call(of: thread.id) else { return run(thread) }
+      let step = carryOut(kernel.decide(call, by: thread), thread, mayRest: false)
+      // A signal may have come while the thread was not held.
+      if isPostponed, thread.hold != nil { execution.hasSignalled = true }
+      return step
     }
   }
 
-  private func run(_ thread: VirtualThread, signal: Int32 = 0) -> Step {
+  func run(_ thread: VirtualThread, signal: Int32 = 0) -> Step {
     _ = eddy_trace_continue(thread.id, signal)
     return .runs
   }
 
-  private func skipCall(_ thread: VirtualThread, _ result: Int) -> Step {
+  func skipCall(_ thread: VirtualThread, _ result: Int) -> Step {
     _ = eddy_trace_skip_call(thread.id, Int64(result))
     return run(thread)
   }
@@ -106,7 +114,7 @@ extension TracedNode {
     return .rests
   }
 
-  private func carryOut(_ decision: Kernel.Decision, _ thread: VirtualThread, mayRest: Bool) -> Step {
+  func carryOut(_ decision: Kernel.Decision, _ thread: VirtualThread, mayRest: Bool) -> Step {
     switch decision {
     case .complete(let result): return mayRest ? rest(thread, .complete(result)) : skipCall(thread, result)
     case .yield(let result):
@@ -120,6 +128,7 @@ extension TracedNode {
       return mayRest && !isFree ? rest(thread, .make) : run(thread)
     case .observe: return observe(thread)
     case .makeAs(let call): return observe(thread, as: call)
+    case .attempt(let call): return attempt(call, thread)
     case .hold: return .rests
     case .end: return end(thread)
     }
@@ -145,10 +154,23 @@ extension TracedNode {
     if call.number == .getdents64 || call.number == .getdents { execution.fileReads += 1 }
     return run(thread)
   }
+
+  /// Hides from a program that the processor has random numbers: it then takes those of the kernel.
+  ///
+  /// The C library has asked for the processor's features before it makes its first traced call. It asks often, and
+  /// draws no random numbers by what it learns.
+  private func hideRandomInstructions(from thread: VirtualThread) {
+    if thread.process.hasClockPage, eddy_trace_refuse_cpuid(thread.id) == 0 { return }
+    if eddy_program_asks_processor(thread.process.id) {
+      report(
+        NodeEvent(
+          .uncertain, "std::random_device may ask the processor, which cannot be prevented on this machine"))
+    }
+  }
 }
 
 extension TracedNode {
-  private func handle(_ stop: Tracer.Stop, of thread: VirtualThread, mayRest: Bool) -> Step {
+  func handle(_ stop: Tracer.Stop, of thread: VirtualThread, mayRest: Bool) -> Step {
     switch stop {
     case .call:
       guard let call = Tracer.call(of: thread.id) else { return run(thread) }
@@ -156,7 +178,9 @@ extension TracedNode {
       if let pause = execution.strain.countStop(at: now) {
         return park(thread, .restart, for: pause)
       }
-      return carryOut(kernel.decide(call, by: thread), thread, mayRest: mayRest)
+      let decision = kernel.decide(call, by: thread)
+      if mayRest, kernel.postpone(decision, of: thread) { return rest(thread, .decide) }
+      return carryOut(decision, thread, mayRest: mayRest)
     case .newThread(let id) where kernel.isStartingThread(thread): return addThread(id, thread)
     case .newThread(let id): return addProcess(id, thread, isVFork: false)
     case .newProcess(let id, let isVFork): return addProcess(id, thread, isVFork: isVFork)
@@ -187,6 +211,7 @@ extension TracedNode {
     let child = kernel.addChild(id: id, innerID: eddy_inner_id(id), startedBy: thread, isVFork: isVFork)
     child.synchronized = thread.process.synchronized
     execution.processes.append(child)
+    if execution.waits.redirected.contains(thread.process.id) { execution.waits.redirected.insert(id) }
     threads[id] = child.threads[0]
     enqueue(child.threads[0])
     let zombies = execution.processes.reduce(0) { $0 + kernel.forgetChildren(of: $1) }
@@ -214,6 +239,7 @@ extension TracedNode {
     let first = kernel.execute(process, by: thread)
     threads[first.id] = first
     prepare(process)
+    traceRedirectedOutput(of: process)
     process.synchronized = nil
     kernel.synchronizeClock(of: process)
     if let parent = vforkParents.removeValue(forKey: process.id) { enqueue(parent) }
@@ -288,6 +314,7 @@ extension TracedNode {
   /// Handles the end of a process, which is forgotten already.
   private func processEnded(_ process: VirtualProcess, _ exit: ChildProcess.Exit?) -> Step {
     execution.processes.removeAll { $0 === process }
+    execution.waits.redirected.remove(process.id)
     if execution.process === process {
       drain()
       fail(exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation))

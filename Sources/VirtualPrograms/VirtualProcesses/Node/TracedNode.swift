@@ -29,6 +29,7 @@ final class TracedNode {
     var hasSignalled = false
     /// Delays of its threads that never wait.
     var strain = Strain()
+    var waits = LocalWaits()
   }
 
   enum Event {
@@ -37,6 +38,8 @@ final class TracedNode {
     case unpark(VirtualThread, incarnation: Int)
     /// The wall clock jumps.
     case jump
+    /// Threads try again what something outside of the node may have made possible.
+    case retry(incarnation: Int)
   }
 
   /// The node's number in the cluster.
@@ -105,6 +108,8 @@ final class TracedNode {
     kernel.enqueue = { [unowned self] in enqueue($0) }
     kernel.signalled = { [unowned self] in execution.hasSignalled = true }
     kernel.remark = { report(NodeEvent(.refused, $0)) }
+    kernel.doubt = { report(NodeEvent(.uncertain, $0)) }
+    kernel.hasOwnNetwork = world?.hasOwnNetwork ?? false
     kernel.sendLine = { report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
     // No two machines start a program at the same nanosecond, with which many programs seed their random numbers.
@@ -113,6 +118,10 @@ final class TracedNode {
     if world == nil {
       report(
         NodeEvent(.uncertain, "process ids are the machine's, as no namespace for them may be made here"))
+    }
+    if !eddy_trace_fixes_addresses() {
+      report(
+        NodeEvent(.uncertain, "addresses in memory are random, as the call personality is forbidden here"))
     }
   }
 
@@ -130,7 +139,8 @@ final class TracedNode {
       switch due.element {
       case .line(let line, incarnation): receive(line)
       case .unpark(let thread, incarnation) where threads[thread.id] === thread: enqueue(thread)
-      case .line, .unpark: break
+      case .retry(incarnation): retryUnprompted()
+      case .line, .unpark, .retry: break
       case .jump: jump()
       }
     }
@@ -139,7 +149,7 @@ final class TracedNode {
         thread.isQueued = false
         runTurn(of: thread)
       } else if execution.turns == 0 {
-        guard wakeOverdueThreads() else { return }
+        guard wakeOpeners() || wakeOverdueThreads() else { return }
       } else {
         settle()
       }
@@ -260,6 +270,7 @@ extension TracedNode {
     case .order(.pause):
       isPaused = true
       parked += queue.removeAll()
+      for process in execution.processes { kernel.interruptByStop(process) }
     case .order(.resume): resume()
     case .line: deliver(command.bytes)
     case .segment:
@@ -318,19 +329,6 @@ extension TracedNode {
     process.clock = page
     if let path = try? FileSystem.targetOfLink("/proc/\(process.id)/exe") {
       report(NodeEvent(.executed, path))
-    }
-  }
-
-  /// Hides from a program that the processor has random numbers: it then takes those of the kernel.
-  ///
-  /// The C library has asked for the processor's features before it makes its first traced call. It asks often, and
-  /// draws no random numbers by what it learns.
-  func hideRandomInstructions(from thread: VirtualThread) {
-    if thread.process.hasClockPage, eddy_trace_refuse_cpuid(thread.id) == 0 { return }
-    if eddy_program_asks_processor(thread.process.id) {
-      report(
-        NodeEvent(
-          .uncertain, "std::random_device may ask the processor, which cannot be prevented on this machine"))
     }
   }
 

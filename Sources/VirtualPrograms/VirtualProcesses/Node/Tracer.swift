@@ -90,6 +90,12 @@ enum Tracer {
     _ = eddy_trace_replace_call(thread, &raw)
   }
 
+  /// Takes a thread that has stopped after a replaced call back to the stop before its own. Returns whether it is there.
+  static func repeatCall(of thread: Int32, _ call: Call) -> Bool {
+    var raw = eddy_call(call)
+    return eddy_trace_repeat_call(thread, &raw) == 0
+  }
+
   /// Restores the arguments of a thread's own call after a replaced one.
   static func finishCall(of thread: Int32, _ call: Call) {
     var raw = eddy_call(call)
@@ -109,16 +115,12 @@ extension eddy_call {
 
 /// The reason why a program cannot be traced.
 enum StartError: Error, CustomStringConvertible {
-  case notPermitted(String)
+  case notPermitted(ProgramLaunch.Obstacle)
   case notExecuted(path: String, Errno)
 
   var description: String {
     switch self {
-    case .notPermitted(let what):
-      """
-      virtual time needs \(what), which is forbidden here. In a container, allow it (docker run --cap-add SYS_PTRACE \
-      --security-opt seccomp=unconfined). 'eddy test' runs the same program in real time and works without
-      """
+    case .notPermitted(let obstacle): "\(obstacle)"
     case .notExecuted(let path, let error): error.explanation(ofStarting: path)
     }
   }
@@ -151,8 +153,7 @@ extension Tracer {
       }
     }
     guard result < 0 else { return result }
-    let step = String(cString: eddy_trace_failed_step())
-    if step != "exec" { throw .notPermitted(step) }
+    if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }
     throw .notExecuted(path: command[0], Errno(code: -result))
   }
 }

@@ -135,7 +135,24 @@ final class LinkEnds {
 
   /// Returns whether the program's socket has room; nil if it is closed.
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? {
+    let hasRoom = send(datagram, to: name)
+    guard hasRoom == false, sender >= 0 else { return hasRoom }
+    // Datagrams count against their sender's buffer until they are read, whichever socket they are for.
+    close(sender)
+    sender = -1
+    return send(datagram, to: name)
+  }
+
+  func hasDatagramSocket(_ name: Int) -> Bool {
+    let descriptor = world.makeSocket(isStream: false)
+    guard descriptor >= 0 else { return true }
+    defer { close(descriptor) }
+    return eddy_socket_connect(descriptor, text(of: name)) >= 0
+  }
+
+  private func send(_ datagram: [UInt8], to name: Int) -> Bool? {
     if sender < 0 { sender = world.makeSocket(isStream: false) }
+    guard sender >= 0 else { return false }
     let result = datagram.withUnsafeBytes {
       eddy_socket_send_to(sender, text(of: name), $0.baseAddress, $0.count)
     }

@@ -53,6 +53,7 @@ extension TracedMachine {
   }
 
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? { links.deliver(datagram, to: name) }
+  func hasDatagramSocket(_ name: Int) -> Bool { links.hasDatagramSocket(name) }
 
   // MARK: Links
 

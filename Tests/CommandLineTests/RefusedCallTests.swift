@@ -1,0 +1,52 @@
+import Foundation
+import Testing
+
+/// System calls that a container refuses to Eddy, and that Eddy refuses to a program.
+@Suite final class RefusedCallTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let simulate = ["simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1"]
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  /// Runs `eddy` without personality, mount, unshare and setns, and without further calls.
+  private func inContainer(forbidding calls: String = "", _ arguments: [String]) throws -> (
+    code: Int32, text: String
+  ) {
+    try output(
+      of: Files.node("forbid"),
+      ["135,165,272,308" + calls, Files.executable("eddy")] + arguments + ["--bin", Files.node("echo")],
+      in: directory)
+  }
+
+  @Test func aForbiddenCallIsNamedBeforeTheFirstRun() throws {
+    try Data(#"{"challenges": [{"challenge": "1", "points": 1}]}"#.utf8).write(
+      to: directory.appending(path: "plan.json"))
+    for (arguments, way) in [
+      (simulate, "'eddy test'"), (simulate + ["--seeds", "1..3"], "'eddy test'"),
+      (["challenge", "--all", "--simulate"], "Without --simulate"),
+      (["grade", "plan.json"], "With --real-time"),
+    ] {
+      let (code, text) = try inContainer(forbidding: ",438", arguments)
+      #expect(code == 255 && text.split(separator: "\n").count == 1, "\(text)")
+      #expect(
+        text.contains("needs pidfd_getfd") && text.contains("--cap-add SYS_PTRACE") && text.contains(way))
+    }
+    #expect(try FileManager.default.contentsOfDirectory(atPath: directory.path) == ["plan.json"])
+  }
+
+  @Test func aProgramRunsWithRandomAddressesWhereNoOthersArePermitted() throws {
+    let (code, text) = try inContainer(simulate + ["--seed", "1"])
+    #expect(code == 0 && text.contains("addresses in memory are random"), "\(text)")
+  }
+
+  @Test(arguments: [["--seed", "1"], ["--seeds", "1..1"]])
+  func aCrashIsShownWithTheCallThatWasRefused(_ seeds: [String]) throws {
+    let program = [
+      "--bin", "python3", "--", "-c", "import ctypes; assert ctypes.CDLL(None).syscall(206, 1, 0) == 0",
+    ]
+    let (_, text) = try output(of: Files.executable("eddy"), simulate + seeds + program, in: directory)
+    #expect(text.contains("(io_setup) was asked for and refused"), "\(text)")
+  }
+}
