@@ -95,6 +95,7 @@ static void probe_posix(void) {
 }
 
 void probe_timers(void) {
+  SHOW("a timer that does not exist", setitimer(7, &(struct itimerval){0}, NULL));
   struct sigaction action = {.sa_sigaction = ring, .sa_flags = SA_SIGINFO};
   sigaction(SIGALRM, &action, NULL);
   sigaction(SIGRTMIN + 2, &action, NULL);

@@ -38,7 +38,7 @@ public enum SystemCall: Int32, CaseIterable, Sendable {
   /// It stops only for questions about the addresses of interfaces.
   case ioctl = 16
 
-  // Waiting for locks, semaphores, message queues and room in a pipe.
+  // Waiting for locks, semaphores and message queues.
   /// These two stop only if they wait for a lock.
   case flock = 73
   case fcntl = 72
@@ -48,7 +48,6 @@ public enum SystemCall: Int32, CaseIterable, Sendable {
   case msgrcv = 70
   case mq_timedsend = 242
   case mq_timedreceive = 243
-  case vmsplice = 278
 
   // Waiting for descriptors.
   case poll = 7
@@ -195,6 +194,7 @@ extension SystemCall {
 /// The error numbers that the model returns, as on Linux.
 enum ErrorNumber: Int, Error {
   case notPermitted = 1
+  case noEntry = 2
   case interrupted = 4
   case tryAgain = 11
   case accessDenied = 13
@@ -212,6 +212,7 @@ enum ErrorNumber: Int, Error {
   case addressInUse = 98
   case addressNotAvailable = 99
   case networkUnreachable = 101
+  case aborted = 103
   case reset = 104
   case noBuffer = 105
   case isConnected = 106

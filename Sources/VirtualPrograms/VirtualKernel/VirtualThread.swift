@@ -27,8 +27,6 @@ public final class VirtualThread {
   var hasFoundReady = false
   /// The number of times in a row that it was found waiting in the real kernel.
   public var kernelWaits = 0
-  /// The place for the sender's address that its present call asks for.
-  var senderPlace: SenderPlace?
   /// Whether its present call reads statistics of a process in /proc.
   var readsStatistics = false
   /// The last calls, for a report.

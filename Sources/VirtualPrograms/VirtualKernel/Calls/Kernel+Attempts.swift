@@ -116,11 +116,10 @@ extension Kernel {
     for region in regions {
       defer { moved -= region.count }
       guard moved < region.count else { continue }
-      let noSignal: UInt64 = 0x4000
       let (number, flags): (SystemCall, UInt64) =
         switch call.number {
         case .write, .writev: (.write, 0)
-        case .sendto, .sendmsg: (.sendto, call.transferFlags | noSignal)
+        case .sendto, .sendmsg: (.sendto, call.transferFlags | TransferFlags.noSignal)
         default: (.recvfrom, call.transferFlags)
         }
       let (address, count) = (region.address &+ UInt64(moved), UInt64(region.count - moved))
@@ -135,15 +134,14 @@ extension Kernel {
     return attempt(call, thread, .others, until: end(ofWaitFor: file, thread))
   }
 
-  /// The most bytes that are moved into a socket at once.
-  private static let movedPiece: UInt64 = 1 << 15
-
   /// sendfile(2), splice(2) and tee(2), which wait for room in their second descriptor, and for data in the first.
   func moveWithRoom(_ call: Call, _ thread: VirtualThread) -> Decision {
     let (output, length) = call.number == .sendfile ? (0, 3) : call.number == .splice ? (2, 4) : (1, 2)
     let doesNotWait = call.number != .sendfile && call.arguments[length + 1] & 2 != 0
     // The machine keeps one file of a call: the one that it waits for.
     machine.forgetCall(of: thread)
+    if call.number == .sendfile, socket(of: call, thread)?.isStream == true { return move(call, thread) }
+    let most = UInt64(Self.pieceSize)
     let file = machine.inspect(call.int(output), for: PollRequest.writable, by: thread)
     let waits =
       file.map { $0.kind == .stream && !$0.isNonBlocking && !(doesNotWait && $0.channel == .pipe) } ?? false
@@ -153,13 +151,13 @@ extension Kernel {
     }
     machine.forgetCall(of: thread)
     let decision = move(call, thread)
-    guard decision == .make, waits, file?.channel == .bytes, call.arguments[length] > Self.movedPiece else {
+    guard decision == .make, waits, file?.channel == .bytes, call.arguments[length] > most else {
       return decision
     }
     // A pipe takes what it has room for. A socket waits for more.
-    let wanted = min(call.arguments[length], call.number == .sendfile ? 0x7FFF_F000 : Self.movedPiece)
+    let wanted = min(call.arguments[length], call.number == .sendfile ? Self.mostBytes : most)
     var piece = call
-    piece.arguments[length] = min(Self.movedPiece, wanted - UInt64(thread.hold?.movedCount ?? 0))
+    piece.arguments[length] = min(most, wanted - UInt64(thread.hold?.movedCount ?? 0))
     _ = hold(call, thread, .descriptors, until: deadline)
     thread.hold?.wantedCount = Int(wanted)
     return .attempt(piece)

@@ -119,7 +119,7 @@ extension Kernel {
       resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
     case .read, .readv, .write, .writev, .accept, .accept4, .recvfrom, .recvmsg, .sendto, .sendmsg, .connect,
       .wait4,
-      .waitid, .splice, .tee, .sendfile, .futex, .sendmmsg, .recvmmsg, .flock, .fcntl, .vmsplice,
+      .waitid, .splice, .tee, .sendfile, .futex, .sendmmsg, .recvmmsg, .flock, .fcntl,
       .mq_timedsend,
       .mq_timedreceive:
       let canRestart = restarts && (hold.deadline == nil || hold.cause == .others && hold.wallReading != nil)

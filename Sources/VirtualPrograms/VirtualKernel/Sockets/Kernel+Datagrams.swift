@@ -13,6 +13,7 @@ extension Kernel {
     return result { () throws(ErrorNumber) in
       let address = try destination(at: call.arguments[1], length: call.int(2), of: socket, thread)
       bindFreely(socket, at: source(toward: address.host, of: socket))
+      guard socket.local != nil else { throw .tryAgain }
       (socket.remote, socket.state) = (address, .connected)
       return 0
     }
@@ -142,8 +143,11 @@ extension Kernel {
       let part = Array(datagram.bytes[start..<min(count, start + length)])
       let segment = Segment(
         from: datagram.from, to: datagram.to, content: .datagram(part), marks: datagram.marks)
-      for node in nodes { transmit(segment, to: node) }
+      for node in nodes {
+        if node == sockets.node { deliver(part, segment, from: node) } else { transmit(segment, to: node) }
+      }
     }
+    if nodes.contains(sockets.node) { hasMovedData = true }
     return true
   }
 
@@ -176,12 +180,13 @@ extension Kernel {
   /// Gives a datagram to the sockets that it is for. One that has no room drops it.
   func deliver(_ bytes: [UInt8], _ segment: Segment, from node: Int) {
     let host = segment.to.host
-    let receivers = sockets.receivers(at: segment.to, isStream: false).filter {
+    let receivers = sockets.receivers(at: segment.to, from: segment.from, isStream: false).filter {
       !$0.datagrams.isClosed && ($0.remote == nil || $0.remote == segment.from)
     }
     guard host.isShared else {
-      let isTaken = Self.inOrderOfClaim(receivers, segment).contains { add(bytes, segment, to: $0) }
-      return isTaken ? () : refuse(segment, of: node)
+      let isTaken = Self.inOrderOfClaim(receivers).contains { add(bytes, segment, to: $0) }
+      if !isTaken { refuse(segment, of: node) }
+      return
     }
     if host.isMulticast {
       // If one socket of a host has joined a group, all at the port get its packets.
@@ -194,19 +199,16 @@ extension Kernel {
     for receiver in receivers { _ = add(bytes, segment, to: receiver) }
   }
 
-  /// Sockets that share a port, as Linux prefers them: a connected one, then one that names the address, then the latest.
-  /// With SO_REUSEPORT the sender's address chooses among equals.
-  private static func inOrderOfClaim(_ receivers: [Socket], _ segment: Segment) -> [Socket] {
-    guard receivers.count > 1 else { return receivers }
-    func claim(_ socket: Socket) -> Int {
-      (socket.remote == nil ? 0 : 2) + (socket.local == segment.to ? 1 : 0)
+  /// Sockets that share a port, as Linux prefers them: a connected one, then one that names the address. Among equals it is
+  /// the latest, unless SO_REUSEPORT has chosen.
+  private static func inOrderOfClaim(_ receivers: [Socket]) -> [Socket] {
+    func claim(_ socket: Socket) -> (Int, Int, Int) {
+      (
+        socket.remote == nil ? 0 : 1, socket.local?.host.isAny == true ? 0 : 1,
+        socket.isSet(.reusePort) ? 0 : socket.number
+      )
     }
-    let hash = (segment.from.host.low &* 65_537 &+ UInt64(segment.from.port)) &* 0x9E37_79B9_7F4A_7C15 >> 32
-    return (0...3).reversed().flatMap { rank in
-      let equals = receivers.filter { claim($0) == rank }.sorted { $0.number > $1.number }
-      let first = equals.first?.isSet(.reusePort) == true ? Int(hash % UInt64(equals.count)) : 0
-      return Array(equals[first...] + equals[..<first])
-    }
+    return receivers.sorted { claim($0) > claim($1) }
   }
 
   /// Adds a datagram to a socket's buffer, if that has room. Returns whether the socket is open.

@@ -25,7 +25,6 @@ extension Kernel.TransferFlags {
   static let controlIsCut: UInt64 = 0x8
   /// MSG_TRUNC: the datagram is longer than the buffer. A call that gives it returns the whole length.
   static let isCut: UInt64 = 0x20
-  static let errorQueue: UInt64 = 0x2000
   static let waitsForOne: UInt64 = 0x1_0000
 }
 
@@ -43,12 +42,11 @@ extension Call {
 // MARK: - Datagrams
 
 extension Kernel {
-  /// Any call that reads from a socket of UDP.
+  /// A call that reads from a socket of UDP.
   func receiveDatagrams(from socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread)
     -> Decision
   {
     switch call.number {
-    case .accept, .accept4: return failure(.notSupported)
     case .splice, .tee, .sendfile: return failure(.invalid)
     case .read where call.arguments[2] == 0: return .complete(0)
     case .recvmmsg: return receiveBatch(from: socket, file, call, thread)
@@ -148,7 +146,7 @@ extension Kernel {
     }
     let header = call.number == .recvmsg ? try messageHeader(of: call, thread) : nil
     var rest = datagram.bytes[...]
-    for region in regions(of: call.number == .readv ? Call(.writev, call.arguments) : call, thread) {
+    for region in regions(of: call, thread) {
       try put(rest.prefix(region.count), at: region.address)
       rest = rest.dropFirst(region.count)
     }
@@ -189,24 +187,6 @@ extension Kernel {
       return nil
     }
     return SenderPlace(address: header.name, room: Int(header.nameLength), length: call.arguments[1] + 8)
-  }
-
-  /// The decision on a call that reads from a connection. The real kernel makes it, and must not name its Unix socket.
-  func takeData(from socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
-    guard let place = senderPlace(of: call, thread) else { return .make }
-    thread.senderPlace = place
-    guard call.number == .recvfrom else {
-      machine.store(Int32(0), at: place.length, of: thread.process)
-      return .observe
-    }
-    var plain = call
-    (plain.arguments[4], plain.arguments[5]) = (0, 0)
-    return .makeAs(plain)
-  }
-
-  /// A connection names no sender: after a read the address has length 0.
-  func tellSender(of call: Call, to thread: VirtualThread) {
-    if let place = thread.senderPlace.take() { machine.store(Int32(0), at: place.length, of: thread.process) }
   }
 
   /// Writes an address, as far as there is room, and its whole length.

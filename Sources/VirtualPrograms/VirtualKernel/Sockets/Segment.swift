@@ -25,6 +25,8 @@ struct Segment: Equatable {
   /// Its place among those of its connection and direction.
   var number = 0
   var content: Content
+  /// The number of times that it was sent before.
+  var repetition = 0
   /// Those of a datagram.
   var marks = PacketMarks()
 }
@@ -68,6 +70,7 @@ extension Segment {
           body.field("from", from.description)
           body.field("to", to.description)
           body.field("number", number)
+          if repetition > 0 { body.field("repetition", repetition) }
           switch content {
           case .data(let bytes), .datagram(let bytes):
             if let text = Self.text(bytes) {
@@ -115,6 +118,7 @@ extension Segment {
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)
+    repetition = (try? message.integer("repetition")) ?? 0
     if kind == .datagram, let hopLimit = try? message.integer("ttl"),
       let trafficClass = try? message.integer("tos")
     {
