@@ -78,6 +78,10 @@ extension FakeMachine {
     return true
   }
 
+  func hasDatagramSocket(_ name: Int) -> Bool {
+    sockets.names[name].map { !sockets.closed.contains($0) } ?? false
+  }
+
   func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess) {
     sockets.links[link] = .init()
   }

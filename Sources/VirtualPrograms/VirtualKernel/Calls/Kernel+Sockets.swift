@@ -3,7 +3,10 @@
 extension Kernel {
   func socketCall(_ call: Call, _ thread: VirtualThread) -> Decision {
     if call.number == .socket { return makeSocket(call) }
-    guard let socket = socket(of: call, thread) else { return .make }
+    guard let socket = socket(of: call, thread) else {
+      return call.number == .connect ? connectLocally(call, thread) : .make
+    }
+    if !socket.isStream, let decision = datagramCall(socket, call, thread) { return decision }
     return switch call.number {
     case .bind: bind(socket, call, thread)
     case .listen: listen(socket, call, thread)
@@ -130,6 +133,7 @@ extension Kernel {
     guard socket.local == nil, !isMapped || !socket.isSet(.onlyV6) else { return failure(.invalid) }
     guard
       sockets.node(at: address.host) == sockets.node || SocketOption.freeBinding.contains(where: socket.isSet)
+        || !socket.isStream && address.host.isShared
     else {
       return failure(.addressNotAvailable)
     }

@@ -54,12 +54,7 @@ extension Kernel {
   private func read(_ socket: Socket, _ file: OpenFile, _ call: Call, _ thread: VirtualThread) -> Decision {
     if call.number == .accept || call.number == .accept4 { return accept(from: socket, file, call, thread) }
     if socket.isStream { return read(fromStream: socket, file, call, thread) }
-    let descriptor = call.int(0)
-    dropNotice(of: socket, descriptor, thread.process)
-    if let error = takeError(of: socket, call, thread) { return failure(error) }
-    if call.transferFlags & TransferFlags.urgent != 0 { return failure(.invalid) }
-    if let decision = awaitInput(descriptor, file, call, thread), decision != .make { return decision }
-    return takeData(from: socket, call, thread)
+    return receiveDatagrams(from: socket, file, call, thread)
   }
 
   /// The decision on a call that finds nothing to read; nil if there is something to read.

@@ -27,6 +27,8 @@ struct Segment: Equatable {
   var content: Content
   /// The number of times that it was sent before.
   var repetition = 0
+  /// Those of a datagram.
+  var marks = PacketMarks()
 }
 
 // MARK: - As a message
@@ -79,6 +81,10 @@ extension Segment {
           case .window(let count): body.field("count", count)
           default: break
           }
+          if marks != PacketMarks() {
+            body.field("ttl", Int(marks.hopLimit))
+            body.field("tos", Int(marks.trafficClass))
+          }
           if let packet { body.field("packet", packet.base64) }
         }
       }
@@ -113,6 +119,11 @@ extension Segment {
     }
     self.init(from: from, to: to, number: number, content: content)
     repetition = (try? message.integer("repetition")) ?? 0
+    if kind == .datagram, let hopLimit = try? message.integer("ttl"),
+      let trafficClass = try? message.integer("tos")
+    {
+      marks = PacketMarks(hopLimit: UInt8(clamping: hopLimit), trafficClass: UInt8(clamping: trafficClass))
+    }
   }
 
   /// The bytes as text, if people can read them.

@@ -21,6 +21,8 @@ struct SocketTable {
   var spareLinks: Set<Int> = []
   /// The numbers of the links that have ``Link/outgoing`` data.
   var writtenLinks: [Int] = []
+  /// Sockets that have joined multicast groups. Some may be closed.
+  var members: [Socket] = []
   /// Segments between programs of this host.
   var ownSegments = ArraySlice<Segment>()
   /// The ports that the host chooses itself, as in Linux.
