@@ -177,8 +177,12 @@ static void probe_buffers(void) {
   int result = shutdown(busy, SHUT_RD) < 0 ? errno : 0;
   pthread_join(thread, NULL);
   SHOW("shutdown without a peer", result == ENOTCONN);
+  struct sockaddr_in nobody = loopback(port_of(busy));
+  close(busy);
+  SHOW("send to a closed port", connect(client, &nobody, sizeof nobody) + send(client, "x", 1, 0));
+  SHOW("the next one", send(client, "x", 1, 0));
   for (int i = 0; i < 8; i++) close(lazy[i]);
-  close(client), close(busy);
+  close(client);
 }
 
 static void probe_shared_ports(void) {

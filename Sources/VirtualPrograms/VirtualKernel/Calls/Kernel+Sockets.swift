@@ -190,7 +190,7 @@ extension Kernel {
 extension Kernel {
   private func setOption(of socket: Socket, _ call: Call, _ thread: VirtualThread) -> Decision {
     let option = SocketOption(level: call.int(1), name: call.int(2))
-    if socket.isStream, let refusal = option.refusalOfStreams {
+    if socket.isStream || option.level == SocketOption.general, let refusal = option.refusal {
       remark("the socket option \(refusal.name) was asked for and refused")
       return failure(refusal.error)
     }

@@ -148,6 +148,8 @@ extension Kernel {
       }
     }
     if nodes.contains(sockets.node) { hasMovedData = true }
+    // On one host a refusal has arrived when the call returns.
+    if !sockets.ownSegments.isEmpty { carryData() }
     return true
   }
 

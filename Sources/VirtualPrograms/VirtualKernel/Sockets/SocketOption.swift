@@ -42,9 +42,9 @@ struct SocketOption: Hashable {
     }
   }
 
-  /// The answer to an option of TCP whose promise the model would not keep: that of a kernel which lacks it, so that a
+  /// The answer to an option whose promise the model would not keep: that of a kernel which lacks it, so that a
   /// program does without. Nil for other options.
-  var refusalOfStreams: (name: String, error: ErrorNumber)? {
+  var refusal: (name: String, error: ErrorNumber)? {
     switch (level, name) {
     case (6, 31): ("TCP_ULP", .noEntry)
     case (6, 14), (6, 32): ("TCP_MD5SIG", .noSuchOption)
