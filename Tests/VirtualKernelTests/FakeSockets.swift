@@ -50,16 +50,6 @@ extension FakeMachine {
     sockets.unread[descriptor] ?? 0
   }
 
-  func write(_ descriptor: Int32, of process: VirtualProcess, from address: UInt64, count: Int) -> Int? {
-    count
-  }
-
-  func read(_ descriptor: Int32, of process: VirtualProcess, to address: UInt64, count: Int) -> Int? {
-    let found = min(count, sockets.unread[descriptor] ?? 0)
-    sockets.unread[descriptor, default: 0] -= found
-    return found == 0 ? nil : found
-  }
-
   func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? { nil }
 
   func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {

@@ -253,7 +253,7 @@ extension Kernel {
   func dropCopy(of socket: Socket, _ descriptor: Int32, _ process: VirtualProcess) {
     guard socket.datagrams.shownCount > 0 else { return }
     socket.datagrams.shownCount -= 1
-    _ = machine.read(descriptor, of: process, to: 0, count: 0)
+    _ = machine.take(0, from: descriptor, of: process, leavesThem: false)
   }
 }
 

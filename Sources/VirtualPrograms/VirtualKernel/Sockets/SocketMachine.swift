@@ -20,14 +20,6 @@ public protocol SocketMachine: AnyObject {
   /// The number of bytes that a program can read from a socket.
   func unreadCount(of descriptor: Int32, of process: VirtualProcess) -> Int
 
-  /// Writes bytes of a program's memory into its own socket, without waiting. Returns how many; nil if it has no room, and 0
-  /// if the other end is closed.
-  func write(_ descriptor: Int32, of process: VirtualProcess, from address: UInt64, count: Int) -> Int?
-
-  /// Reads from a program's socket into its memory, without waiting. Returns how many; nil if there is nothing, and 0 at the
-  /// end.
-  func read(_ descriptor: Int32, of process: VirtualProcess, to address: UInt64, count: Int) -> Int?
-
   /// Writes bytes into a program's socket as the program would, without waiting. Returns how many; nil if it has no room,
   /// and 0 if the other end is closed.
   func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int?

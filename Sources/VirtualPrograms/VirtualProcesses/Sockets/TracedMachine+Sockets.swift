@@ -29,25 +29,9 @@ extension TracedMachine {
     Int(max(0, with(descriptor, of: process) { eddy_socket_unread($0) } ?? 0))
   }
 
-  func write(_ descriptor: Int32, of process: VirtualProcess, from address: UInt64, count: Int) -> Int? {
-    transfer(descriptor, process) { socket in
-      var bytes = [UInt8](repeating: 0, count: count)
-      guard bytes.withUnsafeMutableBytes({ read(process, at: address, into: $0) }) else { return 0 }
-      return eddy_socket_send(socket, bytes, count)
-    }
-  }
-
-  func read(_ descriptor: Int32, of process: VirtualProcess, to address: UInt64, count: Int) -> Int? {
-    transfer(descriptor, process) { socket in
-      var bytes = [UInt8](repeating: 0, count: min(count, 1 << 16))
-      let result = eddy_socket_receive(socket, &bytes, bytes.count)
-      guard result > 0 else { return result }
-      return bytes.prefix(Int(result)).withUnsafeBytes { write(process, at: address, $0) } ? result : 0
-    }
-  }
-
   func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? {
-    transfer(descriptor, process) { eddy_socket_send($0, bytes, bytes.count) }
+    let result = with(descriptor, of: process) { eddy_socket_send($0, bytes, bytes.count) } ?? 0
+    return result == -Int64(Errno.wouldBlock.code) ? nil : Int(max(0, result))
   }
 
   func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {
@@ -72,12 +56,6 @@ extension TracedMachine {
 
   func setOption(_ name: Int32, to value: [UInt8], of descriptor: Int32, of process: VirtualProcess) {
     _ = with(descriptor, of: process) { eddy_socket_set_option($0, name, value, value.count) }
-  }
-
-  /// Nil if the transfer would wait, 0 for an end or an error.
-  private func transfer(_ descriptor: Int32, _ process: VirtualProcess, _ body: (Int32) -> Int64) -> Int? {
-    let result = with(descriptor, of: process, body) ?? 0
-    return result == -Int64(Errno.wouldBlock.code) ? nil : Int(max(0, result))
   }
 
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? { links.deliver(datagram, to: name) }
