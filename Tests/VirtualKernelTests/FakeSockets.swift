@@ -50,15 +50,17 @@ extension FakeMachine {
     sockets.unread[descriptor] ?? 0
   }
 
-  func write(_ descriptor: Int32, of process: VirtualProcess, from address: UInt64, count: Int) -> Int? {
-    count
+  func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? { nil }
+
+  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {
+    []
   }
 
-  func read(_ descriptor: Int32, of process: VirtualProcess, to address: UInt64, count: Int) -> Int? {
-    let found = min(count, sockets.unread[descriptor] ?? 0)
-    sockets.unread[descriptor, default: 0] -= found
-    return found == 0 ? nil : found
+  func contents(of descriptor: Int32, of process: VirtualProcess, at place: Int, count: Int) -> [UInt8]? {
+    nil
   }
+
+  func setOption(_ name: Int32, to value: [UInt8], of descriptor: Int32, of process: VirtualProcess) {}
 
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? {
     guard let descriptor = sockets.names[name], !sockets.closed.contains(descriptor) else { return nil }
@@ -66,8 +68,12 @@ extension FakeMachine {
     return true
   }
 
-  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess, isAsked: Bool) {
-    sockets.links[link] = .init(isConfirmed: !isAsked)
+  func hasDatagramSocket(_ name: Int) -> Bool {
+    sockets.names[name].map { !sockets.closed.contains($0) } ?? false
+  }
+
+  func open(_ link: Int, from descriptor: Int32, of process: VirtualProcess) {
+    sockets.links[link] = .init()
   }
 
   func open(_ link: Int, to name: Int) -> Bool {
@@ -86,6 +92,8 @@ extension FakeMachine {
   func takeReadyLinks() -> [Int] {
     sockets.links.keys.sorted().filter { sockets.links[$0]?.isClosed == false }
   }
+
+  func hasOutput(_ link: Int) -> Bool { sockets.links[link]?.written.isEmpty == false }
 
   func read(_ link: Int, atMost count: Int) -> LinkInput {
     guard let next = sockets.links[link]?.written.first else { return .nothing }

@@ -131,7 +131,7 @@ import Testing
     fixture.setTime(0, 20_000_000, at: 0x4000)
     let thread = fixture.addThread(1)
     #expect(wait(5, by: thread, timeout: 0x4000) == .hold)
-    #expect(fixture.call(.futex, word, 3, 0, 1, other) == .complete(0))
+    #expect(fixture.call(.futex, word, 3, 0, 1, other) == .complete(1))
     fixture.advance(to: 20)
     #expect(fixture.takeWoken().map(\.resumption) == [.complete(-110)])
     #expect(fixture.call(.futex, other, 1, 9) == .complete(0))

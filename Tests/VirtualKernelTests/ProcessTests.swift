@@ -229,9 +229,10 @@ import Testing
 
   @Test func outputStopsOnlyWhereTheOrderIsDrawn() {
     let output: Set<SystemCall> = [.write, .writev]
-    // The filter looks at what ioctl asks for.
-    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.fair)) == output.union([.ioctl]))
-    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.random)) == [.ioctl])
+    // The filter looks at what these ask for.
+    let filtered: Set<SystemCall> = [.ioctl, .fcntl, .flock]
+    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.fair)) == output.union(filtered))
+    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.random)) == filtered)
     #expect(Fixture().call(.write, 1) == .make)
   }
 }

@@ -82,6 +82,8 @@ import Testing
     open(6)
     #expect(fixture.call(.splice, 5, 0, 6, 0, 10, 0) == .hold)
     becomeReadable(5)
+    #expect(fixture.again() == .hold, "there is no room")
+    fixture.machine.descriptors[6]?.found = PollRequest.writable
     #expect(fixture.again() == .make)
     fixture.machine.descriptors[5]?.found = 0
     #expect(fixture.call(.splice, 5, 0, 6, 0, 10, 2) == .make, "it does not wait")

@@ -14,7 +14,9 @@ extension ProgramTests {
   @Suite struct ConformanceTests {
     static let probes = ["clocks", "waiting", "threads", "timers", "signals", "children", "machine"]
     /// Those of the internet's sockets. With the real kernel they are in a network of their own.
-    static let socketProbes = ["servers", "clients", "streams", "closing", "options", "datagrams", "hosts"]
+    static let socketProbes = [
+      "servers", "clients", "streams", "readiness", "closing", "options", "datagrams", "hosts",
+    ]
 
     /// The probe's path: beside the tests.
     private static let path =
@@ -42,6 +44,15 @@ extension ProgramTests {
 
     @Test(arguments: socketProbes) func aSocketDoesWhatTheRealKernelsDoes(_ probe: String) throws {
       try compare([probe], natively: ["alone", probe], .fair)
+    }
+
+    @Test func datagramsInBatchesAndGroupsAreThoseOfTheRealKernel() throws {
+      try compare(["batches"], natively: ["alone", "batches"], .fair)
+    }
+
+    @Test(arguments: [RunQueue.Order.fair, .random, .priorities])
+    func aCallThatWaitsForAnotherThreadDoesSoInVirtualTime(_ order: RunQueue.Order) throws {
+      try compare(["local"], order)
     }
 
     /// The number of random programs that are compared. A long campaign has some hundred: one takes 0.2 s.

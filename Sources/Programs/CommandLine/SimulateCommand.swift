@@ -99,7 +99,7 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     try checkNodes()
-    if flags.programs.bin == nil { guardian.prepare() }
+    if flags.programs.bin == nil { guardian.prepare() } else { try ProgramSimulator.checkMachine() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }
@@ -209,7 +209,7 @@ struct SimulateCommand: ParsableCommand {
   ) -> ExitCode {
     let complaint = "This run has no files: \(error)"
     if let failure = outcome.failure {
-      console.print("\(failure)")
+      console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
       console.print(complaint)
       return .notCarriedOut
     }

@@ -30,6 +30,8 @@ public final class Kernel {
     case observe
     /// The real kernel makes this call instead. ``Kernel/returned(_:_:by:)`` gets the program's call and the result.
     case makeAs(Call)
+    /// The real kernel makes this call instead, and ends it where it would wait. ``Kernel/attempted(_:by:)`` gets the result.
+    case attempt(Call)
     /// The thread waits.
     case hold
     /// The call ends the thread, or its process.
@@ -53,10 +55,7 @@ public final class Kernel {
     case alarm(VirtualProcess)
     case timer(VirtualProcess, Int32)
     case descriptor(VirtualProcess, Int32)
-    /// The other host of a link has had enough time for its answer.
-    case patience(Int)
-    /// The other end of a link may have been silent for long.
-    case silence(Int)
+    case connection(ConnectionTimer)
   }
 
   unowned let machine: any Machine
@@ -66,6 +65,14 @@ public final class Kernel {
   public var signalled: () -> Void = {}
   /// Called when a program asks for something that is refused, or that makes a run hard to repeat.
   public var remark: (String) -> Void = { _ in }
+  /// Called when a run depends on more than its seed.
+  public var doubt: (String) -> Void = { _ in }
+  /// Whether the real network of the programs is one of their own, from which nothing leaves.
+  public var hasOwnNetwork = true
+  /// The addresses outside of the cluster that programs have tried.
+  var outsiders: [SocketAddress] = []
+  /// The threads whose attempts have failed, in the order of their first ones. Some wait no more.
+  var contenders: [VirtualThread] = []
 
   public internal(set) var now = Instant.zero
   var events = TimerQueue<Event>()
@@ -77,7 +84,8 @@ public final class Kernel {
   var sockets: SocketTable
   /// Whether data has moved between sockets since a driver last set this to false: threads that wait may find something.
   public var hasMovedData = false
-  /// Called with a line for another node: a message from this host to that one, and whether the network may lose it for good.
+  /// Called with a line for another node: a message from this host to that one, and whether the network may lose it
+  /// silently. Otherwise ``receive(_:)`` gets the line back if it is lost.
   public var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
   /// - Parameters:
@@ -92,18 +100,26 @@ public final class Kernel {
   public var nextDeadline: Instant? { events.nextDeadline }
 
   /// Handles all events that are due by `now`.
-  public func advance(to now: Instant) {
+  ///
+  /// - Returns: Whether descriptors may have become ready. Then ``recheck(_:besides:)`` is due for all processes.
+  @discardableResult
+  public func advance(to now: Instant) -> Bool {
     self.now = max(self.now, now)
+    var hasChangedDescriptors = false
     while let due = events.popDue(at: now) {
       switch due.element {
       case .wake(let thread): endWait(of: thread)
       case .alarm(let process): ringAlarm(of: process)
       case .timer(let process, let id): expire(id, of: process)
-      case .descriptor(let process, let descriptor): expire(descriptor: descriptor, of: process)
-      case .patience(let link): endPatience(with: link)
-      case .silence(let link): noteSilence(of: link)
+      case .descriptor(let process, let descriptor):
+        expire(descriptor: descriptor, of: process)
+        hasChangedDescriptors = true
+      case .connection(let timer):
+        expire(timer)
+        hasChangedDescriptors = true
       }
     }
+    return hasChangedDescriptors
   }
 
   /// Decides what becomes of a call that a running thread is about to make, or made when it was held.
@@ -112,23 +128,33 @@ public final class Kernel {
     if sockets.isBusy, call.number.looksAtSockets { carryData() }
     let before = thread.fruitlessCalls
     let decision = dispatch(call, thread)
+    // The real kernel makes a call that does not wait without a look, and that counts as fruitless.
+    thread.hasFoundReady =
+      call.number.waitsForDescriptor && thread.fruitlessCalls == before && before < Self.fruitlessLimit
     // Only calls in a row count.
     if thread.fruitlessCalls == before, decision != .hold || thread.hold?.cause != .descriptors {
       thread.fruitlessCalls = 0
     }
-    if decision != .hold { release(thread) }
+    switch decision {
+    case .hold, .attempt: break
+    default: release(thread)
+    }
     return decision
   }
 
-  private func dispatch(_ call: Call, _ thread: VirtualThread) -> Decision {
+  func dispatch(_ call: Call, _ thread: VirtualThread) -> Decision {
     switch call.number {
     case .read, .readv: read(call, thread)
-    case .write, .writev, .sendto, .sendmsg, .sendmmsg: write(call, thread)
-    case .socket, .bind, .listen, .connect, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt,
+    case .write, .writev, .sendto, .sendmsg, .sendmmsg: writeLocally(call, thread) ?? write(call, thread)
+    case .socket: makeRawSocket(call) ?? socketCall(call, thread)
+    case .bind, .listen, .connect, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt,
       .ioctl:
       socketCall(call, thread)
-    case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg: receive(call, thread)
-    case .splice, .tee, .sendfile: move(call, thread)
+    case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg:
+      receiveLocally(call, thread) ?? receive(call, thread)
+    case .splice, .tee, .sendfile: moveWithRoom(call, thread)
+    case .flock, .fcntl, .semop, .semtimedop, .msgsnd, .msgrcv, .mq_timedsend, .mq_timedreceive:
+      contend(call, thread)
     case .poll, .ppoll: poll(call, thread)
     case .select, .pselect6: select(call, thread)
     case .epoll_wait, .epoll_pwait, .epoll_pwait2: waitForEvents(call, thread)
@@ -157,19 +183,19 @@ public final class Kernel {
   /// A call that was to be observed has returned.
   public func returned(_ call: Call, _ result: Int, by thread: VirtualThread) {
     guard result >= 0 else {
-      (thread.senderPlace, thread.readsStatistics) = (nil, false)
+      thread.readsStatistics = false
       return
     }
     switch call.number {
     case .timerfd_create: created(Int32(result), call, thread.process)
     case .signalfd, .signalfd4: thread.process.hasSignalDescriptors = true
+    case .wait4, .waitid: hideUsage(of: call, thread.process)
     case .statfs, .fstatfs: inventDisk(call, thread.process)
     case .getdents, .getdents64: sortEntries(of: call, count: result, thread)
     case .socket, .accept, .accept4: madeSocket(call, Int32(result), by: thread)
     case .read where thread.readsStatistics:
       thread.readsStatistics = false
       hideStatistics(call, count: result, thread)
-    case .read, .recvfrom, .recvmsg: tellSender(of: call, to: thread)
     default: break
     }
   }
@@ -247,11 +273,12 @@ extension Kernel {
   private func endWait(of thread: VirtualThread) {
     guard let hold = thread.hold else { return }
     thread.hold?.isOver = true
+    thread.hold?.hasTimedOut = true
     thread.hold?.timer = nil
     switch hold.cause {
     case .futex: resume(thread, .complete(-ErrorNumber.timedOut.rawValue))
     case .fruitless(let result): resume(thread, .complete(result))
-    case .sleep, .descriptors, .connection, .child, .signal: resume(thread, .decide)
+    case .sleep, .descriptors, .connection, .child, .signal, .others: resume(thread, .decide)
     }
   }
 

@@ -103,9 +103,8 @@ extension Kernel {
     for thread in woken { resume(thread, .complete(0)) }
     let moved = futexes.move(from: key, to: other, address: call.arguments[4], count: Int(call.int(3)))
     for thread in moved { thread.hold?.cause = .futex(other) }
-    let isCompared = Int(call.int(1)) & 0x7F == FutexOperation.compareAndRequeue
-    // The older operation counts the woken ones only.
-    return .complete(woken.count + (isCompared ? moved.count : 0))
+    // Linux counts both for either operation, though futex(2) says otherwise.
+    return .complete(woken.count + moved.count)
   }
 
   /// FUTEX_WAKE_OP: changes the second word, wakes at the first, and at the second if it compares as asked.

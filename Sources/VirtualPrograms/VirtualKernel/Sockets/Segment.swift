@@ -25,6 +25,10 @@ struct Segment: Equatable {
   /// Its place among those of its connection and direction.
   var number = 0
   var content: Content
+  /// The number of times that it was sent before.
+  var repetition = 0
+  /// Those of a datagram.
+  var marks = PacketMarks()
 }
 
 // MARK: - As a message
@@ -66,6 +70,7 @@ extension Segment {
           body.field("from", from.description)
           body.field("to", to.description)
           body.field("number", number)
+          if repetition > 0 { body.field("repetition", repetition) }
           switch content {
           case .data(let bytes), .datagram(let bytes):
             if let text = Self.text(bytes) {
@@ -75,6 +80,10 @@ extension Segment {
             }
           case .window(let count): body.field("count", count)
           default: break
+          }
+          if marks != PacketMarks() {
+            body.field("ttl", Int(marks.hopLimit))
+            body.field("tos", Int(marks.trafficClass))
           }
           if let packet { body.field("packet", packet.base64) }
         }
@@ -109,6 +118,12 @@ extension Segment {
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)
+    repetition = (try? message.integer("repetition")) ?? 0
+    if kind == .datagram, let hopLimit = try? message.integer("ttl"),
+      let trafficClass = try? message.integer("tos")
+    {
+      marks = PacketMarks(hopLimit: UInt8(clamping: hopLimit), trafficClass: UInt8(clamping: trafficClass))
+    }
   }
 
   /// The bytes as text, if people can read them.

@@ -45,7 +45,13 @@ final class LinkEnds {
   // MARK: Opening
 
   /// Connects a program's socket, of which this is a duplicate.
-  func open(_ link: Int, from program: Int32, isAsked: Bool) {
+  func open(_ link: Int, from program: Int32) {
+    if ends[link] == nil { connect(link, program) }
+    ends[link]?.filling = eddy_socket_fill(program)
+    watch(link, input: false, room: false)
+  }
+
+  private func connect(_ link: Int, _ program: Int32) {
     if !hasListener {
       listener = world.makeSocket(isStream: true)
       _ = eddy_socket_set_name(listener, prefix + "host")
@@ -54,8 +60,7 @@ final class LinkEnds {
     _ = eddy_socket_connect(program, prefix + "host")
     let descriptor = eddy_socket_accept(listener)
     guard descriptor >= 0 else { return }
-    ends[link] = End(descriptor: descriptor, filling: isAsked ? eddy_socket_fill(program) : 0)
-    if !isAsked { watch(link, input: true, room: false) }
+    ends[link] = End(descriptor: descriptor, filling: 0)
   }
 
   func open(_ link: Int, to listener: Int) -> Bool {
@@ -106,6 +111,8 @@ final class LinkEnds {
     return count > 0 ? ready[..<count].map(Int.init).sorted() : []
   }
 
+  func hasOutput(_ link: Int) -> Bool { ends[link].map { eddy_socket_unread($0.descriptor) > 0 } ?? false }
+
   func read(_ link: Int, atMost count: Int) -> LinkInput {
     guard let end = ends[link] else { return .closed }
     var bytes: [UInt8] = []
@@ -135,7 +142,24 @@ final class LinkEnds {
 
   /// Returns whether the program's socket has room; nil if it is closed.
   func deliver(_ datagram: [UInt8], to name: Int) -> Bool? {
+    let hasRoom = send(datagram, to: name)
+    guard hasRoom == false, sender >= 0 else { return hasRoom }
+    // Datagrams count against their sender's buffer until they are read, whichever socket they are for.
+    close(sender)
+    sender = -1
+    return send(datagram, to: name)
+  }
+
+  func hasDatagramSocket(_ name: Int) -> Bool {
+    let descriptor = world.makeSocket(isStream: false)
+    guard descriptor >= 0 else { return true }
+    defer { close(descriptor) }
+    return eddy_socket_connect(descriptor, text(of: name)) >= 0
+  }
+
+  private func send(_ datagram: [UInt8], to name: Int) -> Bool? {
     if sender < 0 { sender = world.makeSocket(isStream: false) }
+    guard sender >= 0 else { return false }
     let result = datagram.withUnsafeBytes {
       eddy_socket_send_to(sender, text(of: name), $0.baseAddress, $0.count)
     }
