@@ -123,8 +123,7 @@ extension NodeDriver {
       node.receive(bytes, at: loop.now)
       if node.outputCount >= Self.drainThreshold { drain() }
     case .overlong(let length):
-      let reason = "its \(length) bytes are more than the maximum of \(node.maximumLineLength)"
-      node.reportDroppedInput(reason, at: loop.now)
+      node.reportLongLine(length: length, at: loop.now)
     case .end(nil):
       finish()
     case .end(let error?):

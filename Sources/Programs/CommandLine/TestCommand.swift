@@ -72,6 +72,7 @@ struct TestCommand: ParsableCommand {
   func validate() throws {
     let plan = try flags.plan()
     try RunFlags.check(plan)
+    if !bins.isEmpty { try flags.checkForPrograms() }
     // The parser names unknown flags after this. Until then their values count as flags of Eddy's own nodes.
     if !bins.isEmpty, let problem = try findProgram().problem(for: plan.options.nodes) {
       throw ValidationError("--bin: \(problem)")
@@ -186,6 +187,7 @@ struct TestCommand: ParsableCommand {
     let needsDisk = try ownPromise(plan.options)?.isDurable == true && plan.kills
     let words =
       [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
+      + (plan.options.maximumLineLength.map { ["--max-line", "\($0)"] } ?? [])
     let folder = try FileSystem.realPath("/proc/self/exe").split(separator: "/").dropLast().joined(
       separator: "/")
     for path in ["/\(folder)/eddy-node", "eddy-node"] {

@@ -47,6 +47,10 @@ public struct TestOptions: Sendable, Equatable {
   public var hasUniqueValues = false
   /// Whether transactions end with reads of every key.
   public var finalReads = false
+  /// The largest length, in bytes of JSON, to which clients pad some of their values; nil if they pad none.
+  public var valueSize: Int?
+  /// The length in bytes of the longest line that Eddy's own nodes read; nil for the daemon's default.
+  public var maximumLineLength: Int?
   /// Where kafka clients begin to read a newly assigned key.
   public var kafkaStart = KafkaStart.beginning
   /// The time after the end of all faults within which every node must answer every function once; nil if

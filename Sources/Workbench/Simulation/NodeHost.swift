@@ -86,6 +86,9 @@ final class NodeHost: VirtualNodes {
   /// Records the nodes' states; nil if they are not recorded.
   @exclusivity(unchecked) var stateRecorder: StateRecorder?
 
+  /// The length of the longest line that nodes read, from their next start on; nil for their default.
+  var maximumLineLength: Int?
+
   /// Limits on unread input and logs.
   @exclusivity(unchecked) var limits = ResourceLimits()
 
@@ -158,7 +161,12 @@ final class NodeHost: VirtualNodes {
         failed(.unreadInput(bytes: unread), node)
       }
     } else {
-      line.withUnsafeBytes { line in call(node, at: now) { $0.receive(line, at: $1) } }
+      call(node, at: now) { node, now in
+        guard line.count <= node.maximumLineLength else {
+          return node.reportLongLine(length: line.count, at: now)
+        }
+        line.withUnsafeBytes { node.receive($0, at: now) }
+      }
       drain(node, at: now)
     }
   }
@@ -216,6 +224,7 @@ extension NodeHost {
     stateRecorder?.end(node)
     slots[node].node = Node(
       makeHandler(node), seed: random.next(), logLevel: logLevel, storage: recoverStorage(of: node))
+    if let maximumLineLength { slots[node].node?.maximumLineLength = maximumLineLength }
     slots[node].incarnation += 1
     slots[node].isPaused = false
     slots[node].inbox = Inbox()

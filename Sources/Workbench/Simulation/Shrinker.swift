@@ -216,6 +216,8 @@ extension Shrinker {
   private mutating func shrinkConditions(_ plan: inout SimulationPlan) {
     if plan.conditions != Conditions() { _ = attempt(&plan) { $0.conditions = Conditions() } }
     shrinkDisks(&plan)
+    _ = attempt(&plan) { $0.options.valueSize = nil }
+    _ = attempt(&plan) { $0.options.maximumLineLength = nil }
     if plan.options.latency.distribution != .constant {
       _ = attempt(&plan) { $0.options.latency.distribution = .constant }
     }

@@ -37,6 +37,7 @@ public final class SimulatedRun {
       count: run.options.nodes.count, seed: Self.seed(of: run), logLevel: logLevel, disks: conditions.disks,
       makeHandler: makeHandler)
     host.limits = run.limits
+    host.maximumLineLength = run.options.maximumLineLength
     host.calls = calls
     host.origin = { [unowned run] in run.origin }
     if recordsStates {

@@ -44,14 +44,17 @@ public final class Simulation {
   ///   - latency: The latency between nodes, in milliseconds.
   ///   - logLevel: The minimum level of the nodes' log lines.
   ///   - disks: The nodes' disks, which survive kills; nil for none.
+  ///   - maximumLineLength: The length in bytes of the longest line that the nodes read; nil for 64 MiB. They drop and
+  ///     log longer ones.
   ///   - handler: Makes the handler of a node; called for each start.
   public init(
     nodes count: Int, seed: UInt64, latency: Latency = Latency(mean: 100), logLevel: LogLevel = .info,
-    disks: DiskConditions? = nil, handler: @escaping () -> any Handler
+    disks: DiskConditions? = nil, maximumLineLength: Int? = nil, handler: @escaping () -> any Handler
   ) {
     nodes = TestOptions.nodeNames(count)
     var random = SeededGenerator(seed: seed)
     host = NodeHost(count: count, seed: random.next(), logLevel: logLevel, disks: disks) { _ in handler() }
+    host.maximumLineLength = maximumLineLength
     serviceNetwork = ServiceNetwork(
       Network(nodes: count, latency: latency, random: random), nodes: nodes, seed: seed)
     host.failed = { [nodes] cause, node in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }

@@ -59,6 +59,8 @@ struct PlanFlags: ParsableArguments {
         plan = simulation.search ? .richest(seed: plan.options.seed, draw) : draw(plan.options.seed)
         let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
         try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
+        // Only Eddy's own nodes are known to take any JSON as a value.
+        if programs.bin == nil, workload != HandlerRegistry.own?.workload { plan.drawLongValues() }
       }
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
@@ -71,6 +73,7 @@ struct PlanFlags: ParsableArguments {
       throw ValidationError("\(error)")
     }
     try RunFlags.check(checked)
+    if programs.bin != nil { try run.checkForPrograms() }
     return checked
   }
 }

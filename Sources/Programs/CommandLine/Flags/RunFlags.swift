@@ -36,6 +36,8 @@ struct RunFlags: ParsableArguments {
   @Option(.liveness, without: "not checked") var liveness: PlanArgument?
   @Option(.kafkaStart) var kafkaStart: PlanArgument?
   @Option(.keyCount, without: "the workload's own") var keyCount: PlanArgument?
+  @Option(.valueSize, without: "all values are short") var valueSize: PlanArgument?
+  @Option(.maxLine, without: "64 MiB") var maxLine: PlanArgument?
   @Option(.maxTxnLength) var maxTxnLength: PlanArgument?
   @Option(.maxWritesPerKey) var maxWritesPerKey: PlanArgument?
 
@@ -76,6 +78,12 @@ struct RunFlags: ParsableArguments {
   /// Refuses faults of the script that the plan's cluster cannot have.
   static func check(_ plan: SimulationPlan) throws {
     if let conflict = plan.options.conflict { throw ValidationError("--fault \(conflict)") }
+  }
+
+  /// Refuses `--max-line` for the programs of `--bin`, which have limits and flags of their own.
+  func checkForPrograms() throws {
+    guard maxLine != nil else { return }
+    throw ValidationError("--max-line is for Eddy's own nodes; give a program's own flags after --")
   }
 
   /// The maximum length of a file of nodes' names, in bytes.

@@ -7,7 +7,7 @@ extension PlanOption {
     workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
     deliveryOrder,
     topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, availability, liveness, kafkaStart,
-    keyCount,
+    keyCount, valueSize, maxLine,
     uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
     withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
     longestStall,
@@ -148,6 +148,21 @@ extension PlanOption {
   public static let keyCount = PlanOption(
     "key-count", \.options.keyCount, .optional(.integer(1...1_000_000)), workloads: workloadsWithKeys,
     help: "The number of keys in use at a time, in workloads with keys.")
+
+  public static let valueSize = PlanOption(
+    "value-size", \.options.valueSize, .optional(.integer(1...(1 << 26), "bytes")),
+    workloads: ValuePadding.workloads,
+    help: """
+      Send about one value in seven as a string of up to this many bytes, and check it in replies. The history has the \
+      short values.
+      """)
+
+  public static let maxLine = PlanOption(
+    "max-line", \.options.maximumLineLength, .optional(.integer(256...(1 << 40), "bytes")),
+    help: """
+      The longest line that Eddy's own nodes read, in bytes. They drop longer ones, cut what they send each other, and \
+      refuse values that would not fit.
+      """)
 
   public static let maxTxnLength = PlanOption(
     "max-txn-length", \.options.maxTxnLength, .integer(1...1_000_000), workloads: transactional,

@@ -146,3 +146,30 @@ extension SimulationPlan {
     }
   }
 }
+
+extension SimulationPlan {
+  /// The share of plans that have long values.
+  private static let longValueShare = 0.25
+  /// The longest lines that values are drawn for. With longer ones a run would spend its time on copies.
+  private static let smallLines = 1024...65_536
+  /// The part of a line that a request needs beside its value.
+  private static let requestEnvelope = 192
+
+  /// Draws from the plan's seed whether the nodes have a small longest line, and values that fill it.
+  ///
+  /// The longest values fit into a request but not into a message between nodes, so some are refused. A plan that has a
+  /// small line already always gets such values. One that has a size of values stays as it is.
+  ///
+  /// It is no part of ``swarm(workload:faults:models:isDurable:isSafeWithoutDisk:seed:)``: not all nodes take any JSON as a
+  /// value.
+  public mutating func drawLongValues() {
+    guard PlanOption.valueSize.matters(to: self), options.valueSize == nil else { return }
+    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
+    var random = SeededGenerator(seed: options.seed ^ 0x10_96_11_9E)
+    if options.maximumLineLength == nil, random.chance(Self.longValueShare) {
+      options.maximumLineLength = random.pick([2048, 4096, 8192])
+    }
+    guard let line = options.maximumLineLength, Self.smallLines.contains(line) else { return }
+    options.valueSize = line - Self.requestEnvelope
+  }
+}

@@ -6,10 +6,12 @@ public struct BroadcastWorkload: Workload {
   public static let name = "broadcast"
 
   private let neighbours: [(node: String, neighbours: [String])]
+  private let padding: ValuePadding?
   private var nextValue = 0
 
   public init(_ options: TestOptions) {
     neighbours = options.topology.neighbours(of: options.nodes)
+    padding = ValuePadding(options)
   }
 
   public func setupRequest() -> Request? {
@@ -36,7 +38,7 @@ public struct BroadcastWorkload: Workload {
         throw RPCError.malformedRequest("messages must be an array")
       }
       return try reply.raw("messages")
-    }
+    }.padded(by: padding)
   }
 
   /// Broadcasts and reads with equal probability.

@@ -5,7 +5,9 @@ public import EddyWire
 public struct EchoWorkload: Workload {
   public static let name = "echo"
 
-  public init(_ options: TestOptions) {}
+  private let padding: ValuePadding?
+
+  public init(_ options: TestOptions) { padding = ValuePadding(options) }
 
   public func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient { invocation in
@@ -13,7 +15,7 @@ public struct EchoWorkload: Workload {
       return (Request("echo") { $0.field("echo", payload) }, .init("echo_ok", fields: ["echo"]))
     } result: { _, reply in
       try reply.raw("echo")
-    }
+    }.padded(by: padding)
   }
 
   public func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? {

@@ -5,9 +5,10 @@ public import EddyWire
 public struct GSetWorkload: Workload {
   public static let name = "g-set"
 
+  private let padding: ValuePadding?
   private var nextElement = 0
 
-  public init(_ options: TestOptions) {}
+  public init(_ options: TestOptions) { padding = ValuePadding(options) }
 
   public func makeClient(process: Int, node: String) -> any Client {
     SingleRequestClient(idempotent: ["read"]) { invocation in
@@ -21,7 +22,7 @@ public struct GSetWorkload: Workload {
         throw RPCError.malformedRequest("value must be an array")
       }
       return try reply.raw("value")
-    }
+    }.padded(by: padding)
   }
 
   /// Adds and reads with equal probability.

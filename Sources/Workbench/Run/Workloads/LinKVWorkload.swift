@@ -14,6 +14,7 @@ public struct LinKVWorkload: Workload {
   private static let valueBound = 5
 
   public let requestTimeout: Duration
+  private let padding: ValuePadding?
   private var groups: RegisterGroups
   /// The values written, if each is to be written only once.
   private var uniqueValues: UniqueValues?
@@ -23,6 +24,7 @@ public struct LinKVWorkload: Workload {
   public init(_ options: TestOptions) {
     groups = RegisterGroups(
       threads: options.concurrency, nodes: options.nodes.count, keyCount: options.keyCount)
+    padding = ValuePadding(options)
     uniqueValues = options.hasUniqueValues ? UniqueValues() : nil
     requestTimeout = max(.seconds(1), .seconds(options.latency.mean / 1000) * 10)
   }
@@ -54,7 +56,7 @@ public struct LinKVWorkload: Workload {
     } result: { invocation, reply in
       guard invocation.function == "read" else { return invocation.value }
       return RawJSON(encoding: [Self.pair(invocation.value).0, try reply.raw("value")])
-    }
+    }.padded(by: padding)
   }
 
   /// The elements of an array of two; `null` for those that are missing.

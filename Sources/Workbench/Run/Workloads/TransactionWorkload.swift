@@ -48,15 +48,17 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
   private var load: TransactionLoad
   private let models: [ConsistencyModel]
   private let hasFinalReads: Bool
+  private let padding: ValuePadding?
 
   public init(_ options: TestOptions) {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
     hasFinalReads = options.finalReads
+    padding = ValuePadding(options)
   }
 
   public func makeClient(process: Int, node: String) -> any Client {
-    TransactionLoad.client(shape: Data.replyShape, Data.isList ? .list : .register)
+    TransactionLoad.client(shape: Data.replyShape, Data.isList ? .list : .register).padded(by: padding)
   }
 
   public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)

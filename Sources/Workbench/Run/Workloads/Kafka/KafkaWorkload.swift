@@ -19,13 +19,17 @@ public struct KafkaWorkload: Workload {
 
   private var generator: KafkaGenerator
   private let start: KafkaStart
+  private let padding: ValuePadding?
 
   public init(_ options: TestOptions) {
     generator = KafkaGenerator(options)
     start = options.kafkaStart
+    padding = ValuePadding(options)
   }
 
-  public func makeClient(process: Int, node: String) -> any Client { KafkaClient(start: start) }
+  public func makeClient(process: Int, node: String) -> any Client {
+    KafkaClient(start: start).padded(by: padding)
+  }
 
   public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
     -> Invocation?
