@@ -31,7 +31,7 @@ import Testing
     ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
     ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
     ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
-    ["--swarm", "--rate", "20"],
+    ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
     [
       "--drop", "40", "--drop", "50-52,54", "--deliver", "45,47-48", "--delay", "60:250", "--delay",
       "61-62:5.5", "--without-faults",

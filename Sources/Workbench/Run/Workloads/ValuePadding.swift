@@ -1,10 +1,8 @@
-import EddyCheckers
-import EddyHistory
 import EddyWire
 
 /// Makes some values of a workload long on their way to the nodes: `--value-size`.
 ///
-/// A client sends the value 7 as a string such as `"~7~900~xxx…"`, which has the value, a length, and filler up to that
+/// A client sends the value 7 as a string such as `"~7~900~…"`, which has the value, a length, and filler up to that
 /// length. It checks each such string in a reply and puts the value in its place. So histories and checkers see the values
 /// that they see without it.
 ///
@@ -86,7 +84,8 @@ extension ValuePadding {
 // MARK: - Replies
 
 extension ValuePadding {
-  /// The reply with the values in place of their strings. Throws if a string is not as a client has made it.
+  /// The reply with the values in place of their strings. A string that no client has made stays, so that the
+  /// checker sees a value that nobody wrote.
   fileprivate func stripped(_ reply: Message) throws -> Message {
     let line = reply.withUnsafeBytes { Array($0) }
     var (result, copied, position) = ([UInt8](), 0, 0)
@@ -94,21 +93,21 @@ extension ValuePadding {
       var reader = JSONReader(line[start...])
       let string = try reader.readSlice()
       position = start + string.count
-      guard line[start + 1] == Self.mark else { continue }
+      guard line[start + 1] == Self.mark, let value = value(in: string) else { continue }
       result += line[copied..<start]
-      result += try value(in: string).bytes
+      result += value.bytes
       copied = position
     }
     return copied == 0 ? reply : try Message(parsing: result + line[copied...])
   }
 
-  private func value(in string: ArraySlice<UInt8>) throws -> RawJSON {
+  private func value(in string: ArraySlice<UInt8>) -> RawJSON? {
     var reader = JSONReader(string)
-    let text = try reader.readString()
+    guard let text = try? reader.readString() else { return nil }
     let parts = text.utf8.split(separator: Self.mark, maxSplits: 2).prefix(2).map { String(Substring($0)) }
     guard parts.count == 2, let value = try? RawJSON(parsing: parts[0]), let length = Int(parts[1]),
       length <= size, ByteString(text) == ByteString(Self.text(of: value, length: length))
-    else { throw RPCError.malformedRequest("a long value is not as a client has sent it") }
+    else { return nil }
     return value
   }
 }
@@ -135,11 +134,7 @@ private struct PaddedClient: Client {
 
   /// Only the first request of an operation has values.
   mutating func receive(_ reply: Message) -> ClientStep {
-    do {
-      return client.receive(try padding.stripped(reply))
-    } catch {
-      return .complete(.info(OperationError(malformedReply: error, in: reply)))
-    }
+    client.receive((try? padding.stripped(reply)) ?? reply)
   }
 
   func isIdempotent(_ invocation: Invocation) -> Bool { client.isIdempotent(invocation) }
