@@ -122,6 +122,9 @@ extension Message {
     storage.line.contents.first == ASCII.openBrace && storage.envelopeLength < 31
   }
 
+  /// The number of the line's bytes.
+  package var lineLength: Int { storage.line.count }
+
   /// Calls `body` with the line's bytes, which are valid only until it returns.
   package func withUnsafeBytes<Result, Failure>(
     _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result

@@ -24,7 +24,7 @@ public final class GSet: Handler, GossipingHandler {
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "add":
-      elements.add(try message.raw("element"), for: message, on: node)
+      try elements.add("element", of: message, on: node)
     case "read":
       node.reply(to: message, type: "read_ok") { body in
         body.field("value") { $0.array { $0.encoded(elements.encoded[...]) } }

@@ -28,6 +28,15 @@ import Testing
       #expect(difference == nil, "seed \(seed)")
     }
   }
+
+  /// Hardly two entries fit into a message, and the longer messages without entries do not.
+  @Test(arguments: Scene.all)
+  func theyDoWithShortLines(scene: Scene) throws {
+    for seed in Self.seeds {
+      let difference = try scene.difference(seed: UInt64(seed), quietTime: Self.quietTime, line: 400)
+      #expect(difference == nil, "seed \(seed)")
+    }
+  }
 }
 
 /// A workload that gossips, and how it is written to and read.
@@ -65,7 +74,7 @@ struct Scene: CustomTestStringConvertible, Sendable {
   private static let keyCount = 6
 
   /// Runs a cluster drawn from the seed, and compares what its nodes know in the end: nil, or a sentence.
-  func difference(seed: UInt64, quietTime: Duration) throws -> String? {
+  func difference(seed: UInt64, quietTime: Duration, line: Int? = nil) throws -> String? {
     guard let makeHandler = try HandlerRegistry.factory(workload, arguments: flags) else {
       return "not found"
     }
@@ -74,7 +83,9 @@ struct Scene: CustomTestStringConvertible, Sendable {
     let latency = Latency(
       mean: random.pick([0, 1, 10, 100, 200])!, distribution: random.pick(Latency.Distribution.allCases)!)
     let invariants = GossipInvariants()
-    let cluster = Simulation(nodes: nodes, seed: seed, latency: latency) { invariants.watch(makeHandler()) }
+    let cluster = Simulation(nodes: nodes, seed: seed, latency: latency, maximumLineLength: line) {
+      invariants.watch(makeHandler())
+    }
     var trouble = Trouble(nodes: nodes, &random)
     if workload == "broadcast" { try sendTopology(to: cluster) }
     // From an operation every few seconds to a hundred a second.

@@ -56,7 +56,7 @@ public final class Broadcast: Handler, GossipingHandler {
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "broadcast":
-      values.add(try message.raw("message"), for: message, on: node)
+      try values.add("message", of: message, on: node)
     case "read":
       node.reply(to: message, type: "read_ok") { body in
         body.field("messages") { $0.array { $0.encoded(values.encoded[...]) } }

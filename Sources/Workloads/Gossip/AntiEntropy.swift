@@ -26,6 +26,13 @@ struct AntiEntropy {
     pullAt = now + backoff.next(timeout: timeout, longest: max(longest, timeout))
   }
 
+  /// Pulls now if entries are missing: they are known not to be in transit.
+  mutating func hasten(to now: Instant) {
+    guard pullAt != nil else { return }
+    pullAt = now
+    backoff.reset()
+  }
+
   /// Forgets the difference.
   mutating func reset() {
     pullAt = nil

@@ -7,6 +7,9 @@ extension Gossip {
     /// Send a message to a peer. The state already counts it as sent. Indirect, because a message is large
     /// and would enlarge every directive.
     indirect case send(GossipMessage, to: Int)
+    /// Ask a peer for pieces of the backlog that it has offered.
+    indirect case fetch(FetchRequest, from: Int)
+    indirect case sendPiece(BacklogPiece, to: Int)
     /// Hand consecutive entries of an origin, given by its local index, to the workload.
     case deliver([GossipLog.Entry], origin: Int)
     /// Tell the workload how many of this node's entries another node has.

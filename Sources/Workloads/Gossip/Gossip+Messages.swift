@@ -15,13 +15,13 @@ extension Gossip {
     var message = makeMessage(to: peer, at: now)
     message.round = round
     let named = complete ? log.named : peers[peer].progress.owed.sorted().filter { log.versions[$0] > 0 }
-    message.acknowledgements = named.map { .init(origin: log.origin(at: $0), count: log.versions[$0]) }
+    message.acknowledgements = counts(of: named)
     if complete { message.flags.insert(.complete) }
     if replyRequested { message.flags.insert(.replyRequested) }
     // A peer that does not know this node may have been restarted, without having been given the tree.
     if tree.isTreeGiven, complete || !peers[peer].knowsThisNode { message.tree = tree.tree }
     let hasEntries = withEntries && lacksEntries(peer)
-    if hasEntries { message.entries = peers[peer].progress.entries(of: log) }
+    if hasEntries { addEntries(for: peer, to: &message) }
     if peer == tree.parent, hasEntries {
       if schedule.hasUrgentEntries { message.flags.insert(.urgent) }
       schedule.hasUrgentEntries = false
@@ -32,10 +32,27 @@ extension Gossip {
     return .send(message, to: peer)
   }
 
-  /// Pushes the latest published entry to all peers. They acknowledge it along the tree, not in answer to
-  /// this message.
+  /// Adds the entries that a peer lacks to a message, or an offer of them if they are too long.
+  private func addEntries(for peer: Int, to message: inout GossipMessage) {
+    let isProbe = message.flags.isSuperset(of: [.complete, .replyRequested])
+    if let runs = peers[peer].progress.entries(of: log, within: isProbe ? probeRoom : entryRoom) {
+      message.entries = runs
+    } else {
+      message.backlog = counts(of: log.origins(beyond: peers[peer].progress.acknowledged))
+    }
+  }
+
+  /// The number of entries that are known here of each origin, given by its local index.
+  func counts(of origins: [Int]) -> [GossipMessage.Acknowledgement] {
+    origins.map { .init(origin: log.origin(at: $0), count: log.versions[$0]) }
+  }
+
+  /// Pushes the latest published entry to all peers, unless it is long. They acknowledge it along the tree, not in answer
+  /// to this message.
   func pushLatest(at now: Instant) -> [Directive] {
-    guard let run = log.latest(of: local.origin) else { return [] }
+    guard let run = log.latest(of: local.origin, within: entryRoom - GossipLog.Run.overhead) else {
+      return []
+    }
     return peers.indices.filter { $0 != local.index }.map { peer in
       var message = makeMessage(to: peer, at: now)
       message.flags = .push

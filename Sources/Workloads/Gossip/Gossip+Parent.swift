@@ -31,7 +31,8 @@ extension Gossip {
     guard let parent = tree.parent, message.parent == parent, detector.lastHeard(parent) == nil else {
       return false
     }
-    return message.flags.isSuperset(of: [.complete, .replyRequested]) && !message.entries.isEmpty
+    return message.flags.isSuperset(of: [.complete, .replyRequested])
+      && !(message.entries.isEmpty && message.backlog.isEmpty)
   }
 
   /// Suspects the parent: pushes the entries that it has not passed on to all other nodes, and waits a round

@@ -90,19 +90,28 @@ extension Gossip {
   private func mergeEntries(_ turn: inout Turn) -> [Directive] {
     var deliveries: [Directive] = []
     for run in turn.message.entries {
-      let origin = log.index(of: run.origin)
-      peers[turn.peer].progress.noteHas(origin, run.end)
-      if !turn.message.flags.contains(.push) {
-        peers[turn.peer].progress.noteOwedAcknowledgement(of: origin, since: turn.now)
+      if turn.message.flags.contains(.push) {
+        peers[turn.peer].progress.noteHas(log.index(of: run.origin), run.end)
+      } else {
+        noteArrival(of: run.origin, upTo: run.end, from: turn.peer, at: turn.now)
       }
       if !apply(run, of: turn.message, &deliveries) { turn.hasToAsk = true }
+    }
+    for offer in turn.message.backlog {
+      noteArrival(of: offer.origin, upTo: offer.count, from: turn.peer, at: turn.now)
     }
     turn.hasLearnt = !deliveries.isEmpty
     return deliveries
   }
 
-  /// Adds a run to the log, and appends a directive that delivers its new entries. Returns whether the run
-  /// could be applied.
+  /// Notes that a peer has sent or offered entries: it has them, and waits for an acknowledgement.
+  func noteArrival(of origin: Origin, upTo count: Int, from peer: Int, at now: Instant) {
+    let index = log.index(of: origin)
+    peers[peer].progress.noteHas(index, count)
+    peers[peer].progress.noteOwedAcknowledgement(of: index, since: now)
+  }
+
+  /// Applies a run of a message. Returns whether it could be applied.
   ///
   /// Entries that supersede forgotten ones are in the same message, unless the receiver has them already. A
   /// message for a previous incarnation assumes that this one has them, so its runs of forgotten entries are
@@ -110,7 +119,12 @@ extension Gossip {
   private func apply(
     _ run: GossipLog.Run, of message: GossipMessage, _ deliveries: inout [Directive]
   ) -> Bool {
-    if run.isForgotten, isMistaken(message) { return false }
+    !(run.isForgotten && isMistaken(message)) && apply(run, &deliveries)
+  }
+
+  /// Adds a run to the log, and appends a directive that delivers its new entries. Returns false if entries before it are
+  /// missing.
+  func apply(_ run: GossipLog.Run, _ deliveries: inout [Directive]) -> Bool {
     guard case .new(let entries) = log.apply(run) else { return false }
     if !entries.isEmpty { deliveries.append(.deliver(entries, origin: log.index(of: run.origin))) }
     return true
@@ -157,7 +171,7 @@ extension Gossip {
   private func schedule(_ turn: Turn) -> [Directive] {
     let (message, peer, now) = (turn.message, turn.peer, turn.now)
     comparePeer(peer, pullAt: now + options.acknowledgementDelay)
-    var directives: [Directive] = []
+    var directives = message.backlog.isEmpty ? [] : considerOffer(message, of: peer, at: now)
     if turn.hasToAsk, !message.flags.contains(.replyRequested) { directives += askForMissing(peer, at: now) }
     if peer == tree.parent, !turn.isOvertaken {
       if let round = message.round { directives += passDown(round, at: now) }

@@ -6,7 +6,8 @@ extension Gossip {
   func tick(at now: Instant) -> [Directive] {
     // After a stall the input that has arrived meanwhile is read first.
     guard !detector.noteTick(at: now) else { return [] }
-    var directives: [Directive] = []
+    fragments.expire(at: now)
+    var directives = checkBacklogs(at: now)
     for peer in peers.pendingIndices {
       directives += reply(to: peer, at: now)
       directives += retransmit(to: peer, at: now)
@@ -68,6 +69,8 @@ extension Gossip {
 
   /// Frees the local indices of superseded origins for which no peer is owed an acknowledgement.
   private func removeSupersededOrigins() {
+    // The pieces of a backlog follow what this node had when it began to fetch them.
+    guard fetches.isEmpty else { return }
     let removed = log.removeSuperseded { origin in
       !local.origins.contains(origin)
         && !peers.indices.contains { peers[$0].progress.owed.contains(origin) }

@@ -30,6 +30,11 @@ import EddyTiming
 /// Whatever a peer is known to have and a node lacks, it pulls (`AntiEntropy`). Peers that do not answer are tried
 /// again at intervals as long as they lack something. An idle cluster in which all nodes know all entries is silent.
 ///
+/// # Long backlogs
+/// No message is longer than the node's `maximumLineLength`. Entries that take more than a part of a line are only offered, and
+/// the receiver fetches them in pieces (`Transfer`, `Fetch`). A message that is too long without entries, because it
+/// names very many origins, travels in fragments (`Fragment`).
+///
 /// # Invariants
 /// 1. A node knows a prefix of each origin's entries, and no more than the origin has published.
 /// 2. A peer's incarnation has everything that it is recorded to have acknowledged. What is recorded as sent
@@ -75,6 +80,13 @@ public final class Gossip {
   @exclusivity(unchecked) var tree: TreeMembership
   @exclusivity(unchecked) var schedule: RoundSchedule
   @exclusivity(unchecked) var detector: FailureDetector
+  @exclusivity(unchecked) private(set) var budget = LineBudget()
+  /// By peer: the latest backlog that it has asked for, and the one that this node is fetching from it.
+  var transfers: [Int: Transfer] = [:]
+  var fetches: [Int: Fetch] = [:]
+  var fragments = FragmentBuffer()
+  /// The numbers of fetches that this node has begun, and of messages that it has sent in fragments.
+  var (fetchCount, fragmentedCount) = (0, 0)
   /// The timers that are set.
   @exclusivity(unchecked) private(set) var timers: [Timer: TimerID] = [:]
 
@@ -100,6 +112,7 @@ public final class Gossip {
 extension Gossip {
   /// Takes this node's place in `tree`, by default ``SpanningTree/balanced(_:)``; call it when the node starts.
   public func start(on node: Node, tree: SpanningTree? = nil) {
+    budget = LineBudget(node)
     local = LocalNode(index: node.index)
     local.takeIncarnation(in: &log, at: node.now, &node.random)
     let count = node.cluster.count
@@ -117,6 +130,8 @@ extension Gossip {
   }
 
   /// Appends an entry of this node's own and spreads it.
+  ///
+  /// An entry that ``checkLength(of:called:)`` refuses spreads too, but only if none of its fragments is lost.
   public func publish(_ entry: RawJSON, on node: Node) {
     let id = log.append(entry, origin: local.origin)
     carryOut([.deliver([.init(number: id.number, value: entry)], origin: id.origin)], on: node)
@@ -135,7 +150,7 @@ extension Gossip {
     guard let peer = node.cluster.firstIndex(of: message.source), peer != local.index else {
       throw .malformedRequest("gossip comes from the nodes of the cluster")
     }
-    receive(try GossipMessage(message, nodes: peers.count), from: peer, on: node)
+    try read(message, from: peer, on: node)
   }
 }
 
@@ -146,8 +161,9 @@ extension Gossip {
   func carryOut(_ directives: [Directive], on node: Node) {
     for directive in directives {
       switch directive {
-      case .send(let message, let peer):
-        node.send(to: node.cluster[peer], type: GossipMessage.type) { message.write(to: &$0) }
+      case .send(let message, let peer): write(message, to: peer, on: node)
+      case .fetch(let request, let peer): write(request, to: peer, on: node)
+      case .sendPiece(let piece, let peer): write(piece, to: peer, on: node)
       case .deliver(let entries, let origin):
         for entry in entries { deliver(self, entry.value, EntryID(origin: origin, number: entry.number)) }
       case .reportReplication(let count): replicated?(count, node)

@@ -40,34 +40,10 @@ extension GossipMessage {
         number: numbers[0], due: .microseconds(numbers[1]), batchOffset: .microseconds(numbers[2]),
         isKeepalivePromised: message.contains("keepalive"))
     }
-    try readEntries(of: message, nodes: nodes)
+    entries = try message.runs(nodes: nodes)
+    if message.contains("backlog") { backlog = try message.counts("backlog", nodes: nodes) }
+    if message.contains("acks") { acknowledgements = try message.counts("acks", nodes: nodes) }
     try readTree(of: message, nodes: nodes)
-  }
-
-  private mutating func readEntries(of message: Message, nodes: Int) throws(RPCError) {
-    if message.contains("entries") {
-      entries = try message.array("entries", of: Self.readRun)
-    }
-    if message.contains("forgotten") {
-      entries += try message.array("forgotten", of: Self.readForgotten)
-      // A run of forgotten entries may belong between two runs of entries.
-      entries.sort {
-        ($0.origin.node, $0.origin.incarnation, $0.first) < ($1.origin.node, $1.origin.incarnation, $1.first)
-      }
-    }
-    if message.contains("acks") {
-      acknowledgements = try message.array("acks", of: Self.readAcknowledgement)
-    }
-    let areEntriesSound = entries.allSatisfy { run in
-      Self.isSound(run.origin, nodes) && Self.counts.contains(run.first)
-        && Self.counts.contains(run.content.count)
-    }
-    let areCountsSound = acknowledgements.allSatisfy {
-      Self.isSound($0.origin, nodes) && Self.counts.contains($0.count)
-    }
-    guard areEntriesSound, areCountsSound else {
-      throw .malformedRequest("the fields \"entries\" and \"acks\" must name nodes and numbers in range")
-    }
   }
 
   private mutating func readTree(of message: Message, nodes: Int) throws(RPCError) {
@@ -79,8 +55,42 @@ extension GossipMessage {
     }
   }
 
-  private static func isSound(_ origin: Origin, _ nodes: Int) -> Bool {
-    (0..<nodes).contains(origin.node) && incarnations.contains(origin.incarnation)
+}
+
+extension Message {
+  /// The runs of the fields `entries` and `forgotten`, those of one origin in their order.
+  func runs(nodes: Int) throws(RPCError) -> [GossipLog.Run] {
+    var runs = contains("entries") ? try array("entries", of: Self.readRun) : []
+    if contains("forgotten") {
+      runs += try array("forgotten", of: Self.readForgotten)
+      // A run of forgotten entries may belong between two runs of entries.
+      runs.sort {
+        ($0.origin.node, $0.origin.incarnation, $0.first) < ($1.origin.node, $1.origin.incarnation, $1.first)
+      }
+    }
+    let areSound = runs.allSatisfy {
+      Self.isSound($0.origin, $0.first, nodes) && GossipLog.numbers.contains($0.content.count)
+    }
+    guard areSound else { throw Self.outOfRange("entries") }
+    return runs
+  }
+
+  /// A field of origins, each with a number of entries.
+  func counts(_ field: String, nodes: Int) throws(RPCError) -> [GossipMessage.Acknowledgement] {
+    let counts = try array(field, of: Self.readAcknowledgement)
+    guard counts.allSatisfy({ Self.isSound($0.origin, $0.count, nodes) }) else {
+      throw Self.outOfRange(field)
+    }
+    return counts
+  }
+
+  private static func outOfRange(_ field: String) -> RPCError {
+    .malformedRequest("the field \"\(field)\" must name nodes and numbers in range")
+  }
+
+  private static func isSound(_ origin: Origin, _ number: Int, _ nodes: Int) -> Bool {
+    (0..<nodes).contains(origin.node) && GossipMessage.incarnations.contains(origin.incarnation)
+      && GossipLog.numbers.contains(number)
   }
 
   private static func readRun(_ reader: inout JSONReader) throws(JSONError) -> GossipLog.Run {
@@ -102,17 +112,24 @@ extension GossipMessage {
       content: .forgotten(numbers[3]))
   }
 
-  private static func readAcknowledgement(_ reader: inout JSONReader) throws(JSONError) -> Acknowledgement {
+  private static func readAcknowledgement(_ reader: inout JSONReader) throws(JSONError)
+    -> GossipMessage.Acknowledgement
+  {
     try reader.beginArray()
     let numbers = try reader.readNextIntegers(3)
     while try reader.nextElement() { try reader.skip() }
-    return Acknowledgement(origin: Origin(node: numbers[0], incarnation: numbers[1]), count: numbers[2])
+    return .init(origin: Origin(node: numbers[0], incarnation: numbers[1]), count: numbers[2])
   }
 }
 
 // MARK: - Writing
 
 extension GossipMessage {
+  /// The bytes that the fields other than entries take at most. O(1).
+  var lengthBesideEntries: Int {
+    400 + GossipLog.Run.overhead * (acknowledgements.count + backlog.count) + 8 * (tree?.parents.count ?? 0)
+  }
+
   /// Writes the fields beside `type`.
   func write(to body: inout JSONWriter) {
     body.field("incarnation", incarnation)
@@ -125,22 +142,26 @@ extension GossipMessage {
       body.field("round", [round.number, round.due.microseconds, round.batchOffset.microseconds])
       if round.isKeepalivePromised { body.field("keepalive", true) }
     }
-    if !acknowledgements.isEmpty {
-      body.field("acks") {
-        $0.array { list in
-          for entry in acknowledgements {
-            list.value([entry.origin.node, entry.origin.incarnation, entry.count])
-          }
-        }
-      }
-    }
+    if !acknowledgements.isEmpty { body.field("acks", acknowledgements) }
+    if !backlog.isEmpty { body.field("backlog", backlog) }
     if let tree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
     if flags.contains(.complete) { body.field("complete", true) }
     if flags.contains(.push) { body.field("push", true) }
     if flags.contains(.urgent) { body.field("urgent", true) }
     if flags.contains(.replyRequested) { body.field("reply", true) }
-    write(entries.filter { !$0.isForgotten }, "entries", to: &body)
-    write(entries.filter(\.isForgotten), "forgotten", to: &body)
+    entries.write(to: &body)
+  }
+}
+
+extension GossipMessage.Acknowledgement: JSONEncodable {
+  func encode(into writer: inout JSONWriter) { writer.value([origin.node, origin.incarnation, count]) }
+}
+
+extension [GossipLog.Run] {
+  /// Writes the fields `entries` and `forgotten`, each unless it is empty.
+  func write(to body: inout JSONWriter) {
+    write(filter { !$0.isForgotten }, "entries", to: &body)
+    write(filter(\.isForgotten), "forgotten", to: &body)
   }
 
   private func write(_ runs: [GossipLog.Run], _ field: StaticString, to body: inout JSONWriter) {

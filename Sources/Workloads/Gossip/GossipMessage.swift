@@ -9,7 +9,7 @@ import EddyTiming
 /// Times are microseconds on the sender's clock, or durations in microseconds. An origin is a node's index
 /// and an incarnation. `acks` has origins, each with the number of its entries that the sender has. `entries`
 /// has origins, each with the number of the first entry and then the entries; `forgotten` has a count instead
-/// of the entries.
+/// of the entries. `backlog` has the form of `acks`.
 struct GossipMessage: Equatable {
   static let type: StaticString = "gossip"
 
@@ -66,6 +66,8 @@ struct GossipMessage: Equatable {
   /// Present if the sender passes a round down.
   var round: Round?
   var entries: [GossipLog.Run] = []
+  /// In place of entries that are too long for a message: their origins, with the numbers that the sender has.
+  var backlog: [Acknowledgement] = []
   var acknowledgements: [Acknowledgement] = []
   var flags: Flags = []
   /// The tree that the sender was given; nil if it was given none.

@@ -49,14 +49,14 @@ extension PeerProgress {
   /// Whether a round has something for the peer: entries or acknowledgements.
   func waitsForRound(with log: GossipLog) -> Bool { lacksEntries(of: log) || !owed.isEmpty }
 
-  /// The entries of `log` that the peer lacks. O(origins + entries).
+  /// The entries of `log` that the peer lacks; nil if they take more than `room` bytes. O(origins + room).
   ///
   /// A run of forgotten entries is sent together with all entries that supersede them, even if those were
   /// already sent: they may be lost. Otherwise a receiver would acknowledge entries without having what
   /// supersedes them.
-  func entries(of log: GossipLog) -> [GossipLog.Run] {
-    let unsent = log.runs(beyond: sent)
-    return unsent.contains(where: \.isForgotten) ? log.runs(beyond: acknowledged) : unsent
+  func entries(of log: GossipLog, within room: Int) -> [GossipLog.Run]? {
+    guard let unsent = log.runs(beyond: sent, within: room) else { return nil }
+    return unsent.contains(where: \.isForgotten) ? log.runs(beyond: acknowledged, within: room) : unsent
   }
 
   /// Notes that a message is sent now.
@@ -105,6 +105,14 @@ extension PeerProgress {
   mutating func resetToAcknowledged() {
     sent = acknowledged
     retransmission.suspend()
+  }
+
+  /// Starts the wait for acknowledgements again. Returns false if there is none.
+  mutating func postponeRetransmission(at now: Instant, _ allowance: Allowance) -> Bool {
+    guard retransmission.retryAt != nil else { return false }
+    retransmission.suspend()
+    retransmission.awaitAcknowledgement(since: now, allowance)
+    return true
   }
 
   /// Stops waiting for acknowledgements.

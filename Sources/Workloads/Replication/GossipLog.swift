@@ -30,6 +30,9 @@ struct GossipLog {
       }
     }
 
+    /// The bytes that a run takes in a message beside its entries.
+    static let overhead = 48
+
     var origin: Origin
     /// The number of the first.
     var first: Int
@@ -60,6 +63,11 @@ struct GossipLog {
     var isSuperseded = false
 
     var isEmpty: Bool { entries.count == forgotten.count }
+
+    /// The entries from a number on, forgotten ones among them. O(log n).
+    func entries(from number: Int) -> ArraySlice<Entry> {
+      entries[entries.countLeading { $0.number < number }...]
+    }
   }
 
   /// By local index; nil for an index that is free.
@@ -215,11 +223,11 @@ extension GossipLog {
 // MARK: - Entries that others lack
 
 extension GossipLog {
-  /// The latest entry of an origin, if it is kept.
-  func latest(of index: Int) -> Run? {
-    guard let log = logs[index], let entry = log.entries.last, entry.number == versions[index] - 1 else {
-      return nil
-    }
+  /// The latest entry of an origin, if it is kept and has at most `room` bytes.
+  func latest(of index: Int, within room: Int = .max) -> Run? {
+    guard let log = logs[index], let entry = log.entries.last, entry.number == versions[index] - 1,
+      entry.value.bytes.count <= room
+    else { return nil }
     return Run(origin: log.origin, first: entry.number, content: .entries([entry.value]))
   }
 
@@ -228,6 +236,26 @@ extension GossipLog {
     logs.indices.flatMap { known[$0] < offered[$0] ? runs(of: $0, from: known[$0]) : [] }
   }
 
+  /// The same; nil if they take more than `room` bytes in a message. O(origins + room), however many they are.
+  func runs(beyond known: VersionVector, within room: Int) -> [Run]? {
+    var left = room
+    for index in logs.indices where known[index] < offered[index] {
+      guard let log = logs[index] else { continue }
+      var next = known[index]
+      left -= Run.overhead
+      for entry in log.entries(from: next) where !log.forgotten.contains(entry.number) {
+        left -= entry.value.bytes.count + 1 + (entry.number > next ? 2 * Run.overhead : 0)
+        if left < 0 { return nil }
+        next = entry.number + 1
+      }
+      if next < versions[index] { left -= Run.overhead }
+    }
+    return left < 0 ? nil : runs(beyond: known)
+  }
+
+  /// The origins of which `known` lacks offered entries. Local indices, ascending. O(origins).
+  func origins(beyond known: VersionVector) -> [Int] { logs.indices.filter { known[$0] < offered[$0] } }
+
   private func runs(of index: Int, from known: Int) -> [Run] {
     guard let log = logs[index] else { return [] }
     var runs: [Run] = []
@@ -235,8 +263,7 @@ extension GossipLog {
     func add(_ content: Run.Content, at first: Int) {
       if content.count > 0 { runs.append(Run(origin: log.origin, first: first, content: content)) }
     }
-    let start = log.entries.lastIndex { $0.number < known }.map { $0 + 1 } ?? 0
-    for entry in log.entries[start...] where !log.forgotten.contains(entry.number) {
+    for entry in log.entries(from: known) where !log.forgotten.contains(entry.number) {
       let next = first + values.count
       if entry.number > next {
         add(.entries(values), at: first)

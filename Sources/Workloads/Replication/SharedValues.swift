@@ -35,8 +35,13 @@ final class SharedValues {
   /// Adds a value unless it is known, and acknowledges the request as ``Acknowledgement`` demands.
   ///
   /// A value that came from another node counts as replicated. If a client repeats a value while the first
-  /// request waits, both are acknowledged together. O(length of the value), amortized.
-  func add(_ value: RawJSON, for request: Message, on node: Node) {
+  /// request waits, both are acknowledged together. Throws if the value is too long to spread. O(length of the value),
+  /// amortized.
+  ///
+  /// - Parameter field: The request's field that has the value.
+  func add(_ field: String, of request: Message, on node: Node) throws(RPCError) {
+    let value = try request.raw(field)
+    try gossip.checkLength(of: value, called: "the field \"\(field)\"")
     let meaning = CanonicalJSON(value)
     if !values.contains(meaning) {
       gossip.publish(value, on: node)

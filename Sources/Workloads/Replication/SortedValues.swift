@@ -101,18 +101,23 @@ private struct SortedOthers {
 
 extension Array where Element: Comparable {
   /// The number of elements less than this one, in a sorted array.
+  func countBelow(_ element: Element) -> Int { countLeading { $0 < element } }
+}
+
+extension Array {
+  /// The number of elements for which `isLeading` holds. They must come before all others.
   ///
-  /// - Complexity: O(log n) in the number of the others: most new elements are greater than all before.
-  func countBelow(_ element: Element) -> Int {
+  /// - Complexity: O(log n) in the number of the others: most searches end near the last element.
+  func countLeading(where isLeading: (Element) -> Bool) -> Int {
     var (low, high, step) = (count, count, 1)
-    while low > 0, !(self[low - 1] < element) {
+    while low > 0, !isLeading(self[low - 1]) {
       high = low - 1
       low = Swift.max(0, high - step)
       step *= 2
     }
     while low < high {
       let middle = (low + high) / 2
-      if self[middle] < element { low = middle + 1 } else { high = middle }
+      if isLeading(self[middle]) { low = middle + 1 } else { high = middle }
     }
     return low
   }

@@ -94,30 +94,32 @@ extension TxnRegister {
     return operations
   }
 
-  /// Executes all operations, and returns them with what was read.
+  /// Executes all operations, and returns them with what was read. Throws, and writes nothing, if the writes are too long
+  /// to spread.
   private func execute(_ operations: [MicroOperation], on node: Node) throws(RPCError) -> [MicroOperation] {
     var operations = operations
     var written: [(key: RawJSON, value: RawJSON)] = []
-    var writtenKeys: [CanonicalJSON] = []
+    var places: [CanonicalJSON: Int] = [:]
     for (index, operation) in operations.enumerated() {
       let key = CanonicalJSON(operation.key)
-      let earlier = writtenKeys.firstIndex(of: key)
+      let earlier = places[key]
       if !operation.isWrite {
         operations[index].value =
           earlier.map { written[$0].value } ?? registers.value(of: key) ?? RawJSON.null
       } else if let earlier {
         written[earlier].value = operation.value
       } else {
+        places[key] = written.count
         written.append((operation.key, operation.value))
-        writtenKeys.append(key)
       }
     }
     if !written.isEmpty {
       guard let stamp = registers.nextStamp(writer: writer, on: node) else {
         throw .temporarilyUnavailable("a peer's clock is so far ahead that no later stamp exists")
       }
-      let set = WriteSet(stamp: stamp, writes: written)
-      gossip.publish(RawJSON(encoding: set), on: node)
+      let entry = RawJSON(encoding: WriteSet(stamp: stamp, writes: written))
+      try gossip.checkLength(of: entry, called: "what the transaction writes")
+      gossip.publish(entry, on: node)
     }
     return operations
   }

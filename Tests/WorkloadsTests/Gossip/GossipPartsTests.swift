@@ -40,7 +40,7 @@ import Testing
     progress.noteHas(origin, 1)
     #expect(!progress.lacksEntries(of: log))
     progress.resetToAcknowledged()
-    #expect(progress.entries(of: log).map(\.first) == [1])
+    #expect(progress.entries(of: log, within: .max)?.map(\.first) == [1])
   }
 
   /// A complete message says that the peer lacks what it does not name.

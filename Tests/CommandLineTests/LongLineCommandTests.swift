@@ -1,0 +1,26 @@
+import Foundation
+import Testing
+
+/// `--max-line` and `--value-size`.
+@Suite final class LongLineCommandTests {
+  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  deinit { try? FileManager.default.removeItem(at: store) }
+
+  /// Some long values are between the limit for values and the longest line.
+  @Test func aSimulatedNodeRefusesWhatWouldNotFit() throws {
+    let (code, text) = try eddy([
+      "simulate", "-w", "g-set", "--max-line", "1024", "--value-size", "900", "--time-limit", "5", "--rate",
+      "100",
+      "--store", store.path, "--log-stderr",
+    ])
+    #expect(code == 0)
+    #expect(text.contains("more than the limit of 696"))
+  }
+
+  @Test(arguments: ["simulate", "test"]) func theLimitIsNotForOtherPrograms(command: String) throws {
+    let (code, text) = try eddy([command, "-w", "echo", "--bin", "/bin/cat", "--max-line", "4096"])
+    #expect(code == 254)
+    #expect(text.contains("--max-line is for Eddy's own nodes"))
+  }
+}
