@@ -22,8 +22,9 @@ extension Kafka {
     }
   }
 
-  /// The time at which something has waited long enough; nil if nothing waits.
+  /// The time at which something has waited long enough; nil if nothing waits, or only for the owner's answer.
   private func flushDeadline(on node: Node) -> Instant? {
+    if owner.appended?.isFull == true, !isOwner(node) { return nil }
     let records = unsentArrival(node).map { $0 + options.window }
     // While the owner is asked to write, offsets that came later can wait.
     let commits = owner.appended == nil ? backlog.oldestCommit.map { $0 + Self.commitDelay } : nil

@@ -3,25 +3,23 @@ import EddyTiming
 
 /// Forwarding of records to the owner: `append`, sent by the other nodes and received by the owner.
 extension Kafka {
-  /// Asks the owner to write all waiting records.
+  /// The length from which an append is not repeated with further records before it is answered.
+  private static let longAppend = 64 << 10
+
+  /// Asks the owner to write the waiting records, as many as a segment holds.
   func forward(on node: Node) {
-    let batch = ownBatch
+    let portion = backlog.takePortion(of: segmentRoom, origin: localOrigin, withForwarded: false, logs: logs)
     node.send(to: node.cluster[owner.index], type: "append") {
-      $0.field("batch", batch)
-      if !backlog.commits.isEmpty { $0.field("commits") { backlog.commits.write(to: &$0) } }
+      $0.field("batch", portion.own)
+      if !portion.commits.isEmpty { $0.field("commits") { portion.commits.write(to: &$0) } }
     }
     if owner.appended == nil {
-      owner.appended = .init(end: batch.end, since: node.now, timer: awaitOwner(on: node))
+      owner.appended = .init(end: portion.own.end, since: node.now, timer: awaitOwner(on: node))
     } else {
-      owner.appended?.end = batch.end
+      owner.appended?.end = portion.own.end
       owner.appended?.isMeasured = false
     }
-  }
-
-  /// This node's own waiting records.
-  var ownBatch: KafkaBatch {
-    KafkaBatch(
-      origin: localOrigin, first: logs.count(from: localOrigin), records: backlog.sends.map(\.record))
+    owner.appended?.isFull = portion.isCut || portion.length >= Self.longAppend
   }
 
   /// Takes records that another node forwards, and writes them, whether or not this node is the owner: the
@@ -42,7 +40,9 @@ extension Kafka {
     // A late or repeated append is already written, and does not tell who should write now.
     guard isNew || !newCommits.isEmpty else { return }
     if isNew { backlog.addForwarded(batch, at: node.now) }
-    backlog.add(newCommits, since: since)
+    for (key, offset) in newCommits.sorted(by: { $0.key < $1.key }) {
+      backlog.commit(offset, of: key, since: since)
+    }
     owner.index = node.index
     flushIfDue(on: node)
   }

@@ -21,7 +21,7 @@ extension Kafka {
       guard stored > 0 else { return }
       node.cancel(asked.timer)
       owner.appended = .init(
-        end: asked.end, since: node.now, isMeasured: false, timer: awaitOwner(on: node))
+        end: asked.end, since: node.now, isMeasured: false, isFull: asked.isFull, timer: awaitOwner(on: node))
     } else {
       if asked.isMeasured { owner.answers.add(node.now - asked.since) }
       abandonAppend(on: node)

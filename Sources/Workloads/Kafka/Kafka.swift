@@ -29,6 +29,9 @@ import EddyTiming
 /// start before anything else, when a gap does not close, and when clients poll but no segment has come for a
 /// second. An idle cluster is silent.
 ///
+/// **Lines.** An append and a segment hold a part of the longest line, or one record; what is left waits for the next. A
+/// record that would not fit alone is refused. A poll returns what fits into a line.
+///
 /// Committed offsets never fall. They are acknowledged at once, and stored with the next segment, after a second at
 /// the latest. If the node is killed before, clients read some records again.
 ///
@@ -46,6 +49,7 @@ public final class Kafka: Handler {
   /// This node's identity: the origin of the records that clients send to it.
   var localOrigin = Origin(node: 0, incarnation: 0)
   var logs = KafkaLogs()
+  private(set) var budget = LineBudget()
 
   let store = SegmentStore()
   var backlog = KafkaBacklog()
@@ -56,6 +60,9 @@ public final class Kafka: Handler {
 
   /// Requests that wait for the node to catch up after its start; nil from then on.
   private var earlyRequests: [Message]? = []
+
+  /// The bytes of records and offsets in one segment, append or chunk.
+  var segmentRoom: Int { budget.part(atMost: 4 << 20) }
 
   /// Whether this node has caught up since its start.
   var isReady: Bool { earlyRequests == nil }
@@ -69,6 +76,8 @@ public final class Kafka: Handler {
 
   public func start(on node: Node) {
     localOrigin = Origin(node: node.index, incarnation: node.random.below(1 << 31))
+    budget = LineBudget(node)
+    store.chunkRoom = segmentRoom
     store.catchUp(on: node) { [unowned self] node in
       for request in earlyRequests.take() ?? [] {
         do throws(RPCError) { try receive(request, on: node) } catch { node.reply(to: request, error: error) }
@@ -133,9 +142,15 @@ extension Kafka {
   /// The time without a segment after which a poll makes the node read lin-kv.
   private static let staleAfter = Duration.seconds(1)
 
-  /// Acknowledged when the record is stored.
+  /// Acknowledged when the record is stored. Refused if it is too long for a segment.
   private func send(_ request: Message, on node: Node) throws(RPCError) {
     let record = KafkaBatch.Record(key: try request.string("key"), message: try request.raw("msg"))
+    // A network may spell the key again as the request does.
+    let length = max(record.length, try request.raw("key").bytes.count + record.message.bytes.count)
+    guard length <= budget.longestValue else {
+      throw budget.refusal(
+        of: "the record, with quotes and backslashes escaped,", length: length, limit: budget.longestValue)
+    }
     let client = request.source
     groupCommit.hear(client, at: node.now)
     backlog.add(.init(request: request, client: client, record: record, arrival: node.now))
@@ -148,11 +163,13 @@ extension Kafka {
       throw .preconditionFailed("the key \"\(key)\" ends at offset \(logs.end(of: key)), before \(offset)")
     }
     groupCommit.hear(request.source, at: node.now)
+    var room = Room(budget.longestValue)
     node.reply(to: request, type: "poll_ok") { body in
       body.field("msgs") {
         $0.object { keys in
-          for (key, offset) in offsets where offset < logs.end(of: key) {
-            keys.field(key: key) { $0.array { logs.write(key, from: offset, to: &$0) } }
+          for (key, offset) in offsets {
+            guard let records = logs.records(of: key, from: offset, within: &room) else { continue }
+            keys.field(key: key) { $0.array { $0.encoded(records) } }
           }
         }
       }
@@ -168,7 +185,7 @@ extension Kafka {
     }
     for (key, offset) in offsets where offset > logs.committedOffset(of: key) ?? -1 {
       logs.commit(offset, of: key)
-      backlog.add([ByteString(key): offset], since: node.now)
+      backlog.commit(offset, of: ByteString(key), since: node.now)
     }
     node.reply(to: request, type: "commit_offsets_ok")
     flushIfDue(on: node)

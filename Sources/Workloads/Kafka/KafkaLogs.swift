@@ -71,10 +71,18 @@ struct KafkaLogs {
     return logs.count - 1
   }
 
-  /// Writes a key's records from an offset on, as the elements of an array. O(length of the output).
-  func write(_ key: String, from offset: Int, to writer: inout JSONWriter) {
-    guard let place = places[ByteString(key)], offset < logs[place].starts.count else { return }
-    writer.encoded(logs[place].pairs[logs[place].starts[offset]...])
+  /// A key's records from an offset on, as many as fit into the room beside the key: the elements of an array. Nil if there
+  /// is none, or none fits. O(log n).
+  func records(of key: String, from offset: Int, within room: inout Room) -> ArraySlice<UInt8>? {
+    guard let log = places[ByteString(key)].map({ logs[$0] }), offset < log.starts.count else { return nil }
+    let (start, overhead) = (log.starts[offset], key.writtenLength + 4)
+    let limit = start + room.left - overhead
+    // A record ends at the comma before the next one.
+    let next =
+      log.pairs.count <= limit
+      ? log.starts.count : max(offset + 1, log.starts.countLeading { $0 <= limit } - 1)
+    let end = next < log.starts.count ? log.starts[next] - 1 : log.pairs.count
+    return room.take(overhead + end - start) ? log.pairs[start..<end] : nil
   }
 
   /// Writes each key's records as pairs of offset and message, and its committed offset. O(length of the logs).

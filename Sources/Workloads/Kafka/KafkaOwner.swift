@@ -12,6 +12,8 @@ struct KafkaOwner {
     /// Whether the owner was asked only once. Only then is the time to its answer a valid sample (Karn's
     /// rule).
     var isMeasured = true
+    /// Whether later records wait for the answer, because the append has no room for them.
+    var isFull = false
     var timer: TimerID
   }
 
@@ -29,12 +31,13 @@ struct KafkaOwner {
 
 /// The owner writes segments and sends them to all nodes. The others follow the node that wrote last.
 extension Kafka {
-  /// Writes everything that waits to the next slot, and sends the segment to all nodes.
+  /// Writes what waits to the next slot, as much as a segment holds, and sends the segment to all nodes.
   func write(on node: Node) {
     abandonAppend(on: node)
-    let batches = (backlog.sends.isEmpty ? [] : [ownBatch]) + backlog.forwarded.map(\.batch)
+    let portion = backlog.takePortion(of: segmentRoom, origin: localOrigin, withForwarded: true, logs: logs)
+    let batches = (portion.own.records.isEmpty ? [] : [portion.own]) + portion.forwarded
     let segment = KafkaSegment(
-      slot: store.nextSlot, writer: node.index, batches: batches, commits: backlog.commits)
+      slot: store.nextSlot, writer: node.index, batches: batches, commits: portion.commits)
     owner.isWriting = true
     store.write(segment, on: node) { [unowned self] outcome, node in
       owner.isWriting = false

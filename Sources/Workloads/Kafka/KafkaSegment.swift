@@ -5,6 +5,10 @@ struct KafkaBatch: Equatable {
   struct Record: Equatable {
     var key: String
     var message: RawJSON
+
+    /// The bytes of its key and its message, with each quote and backslash counted twice: lin-kv's error for a slot that is
+    /// taken has the slot's segment in a string. O(length).
+    var length: Int { key.twiceWrittenLength + message.description.writtenLength - 2 }
   }
 
   var origin: Origin

@@ -5,6 +5,7 @@ import EddyTiming
 ///
 /// The node that writes the last of ``chunkLength`` segments stores a copy of all of them under one key: a
 /// **chunk**, from which nodes that start read them at once. A chunk may be missing; the segments are authoritative.
+/// Segments that are too long for one message together have no chunk.
 final class SegmentStore {
   /// The result of an attempt to write a segment.
   enum Outcome {
@@ -19,6 +20,10 @@ final class SegmentStore {
   static let chunkLength = 64
   /// The maximum number of slots that are read at the same time.
   private static let maximumParallelReads = 64
+  /// The bytes that these slots are expected to have at most.
+  private static let maximumParallelBytes = 8 << 20
+  /// The number of reads of a chunk without a reply after which its slots are read. It may be too long for this node.
+  private static let chunkAttempts = 3
   /// The minimum number of slots for which a chunk is read first. Fewer slots are usually at the end of the
   /// log.
   private static let minimumChunkRead = 8
@@ -27,6 +32,9 @@ final class SegmentStore {
   private static let retryInterval = Duration.milliseconds(200)
 
   private let store = KeyValueStore.linearizable
+  private let reader = SlotReader()
+  /// The bytes that a chunk has at most.
+  var chunkRoom = 0
   /// Called with each segment, slot by slot.
   var deliver: (KafkaSegment, Node) -> Void = { _, _ in }
   /// Called when segments have been delivered, and when reading has reached the end.
@@ -45,6 +53,8 @@ final class SegmentStore {
   private var chunksEnd = 0
   /// The last chunk that was read and did not exist.
   private var missingChunk = -1
+  /// The mean length of the segments that were read last, in bytes.
+  private var meanLength = 0
   /// Called when reading has reached the end; nil while nothing is being read.
   private(set) var waiters: [(Node) -> Void]?
 
@@ -88,9 +98,12 @@ final class SegmentStore {
     guard unchunked.count == Self.chunkLength else { return }
     defer { unchunked = [] }
     guard segment.writer == node.index, nextSlot > chunksEnd else { return }
+    var writer = JSONWriter()
+    writer.array { for segment in unchunked where $0.count <= chunkRoom { $0.value(segment) } }
+    guard writer.count <= chunkRoom else { return }
     // Segments never change, so every writer of a chunk writes the same value.
     let chunk = Self.key(ofChunk: segment.slot / Self.chunkLength)
-    store.write(chunk, unchunked, on: node) { _, _ in }
+    store.write(chunk, RawJSON(written: writer), on: node) { _, _ in }
   }
 
   /// Reads the missing segments before a later one, unless they come within ``gapTimeout``.
@@ -129,8 +142,12 @@ extension SegmentStore {
   /// Reads the next `count` slots or a whole chunk. If no slot is empty, continues after them.
   private func read(_ count: Int, on node: Node) {
     let chunk = nextSlot / Self.chunkLength
-    guard count >= Self.minimumChunkRead, chunk != missingChunk else { return readSlots(count, on: node) }
-    store.read(Self.key(ofChunk: chunk), attempts: .max, on: node) { [unowned self] result, node in
+    guard count >= Self.minimumChunkRead, chunk != missingChunk, meanLength * Self.chunkLength <= chunkRoom
+    else {
+      return readSlots(min(count, max(1, Self.maximumParallelBytes / max(1, meanLength))), on: node)
+    }
+    reader.read(Self.key(ofChunk: chunk), attempts: Self.chunkAttempts, on: node) {
+      [unowned self] result, node in
       if case .success(let value?) = result, let segments = Self.segments(value, chunk: chunk) {
         chunksEnd = (chunk + 1) * Self.chunkLength
         for segment in segments where segment.slot >= nextSlot { ahead[segment.slot] = segment }
@@ -145,15 +162,19 @@ extension SegmentStore {
   /// Reads the next `count` slots at the same time. If none is empty, continues with twice as many.
   private func readSlots(_ count: Int, on node: Node) {
     var (awaited, foundEnd, failed) = (count, false, false)
+    var bytes = 0
     for slot in nextSlot..<(nextSlot + count) {
-      store.read(Self.key(of: slot), attempts: .max, on: node) { [unowned self] result, node in
+      reader.read(Self.key(of: slot), attempts: .max, on: node) { [unowned self] result, node in
         switch result {
-        case .success(let value?): if slot >= nextSlot { ahead[slot] = Self.segment(value, slot: slot) }
+        case .success(let value?):
+          bytes += value.bytes.count
+          if slot >= nextSlot { ahead[slot] = Self.segment(value, slot: slot) }
         case .success(nil): foundEnd = true
         case .failure: failed = true
         }
         awaited -= 1
         guard awaited == 0 else { return }
+        meanLength = bytes / count
         deliverAhead(on: node)
         if failed {
           node.after(Self.retryInterval) { [unowned self] in read(1, on: $0) }

@@ -20,9 +20,8 @@ import Testing
   }
 
   private func read(_ logs: KafkaLogs, _ key: String, from offset: Int = 0) -> String {
-    var writer = JSONWriter()
-    writer.array { logs.write(key, from: offset, to: &$0) }
-    return String(decoding: writer.bytes, as: UTF8.self)
+    var room = Room(1 << 20)
+    return "[\(String(decoding: logs.records(of: key, from: offset, within: &room) ?? [], as: UTF8.self))]"
   }
 
   /// Applies segments, and returns where the records went, as `number→offset`.

@@ -1,0 +1,79 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRegistry
+import EddyRun
+import EddySimulation
+import EddyWorkloads
+import Testing
+
+/// Swarms whose nodes have a small longest line, and whose clients send values that fill it.
+@Suite struct LongValueSwarmTests {
+  private static let workloads = ["broadcast", "echo", "g-set", "kafka", "txn-rw-register"]
+
+  private func plan(_ workload: String, seed: UInt64) throws -> SimulationPlan {
+    var plan = try SimulationPlan.promised(workload, seed: seed)
+    plan.options.maximumLineLength = 2048
+    plan.drawLongValues()
+    return plan
+  }
+
+  @Test(arguments: workloads) func noSeedViolatesTheWorkload(workload: String) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    var refused = 0
+    for seed in 1...12 as ClosedRange<UInt64> {
+      let outcome = try #require(try plan(workload, seed: seed).run { _ in makeHandler() })
+      #expect(outcome.symptom == nil, "\(outcome.plan.command)")
+      // A compare-and-set with two long values is longer than a line itself.
+      if workload != "lin-kv" {
+        #expect(outcome.log.count { $0.text.contains("dropped a line") } == 0, "\(outcome.plan.command)")
+      }
+      refused += outcome.run.history.operations.count { $0.error?.text?.contains("limit") == true }
+    }
+    #expect(refused > 0 || workload == "echo")
+  }
+
+  @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {
+    var count = 0
+    for seed in 1...200 as ClosedRange<UInt64> {
+      let plain = try SimulationPlan.promised("kafka", seed: seed)
+      var plan = plain
+      plan.drawLongValues()
+      guard let line = plan.options.maximumLineLength, let size = plan.options.valueSize else { continue }
+      count += 1
+      #expect(plan.command.contains("--value-size \(size) --max-line \(line)"))
+      (plan.options.maximumLineLength, plan.options.valueSize) = (nil, nil)
+      #expect(plan == plain)
+    }
+    #expect((30...70).contains(count))
+  }
+
+  /// The history has the short values whether or not they are padded, also for nodes that compare them.
+  @Test(arguments: ["echo", "lin-kv", "txn-list-append"]) func paddingChangesNoHistory(workload: String)
+    throws
+  {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    var options = TestOptions(
+      workload: workload, nodes: ["n0"], concurrency: 4, timeLimit: .seconds(3), rate: 50)
+    let plain = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    options.valueSize = 3000
+    let padded = try #require(SimulationPlan(options).run { _ in makeHandler() })
+    #expect(padded.run.history.operations.map(\.value) == plain.run.history.operations.map(\.value))
+    #expect(padded.symptom == nil)
+  }
+
+  /// Cuts long payloads short.
+  private final class Truncating: Handler {
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      let payload = try message.string("echo")
+      node.reply(to: message, type: "echo_ok") { $0.field("echo", String(payload.prefix(100))) }
+    }
+  }
+
+  @Test func aDamagedValueIsFound() throws {
+    var options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(3), rate: 50)
+    options.valueSize = 3000
+    let outcome = try #require(SimulationPlan(options).run { _ in Truncating() })
+    #expect(outcome.results.validity == .invalid)
+  }
+}
