@@ -40,6 +40,7 @@ public final class SimulatedRun {
       watch: StepWatch(seed: run.options.seed, names: run.options.nodes, limit: calls?.limit),
       makeHandler: makeHandler)
     host.limits = run.limits
+    host.maximumLineLength = run.options.maximumLineLength
     host.calls = calls
     host.origin = { [unowned run] in run.origin }
     if recordsStates {
