@@ -40,7 +40,7 @@ for line in sys.stdin:
     body = message["body"]
     if body["type"] == "init":
         node_id = body["node_id"]
-    if "in_reply_to" in body:
-        waiting.pop(body["in_reply_to"])(body)
-    else:
+    if "in_reply_to" not in body:
         handle(message["src"], body)
+    elif then := waiting.pop(body["in_reply_to"], None):  # An answer may arrive twice.
+        then(body)

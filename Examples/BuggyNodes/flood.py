@@ -17,7 +17,7 @@ for line in sys.stdin:
     if kind == "init":
         node_id = body["node_id"]
         peers = [peer for peer in body["node_ids"] if peer != node_id]
-    elif kind in ("broadcast", "gossip"):
+    elif kind in ("broadcast", "gossip") and body["message"] not in values:
         values.append(body["message"])
     if kind == "broadcast":
         for peer in peers:

@@ -8,6 +8,8 @@ import sys
 
 node_id, nodes = None, []
 copy = {}  # What this node knows of each key.
+executed = set()  # On the last node: the forwarded requests, each as its client and its number. One may arrive twice.
+waiting = set()  # On the others: the forwarded requests without an answer.
 missing = {"type": "error", "code": 20, "text": "no such key"}
 
 
@@ -47,11 +49,14 @@ for line in sys.stdin:
     elif kind in ("write", "cas") and node_id == nodes[-1]:
         reply = change(body)
     elif kind in ("write", "cas"):
+        waiting.add((source, body["msg_id"]))
         send(nodes[-1], {"type": "forward", "client": source, "request": body})
-    elif kind == "forward":
+    elif kind == "forward" and (request := (body["client"], body["request"]["msg_id"])) not in executed:
+        executed.add(request)
         answer = {**change(body["request"]), "in_reply_to": body["request"]["msg_id"]}
         send(source, {"type": "answer", "client": body["client"], "answer": answer})
-    elif kind == "answer":
+    elif kind == "answer" and (request := (body["client"], body["answer"]["in_reply_to"])) in waiting:
+        waiting.remove(request)
         send(body["client"], body["answer"])
     elif kind == "update":
         keep(body["key"], body["value"])

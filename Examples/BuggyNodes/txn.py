@@ -9,11 +9,19 @@ import sys
 
 node_id, store, started = None, None, 0
 lists = {}  # On the last node: the elements of each key.
-running = {}  # The requests of clients that are being executed, by number.
+decided = set()  # On the last node: the attempts that have committed or failed. A message may arrive twice.
+fetching, committing = {}, {}  # The requests of clients in each step, by the number of the attempt.
 
 
 def send(dest, body):
     print(json.dumps({"src": node_id, "dest": dest, "body": body}), flush=True)
+
+
+def start(request):
+    global started
+    started += 1
+    fetching[started] = request
+    send(store, {"type": "fetch", "number": started})
 
 
 def execute(transaction, copy):
@@ -45,20 +53,19 @@ for line in sys.stdin:
         node_id, store = body["node_id"], body["node_ids"][-1]
         send(source, {"type": "init_ok", "in_reply_to": body["msg_id"]})
     elif kind == "txn":
-        started += 1
-        running[started] = message
-        send(store, {"type": "fetch", "number": started})
+        start(message)
     elif kind == "fetch":
         send(source, {"type": "copy", "number": number, "lists": lists})
-    elif kind == "copy":
-        request = running[number]
+    elif kind == "copy" and number in fetching:
+        request = committing[number] = fetching.pop(number)
         request["result"], appended = execute(request["body"]["txn"], body["lists"])
         lengths = {key: len(body["lists"].get(key, [])) for key in appended}
         send(store, {"type": "commit", "number": number, "append": appended, "lengths": lengths})
-    elif kind == "commit":
+    elif kind == "commit" and (source, number) not in decided:
+        decided.add((source, number))
         send(source, {"type": "committed" if commit(body["append"], body["lengths"]) else "conflict", "number": number})
-    elif kind == "committed":
-        request = running.pop(number)
+    elif kind == "committed" and number in committing:
+        request = committing.pop(number)
         send(request["src"], {"type": "txn_ok", "in_reply_to": request["body"]["msg_id"], "txn": request["result"]})
-    elif kind == "conflict":
-        send(store, {"type": "fetch", "number": number})
+    elif kind == "conflict" and number in committing:
+        start(committing.pop(number))

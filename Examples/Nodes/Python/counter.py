@@ -2,7 +2,8 @@
 """A wrong node for the workload g-counter: adds that overlap on one node lose one of them.
 
 Each node keeps its own sum in seq-kv, under its name, and takes no lock: no other node writes there. But each request
-has a thread of its own, and two of them can read the same sum before either has stored a new one.
+has a thread of its own, and two of them can read the same sum before either has stored a new one. (The sum is in memory,
+so a kill loses adds too.)
 """
 import itertools
 import json
@@ -57,7 +58,7 @@ for line in sys.stdin:
     source, body = message["src"], message["body"]
     if body["type"] == "init":
         node_id, nodes = body["node_id"], body["node_ids"]
-    if "in_reply_to" in body:
-        answers.pop(body["in_reply_to"]).put(body)
-    else:
+    if "in_reply_to" not in body:
         threading.Thread(target=handle, args=(source, body)).start()
+    elif answer := answers.pop(body["in_reply_to"], None):  # An answer may arrive twice.
+        answer.put(body)
