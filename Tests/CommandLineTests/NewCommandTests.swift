@@ -52,13 +52,22 @@ import Testing
     let tested = try test("1..1")
     #expect(tested.code == 0, "\(tested.text)")
     #expect(tested.text.contains("1 seed, 0 failing"))
+    let program = ["--bin", "./" + (try #require(TemplateLanguage(argument: language))).program]
+    // A real pause interrupts some calls that wait.
+    let pause = "test -w echo --node-count 1 --rate 20 --time-limit 0.6".split(separator: " ").map(
+      String.init)
+    let paused = try output(
+      of: Files.executable("eddy"), pause + program + ["--fault", "pause n0 0.2..0.4"], in: folder)
+    #expect(paused.code == 0, "\(paused.text)")
+    let swept = try ExampleNodeTests.sweep("broadcast", folder.appending(path: program[1]).path, seeds: "1")
+    #expect(swept.code == 0, "\(swept.text)")
   }
 
   @Test func theTestFailsWhenTheNodeIsWrong() throws {
     _ = try new("g-set")
     let node = folder.appending(path: "node.py")
     let text = try String(contentsOf: node, encoding: .utf8)
-    let wrong = text.replacing("elements.update(body[\"elements\"])", with: "pass")
+    let wrong = text.replacing("learn(body[\"elements\"])", with: "pass")
     #expect(wrong != text)
     try wrong.write(to: node, atomically: false, encoding: .utf8)
     let tested = try test("1..1")

@@ -2,9 +2,13 @@
 //
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
+//
+// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+// file when it starts. Without one a killed node forgets.
 #include "message.h"
 
 #include <err.h>
+#include <errno.h>
 #include <stdint.h>
 #include <sys/epoll.h>
 #include <sys/random.h>
@@ -42,7 +46,8 @@ static bool read_lines(void) {
   return true;
 }
 
-int main(void) {
+int main(int count, char **arguments) {
+  if (count > 1) open_journal(arguments[1]);
   int poll = epoll_create1(EPOLL_CLOEXEC), timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
   if (poll < 0 || timer < 0) err(1, "epoll_create1, timerfd_create");
   watch(poll, STDIN_FILENO);
@@ -50,7 +55,11 @@ int main(void) {
   set_timer(timer);
   while (true) {
     struct epoll_event event;
-    if (epoll_wait(poll, &event, 1, -1) < 0) err(1, "epoll_wait");
+    if (epoll_wait(poll, &event, 1, -1) < 0) {
+      // Also without a handler of signals: the call is interrupted when the process is stopped and continued.
+      if (errno == EINTR) continue;
+      err(1, "epoll_wait");
+    }
     if (event.data.fd == STDIN_FILENO) {
       if (!read_lines()) return 0;
     } else {

@@ -2,6 +2,8 @@
 #ifndef MESSAGE_H
 #define MESSAGE_H
 
+#include <err.h>
+#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +18,8 @@ static struct {
   char peers[MAX_PEERS][MAX_NAME];
   int value_count;
   long values[MAX_VALUES];
+  // The file of the values; null if there is none.
+  FILE *journal;
   bool is_neighbour[MAX_PEERS];
   // Whether a peer is known to have a value.
   bool acknowledged[MAX_PEERS][MAX_VALUES];
@@ -80,9 +84,20 @@ static inline int learn(long value) {
   for (int i = 0; i < node.value_count; i++) {
     if (node.values[i] == value) return i;
   }
-  if (node.value_count == MAX_VALUES) exit(1);
+  if (node.value_count == MAX_VALUES) errx(1, "more than %d values: raise MAX_VALUES", MAX_VALUES);
+  if (node.journal != NULL && (fprintf(node.journal, "%ld\n", value) < 0 || fflush(node.journal) != 0)) err(1, "journal");
   node.values[node.value_count] = value;
   return node.value_count++;
+}
+
+// Learns the values from before a kill. Those that are learned later are added to the file.
+static inline void open_journal(const char *directory) {
+  char path[PATH_MAX];
+  snprintf(path, sizeof path, "%s/values", directory);
+  FILE *file = fopen(path, "a+");
+  if (file == NULL) err(1, "%s", path);
+  for (long value; fscanf(file, "%ld", &value) == 1;) learn(value);
+  node.journal = file;
 }
 
 // The row of a peer; -1 if it is none.
@@ -108,8 +123,9 @@ static inline void learn_from(text source, text list) {
 static inline void start(const char *line) {
   text id = field(line, "node_id"), ids = field(line, "node_ids");
   snprintf(node.id, sizeof node.id, "%.*s", id.length, id.start);
-  for (text name; next_name(&ids, &name) && node.peer_count < MAX_PEERS;) {
+  for (text name; next_name(&ids, &name);) {
     if (equals(name, node.id)) continue;
+    if (node.peer_count == MAX_PEERS) errx(1, "more than %d peers: raise MAX_PEERS", MAX_PEERS);
     node.is_neighbour[node.peer_count] = true;
     snprintf(node.peers[node.peer_count++], MAX_NAME, "%.*s", name.length, name.start);
   }

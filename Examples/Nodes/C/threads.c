@@ -2,6 +2,9 @@
 //
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
+//
+// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+// file when it starts. Without one a killed node forgets.
 #include "message.h"
 
 #include <err.h>
@@ -27,7 +30,8 @@ static void *gossip_forever(void *unused) {
   }
 }
 
-int main(void) {
+int main(int count, char **arguments) {
+  if (count > 1) open_journal(arguments[1]);
   pthread_t thread;
   if (pthread_create(&thread, NULL, gossip_forever, NULL) != 0) errx(1, "pthread_create");
   char *line = NULL;

@@ -2,11 +2,15 @@
 //
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
+//
+// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+// file when it starts. Without one a killed node forgets.
 package main
 
 import (
 	"bufio"
 	"encoding/json"
+	"fmt"
 	"log"
 	"math/rand"
 	"os"
@@ -47,9 +51,10 @@ type Node struct {
 	output sync.Mutex
 	writer *json.Encoder
 
-	state  sync.Mutex
-	id     string
-	values set
+	state   sync.Mutex
+	id      string
+	values  set
+	journal *os.File
 	// For each neighbour, the values that it is not known to have.
 	unacknowledged map[string]set
 }
@@ -104,6 +109,9 @@ func (n *Node) learn(values []int) {
 		if _, known := n.values[value]; known {
 			continue
 		}
+		if _, err := fmt.Fprintln(n.journal, value); err != nil {
+			log.Fatal(err)
+		}
 		n.values[value] = struct{}{}
 		for _, lacking := range n.unacknowledged {
 			lacking[value] = struct{}{}
@@ -149,8 +157,27 @@ func (n *Node) start(body Body) {
 	go n.gossip()
 }
 
+// openJournal returns the file of the values, and those that it has from before a kill.
+func openJournal() (*os.File, set) {
+	path := os.DevNull
+	if len(os.Args) > 1 {
+		path = os.Args[1] + "/values"
+	}
+	journal, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		log.Fatal(err)
+	}
+	values := set{}
+	decoder := json.NewDecoder(journal)
+	for value := 0; decoder.Decode(&value) == nil; {
+		values[value] = struct{}{}
+	}
+	return journal, values
+}
+
 func main() {
-	node := Node{writer: json.NewEncoder(os.Stdout), values: set{}}
+	journal, values := openJournal()
+	node := Node{writer: json.NewEncoder(os.Stdout), values: values, journal: journal}
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {

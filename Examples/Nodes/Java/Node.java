@@ -1,7 +1,11 @@
 import java.io.BufferedReader;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,17 +25,26 @@ import java.util.stream.Stream;
  *
  * <p>A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of
  * the topology; before it comes, all other nodes.
+ *
+ * <p>With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+ * file when it starts. Without one a killed node forgets.
  */
 public final class Node {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final PrintStream output = new PrintStream(System.out, false);
   private String id = "";
-  private final Set<Integer> values = new TreeSet<>();
+  private final FileOutputStream journal;
+  private final Set<Integer> values;
   /** For each neighbour, the values that it is not known to have. */
   private final Map<String, Set<Integer>> unacknowledged = new TreeMap<>();
 
+  private Node(String path) throws IOException {
+    journal = new FileOutputStream(path, true);
+    values = numbers(Files.readString(Path.of(path)));
+  }
+
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    var node = new Node();
+    var node = new Node(arguments.length > 0 ? arguments[0] + "/values" : "/dev/null");
     var requests = Executors.newFixedThreadPool(2);
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = input.readLine()) != null; ) {
@@ -90,9 +103,19 @@ public final class Node {
 
   private void learn(Set<Integer> received) {
     for (Integer value : received) {
-      if (values.add(value)) {
+      if (!values.contains(value)) {
+        remember(value);
+        values.add(value);
         unacknowledged.values().forEach(lacking -> lacking.add(value));
       }
+    }
+  }
+
+  private void remember(int value) {
+    try {
+      journal.write((value + "\n").getBytes());
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
     }
   }
 
@@ -142,6 +165,6 @@ public final class Node {
   }
 
   private static Stream<String> items(String list) {
-    return Stream.of(list.split("[\\[\\]\", ]+")).filter(item -> !item.isEmpty());
+    return Stream.of(list.split("[\\[\\]\", \n]+")).filter(item -> !item.isEmpty());
   }
 }

@@ -3,12 +3,17 @@
 //
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
+//
+// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+// file when it starts. Without one a killed node forgets.
 'use strict';
 
+const fs = require('node:fs');
 const readline = require('node:readline');
 
 let nodeId;
-const values = new Set();
+const journal = fs.openSync(process.argv[2] ? `${process.argv[2]}/values` : '/dev/null', 'a+');
+const values = new Set(fs.readFileSync(journal, 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line)));
 let unacknowledged = new Map(); // For each neighbour, the values that it is not known to have.
 
 function send(dest, body) {
@@ -22,6 +27,7 @@ function setNeighbours(nodes) {
 function learn(messages) {
   for (const value of messages) {
     if (values.has(value)) continue;
+    fs.writeSync(journal, JSON.stringify(value) + '\n');
     values.add(value);
     for (const lacking of unacknowledged.values()) lacking.add(value);
   }

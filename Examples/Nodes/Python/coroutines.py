@@ -3,9 +3,13 @@
 
 A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 topology; before it comes, all other nodes.
+
+With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+file when it starts. Without one a killed node forgets.
 """
 import asyncio
 import json
+import os
 import random
 import sys
 
@@ -15,7 +19,9 @@ LONGEST_LINE = 1 << 20  # Bytes.
 class Node:
     def __init__(self, body):
         self.id = body["node_id"]
-        self.values = set()
+        self.journal = open(os.path.join(sys.argv[1], "values") if sys.argv[1:] else os.devnull, "a+")
+        self.journal.seek(0)
+        self.values = {json.loads(line) for line in self.journal}
         self.set_neighbours(node for node in body["node_ids"] if node != self.id)
 
     def set_neighbours(self, nodes):
@@ -24,6 +30,8 @@ class Node:
 
     def learn(self, messages):
         new = set(messages) - self.values
+        for value in new:
+            print(json.dumps(value), file=self.journal, flush=True)
         self.values |= new
         for lacking in self.unacknowledged.values():
             lacking |= new

@@ -2,17 +2,24 @@
 """A node for the workload g-set: a set that only grows.
 
 Each node tells each other one the elements that it is not known to have, until it answers. So lost messages and partitions
-delay elements and lose none. All state is in memory: a killed node forgets.
+delay elements and lose none. With a directory as its argument the node keeps a journal there; without, a killed node forgets.
 """
 import random
 import threading
 import time
 
 import maelstrom
-from maelstrom import call, on, run
+from maelstrom import call, on, remember, remembered, run
 
 state = threading.Lock()
 elements = set()
+
+
+def learn(values):
+    with state:
+        if new := set(values) - elements:
+            remember(sorted(new))
+            elements.update(new)
 
 
 def tell(other):
@@ -31,6 +38,8 @@ def tell(other):
 
 @on("init")
 def start(body):
+    for new in remembered():
+        elements.update(new)
     for other in maelstrom.node_ids:
         if other != maelstrom.node_id:
             threading.Thread(target=tell, args=[other], daemon=True).start()
@@ -38,14 +47,12 @@ def start(body):
 
 @on("add")
 def add(body):
-    with state:
-        elements.add(body["element"])
+    learn([body["element"]])
 
 
 @on("merge")
 def merge(body):
-    with state:
-        elements.update(body["elements"])
+    learn(body["elements"])
 
 
 @on("read")

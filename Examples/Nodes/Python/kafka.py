@@ -2,12 +2,13 @@
 """A node for the workload kafka: logs in the service lin-kv, a key for each record.
 
 A record's offset is the first one whose key does not exist yet. The key is written once, so records never change, and each
-node keeps those that it has seen.
+node keeps those that it has seen. A record has an id, by which a node knows its own.
 """
 import collections
 import threading
+import uuid
 
-from maelstrom import KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, RPCError, call, on, run, update
+from maelstrom import current, fetch, on, run, swap, update
 
 logs = collections.defaultdict(list)
 locks = collections.defaultdict(threading.Lock)
@@ -15,31 +16,25 @@ locks = collections.defaultdict(threading.Lock)
 
 @on("send")
 def send(body):
-    key = body["key"]
+    key, record = body["key"], {"msg": body["msg"], "id": str(uuid.uuid4())}
     with locks[key]:
+        log = logs[key]
         while True:
-            offset = len(logs[key])
-            try:
-                # Any key that exists has a record, which is not null.
-                call("lin-kv", "cas", key=f"{key}/{offset}", to=body["msg"], create_if_not_exists=True, **{"from": None})
-                logs[key].append(body["msg"])
-                return {"offset": offset}
-            except RPCError as error:
-                if error.code != PRECONDITION_FAILED:
-                    raise
+            offset = len(log)
+            # Any key that exists has a record, which is not null.
+            if swap("lin-kv", f"{key}/{offset}", None, record):
+                log.append(record)
+            else:  # Another node was faster, or a second copy of the request was refused.
                 read_on(key)
+            if log[offset] == record:
+                return {"offset": offset}
 
 
 def read_on(key):
     """Reads the records of a key that this node has not seen."""
     log = logs[key]
-    while True:
-        try:
-            log.append(call("lin-kv", "read", key=f"{key}/{len(log)}")["value"])
-        except RPCError as error:
-            if error.code != KEY_DOES_NOT_EXIST:
-                raise
-            return
+    while record := fetch("lin-kv", f"{key}/{len(log)}"):
+        log.append(record)
 
 
 @on("poll")
@@ -48,7 +43,7 @@ def poll(body):
     for key, offset in body["offsets"].items():
         with locks[key]:
             read_on(key)
-            records[key] = [[number, logs[key][number]] for number in range(offset, len(logs[key]))]
+            records[key] = [[number, logs[key][number]["msg"]] for number in range(offset, len(logs[key]))]
     return {"msgs": records}
 
 
@@ -60,14 +55,8 @@ def commit(body):
 
 @on("list_committed_offsets")
 def list_committed(body):
-    offsets = {}
-    for key in body["keys"]:
-        try:
-            offsets[key] = call("lin-kv", "read", key=f"committed {key}")["value"]
-        except RPCError as error:
-            if error.code != KEY_DOES_NOT_EXIST:
-                raise
-    return {"offsets": offsets}
+    offsets = {key: current("lin-kv", f"committed {key}") for key in body["keys"]}
+    return {"offsets": {key: offset for key, offset in offsets.items() if offset is not None}}
 
 
 run()

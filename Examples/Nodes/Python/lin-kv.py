@@ -1,24 +1,36 @@
 #!/usr/bin/env python3
-"""A node for the workload lin-kv that passes each operation on to the service of the same name.
+"""A node for the workload lin-kv that keeps the data in the service of the same name.
 
-That service never fails. A next step is to do without it: to keep the data on the nodes, in agreement.
+It does not just pass requests on: a write that arrives there twice would undo those in between. That service never fails. A
+next step is to do without it: to keep the data on the nodes, in agreement.
 """
-from maelstrom import call, on, run
+from maelstrom import KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, RPCError, current, on, run, update
+
+
+def existing(value):
+    if value is None:
+        raise RPCError(KEY_DOES_NOT_EXIST, "there is no such key")
+    return value
 
 
 @on("read")
 def read(body):
-    return {"value": call("lin-kv", "read", key=body["key"])["value"]}
+    return {"value": existing(current("lin-kv", body["key"]))}
 
 
 @on("write")
 def write(body):
-    call("lin-kv", "write", key=body["key"], value=body["value"])
+    update("lin-kv", body["key"], lambda value: body["value"])
 
 
 @on("cas")
 def compare_and_set(body):
-    call("lin-kv", "cas", key=body["key"], to=body["to"], **{"from": body["from"]})
+    def change(value):
+        if existing(value) != body["from"]:
+            raise RPCError(PRECONDITION_FAILED, f"the value is {value}")
+        return body["to"]
+
+    update("lin-kv", body["key"], change)
 
 
 run()

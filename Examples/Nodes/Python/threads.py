@@ -3,8 +3,12 @@
 
 A value is sent to each neighbour again and again until the neighbour acknowledges it, so lost messages, partitions and
 pauses delay values and do not lose them. The neighbours are those of the topology; before it comes, all other nodes.
+
+With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+file when it starts. Without one a killed node forgets.
 """
 import json
+import os
 import random
 import sys
 import threading
@@ -13,7 +17,9 @@ import time
 state = threading.Lock()
 output = threading.Lock()
 node_id = None
-values = set()
+journal = open(os.path.join(sys.argv[1], "values") if sys.argv[1:] else os.devnull, "a+")
+journal.seek(0)
+values = {json.loads(line) for line in journal}
 unacknowledged = {}  # For each neighbour, the values that it is not known to have.
 
 
@@ -46,6 +52,8 @@ def set_neighbours(nodes):
 
 def learn(messages):
     new = set(messages) - values
+    for value in new:
+        print(json.dumps(value), file=journal, flush=True)
     values.update(new)
     for lacking in unacknowledged.values():
         lacking.update(new)

@@ -3,13 +3,14 @@
 
 A transaction is executed at once on this node's registers. What it writes is told to each other node until that one
 answers. Of two writes to a register the one with the later stamp wins on every node. A stamp is later than all that the
-transaction has read, so transactions are read-committed. All state is in memory: a killed node forgets.
+transaction has read, so transactions are read-committed. With a directory as its argument the node keeps a journal there;
+without, a killed node forgets.
 """
 import threading
 import time
 
 import maelstrom
-from maelstrom import call, on, run
+from maelstrom import call, on, remember, remembered, run
 
 state = threading.Lock()
 clock = 0
@@ -41,9 +42,12 @@ def tell(other):
 
 @on("init")
 def start(body):
+    transactions = list(remembered())
+    for stamp, writes in transactions:
+        apply(stamp, writes)
     for other in maelstrom.node_ids:
         if other != maelstrom.node_id:
-            untold[other] = []
+            untold[other] = list(transactions)
             threading.Thread(target=tell, args=[other], daemon=True).start()
 
 
@@ -59,17 +63,20 @@ def transact(body):
                 value = writes.get(key, registers.get(key, (None, None))[1])
             result.append([function, key, value])
         if writes:
-            apply(stamp, writes.items())
+            transaction = [stamp, list(writes.items())]
+            remember(transaction)
+            apply(*transaction)
             for transactions in untold.values():
-                transactions.append([stamp, list(writes.items())])
+                transactions.append(transaction)
         return {"txn": result}
 
 
 @on("merge")
 def merge(body):
     with state:
-        for stamp, writes in body["transactions"]:
-            apply(stamp, writes)
+        for transaction in body["transactions"]:
+            remember(transaction)
+            apply(*transaction)
 
 
 run()

@@ -3,6 +3,9 @@
 #
 # A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 # topology; before it comes, all other nodes.
+#
+# With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+# file when it starts. Without one a killed node forgets.
 require 'json'
 require 'set'
 
@@ -10,7 +13,9 @@ class Node
   def initialize
     @state = Mutex.new
     @output = Mutex.new
-    @values = Set.new
+    @journal = File.open(ARGV.empty? ? File::NULL : File.join(ARGV[0], 'values'), 'a+')
+    @journal.sync = true
+    @values = @journal.each_line.to_set { |line| JSON.parse(line) }
     @unacknowledged = {} # For each neighbour, the values that it is not known to have.
     $stdout.sync = true
   end
@@ -57,6 +62,7 @@ class Node
 
   def learn(messages)
     new = messages.reject { |value| @values.include?(value) }
+    new.each { |value| @journal.write("#{JSON.generate(value)}\n") }
     @values.merge(new)
     @unacknowledged.each_value { |lacking| lacking.merge(new) }
   end

@@ -2,26 +2,40 @@
 //!
 //! A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 //! topology; before it comes, all other nodes.
+//!
+//! With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+//! file when it starts. Without one a killed node forgets.
 
 use std::collections::hash_map::RandomState;
 use std::collections::{BTreeMap, BTreeSet};
+use std::env;
+use std::fs::File;
 use std::hash::{BuildHasher, Hasher};
-use std::io::{self, BufRead, Write};
+use std::io::{self, BufRead, Read, Write};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
 type Values = BTreeSet<i64>;
 
-#[derive(Default)]
 struct Node {
     id: String,
     values: Values,
+    journal: File,
     /// For each neighbour, the values that it is not known to have.
     unacknowledged: BTreeMap<String, Values>,
 }
 
 impl Node {
+    /// A node with the values that its journal has from before a kill.
+    fn new() -> io::Result<Node> {
+        let path = env::args().nth(1).map_or("/dev/null".to_owned(), |directory| directory + "/values");
+        let mut journal = File::options().read(true).append(true).create(true).open(path)?;
+        let mut text = String::new();
+        journal.read_to_string(&mut text)?;
+        Ok(Node { id: String::new(), values: numbers(&text), journal, unacknowledged: BTreeMap::new() })
+    }
+
     fn send(&self, dest: &str, body: &str) {
         // One call for the line: threads do not mix theirs.
         let line = format!("{{\"src\":\"{}\",\"dest\":\"{dest}\",\"body\":{{{body}}}}}\n", self.id);
@@ -48,6 +62,9 @@ impl Node {
 
     fn learn(&mut self, values: &Values) {
         let new: Values = values.difference(&self.values).copied().collect();
+        for value in &new {
+            self.journal.write_all(format!("{value}\n").as_bytes()).expect("the journal can be written");
+        }
         for lacking in self.unacknowledged.values_mut() {
             lacking.extend(&new);
         }
@@ -109,7 +126,7 @@ fn strings(list: &str) -> Vec<String> {
 }
 
 fn numbers(text: &str) -> Values {
-    text.split(['[', ',', ']']).filter_map(|number| number.trim().parse().ok()).collect()
+    text.split(['[', ',', ']', '\n']).filter_map(|number| number.trim().parse().ok()).collect()
 }
 
 fn list(values: &Values) -> String {
@@ -129,7 +146,7 @@ fn gossip_forever(node: &Mutex<Node>) {
 }
 
 fn main() {
-    let node = Arc::new(Mutex::new(Node::default()));
+    let node = Arc::new(Mutex::new(Node::new().expect("the journal can be read")));
     for line in io::stdin().lock().lines() {
         let line = line.expect("standard input is text");
         let (source, kind, number) = (string(&line, "src"), string(&line, "type"), field(&line, "msg_id"));

@@ -4,8 +4,14 @@
 # A background process writes the line "tick" every 200 to 300 ms. Ticks and the lines of standard input come through one
 # pipe, so all state is in the variables of one loop. A value is sent to each neighbour at each tick until the neighbour
 # acknowledges it. The neighbours are those of the topology; before it comes, all other nodes.
+#
+# With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+# file when it starts. Without one a killed node forgets.
 
-node_id='' neighbours='' values=''
+journal=/dev/null
+if [ "$1" ]; then journal=$1/values; fi
+: >>"$journal"
+node_id='' neighbours='' begun='' values=$(cat "$journal")
 # For each other node NODE, the values that it is known to have are in known_NODE.
 
 # Puts the text of the value of field $1 into $value. This is enough of JSON for these workloads: values are numbers,
@@ -68,12 +74,18 @@ gossip() {
   done
 }
 
+# Adds those values of the list $1 that are new to the node's.
+remember() {
+  subtract "$1" "$values"
+  printf '%s' "$rest" >>"$journal" || exit
+  values=$values$rest
+}
+
 # Adds the values in the field "messages" to the node's and to those that the sender has.
 learn() {
   field messages
   learned=$(printf '%s' "$value" | tr ',' ' ')
-  subtract "$learned" "$values"
-  values=$values$rest
+  remember "$learned"
   eval "known=\$known_$source"
   subtract "$learned" "$known"
   eval "known_$source=\$known\$rest"
@@ -98,7 +110,7 @@ handle() {
       ;;
     broadcast)
       field message
-      values="$values $value"
+      remember "$value"
       ;;
     read) reply=",\"messages\":$(json "$values")" ;;
     gossip)
@@ -121,7 +133,14 @@ ticks() {
   kill $!
 } | while IFS= read -r line; do
   case $line in
-    tick) gossip ;;
-    *) handle ;;
+    # When much input has gathered, as in a pause, cat writes it in pieces, and a tick may fall into a line.
+    *tick)
+      begun=$begun${line%tick}
+      gossip
+      ;;
+    *)
+      line=$begun$line begun=''
+      handle
+      ;;
   esac
 done

@@ -2,14 +2,27 @@
 //
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
+//
+// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
+// file when it starts. Without one a killed node forgets.
 import Foundation
 
 typealias Object = [String: Any]
 
-let interval = 0.2
+/// The time of the next gossip. Not by the wall clock, which may be set back.
+func nextGossip() -> ContinuousClock.Instant { .now + .milliseconds(Int.random(in: 200..<300)) }
+
+let path = CommandLine.arguments.dropFirst().first.map { $0 + "/values" } ?? "/dev/null"
+let descriptor = open(path, O_RDWR | O_CREAT | O_APPEND, 0o644)
+if descriptor < 0 {
+  perror(path)
+  exit(1)
+}
+let journal = FileHandle(fileDescriptor: descriptor)
+let remembered = String(decoding: try journal.readToEnd() ?? Data(), as: UTF8.self)
 
 var name = ""
-var values: Set<Int> = []
+var values = Set(remembered.split(separator: "\n").compactMap { Int($0) })
 /// For each neighbour, the values that it is not known to have.
 var unacknowledged: [String: Set<Int>] = [:]
 
@@ -22,6 +35,7 @@ func send(_ destination: String, _ body: Object) throws {
 /// Takes values; those that are new here go on to all neighbours but the one that they come from.
 func learn(_ learned: [Int], from source: String) {
   let new = Set(learned).subtracting(values)
+  for value in new.sorted() { journal.write(Data("\(value)\n".utf8)) }
   values.formUnion(new)
   for neighbour in unacknowledged.keys where neighbour != source { unacknowledged[neighbour]?.formUnion(new) }
   unacknowledged[source]?.subtract(learned)
@@ -35,7 +49,7 @@ func handle(_ line: Data) throws {
   switch body["type"] as? String {
   case "init":
     name = body["node_id"] as? String ?? ""
-    for other in body["node_ids"] as? [String] ?? [] where other != name { unacknowledged[other] = [] }
+    for other in body["node_ids"] as? [String] ?? [] where other != name { unacknowledged[other] = values }
   case "echo": reply["echo"] = body["echo"]
   case "topology":
     let topology = body["topology"] as? [String: [String]] ?? [:]
@@ -57,10 +71,11 @@ func handle(_ line: Data) throws {
 }
 
 var input = Data()
-var next = Date.now + interval
+var next = nextGossip()
 while true {
   var events = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
-  if poll(&events, 1, Int32(max(0, next.timeIntervalSinceNow * 1000).rounded(.up))) > 0 {
+  let milliseconds = max(0, (next - .now) / .milliseconds(1))
+  if poll(&events, 1, Int32(milliseconds.rounded(.up))) > 0 {
     let read = FileHandle.standardInput.availableData
     if read.isEmpty { exit(0) }
     input += read
@@ -69,8 +84,8 @@ while true {
       input = Data(input[(end + 1)...])
     }
   }
-  if Date.now >= next {
-    next = Date.now + interval
+  if next <= .now {
+    next = nextGossip()
     for (neighbour, values) in unacknowledged.sorted(by: { $0.key < $1.key }) where !values.isEmpty {
       try send(neighbour, ["type": "gossip", "messages": values.sorted()])
     }

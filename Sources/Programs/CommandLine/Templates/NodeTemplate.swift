@@ -36,25 +36,37 @@ struct NodeTemplate {
     return String(cString: text)
   }
 
-  /// The command for a run, without seeds.
-  private var simulation: String { "eddy simulate -w \(workload) --bin ./\(language.program) \(flags)" }
+  /// The command for runs in virtual time under all faults.
+  private func simulation(_ seeds: String) -> String {
+    "eddy simulate \(flags) \(Self.faults) \(seeds)\(arguments)"
+  }
 
   private var test: String {
-    """
-    #!/bin/sh
-    # Runs the node in virtual time, with partitions, once for each seed. Ends with 0 if all runs are valid.
-    set -e
-    cd "$(dirname "$0")"
-    \(language.build.map { "\($0)\n" } ?? "")exec \(simulation) --seeds "${1:-1..10}"
+    let seeds = "--seeds \"${1:-1..10}\""
+    let availability =
+      ["unique-ids", "txn-rw-register"].contains(workload)
+      ? """
+      # In a partition every request must succeed.
+      eddy simulate \(flags) --nemesis partition --nemesis-interval 3 --availability total \(seeds)
 
-    """
+      """ : ""
+    let directory =
+      arguments.isEmpty ? "" : "# {dir} is a directory of each node's own, which outlives its kills.\n"
+    return """
+      #!/bin/sh
+      # Runs the node in virtual time, with faults of all kinds, once for each seed. Ends with 0 if all runs are valid.
+      set -e
+      cd "$(dirname "$0")"
+      \(language.build.map { "\($0)\n" } ?? "")\(availability)\(directory)exec \(simulation(seeds))
+
+      """
   }
 
   private var readme: String {
     let challenge = Challenge.all.first { $0.workload == workload && $0.number != "-" }
     let trial =
       challenge.map { "eddy challenge \($0.word) --bin ./\(language.program)" }
-      ?? "eddy test -w \(workload) --bin ./\(language.program) \(flags)"
+      ?? "eddy test \(flags) \(Self.faults)\(arguments)"
     return """
       # A node for the workload \(workload), in \(language.title)
 
@@ -62,7 +74,7 @@ struct NodeTemplate {
       # \(language.build == nil ? "Ten" : "Builds the node, then does ten") runs in virtual time; ./test.sh 1..100 does a hundred.
       ./test.sh
       # One of them, and its page.
-      \(simulation) --seed 1 && eddy open
+      \(simulation("--seed 1")) && eddy open
       # In real time.
       \(trial)
       ```
@@ -72,17 +84,24 @@ struct NodeTemplate {
       """
   }
 
-  /// Faults that the node survives, and a load that it bears.
+  private static let faults = "--nemesis partition,pause,kill,loss,duplicate --nemesis-interval 3"
+
+  /// The arguments of a node that keeps its data itself, and needs a directory to survive a kill.
+  private var arguments: String {
+    ["broadcast", "g-set", "txn-rw-register"].contains(workload) ? " -- '{dir}'" : ""
+  }
+
+  /// The workload, the program, and a load that it bears.
   private var flags: String {
-    let faults = "--nemesis partition --nemesis-interval 3"
-    return switch workload {
-    case "echo": "--node-count 1 --rate 10 --time-limit 5"
-    case "unique-ids": "--node-count 3 --rate 50 --time-limit 5 \(faults) --availability total"
-    case "broadcast", "g-set": "--node-count 5 --rate 10 --time-limit 10 --latency 50 \(faults)"
-    case "txn-rw-register":
-      "--node-count 2 --concurrency 2n --rate 50 --time-limit 10 --latency 10 \(faults) "
-        + "--consistency-models read-committed --availability total"
-    default: "--node-count 3 --concurrency 2n --rate 20 --time-limit 10 --latency 10 \(faults)"
-    }
+    let load =
+      switch workload {
+      case "echo", "unique-ids": "--node-count 3 --concurrency 2n --rate 20 --time-limit 10"
+      case "broadcast", "g-set": "--node-count 5 --concurrency 2n --rate 10 --time-limit 10 --latency 50"
+      case "txn-rw-register":
+        "--node-count 2 --concurrency 2n --rate 50 --time-limit 10 --latency 10 --consistency-models read-committed"
+      default:
+        "--node-count 3 --concurrency 2n --rate 20 --time-limit 10 --latency 10 --latency-dist exponential"
+      }
+    return "-w \(workload) --bin ./\(language.program) \(load)"
   }
 }
