@@ -18,11 +18,32 @@ import Testing
     let node = Files.node("echo")
     let result = try challenge("1", "--bin", node, "--simulate", "--seeds", "1..2")
     #expect(result.code == 0, "\(result.text)")
-    #expect(result.text.contains("Challenge 1 is solved.\nNext: eddy challenge 2 --bin \(node) --simulate"))
+    #expect(
+      result.text.contains(
+        "Challenge 1 is solved.\nNext: eddy challenge 2 --bin unique-ids/node.py --simulate"))
+    #expect(result.text.contains("'eddy new unique-ids' writes this one"))
     let table = try challenge()
     #expect(table.code == 0)
     #expect(table.text.contains(/\n1 +echo +valid/))
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
+  }
+
+  @Test func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
+    let daemon = Files.executable("eddy-node")
+    let result = try challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
+    #expect(
+      result.text.contains("--seeds 7..7 ") && result.text.contains("\n1 seed, 0 failing"), "\(result.text)")
+    #expect(
+      result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
+  }
+
+  /// Each process has begun one seed when the first fails.
+  @Test func aSweepEndsAtItsFirstFailure() throws {
+    let result = try eddy([
+      "simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--seeds", "1..100", "--jobs", "1",
+      "--until-failure", "--store", store.path, "--bin", "/bin/false",
+    ])
+    #expect(result.text.contains("\n1 of 100 seeds, 1 failing"), "\(result.text)")
   }
 
   @Test func aProgramForAllWorkloadsTakesTheirNames() throws {

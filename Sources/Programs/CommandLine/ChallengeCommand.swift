@@ -79,10 +79,18 @@ struct ChallengeCommand: ParsableCommand {
   func run() throws {
     let console = Console()
     guard !chosen.isEmpty else { return try showTable(on: console) }
-    let rows = try chosen.map { challenge in
+    var rows: [ChallengeTable.Row] = []
+    for (index, challenge) in chosen.enumerated() {
       let row = try take(challenge, console)
-      console.report("\n\(ChallengeVerdict(row: row) { command(for: $0) }.text)\n")
-      return row
+      rows.append(row)
+      // A challenge of several runs is solved by its last one, if the others are.
+      let isOpen = chosen.dropFirst(index + 1).first?.word == challenge.word
+      if row.isSolved, isOpen || rows.contains(where: { $0.challenge.word == challenge.word && !$0.isSolved })
+      {
+        continue
+      }
+      console.report("\n\(ChallengeVerdict(row: row) { proposal(of: $0, after: challenge) }.text)\n")
+      if isOpen, !all { break }
     }
     if all { console.report(String(ChallengeTable(rows).text.dropLast())) }
     if !rows.allSatisfy(\.isSolved) { throw ExitCode(1) }
@@ -95,12 +103,19 @@ struct ChallengeCommand: ParsableCommand {
     console.report("Next: eddy challenge \(next.challenge.word) --bin ./node.py")
   }
 
-  /// The command that takes a challenge as this one does.
-  private func command(for challenge: Challenge) -> String {
-    let flags =
-      ["--bin", bin!] + (simulate ? ["--simulate"] : []) + (store == "store" ? [] : ["--store", store])
-    let words = ["eddy", "challenge", challenge.word] + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
-    return words.map(\.shellQuoted).joined(separator: " ")
+  /// The command that takes a challenge as this one has taken another, with a program that serves its workload.
+  private func proposal(of challenge: Challenge, after solved: Challenge) -> String {
+    func command(_ program: String, _ arguments: [String]) -> String {
+      let flags =
+        ["--bin", program] + (simulate ? ["--simulate"] : []) + (store == "store" ? [] : ["--store", store])
+      let words =
+        ["eddy", "challenge", challenge.word] + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
+      return words.map(\.shellQuoted).joined(separator: " ")
+    }
+    let servesAll = all || ([bin!] + arguments).contains { $0.contains("{workload}") }
+    if servesAll || challenge.workload == solved.workload { return command(bin!, arguments) }
+    return command("\(challenge.workload)/node.py", [])
+      + "\n  That needs a node for another workload. 'eddy new \(challenge.workload)' writes this one, to start from."
   }
 }
 

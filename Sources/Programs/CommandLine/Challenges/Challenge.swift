@@ -19,6 +19,12 @@ public struct Challenge: Sendable {
     /// The figure must be this or more.
     case atLeast(Double)
 
+    var bound: Double {
+      switch self {
+      case .below(let bound), .atLeast(let bound): bound
+      }
+    }
+
     /// Whether a figure meets the limit. A missing figure does not.
     public func isMet(by value: Double?) -> Bool {
       guard let value else { return false }

@@ -4,7 +4,7 @@ import EddyHistory
 /// The outcome of a challenge in words: each figure that has a limit, and what to do next.
 struct ChallengeVerdict {
   let row: ChallengeTable.Row
-  /// The command that takes a challenge with the same program, without its number.
+  /// The command that takes another challenge.
   let command: (Challenge) -> String
 
   /// Such as:

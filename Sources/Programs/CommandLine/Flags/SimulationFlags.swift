@@ -7,7 +7,7 @@ struct SimulationFlags: ParsableArguments {
     help: ArgumentHelp(
       """
       Run every seed of a range, such as 1..1000, and list those that fail. The first of them is then repeated and \
-      stored.
+      stored. A number alone is the range of that one seed.
       """, valueName: "range"),
     transform: Self.range)
   var seeds: ClosedRange<UInt64>?
@@ -104,9 +104,10 @@ struct SimulationFlags: ParsableArguments {
   }
 
   static func range(_ text: String) throws -> ClosedRange<UInt64> {
+    if let seed = UInt64(text) { return seed...seed }
     let ends = text.split(separator: ".", omittingEmptySubsequences: true).map { UInt64($0) }
     guard text.contains(".."), ends.count == 2, let first = ends[0], let last = ends[1] else {
-      throw ValidationError("must be a range such as 1..1000")
+      throw ValidationError("must be a range such as 1..1000, or one seed")
     }
     guard first <= last else { throw ValidationError("must begin with the smaller seed") }
     guard last - first < UInt64(Int.max) else { throw ValidationError("must name fewer seeds") }

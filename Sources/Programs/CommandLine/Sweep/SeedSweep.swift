@@ -94,7 +94,8 @@ final class SeedSweep {
   }
 
   private func nextBatch(in slot: Int) -> Job? {
-    guard let batch = waiting.takeFirst(batchSize) else { return nil }
+    // A batch runs all its seeds, and those of programs take long.
+    guard let batch = waiting.takeFirst(endsAtFailure && isPinned ? 1 : batchSize) else { return nil }
     let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
     return Job(
       arguments: [arguments[0], "--seeds", "\(batch.lowerBound)..\(batch.upperBound)"] + pin
@@ -105,7 +106,7 @@ final class SeedSweep {
 
   private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
     findings.add(finding, of: batch)
-    if endsAtFailure, finding.kind == .failing { waiting = SeedRanges() }
+    if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
     recorder?.append(finding)
     showProgress()
   }
