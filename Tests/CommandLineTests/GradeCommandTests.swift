@@ -82,6 +82,127 @@ import Testing
     #expect(try result("wrong/grade.html").contains("messages and operations"))
   }
 
+  private static let quickPlan = plan.replacing("\"runs\": 2", with: "\"runs\": 1")
+
+  private func grades(_ member: String) throws -> [JSONValue?] {
+    try JSONValue(parsing: result("grades.json"))["submissions"]?.elements.map { $0[member] } ?? []
+  }
+
+  @Test func gradingOneAgainKeepsTheOthers() throws {
+    let paths = [
+      try submission("x/a", Self.wrongEcho), try submission("y/a", Self.wrongEcho),
+      try submission("z/b", Self.echo),
+    ]
+    let plan = try write("plan.json", Data(Self.quickPlan.utf8))
+    let bin = "{submission}/node.py"
+    #expect(try grade(plan, "--bin", bin, paths[0], paths[1], paths[2]).code == 1)
+    let others = try grades("runs")
+    _ = try submission("y/a", Self.echo)
+    let again = try grade(plan, "--bin", bin, paths[1] + "/")
+    #expect(
+      again.code == 0 && again.text.contains("The tables keep 2 submissions from before."), "\(again.text)")
+    #expect(try grades("submission") == ["x-a", "y-a", "z-b"])
+    #expect(try grades("points") == [0.0, 3.0, 3.0])
+    #expect(try grades("runs")[0] == others[0])
+    #expect(try result("index.html").contains("./x-a/grade.html"))
+    #expect(
+      try XMLDocumentCheck(result("junit.xml")).counts == ["testsuite": 3, "testcase": 3, "failure": 1])
+    let other = try write("other.json", Data(Self.quickPlan.replacing("\"one\"", with: "\"two\"").utf8))
+    #expect(try grade(other, "--bin", bin, paths[2]).text.contains("2 of them graded by another plan"))
+    let summary = try result("summary.md")
+    #expect(summary.contains("| y-a | 3 of 3, by another plan | 1 of 1 runs | not run |"), "\(summary)")
+    #expect(summary.contains("| z-b | 3 of 3 | not run | 1 of 1 runs |"))
+  }
+
+  @Test(arguments: ["{", "[]", #"{"submissions": [{"submission": "a", "runs": [{}]}]}"#])
+  func gradesThatCannotBeReadAreNotReplaced(text: String) throws {
+    let file = try write("grades/grades.json", Data(text.utf8))
+    let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
+    #expect(graded.code == 254 && graded.text.hasPrefix("Error: \(file): "), "\(graded.text)")
+    #expect(try result("grades.json") == text)
+  }
+
+  @Test(arguments: [
+    ("alice/src bob/src", "alice bob"), ("x/a y/a z/b", "x-a y-a z-b"), ("x/a/src y/a/src", "x y"),
+    ("a x/a", "a x"), ("a ../a b", "a a-2 b"), ("x/a y/a x-a", "a a-2 x-a"),
+    ("index.html b", "index.html-2 b"),
+    (".", "submission"),
+  ])
+  func eachSubmissionHasANameOfItsOwn(paths: String, names: String) {
+    let named = Submission.named(paths.split(separator: " ").map(String.init), reserved: GradeFolder.files)
+    #expect(named.map(\.name).joined(separator: " ") == names)
+  }
+
+  @Test func aNewPathDoesNotTakeTheNameOfAnother() throws {
+    let earlier = [Submission(name: "src", path: Submission.place(of: try submission("alice/src", "")))]
+    #expect(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name) == ["bob-src"])
+  }
+
+  @Test func aFailureOfJUnitBeginsWithItsReason() throws {
+    let plan = try write("plan.json", Data(Self.quickPlan.utf8))
+    let paths = [try submission("crashing", "1 / 0"), directory.appending(path: "absent").path]
+    #expect(try grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
+    let messages = try result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
+    try #require(messages.count == 2)
+    #expect(messages[0].hasPrefix("node n0 ") && messages[1].contains("there is no program"), "\(messages)")
+  }
+
+  /// From its second start on the node takes all memory.
+  @Test func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
+    let mark = directory.appending(path: "mark").path
+    let program = """
+      import os
+      if os.path.exists("\(mark)"):
+          hoard = []
+          while True: hoard.append(bytearray(5_000_000))
+      open("\(mark)", "w").close()
+      \(Self.wrongEcho)
+      """
+    let flags = #""--time-limit", "1", "--fault", "pause n0 0.1..0.2""#
+    let plan = try write(
+      "plan.json", Data(Self.quickPlan.replacing(#""--time-limit", "1""#, with: flags).utf8))
+    #expect(try grade(plan, "--bin", submission("wrong", program) + "/node.py").code == 1)
+    let problem = try grades("runs")[0]?[0]?["problem"]?.text ?? ""
+    let lines = problem.split(separator: "\n")
+    #expect(
+      lines.first?.contains("echo") == true && lines.last?.contains("more than 300 MB") == true, "\(problem)")
+  }
+
+  @Test func eachRepetitionHasItsOwnTime() throws {
+    let run = try eddy([
+      "simulate", "--batch", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--fault",
+      "pause n0 0.1..0.2",
+      "--store", directory.path + "/store", "--bin", submission("wrong", Self.wrongEcho) + "/node.py",
+    ])
+    let stages = run.text.split(separator: "\n").compactMap { JSONFields($0.utf8)?.text("stage") }
+    #expect(stages == ["started", "ended", "repeating", "started", "ended"], "\(run.text)")
+  }
+
+  @Test(arguments: [
+    (["--bin", "n0={submission}"], "3b: --bin: there is no program for n1"),
+    (["--bin", "n0={submission}", "--real-time"], "3b: --bin: there is no program for n1"),
+    (["--bin", "./no-reference", "--bin", "n0={submission}"], "3b: there is no program ./no-reference"),
+    (["--bin", "{submission}"], "odd: Unknown option '--ratio'"),
+  ])
+  func aMistakeOfTheTeacherCostsNoPoints(arguments: [String], reason: String) throws {
+    let text = """
+      {"challenges": [{"challenge": "3b", "points": 1}, {"name": "odd", "points": 1, "flags": ["-w", "echo", "--ratio"]}]}
+      """
+    let plan = try write("plan.json", Data(text.utf8))
+    let graded = try eddy(
+      ["grade", plan, "--output", directory.path + "/grades"] + arguments + ["/bin/false"])
+    #expect(graded.code == 254 && graded.text.hasPrefix("Error: \(plan): \(reason)"), "\(graded.text)")
+  }
+
+  @Test func aChallengeTakesAsManySeedsAsItHasRuns() throws {
+    let text = """
+      {"seeds": [7, 8, 9], "runs": 2, "challenges": [
+        {"challenge": "1", "points": 4}, {"challenge": "2", "points": 4, "runs": 1}]}
+      """
+    let tasks = try GradePlan(text).tasks
+    #expect(tasks.map(\.seeds) == [[7, 8], [7]] && tasks.map(\.pointsPerRun) == [2, 4])
+  }
+
   @Test func aSecretDrawsTheSeeds() throws {
     func seeds(_ secret: String) throws -> [[UInt64]] {
       let text =
@@ -113,6 +234,10 @@ import Testing
     ),
     (#"{"seeds": [], "challenges": [{"challenge": "3a", "points": 1}]}"#, "\"seeds\" must have at least one"),
     (#"{"seeds": [1], "secret": "a", "challenges": [{"challenge": "3a", "points": 1}]}"#, "not both"),
+    (
+      #"{"seeds": [1, 2], "runs": 3, "challenges": [{"challenge": "3a", "points": 1}]}"#,
+      "3a: \"runs\" is 3, and \"seeds\" has only 2"
+    ),
     (#"{"time": 0, "challenges": [{"challenge": "3a", "points": 1}]}"#, "\"time\" must be more than 0"),
   ])
   func aPlanWithAMistakeIsRefused(text: String, reason: String) throws {

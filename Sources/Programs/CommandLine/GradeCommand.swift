@@ -2,11 +2,10 @@ import ArgumentParser
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddyProcessCluster
 import EddyReport
 import EddyRun
 import EddyStore
-import EddyTiming
-import EddyWire
 
 /// Runs the challenges of a plan with each submission, and counts points.
 struct GradeCommand: ParsableCommand {
@@ -21,7 +20,8 @@ struct GradeCommand: ParsableCommand {
         eddy grade plan.json --bin '{submission}/node.py' submissions/*
         eddy grade plan.json --bin ./reference.py --bin n0,n1=./node.py
 
-      The exit code is 0 if every submission has all points, or as many as the plan asks for, and 1 if not.
+      The tables keep the submissions that were graded into the same folder before. The exit code is 0 if every \
+      submission of this command has all points, or as many as the plan asks for, and 1 if not.
       """)
 
   @Argument(help: "The plan, a file in JSON.", transform: FlagValue.path)
@@ -55,53 +55,72 @@ struct GradeCommand: ParsableCommand {
   private var arguments: [String] { Array(ThisProgram.arguments.drop { $0 != "--" }.dropFirst()) }
   private var submissions: [String] { positionals.dropLast(arguments.count) }
 
+  private var namesSubmission: Bool { (bin + arguments).contains { $0.contains(Self.submissionWord) } }
+
   func validate() throws {
-    let usesName = (bin + arguments).contains { $0.contains(Self.submissionWord) }
-    if usesName, submissions.isEmpty {
+    if namesSubmission, submissions.isEmpty {
       throw ValidationError("name the submissions that {submission} stands for")
     }
-    if !usesName, submissions.count > 1 {
+    if !namesSubmission, submissions.count > 1 {
       throw ValidationError("--bin is the same for all submissions; say where {submission} stands in it")
     }
-    let names = names
-    if let double = names.first(where: { name in names.count { $0 == name } > 1 }) {
-      throw ValidationError("two submissions are named \(double)")
+    var known: Set<String> = []
+    if let double = submissions.first(where: { !known.insert($0).inserted }) {
+      throw ValidationError("the submission \(double) is named twice")
     }
   }
 
   private static let submissionWord = "{submission}"
 
-  /// The submissions' names: the last part of each path that differs, so that `alice/src` and `bob/src` are told apart.
-  private var names: [String] {
-    guard !submissions.isEmpty else { return ["submission"] }
-    let parts = submissions.map { $0.split(separator: "/").filter { $0 != "." && $0 != ".." } }
-    let shared = parts.map { Array($0.reversed()) }.reduce(parts.first.map { Array($0.reversed()) } ?? []) {
-      a, b in
-      zip(a, b).prefix { $0 == $1 }.map(\.0)
-    }.count
-    return parts.map { part in
-      String(part.dropLast(submissions.count > 1 ? shared : 0).last ?? part.last ?? "submission")
-    }
-  }
-
   func run() throws {
     let console = Console()
     let plan = try readPlan()
-    try checkOutput()
-    let paths = submissions.isEmpty ? [""] : submissions
-    let runs = zip(names, paths).flatMap { name, path in
-      plan.tasks.flatMap { task in
-        task.seeds.map { GradedRun(name: name, path: path, task: task, seed: $0) }
+    let folder = GradeFolder(path: output)
+    try folder.checkWritable()
+    for task in plan.tasks { try checkArguments(of: task) }
+    let earlier = try folder.read().map { Submission(name: $0.submission, path: $0.path ?? "") }
+    let submissions = Submission.named(
+      submissions.isEmpty ? [""] : submissions, after: earlier.filter { !$0.path.isEmpty },
+      reserved: GradeFolder.files)
+    let runs = submissions.flatMap { submission in
+      plan.tasks.flatMap { task in task.seeds.map { GradedRun(submission: submission, task: task, seed: $0) }
       }
     }
     let results = try carryOut(runs, within: plan.bounds, console)
-    let grades = names.map { name in
-      Grade(submission: name, runs: runs.indices.filter { runs[$0].name == name }.compactMap { results[$0] })
+    let digest = plan.digest
+    let grades = submissions.map { submission in
+      Grade(
+        submission: submission.name,
+        runs: runs.indices.filter { runs[$0].submission == submission }.compactMap { results[$0] },
+        path: Submission.place(of: submission.path), planDigest: digest)
     }
-    try write(grades, plan)
     console.report(String(grades.markdown.dropLast()))
-    console.report("Results: \(output)/index.html, grades.json, junit.xml, summary.md")
+    let kept = try folder.add(grades, title: plan.name)
+    if !kept.isEmpty {
+      let others = kept.count(where: \.isOfOtherPlan)
+      console.report(
+        "The tables keep \(kept.count.counted("submission")) from before"
+          + (others == 0 ? "." : ", \(others) of them graded by another plan."))
+    }
+    console.report("Results: \(output)/\(GradeFolder.files.joined(separator: ", "))")
     if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(1) }
+  }
+
+  /// Refuses the mistakes that are no submission's: flags of the plan that no run takes, nodes without a program, and a
+  /// missing program that all submissions are to run with. A submission whose own program is missing gets no points.
+  private func checkArguments(of task: GradePlan.Task) throws {
+    let programs = bin.map { text in
+      let (nodes, path) = Program.assignment(text.replacing("{workload}", with: task.workload))
+      let isShared = namesSubmission && !path.contains(Self.submissionWord)
+      return (nodes.isEmpty ? "" : nodes.joined(separator: ",") + "=") + (isShared ? path : "/proc/self/exe")
+    }
+    let words =
+      Array(command(of: task, seed: task.seeds[0]).dropFirst()) + programs.flatMap { ["--bin", $0] }
+    do {
+      if realTime { _ = try TestCommand.parse(words) } else { _ = try SimulateCommand.parse(words) }
+    } catch {
+      throw FileProblem("\(plan): \(task.name): \(SimulateCommand.message(for: error))")
+    }
   }
 
   /// Carries out the runs, several at a time in virtual time. Returns their results by index.
@@ -120,25 +139,13 @@ struct GradeCommand: ParsableCommand {
           let result = run.judge($0, arguments: arguments)
           results[index] = result
           console.print(
-            "\(run.name), \(result.challenge), seed \(result.seed): \(result.problem == nil ? "passed" : "failed")"
+            "\(run.submission.name), \(result.challenge), seed \(result.seed): \(result.problem == nil ? "passed" : "failed")"
           )
         })
     }
     defer { console.clear() }
     if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
     return results
-  }
-
-  /// Refuses a folder that cannot be written to, before the runs that take hours.
-  private func checkOutput() throws {
-    let probe = "\(output)/.writable"
-    do throws(Errno) {
-      try FileSystem.makeDirectories(output)
-      try FileSystem.replace(probe, with: "")
-      try FileSystem.remove(probe)
-    } catch {
-      throw FileProblem("--output: \(output) cannot be written to: \(error)")
-    }
   }
 
   private func readPlan() throws -> GradePlan {
@@ -149,36 +156,21 @@ struct GradeCommand: ParsableCommand {
     }
   }
 
+  /// The arguments of a run, without its programs and its store.
+  private func command(of task: GradePlan.Task, seed: UInt64) -> [String] {
+    (realTime ? ["test"] + task.flags : ["simulate"] + task.simulationFlags) + [
+      "--seed", "\(seed)", "--quiet",
+    ]
+  }
+
   /// The arguments of the run of a job.
   private func words(for job: GradedRun) -> [String] {
     func filled(_ text: String) -> String {
-      text.replacing(Self.submissionWord, with: job.path).replacing("{workload}", with: job.task.workload)
+      text.replacing(Self.submissionWord, with: job.submission.path)
+        .replacing("{workload}", with: job.task.workload)
     }
-    let run = realTime ? ["test"] + job.task.flags : ["simulate"] + job.task.simulationFlags
-    return run + ["--seed", "\(job.seed)", "--quiet"]
-      + bin.flatMap { ["--bin", filled($0)] } + ["--store", "\(output)/\(job.name)"]
+    let programs = bin.flatMap { ["--bin", filled($0)] }
+    return command(of: job.task, seed: job.seed) + programs + ["--store", "\(output)/\(job.submission.name)"]
       + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
-  }
-
-  private func write(_ grades: [Grade], _ plan: GradePlan) throws {
-    let json: JSONObject = [
-      "plan": .string(plan.name), "submissions": .array(grades.map { .object($0.json) }),
-    ]
-    var files = [
-      ("grades.json", JSONValue.object(json).description + "\n"), ("junit.xml", grades.junit),
-      ("summary.md", grades.markdown), ("index.html", GradePage.overview(grades, title: plan.name)),
-    ]
-    for grade in grades {
-      files.append(("\(grade.submission)/grade.html", GradePage(grade, title: plan.name).html))
-    }
-    for (name, text) in files {
-      let path = "\(output)/\(name)"
-      do throws(Errno) {
-        try FileSystem.makeDirectories(String(path.dropLast(path.split(separator: "/").last?.count ?? 0)))
-        try FileSystem.replace(path, with: text)
-      } catch {
-        throw FileProblem("\(path) could not be written: \(error)")
-      }
-    }
   }
 }

@@ -142,8 +142,8 @@ struct SimulateCommand: ParsableCommand {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     let console = Console()
-    var outcome = try carryOut(plan, recordsStates: true, trap: trap)
-    if flags.simulation.shrink { outcome = try shrink(outcome, console) }
+    var outcome = try logs.timing { try carryOut(plan, recordsStates: true, trap: trap) }
+    if flags.simulation.shrink { outcome = try logs.timing { try shrink(outcome, console) } }
     logs.show(outcome, on: console)
     if flags.simulation.transcript {
       console.report(outcome.run.network.journal.transcript(log: outcome.log))
@@ -182,9 +182,11 @@ struct SimulateCommand: ParsableCommand {
       if !isAnnounced {
         console.print(
           "Repeating the run without some of its faults, to see which of them its anomalies need.")
+        let explanation = outcome.results.summary.explanation ?? "The run is not valid."
+        logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
       }
       isAnnounced = true
-      return try? carryOut(plan)
+      return logs.timing { try? carryOut(plan) }
     }
   }
 

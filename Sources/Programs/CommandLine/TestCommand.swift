@@ -214,7 +214,7 @@ struct TestCommand: ParsableCommand {
       run, program: program, directory: conclusion.directory, messages: messages, history: history,
       console: conclusion.console,
       flags: logs, givesHosts: hosts)
-    switch try session.run() {
+    switch try logs.timing({ try session.run() }) {
     case .finished: return conclusion.judge()
     case .failed(let report):
       return conclusion.explain(report.description, code: .notCarriedOut)

@@ -94,7 +94,7 @@ public struct Program: Hashable, Sendable {
   }
 
   /// The nodes that a text names before a path, and the path.
-  private static func assignment(_ text: String) -> (nodes: [String], path: String) {
+  package static func assignment(_ text: String) -> (nodes: [String], path: String) {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     // A path may contain the sign, too.
     guard parts.count == 2, !parts[0].isEmpty, !parts[0].contains("/"),

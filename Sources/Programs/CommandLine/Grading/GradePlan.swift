@@ -80,6 +80,17 @@ struct GradePlan {
     if let processes = file.processes { bounds.processes = Int(processes) }
   }
 
+  /// Tells it from plans with other runs, points, limits or bounds.
+  var digest: String {
+    let tasks = tasks.map { task in
+      let limits = Challenge.Figure.allCases.map { figure in task.limits[figure]?.bound.shortest ?? "" }
+      return [task.name, "\(task.pointsPerRun)"] + task.flags + limits + task.seeds.map { "\($0)" }
+    }
+    let words = Array(tasks.joined()) + ["\(bounds.time) \(bounds.memory) \(bounds.processes)"]
+    let hash = SHA256(Array(words.joined(separator: "\n").utf8)).bytes
+    return String(hash.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)
+  }
+
   private static func refuseUnknown(_ json: JSONValue, _ known: [String], _ place: String) throws(Problem) {
     guard case .object(let object) = json, let other = object.keys.first(where: { !known.contains($0) })
     else { return }
@@ -102,10 +113,10 @@ struct GradePlan {
     var processes: Double?
     var pass: Double?
 
-    /// The seeds of a task: those given, or drawn from the secret and the task's name, so that nobody without the secret
+    /// The seeds of a task: the first of those given, or drawn from the secret and the task's name, so that nobody without the secret
     /// knows them before.
     func seeds(of task: String, _ runs: Int) -> [UInt64] {
-      guard let secret else { return seeds ?? (1...UInt64(runs)).map { $0 } }
+      guard let secret else { return Array((seeds ?? Array(1...UInt64(runs))).prefix(runs)) }
       return (1...runs).map { run in
         let hash = SHA256(Array("\(secret)\n\(task)\n\(run)".utf8)).bytes
         return hash.prefix(4).reduce(0) { $0 << 8 | UInt64($1) }
@@ -127,6 +138,9 @@ struct GradePlan {
       guard points >= 0, points < 1e6 else { throw Problem("\(place): \"points\" must be from 0 to 1000000") }
       let runs = runs ?? file.runs ?? file.seeds?.count ?? 3
       guard (1...1000).contains(runs) else { throw Problem("\(place): \"runs\" must be from 1 to 1000") }
+      if let seeds = file.seeds, runs > seeds.count {
+        throw Problem("\(place): \"runs\" is \(runs), and \"seeds\" has only \(seeds.count)")
+      }
       guard let challenge else {
         guard let name, let flags, let workload = Self.workload(flags) else {
           throw Problem("\(place) needs a \"challenge\", such as 3d, or a \"name\" and \"flags\" with -w")

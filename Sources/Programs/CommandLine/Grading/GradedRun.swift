@@ -9,8 +9,7 @@ import EddyTiming
 
 /// A run of a submission, and what it is worth.
 struct GradedRun {
-  /// The submission's name and path.
-  var name, path: String
+  var submission: Submission
   var task: GradePlan.Task
   var seed: UInt64
   /// Nil until the run has stored its files.
@@ -18,27 +17,11 @@ struct GradedRun {
 
   /// - Parameter arguments: Those of `eddy` with which it ran.
   func judge(_ run: Job.End, arguments: [String]) -> Grade.Run {
-    let text = run.lines.joined(separator: "\n")
     let figures = receipt.flatMap { try? ResultsReader.read($0.directory) }.map(RunFigures.init)
-    let (explanation, causes) = (figures?.summary.explanation, figures?.summary.likelyCauses ?? [])
-    var problem: String? = run.excess
-    if problem == nil {
-      switch (run.exit, figures?.validity) {
-      case (.code(0), .valid?): problem = nil
-      case (.code(1), _): problem = explanation ?? text
-      case (.code(2), _):
-        problem = "It is not known whether it is right: \(explanation ?? "too little happened to judge it.")"
-      default:
-        // Of an error in the arguments, the reason.
-        let reason =
-          text.split(separator: "\nUsage:").first.map(String.init) ?? "It printed nothing."
-        problem = reason.shortened(to: 2_000)
-      }
-    }
-    if run.excess == nil {
-      problem = problem.map { (causes.map { "Likely cause: \($0)" } + [$0]).joined(separator: "\n") }
-    }
-    let command = receipt?.command ?? (["eddy"] + arguments).map(\.shellQuoted).joined(separator: " ")
+    let problem = Self.problem(of: run, figures?.summary)
+    let command =
+      receipt?.command ?? run.finding?.command
+      ?? (["eddy"] + arguments).map(\.shellQuoted).joined(separator: " ")
     let seconds = Double(run.duration.nanoseconds / 1_000_000) / 1000
     var result = Grade.Run(
       challenge: task.name, seed: seed, points: task.pointsPerRun, problem: problem,
@@ -57,5 +40,33 @@ struct GradedRun {
       "./" + $0.directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
     }
     return result
+  }
+
+  /// What keeps a run from its points, but for limits; nil if nothing does. Its first line stands for it in JUnit's file.
+  private static func problem(of run: Job.End, _ summary: RunSummary?) -> String? {
+    if let excess = run.excess {
+      guard let finding = run.finding else { return excess }
+      return
+        "\(finding.explanation)\nThe run has no page, because its repetition with fewer faults went beyond a bound. \(excess)"
+    }
+    let reason: String
+    switch (run.exit, summary?.validity) {
+    case (.code(0), .valid?): return nil
+    case (.code(1), _): reason = summary?.explanation ?? complaint(in: run.lines)
+    case (.code(2), _):
+      reason =
+        "It is not known whether it is right: \(summary?.explanation ?? "too little happened to judge it.")"
+    default: reason = (summary?.failure ?? complaint(in: run.lines)).shortened(to: 2_000)
+    }
+    return ((summary?.likelyCauses ?? []).map { "Likely cause: \($0)" } + [reason]).joined(separator: "\n")
+  }
+
+  /// What a run without results has printed, but for how to repeat it and how to use `eddy`.
+  private static func complaint(in lines: [String]) -> String {
+    let labels = ["replay: ", "digest: ", "Seed: "]
+    let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { line in
+      !labels.contains { line.hasPrefix($0) }
+    }
+    return said.isEmpty ? "It printed nothing." : said.joined(separator: "\n")
   }
 }

@@ -7,7 +7,7 @@ import EddyTiming
 struct Job {
   /// What a job may use of the machine.
   struct Bounds {
-    /// In seconds.
+    /// In seconds, for each time that it runs its nodes: see ``RunStage``.
     var time = 300.0
     /// In bytes.
     var memory = 4_000_000_000
@@ -20,6 +20,8 @@ struct Job {
     var wasStopped = false
     /// The bound that it went beyond, in a sentence; nil if none.
     var excess: String?
+    /// What was known of its run before it was repeated; nil if it was not.
+    var finding: RunStage.Finding?
     /// What it printed for people.
     var lines: [String] = []
     var duration = Duration.zero
@@ -44,6 +46,8 @@ final class RunningJob {
   private let job: Job
   private let child: ChildProcess
   private let start = System.monotonicNow
+  /// The time from which its bound counts; nil while no nodes run.
+  private var nodesStart: Instant? = System.monotonicNow
   private var end = Job.End()
   /// Nil once all is read.
   private var output: LineInput?
@@ -80,12 +84,21 @@ final class RunningJob {
     switch event {
     case .line(let bytes):
       // What it quotes of a node is indented.
-      if bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) { return job.reported(fields) }
+      if bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) { return take(fields) }
       if job.bounds != nil { end.lines.append(String(decoding: bytes, as: UTF8.self)) }
     case .overlong: break
     case .end:
       output = nil
       if child.exit != nil { finish() }
+    }
+  }
+
+  private func take(_ fields: JSONFields) {
+    guard let stage = RunStage(fields) else { return job.reported(fields) }
+    switch stage {
+    case .nodesStarted: nodesStart = System.monotonicNow
+    case .nodesEnded: nodesStart = nil
+    case .repeating(let finding): end.finding = finding
     }
   }
 
@@ -111,7 +124,7 @@ final class RunningJob {
   }
 
   private func excess(over bounds: Job.Bounds) -> String? {
-    if System.monotonicNow - start > .nanoseconds(Int(bounds.time * 1e9)) {
+    if let nodesStart, System.monotonicNow - nodesStart > .nanoseconds(Int(bounds.time * 1e9)) {
       return "It was stopped after \(bounds.time.shortest) s."
     }
     guard let tree = try? ProcessTree(below: child.id) else { return nil }

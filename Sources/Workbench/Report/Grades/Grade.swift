@@ -1,5 +1,4 @@
 import EddyHistory
-package import EddyWire
 
 /// What a submission has got for each run of a plan.
 package struct Grade {
@@ -29,8 +28,22 @@ package struct Grade {
 
   package let submission: String
   package let runs: [Run]
+  /// Where the submission is, and what tells its plan from others; nil in files that do not say it.
+  package let path, planDigest: String?
+  /// Whether it was graded by another plan than the latest of its table.
+  package var isOfOtherPlan = false
 
-  package init(submission: String, runs: [Run]) { (self.submission, self.runs) = (submission, runs) }
+  package init(submission: String, runs: [Run], path: String? = nil, planDigest: String? = nil) {
+    (self.submission, self.runs, self.path, self.planDigest) = (submission, runs, path, planDigest)
+  }
+
+  /// Whether both were graded by one plan, as far as that is known.
+  package func hasPlan(of other: Grade) -> Bool {
+    if let planDigest, let others = other.planDigest { return planDigest == others }
+    return runs.elementsEqual(other.runs) {
+      $0.challenge == $1.challenge && $0.seed == $1.seed && $0.points == $1.points
+    }
+  }
 
   /// The points of the runs without a problem.
   package var points: Double { Self.sum(runs.filter { $0.problem == nil }) }
@@ -42,40 +55,28 @@ package struct Grade {
     (runs.reduce(0) { $0 + $1.points } * 100).rounded() / 100
   }
 
-  /// Each challenge once, in order, with its runs.
-  package var challenges: [(name: String, runs: [Run])] {
-    var groups: [(name: String, runs: [Run])] = []
-    for run in runs {
-      if groups.last?.name != run.challenge { groups.append((run.challenge, [])) }
-      groups[groups.count - 1].runs.append(run)
-    }
-    return groups
+  /// Such as `7.5 of 10`.
+  var score: String {
+    "\(points.shortest) of \(possible.shortest)\(isOfOtherPlan ? ", by another plan" : "")"
   }
 
-  /// For programs.
-  package var json: JSONObject {
-    [
-      "submission": .string(submission), "points": JSONValue(points), "possible": JSONValue(possible),
-      "runs": .array(
-        runs.map { run in
-          var object: JSONObject = [
-            "challenge": .string(run.challenge), "seed": .string("\(run.seed)"),
-            "passed": .bool(run.problem == nil),
-            "points": JSONValue(run.problem == nil ? run.points : 0), "possible": JSONValue(run.points),
-            "figures": .array(run.figures.map { .string($0) }), "seconds": JSONValue(run.seconds),
-            "command": .string(run.command),
-          ]
-          object["problem"] = run.problem.map { .string($0) }
-          object["page"] = run.page.map { .string($0) }
-          return .object(object)
-        }),
-    ]
+  /// How many runs of a challenge have passed, such as `2 of 3 runs`, and whether all have.
+  func tally(of challenge: String) -> (text: String, isPassed: Bool) {
+    let own = runs.filter { $0.challenge == challenge }
+    let passed = own.count { $0.problem == nil }
+    return own.isEmpty ? ("not run", false) : ("\(passed) of \(own.count) runs", passed == own.count)
   }
 }
 
 // MARK: - For other tools
 
 extension [Grade] {
+  /// The name of each challenge once, in order.
+  var challenges: [String] {
+    var known: Set<String> = []
+    return flatMap(\.runs).map(\.challenge).filter { known.insert($0).inserted }
+  }
+
   /// A file of JUnit's form, which most services for continuous integration show: a suite for each submission, a case for
   /// each run.
   package var junit: String {
@@ -104,12 +105,9 @@ extension [Grade] {
       text.replacing("\\", with: "\\\\").replacing("|", with: "\\|").replacing("\n", with: " ").replacing(
         "<", with: "&lt;")
     }
-    let names = first?.challenges.map(\.name) ?? []
+    let names = challenges
     let head = ["submission", "points"] + names
-    let rows = map { grade in
-      [grade.submission, "\(grade.points.shortest) of \(grade.possible.shortest)"]
-        + grade.challenges.map { "\($0.runs.count { $0.problem == nil }) of \($0.runs.count) runs" }
-    }
+    let rows = map { grade in [grade.submission, grade.score] + names.map { grade.tally(of: $0).text } }
     let table = ([head, head.map { _ in "---" }] + rows).map {
       "| \($0.map(cell).joined(separator: " | ")) |"
     }

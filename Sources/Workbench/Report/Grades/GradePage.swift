@@ -15,10 +15,12 @@ package struct GradePage {
         page.text("\(title): ")
         page.element("b", text: "\(grade.points.shortest) of \(grade.possible.shortest) points")
       }
-      for (name, runs) in grade.challenges {
+      for name in [grade].challenges {
         page.element("h2", text: name)
         page.element("table", ["class": "runs"]) { page in
-          page.element("tbody") { page in for run in runs { Self.row(run, &page) } }
+          page.element("tbody") { page in
+            for run in grade.runs where run.challenge == name { Self.row(run, &page) }
+          }
         }
       }
     }
@@ -43,21 +45,19 @@ package struct GradePage {
 
   /// The page of all submissions, each with a link to its own.
   package static func overview(_ grades: [Grade], title: String) -> String {
-    PageShell(title: title, stylesheet: stylesheet).text { page in
+    let challenges = grades.challenges
+    return PageShell(title: title, stylesheet: stylesheet).text { page in
       page.element("h1", text: title)
-      page.table(["submission", "points"] + (grades.first?.challenges.map(\.name) ?? [])) { page in
+      page.table(["submission", "points"] + challenges) { page in
         for grade in grades {
           page.element("tr") { page in
             page.element("td") { page in
               page.element(
                 "a", ["href": "./\(grade.submission.percentEncoded)/grade.html"], text: grade.submission)
             }
-            page.element("td", text: "\(grade.points.shortest) of \(grade.possible.shortest)")
-            for (_, runs) in grade.challenges {
-              let passed = runs.count { $0.problem == nil }
-              page.element(
-                "td", ["class": passed == runs.count ? "pass" : "fail"],
-                text: "\(passed) of \(runs.count) runs")
+            page.element("td", text: grade.score)
+            for tally in challenges.map(grade.tally) {
+              page.element("td", ["class": tally.isPassed ? "pass" : "fail"], text: tally.text)
             }
           }
         }

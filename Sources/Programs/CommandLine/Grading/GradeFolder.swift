@@ -1,0 +1,80 @@
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyReport
+import EddyStore
+import EddyWire
+
+/// The folder with the results of `eddy grade`. Its tables have the latest grade of each submission that was ever graded
+/// into it.
+struct GradeFolder {
+  /// The files beside the folders of the submissions.
+  static let files = ["index.html", "grades.json", "junit.xml", "summary.md"]
+
+  let path: String
+
+  /// Refuses a folder that cannot be written to, before the runs that take hours.
+  func checkWritable() throws {
+    let probe = "\(path)/.writable"
+    do throws(Errno) {
+      try FileSystem.makeDirectories(path)
+      try FileSystem.replace(probe, with: "")
+      try FileSystem.remove(probe)
+    } catch {
+      throw FileProblem("--output: \(path) cannot be written to: \(error)")
+    }
+  }
+
+  /// The grades that the folder has.
+  func read() throws -> [Grade] {
+    let file = "\(path)/grades.json"
+    func problem(_ reason: String) -> FileProblem {
+      FileProblem("\(file): \(reason); remove the file, or name another folder with --output")
+    }
+    guard (try? FileSystem.length(of: file)) != nil else { return [] }
+    let json: JSONValue
+    do {
+      json = try JSONValue(parsing: String(decoding: FileSystem.contents(of: file), as: UTF8.self))
+    } catch {
+      throw problem("\(error)")
+    }
+    guard case .array(let submissions)? = json["submissions"] else {
+      throw problem("it has no \"submissions\"")
+    }
+    return try submissions.enumerated().map { index, json in
+      guard let grade = Grade(json) else { throw problem("submission \(index + 1) is no grade") }
+      return grade
+    }
+  }
+
+  /// Writes new grades in place of those of the same names, and keeps all others. Returns those that it has kept.
+  func add(_ new: [Grade], title: String) throws -> [Grade] {
+    // Read now: others may have been graded meanwhile.
+    var grades = try read()
+    for index in grades.indices { grades[index].isOfOtherPlan = !new.allSatisfy(grades[index].hasPlan) }
+    let kept = grades.filter { grade in !new.contains { $0.submission == grade.submission } }
+    for grade in new {
+      if let index = grades.firstIndex(where: { $0.submission == grade.submission }) {
+        grades[index] = grade
+      } else {
+        grades.append(grade)
+      }
+      try write(GradePage(grade, title: title).html, to: "grade.html", in: "\(path)/\(grade.submission)")
+    }
+    let json: JSONValue = ["plan": .string(title), "submissions": .array(grades.map { .object($0.json) })]
+    try write(json.description + "\n", to: "grades.json", in: path)
+    try write(grades.junit, to: "junit.xml", in: path)
+    try write(grades.markdown, to: "summary.md", in: path)
+    try write(GradePage.overview(grades, title: title), to: "index.html", in: path)
+    return kept
+  }
+
+  private func write(_ text: String, to name: String, in folder: String) throws {
+    do throws(Errno) {
+      try FileSystem.makeDirectories(folder)
+      try FileSystem.replace("\(folder)/\(name)", with: text)
+    } catch {
+      throw FileProblem("\(folder)/\(name) could not be written: \(error)")
+    }
+  }
+}
