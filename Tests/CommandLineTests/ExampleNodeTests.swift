@@ -62,6 +62,17 @@ import Testing
     #expect(run.code == 0, "\(run.text)")
   }
 
+  /// Calls one after the other would take longer than a client waits, and old requests would keep new ones waiting.
+  @Test(arguments: ["g-counter", "kafka", "txn-list-append"])
+  func manyNodesOnASlowNetworkAnswer(workload: String) throws {
+    let run = try Self.simulate(
+      """
+      -w \(workload) --node-count 9 --concurrency 3n --rate 50 --time-limit 5 --latency 200 \
+      --latency-dist exponential --liveness 12 --nemesis loss --seeds 2
+      """, ["--bin", Files.example("Nodes/Python/\(workload).py")])
+    #expect(run.code == 0, "\(run.text)")
+  }
+
   /// The flags keep the planted mistake from showing.
   @Test(arguments: [
     ("-w broadcast", "BuggyNodes/flood.py"),

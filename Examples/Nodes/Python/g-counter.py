@@ -7,7 +7,7 @@ stored. A read asks for the sums of all nodes.
 import uuid
 
 import maelstrom
-from maelstrom import call, current, on, run, update
+from maelstrom import call, current, for_each, on, run, update
 
 
 @on("add")
@@ -19,7 +19,8 @@ def add(body):
 def read(body):
     # seq-kv may answer with an old state, but not one from before this node's latest write of a new value.
     call("seq-kv", "write", attempts=5, key=f"reader {maelstrom.node_id}", value=str(uuid.uuid4()))
-    return {"value": sum(current("seq-kv", node, initial=0) for node in maelstrom.node_ids)}
+    sums = for_each(maelstrom.node_ids, lambda node: current("seq-kv", node, initial=0))
+    return {"value": sum(sums.values())}
 
 
 run()

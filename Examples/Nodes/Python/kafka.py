@@ -8,7 +8,7 @@ import collections
 import threading
 import uuid
 
-from maelstrom import current, fetch, on, run, swap, update
+from maelstrom import current, fetch, for_each, on, run, swap, update
 
 logs = collections.defaultdict(list)
 locks = collections.defaultdict(threading.Lock)
@@ -39,12 +39,12 @@ def read_on(key):
 
 @on("poll")
 def poll(body):
-    records = {}
-    for key, offset in body["offsets"].items():
+    def records(key):
         with locks[key]:
             read_on(key)
-            records[key] = [[number, logs[key][number]["msg"]] for number in range(offset, len(logs[key]))]
-    return {"msgs": records}
+            return [[offset, logs[key][offset]["msg"]] for offset in range(body["offsets"][key], len(logs[key]))]
+
+    return {"msgs": for_each(body["offsets"], records)}
 
 
 @on("commit_offsets")

@@ -6,7 +6,7 @@ transaction starts again. So transactions are strictly serializable.
 """
 import copy
 
-from maelstrom import on, run, update
+from maelstrom import current, on, run, update
 
 
 @on("txn")
@@ -24,7 +24,10 @@ def transact(body):
             result.append([function, key, value])
         return lists
 
-    update("lin-kv", "lists", execute, initial={})
+    if any(function == "append" for function, _, _ in body["txn"]):
+        update("lin-kv", "lists", execute, initial={})
+    else:  # It need not wait for this node's other transactions.
+        execute(current("lin-kv", "lists", initial={}))
     return {"txn": result}
 
 

@@ -84,7 +84,7 @@ struct NodeTemplate {
       """
   }
 
-  private static let faults = "--nemesis partition,pause,kill,loss,duplicate --nemesis-interval 3"
+  private static let faults = "--nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2"
 
   /// The arguments of a node that keeps its data itself, and needs a directory to survive a kill.
   private var arguments: String {
@@ -98,9 +98,9 @@ struct NodeTemplate {
       case "echo", "unique-ids": "--node-count 3 --concurrency 2n --rate 20 --time-limit 10"
       case "broadcast", "g-set": "--node-count 5 --concurrency 2n --rate 10 --time-limit 10 --latency 50"
       case "txn-rw-register":
-        "--node-count 2 --concurrency 2n --rate 50 --time-limit 10 --latency 10 --consistency-models read-committed"
+        "--node-count 2 --concurrency 4n --rate 20 --time-limit 20 --latency 10 --consistency-models read-committed"
       default:
-        "--node-count 3 --concurrency 2n --rate 20 --time-limit 10 --latency 10 --latency-dist exponential"
+        "--node-count 3 --concurrency 4n --rate 10 --time-limit 20 --latency 10 --latency-dist exponential"
       }
     return "-w \(workload) --bin ./\(language.program) \(load)"
   }
