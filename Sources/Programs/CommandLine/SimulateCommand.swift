@@ -152,12 +152,12 @@ struct SimulateCommand: ParsableCommand {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     let console = Console()
-    var outcome = try carryOut(plan, recordsStates: true, trap: trap)
+    var outcome = try logs.timing { try carryOut(plan, recordsStates: true, trap: trap) }
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each takes its time-out.
       var shrinking = self
       if trap?.reason == TrapGuard.endlessStep { shrinking.stepTimeout = 1 }
-      outcome = try shrinking.shrink(outcome, console)
+      outcome = try logs.timing { try shrinking.shrink(outcome, console) }
     }
     logs.show(outcome, on: console)
     if flags.simulation.transcript {
@@ -197,9 +197,11 @@ struct SimulateCommand: ParsableCommand {
       if !isAnnounced {
         console.print(
           "Repeating the run without some of its faults, to see which of them its anomalies need.")
+        let explanation = outcome.results.summary.explanation ?? "The run is not valid."
+        logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
       }
       isAnnounced = true
-      return try? carryOut(plan)
+      return logs.timing { try? carryOut(plan) }
     }
   }
 

@@ -105,7 +105,9 @@ final class SeedSweep {
   static func receipt(for seed: UInt64) -> String { "{\"ran\":\(seed)}" }
 
   private func nextBatch(in slot: Int) -> Job? {
-    guard let rest = rests.popLast() ?? waiting.takeFirst(batchSize).map({ Rest($0, $0) }) else { return nil }
+    // A batch runs all its seeds, and those of programs take long.
+    let size = endsAtFailure && isPinned ? 1 : batchSize
+    guard let rest = rests.popLast() ?? waiting.takeFirst(size).map({ Rest($0, $0) }) else { return nil }
     let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
     var last: UInt64?
     return Job(
@@ -120,7 +122,7 @@ final class SeedSweep {
 
   private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
     findings.add(finding, of: batch)
-    if endsAtFailure, finding.kind == .failing { waiting = SeedRanges() }
+    if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
     recorder?.append(finding)
     showProgress()
   }
