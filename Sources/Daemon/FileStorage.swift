@@ -12,6 +12,9 @@ import EddyTiming
 /// `log.new` with the records that it keeps, made durable, renamed to `log`, and the directory is synced: a crash
 /// leaves the old file or the new one.
 ///
+/// **A failed sync** ends the use of the disk. The kernel may go on showing bytes that it could not write, and the next
+/// sync succeeds without them. So a log that does not end with a mark is written anew when it is opened.
+///
 /// **One process.** The directory is locked while this object lives.
 final class FileStorage {
   /// The reason why the disk cannot be used from now on: a clause in words.
@@ -57,16 +60,28 @@ final class FileStorage {
     let contents = try Self.read(file, path)
     (recovered, log, tornBytes) = (contents.recovered, contents.log, contents.tornBytes)
     do throws(Errno) {
-      if tornBytes > 0 { try Errno.check(eddy_storage_truncate(file.number, Int64(log.length))) }
-      // The data read may not be on the device yet, and the node is about to rely on it.
-      try Errno.check(eddy_storage_sync_data(file.number))
-      try Errno.check(eddy_storage_sync_directory(directory.number))
-      if log.hasMarks { markSynced() } else { try replaceFile(recovered.snapshot, recovered.records) }
-    } catch .noSpace {
-      // The file of an earlier version stays as it is, and is read by its own rules.
+      try makeDurable(isMarked: contents.isDurable)
     } catch {
       throw Failure(reason: "cannot sync \(path)/\(Self.name): \(error)")
     }
+  }
+
+  /// Makes what was read durable: the node is about to rely on it.
+  private func makeDurable(isMarked: Bool) throws(Errno) {
+    if isMarked, (try? Errno.check(eddy_storage_sync_data(file.number))) != nil {
+      return try Self.sync(directory: directory)
+    }
+    do throws(Errno) {
+      return try replaceFile(recovered.snapshot, recovered.records)
+    } catch {
+      guard error.isFullDisk else { throw error }
+    }
+    // There is no room for a second file. The same bytes are written in their place.
+    try Errno.check(eddy_storage_truncate(file.number, Int64(log.length)))
+    try Self.write(try Self.contents(of: file), to: file, at: 0)
+    try Errno.check(eddy_storage_sync_data(file.number))
+    try Self.sync(directory: directory)
+    markSynced()
   }
 
   /// Carries out a node's operations in order. If the work has a sync, everything so far is durable on
@@ -81,7 +96,7 @@ final class FileStorage {
     if isFull, work.sync == nil { return nil }
     do throws(Errno) {
       try writePending()
-    } catch  where error == .noSpace || error.code == EDDY_STORAGE_EDQUOT {
+    } catch  where error.isFullDisk {
       try cutOff()
       return StorageError("cannot write \(path)/\(Self.name): \(error)")
     } catch {
@@ -135,7 +150,7 @@ extension FileStorage {
     parent = parent.lastIndex(of: "/").map { parent[...$0] } ?? "."
     do throws(Errno) {
       let directory = Descriptor(owning: try Errno.check(eddy_storage_open_directory(String(parent))))
-      try Errno.check(eddy_storage_sync_directory(directory.number))
+      try sync(directory: directory)
     } catch  where !isNew && error == .permissionDenied {
       // A parent that this process may not read is its owner's to make durable.
     }
@@ -232,9 +247,16 @@ extension FileStorage {
     syncCount += 1
     log = next
     isDirty = false
+    try Self.sync(directory: directory)
   }
 
-  /// Writes a new file, makes it durable, renames it to the log's name, and returns it open.
+  /// Makes a directory's entries durable. Some file systems have no such call, and answer EINVAL.
+  private static func sync(directory: borrowing Descriptor) throws(Errno) {
+    let result = eddy_storage_sync_directory(directory.number)
+    if result != -EDDY_STORAGE_EINVAL { try Errno.check(result) }
+  }
+
+  /// Writes a new file, makes it durable, renames it to the log's name, and returns it open. The directory is not synced.
   private static func create(_ bytes: [UInt8], in directory: borrowing Descriptor) throws(Errno) -> Descriptor
   {
     let file = Descriptor(owning: try Errno.check(eddy_storage_create(directory.number, newName)))
@@ -246,7 +268,6 @@ extension FileStorage {
       try? remove(newName, in: directory)
       throw error
     }
-    try Errno.check(eddy_storage_sync_directory(directory.number))
     return file
   }
 
@@ -269,4 +290,9 @@ extension FileStorage {
       throw Failure(reason: "cannot cut \(path)/\(Self.name): \(error)")
     }
   }
+}
+
+extension Errno {
+  /// Whether the file system or the user's quota has no room.
+  fileprivate var isFullDisk: Bool { self == .noSpace || code == EDDY_STORAGE_EDQUOT }
 }

@@ -142,6 +142,8 @@ extension RecordLog {
     public let log: RecordLog
     /// The number of bytes to cut off at the end of the file, the rest of an interrupted write.
     public let tornBytes: Int
+    /// Whether all of the file is known to be durable: it has marks, and nothing follows the last one or the header.
+    public let isDurable: Bool
   }
 
   /// Reads a whole file. Throws if it has no valid header, or if durable data is damaged.
@@ -150,7 +152,7 @@ extension RecordLog {
   public static func read(_ file: UnsafeRawBufferPointer) throws(Damage) -> Contents {
     let (generation, hasMarks) = try readHeader(file)
     var recovered = RecoveredStorage()
-    var offset = headerLength
+    var (offset, durableLength) = (headerLength, headerLength)
     while let (kind, content) = entry(at: offset, of: file, generation) {
       switch kind {
       case .snapshot:
@@ -159,7 +161,7 @@ extension RecordLog {
         }
         recovered.snapshot = Array(file[content])
       case .record: recovered.records.append(Array(file[content]))
-      case .mark: break
+      case .mark: durableLength = content.upperBound
       }
       offset = content.upperBound
     }
@@ -171,7 +173,7 @@ extension RecordLog {
     }
     return Contents(
       recovered: recovered, log: RecordLog(generation: generation, length: offset, hasMarks: hasMarks),
-      tornBytes: file.count - offset)
+      tornBytes: file.count - offset, isDurable: hasMarks && durableLength == file.count)
   }
 
   /// Reads a whole file.

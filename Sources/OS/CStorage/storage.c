@@ -9,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-_Static_assert(EDQUOT == 122, "the header states the kernel's value");
+_Static_assert(EINVAL == 22 && EDQUOT == 122, "the header states the kernel's values");
 
 int32_t eddy_storage_make_directory(const char *path) { return (int32_t)eddy_result_of(mkdir(path, 0777)); }
 

@@ -11,6 +11,7 @@
 
 #pragma clang assume_nonnull begin
 
+static const int32_t EDDY_STORAGE_EINVAL = 22;
 static const int32_t EDDY_STORAGE_EDQUOT = 122;
 
 /// Creates a directory; EEXIST if the path exists.

@@ -1,0 +1,72 @@
+import EddyEventLoop
+import EddyNode
+import EddyProcess
+import Foundation
+import Testing
+
+/// Nodes whose syncs fail. After a failure the kernel shows bytes that are not on the device, and syncs them no more.
+@Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/cc"), "no C compiler"))
+final class FailedSyncTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private var library: String { directory.path + "/failing_sync.so" }
+  private var data: String { directory.path + "/data" }
+
+  init() throws {
+    try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+    let source = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes/failing_sync.c")
+    let compiler = try DaemonProcess(
+      ["PATH=/usr/bin:/bin", "cc", "-shared", "-fPIC", "-o", library, source.path], program: "/usr/bin/env")
+    try #require(try compiler.finish().exit == .code(0))
+  }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  /// Runs a set with a disk on an `init` and these additions. Returns the number that are acknowledged.
+  private func run(_ rule: String? = nil, adding elements: [Int] = [], exit: ChildProcess.Exit = .code(0))
+    throws -> Int
+  {
+    let variables = rule.map { ["LD_PRELOAD=" + library, $0] } ?? []
+    let node = try DaemonProcess(
+      variables + [Files.executable("DurableNode"), "durable", data], program: "/usr/bin/env")
+    node.write(Line.initialize)
+    for element in elements { node.write(Line.request(#""type":"add","msg_id":2,"element":\#(element)"#)) }
+    let outcome = try node.finish()
+    #expect(outcome.exit == exit, "\(outcome.log)")
+    return outcome.output.count { $0.contains("add_ok") }
+  }
+
+  private func log() throws -> RecordLog.Contents {
+    try RecordLog.read(Array(Data(contentsOf: URL(filePath: data + "/log"))))
+  }
+
+  /// The first sync is that of the opening.
+  @Test(arguments: [EIO, ENOSPC]) func theNextProcessWritesTheLogAnew(code: Int32) throws {
+    #expect(try run(adding: [1]) == 1)
+    #expect(try run("FAILING_DATA_SYNC=2 \(code)", adding: [2], exit: .code(1)) == 0)
+    let before = try log()
+    #expect(try run(adding: [3]) == 1)
+    #expect(try log().log.generation == before.log.generation + 1)
+    #expect(try log().recovered.records == ["1", "2", "3"].map { Array($0.utf8) })
+  }
+
+  @Test(arguments: [EIO, ENOSPC]) func aSyncThatFailsAtTheOpeningWritesTheLogAnew(code: Int32) throws {
+    #expect(try run(adding: [1]) == 1)
+    #expect(try run("FAILING_DATA_SYNC=1 \(code)", adding: [2]) == 1)
+    #expect(try log().log.generation == 2 && log().recovered.records.count == 2)
+  }
+
+  @Test func withoutRoomForASecondFileTheLogIsWrittenInItsPlace() throws {
+    #expect(try run(adding: [1]) == 1)
+    #expect(try run("FAILING_DATA_SYNC=2 \(EIO)", adding: [2], exit: .code(1)) == 0)
+    #expect(try run("FAILING_DATA_SYNC=1 \(ENOSPC)") == 0)
+    let log = try log()
+    #expect(log.log.generation == 1 && log.isDurable && log.recovered.records.count == 2)
+  }
+
+  /// The fourth addition brings a snapshot.
+  @Test func aFileSystemThatCannotSyncDirectoriesIsUsed() throws {
+    #expect(try run("FAILING_DIRECTORY_SYNC=\(EINVAL)", adding: [1, 2, 3, 4, 5]) == 5)
+    #expect(try log().recovered.snapshot != nil)
+    #expect(try run("FAILING_DIRECTORY_SYNC=\(EIO)", adding: [6], exit: .code(1)) == 0)
+  }
+}
