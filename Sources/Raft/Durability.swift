@@ -9,7 +9,7 @@ struct Durability {
   private(set) var durable = 0
   /// Messages in the order in which they were made, each with the number of records that it waits for.
   private var held: [(record: Int, message: RaftMessage, receiver: Int)] = []
-  /// The last indices of the log by the record that stores them.
+  /// The last indices of the log by the record that stores them, in ascending order.
   private var indices: [(record: Int, index: Int)] = []
   /// The last index of the log that is durable.
   private(set) var durableIndex: Int
@@ -27,7 +27,10 @@ struct Durability {
     written += 1
     // The former entries after `kept` may be durable; the present ones are not.
     durableIndex = min(durableIndex, kept)
-    for place in indices.indices { indices[place].index = min(indices[place].index, kept) }
+    for place in indices.indices.reversed() {
+      guard indices[place].index > kept else { break }
+      indices[place].index = kept
+    }
     indices.append((written, lastIndex))
   }
 
@@ -39,10 +42,9 @@ struct Durability {
   /// Notes that the first `count` records are durable. Returns the messages that need not wait any more.
   mutating func note(_ count: Int) -> [(RaftMessage, Int)] {
     durable = max(durable, min(count, written))
-    while let first = indices.first, first.record <= durable {
-      durableIndex = first.index
-      indices.removeFirst()
-    }
+    let stored = indices.firstIndex { $0.record > durable } ?? indices.count
+    if stored > 0 { durableIndex = indices[stored - 1].index }
+    indices.removeFirst(stored)
     let released = held.prefix { $0.record <= durable }
     held.removeFirst(released.count)
     return released.map { ($0.message, $0.receiver) }

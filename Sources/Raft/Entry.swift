@@ -47,7 +47,8 @@ public struct Batch: Hashable, Sendable {
   /// The number of the last command.
   var last: Int { first + commands.count - 1 }
 
-  var byteCount: Int { commands.reduce(0) { $0 + $1.count } }
+  /// The size that counts against limits, in bytes. Each command has one more, for what separates it from the next.
+  var byteCount: Int { commands.reduce(0) { $0 + $1.count + 1 } }
 }
 
 /// An entry of the log: a batch of commands, or none for the entry with which a leader begins its term.

@@ -14,10 +14,23 @@ struct Follower {
   var hasNews = false
   /// The snapshot that is arriving.
   var incoming: IncomingSnapshot?
+  /// Long appends that have overtaken others, without what they say beside their entries.
+  var early: [(previous: Position, entries: [Entry])] = []
+  /// The numbers of the last long batch that a report has carried, and the time of that.
+  var lastLongBatch: (first: Int, last: Int, time: Instant)?
+  /// Whether the last report has left commands behind.
+  var hasMoreCommands = false
 
-  struct IncomingSnapshot {
-    var position: Position
-    var data: [UInt8]
+  /// Whether a report is to carry a batch. Every report carries a short one; a long one is given time to arrive.
+  mutating func mayForward(_ batch: Batch, at now: Instant, _ options: RaftOptions) -> Bool {
+    guard options.isLong(batch.byteCount) else { return true }
+    if let sent = lastLongBatch, sent.first == batch.first, sent.last == batch.last,
+      now - sent.time < options.probeInterval
+    {
+      return false
+    }
+    lastLongBatch = (batch.first, batch.last, now)
+    return true
   }
 }
 
@@ -103,14 +116,17 @@ extension Raft {
   /// Sends a report. One that claims that entries are stored waits until they are.
   mutating func report(_ outcome: RaftMessage.Report.Outcome) {
     guard let follower, let leader = contact.leader else { return }
-    let report = RaftMessage.Report(
+    var report = RaftMessage.Report(
       outcome: outcome, echo: follower.latestStamp, stamp: stamp,
       batch: queue.batch(origin: id, limit: options.messageLimit), isComplete: activity.isComplete,
       read: reads.wanted, isActive: activity.isRecent, isLearner: isLearner)
-    withFollower { [now] in
+    report.hasMoreCommands = report.batch.map { queue.hasCommands(after: $0) } ?? false
+    withFollower { [now, options] in
       $0.lastReport = now
       $0.deferredMatch = nil
       $0.hasNews = false
+      $0.hasMoreCommands = report.hasMoreCommands
+      if let batch = report.batch, !$0.mayForward(batch, at: now, options) { report.batch = nil }
     }
     activity.isRecent = false
     if case .matches(let index) = outcome { durability.noteReport(of: index) }
@@ -128,14 +144,15 @@ extension Raft {
   mutating func receive(_ append: RaftMessage.Append, term messageTerm: Int, from sender: Int) {
     guard messageTerm == term, !isLeader else { return refuse(sender) }
     hear(sender, stamp: append.stamp)
-    let end = append.previous.index + append.entries.count
     guard agrees(at: append.previous) else {
+      if keepIfEarly(append) { return report(.none) }
       let index = log.lastIndex(
         ofTermAtMost: append.previous.term, from: min(append.previous.index - 1, log.last.index))
       let hint = log.position(at: index) ?? log.base
       return report(.differs(at: append.previous.index, hint: hint))
     }
     guard store(append.entries, after: append.previous.index) else { return }
+    let end = storeEarlyEntries(after: append.previous.index + append.entries.count)
     advanceCommit(to: min(append.commit, end))
     if let grant = append.grant { accept(grant: grant) }
     if let confirmed = append.confirmedRead, commit >= append.commit {
@@ -150,11 +167,39 @@ extension Raft {
     }
   }
 
+  /// Keeps the entries of a long append that may have overtaken others. If those are lost, a later round shows it.
+  private mutating func keepIfEarly(_ append: RaftMessage.Append) -> Bool {
+    guard append.previous.index > log.last.index, let count = follower?.early.count,
+      count < 2 * Progress.inFlightLimit, !append.entries.isEmpty,
+      options.isLong(append.entries.reduce(0) { $0 + $1.byteCount })
+    else { return false }
+    withFollower {
+      $0.early.removeAll { $0.previous == append.previous }
+      $0.early.append((append.previous, append.entries))
+    }
+    return true
+  }
+
+  /// Stores the kept entries that follow an index up to which the log agrees with the leader's. Returns the index up to
+  /// which it agrees then.
+  private mutating func storeEarlyEntries(after index: Int) -> Int {
+    guard case .follower(let follower) = role, !follower.early.isEmpty else { return index }
+    var end = index
+    for (previous, entries) in follower.early.sorted(by: { $0.previous.index < $1.previous.index })
+    where previous.index <= end && agrees(at: previous) {
+      if store(entries, after: previous.index) { end = max(end, previous.index + entries.count) }
+    }
+    withFollower { $0.early.removeAll { $0.previous.index <= end } }
+    return end
+  }
+
   /// Reports that the log matches up to an index: at once, or a little later if commands are likely to come, so that
   /// they need no report of their own.
   private mutating func answer(_ match: Int) {
     let expectsCommands = activity.lastProposal.map { now - $0 <= options.activityMemory } ?? false
-    guard expectsCommands, !activity.isComplete, !reads.isWaiting else { return report(.matches(match)) }
+    guard expectsCommands, !activity.isComplete, !reads.isWaiting, follower?.hasMoreCommands == false else {
+      return report(.matches(match))
+    }
     withFollower { [now, options] in
       $0.deferredMatch = (
         max(match, $0.deferredMatch?.index ?? 0), $0.deferredMatch?.due ?? now + options.window / 2
@@ -231,9 +276,13 @@ extension Raft {
     hear(sender, stamp: piece.stamp)
     guard piece.position.index > commit else { return report(.matches(commit)) }
     guard case .follower(var follower) = role else { return }
-    var incoming = follower.incoming ?? .init(position: piece.position, data: [])
-    if incoming.position != piece.position { incoming = .init(position: piece.position, data: []) }
-    if piece.offset == incoming.data.count { incoming.data += piece.bytes }
+    // A leader's snapshots follow each other: this piece is late.
+    if let position = follower.incoming?.position, position > piece.position { return report(.none) }
+    // The bytes must have one owner, or each piece would copy all before it.
+    role = .follower(Follower())
+    var incoming = follower.incoming.take() ?? IncomingSnapshot(position: piece.position)
+    if incoming.position != piece.position { incoming = IncomingSnapshot(position: piece.position) }
+    incoming.add(piece.bytes, at: piece.offset)
     let isWhole = incoming.data.count >= piece.total
     follower.incoming = isWhole ? nil : incoming
     role = .follower(follower)

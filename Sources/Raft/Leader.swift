@@ -13,6 +13,8 @@ struct Leader {
   var roundEnd = 0
   /// The stamp of the last round. Rounds have different stamps, so one may run ahead of the clock by a microsecond.
   var lastStamp = 0
+  /// Whether a follower waits for the next round to send more commands than one report holds.
+  var isHurried = false
   /// Whether it has fallen silent.
   var isQuiet = false
   /// Whether it has asked a follower to be elected. From then on it has no lease for the rest of the term: the
@@ -119,9 +121,11 @@ extension Raft {
   private func roundTime(_ leader: Leader) -> Instant? {
     guard count > 1 else { return queue.hasUnlogged ? .zero : nil }
     let isAwaited = isAwaited(leader)
-    if leader.isQuiet, !isAwaited { return nil }
+    if leader.isQuiet, !isAwaited, !leader.progress.contains(where: { $0.takesSnapshot(at: now, options) }) {
+      return nil
+    }
     guard let lastRound = leader.lastRound else { return .zero }
-    return isAwaited && isComplete(leader) ? .zero : lastRound + options.window
+    return isAwaited && (leader.isHurried || isComplete(leader)) ? .zero : lastRound + options.window
   }
 
   /// Whether somebody waits for something that the next round carries.
@@ -153,12 +157,13 @@ extension Raft {
 
   /// Sends an append to every follower.
   private mutating func startRound() {
-    if let batch = queue.batch(origin: id, limit: options.messageLimit) { _ = append(batch) }
+    while let batch = queue.batch(origin: id, limit: options.messageLimit) { _ = append(batch) }
     guard case .leader(let leader) = role else { return }
     let isQuiet = mayFallSilent(leader)
     withLeader { [now, stamp, end = log.last.index] in
       $0.lastRound = now
       $0.roundEnd = end
+      $0.isHurried = false
       $0.lastStamp = max($0.lastStamp + 1, stamp)
       if $0.isQuiet { for node in $0.progress.indices { $0.progress[node].lastReport = now } }
       $0.isQuiet = isQuiet
@@ -200,7 +205,7 @@ extension Raft {
     guard case .leader(let leader) = role else { return }
     var progress = leader.progress[node]
     guard progress.next > log.base.index, let previous = log.position(at: progress.next - 1) else {
-      return sendSnapshotPiece(to: node)
+      return offerSnapshot(to: node)
     }
     let entries = progress.hasRoom ? log.entries(from: progress.next, limit: options.messageLimit) : []
     progress.next += entries.count
@@ -232,37 +237,10 @@ extension Raft {
     send(.append(append), to: node)
   }
 
-  private mutating func sendSnapshotPiece(to node: Int) {
-    guard case .leader(let leader) = role, var snapshot else { return }
-    var offset = 0
-    if case .snapshot(let begun, let received) = leader.progress[node].state {
-      (snapshot, offset) = (begun, received)
-    }
-    let end = snapshot.data.endOfPiece(from: offset, limit: options.messageLimit)
-    withLeader { [now, snapshot] in
-      $0.progress[node].state = .snapshot(snapshot, received: offset)
-      $0.progress[node].lastSent = now
-    }
-    let piece = RaftMessage.SnapshotPiece(
-      position: snapshot.position, sessions: snapshot.sessions, offset: offset, total: snapshot.data.count,
-      bytes: Array(snapshot.data[offset..<end]), stamp: leader.lastStamp)
-    send(.snapshot(piece), to: node)
-  }
-
   /// Answers a node that asks for votes: it has not heard this leader.
   mutating func answerAsLeader(_ node: Int) {
     guard case .leader(let leader) = role else { return }
     sendAppend(to: node, isQuiet: leader.isQuiet)
-  }
-}
-
-extension [UInt8] {
-  /// The end of a piece of at most `limit` bytes. Text in UTF-8 is not cut within a character.
-  fileprivate func endOfPiece(from start: Int, limit: Int) -> Int {
-    guard count - start > limit else { return count }
-    var end = start + limit
-    while end > start + limit - 3, self[end] & 0xC0 == 0x80 { end -= 1 }
-    return end
   }
 }
 
@@ -286,9 +264,14 @@ extension Raft {
     let isStuck = take(report.outcome, &progress)
     withLeader { [progress] in $0.progress[sender] = progress }
     if isStuck { sendAppend(to: sender, isQuiet: false) }
+    if case .snapshot(let index, let received) = report.outcome {
+      continueSnapshot(at: index, to: sender, received: received, echo: report.echo)
+    }
     if let batch = report.batch {
+      let end = log.last.index
       let index = append(batch)
       withLeader { [now] in
+        if report.hasMoreCommands, index > end { $0.isHurried = true }
         $0.progress[sender].lastProposal = now
         $0.progress[sender].lastBatchIndex = index
       }
@@ -301,7 +284,7 @@ extension Raft {
   /// Takes the outcome of an append. Returns whether the follower needs an answer at once, to catch up.
   private func take(_ outcome: RaftMessage.Report.Outcome, _ progress: inout Progress) -> Bool {
     switch outcome {
-    case .none: return false
+    case .none, .snapshot: return false
     case .matches(let index):
       progress.noteMatch(min(index, log.last.index))
       return false
@@ -313,13 +296,6 @@ extension Raft {
         return false
       }
       progress.probe(at: log.lastIndex(ofTermAtMost: hint.term, from: hint.index) + 1)
-      return true
-    case .snapshot(let index, let received):
-      // A follower that has restarted has received nothing, though it had received some of the snapshot before.
-      guard case .snapshot(let snapshot, let known) = progress.state, index == snapshot.position.index,
-        received > known || received == 0 && known > 0
-      else { return false }
-      progress.state = .snapshot(snapshot, received: received)
       return true
     }
   }

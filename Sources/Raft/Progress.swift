@@ -7,8 +7,8 @@ struct Progress {
     case replicating
     /// The leader looks for the place where the logs agree: one append at a time, without entries.
     case probing
-    /// This snapshot is being sent: so many bytes have arrived. There may be a later one meanwhile.
-    case snapshot(Snapshot, received: Int)
+    /// A snapshot is being sent. There may be a later one meanwhile.
+    case snapshot(OutgoingSnapshot)
   }
 
   var state = State.replicating
@@ -43,7 +43,7 @@ struct Progress {
   var lastBatchIndex = 0
 
   /// The maximum number of unanswered appends with entries.
-  private static let inFlightLimit = 8
+  static let inFlightLimit = 8
 
   init(next: Int, at now: Instant) {
     self.next = next
@@ -59,6 +59,11 @@ struct Progress {
     return now - lastReport > options.probeInterval * 2
   }
 
+  /// Whether a snapshot is being sent, and the follower answers.
+  func takesSnapshot(at now: Instant, _ options: RaftOptions) -> Bool {
+    if case .snapshot = state { !isUnresponsive(at: now, options) } else { false }
+  }
+
   /// Whether the follower's clients may be expected to ask for something.
   func isSource(at now: Instant, _ options: RaftOptions) -> Bool {
     lastProposal.map { now - $0 <= options.activityMemory } ?? false
@@ -72,7 +77,7 @@ struct Progress {
 
   /// The index after which the follower will need entries.
   var keptIndex: Int {
-    if case .snapshot(let snapshot, _) = state { snapshot.position.index } else { match }
+    if case .snapshot(let outgoing) = state { outgoing.snapshot.position.index } else { match }
   }
 
   /// Notes that the logs agree up to `index`.

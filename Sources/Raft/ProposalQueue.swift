@@ -36,20 +36,27 @@ struct ProposalQueue {
     return true
   }
 
-  /// The commands that are not in the log, numbered, of at most `limit` bytes; nil if there are none.
+  /// The first commands that are not in the log, numbered: as many as weigh at most `limit` bytes, and at least one;
+  /// nil if there are none.
   mutating func batch(origin: Int, limit: Int) -> Batch? {
-    var weight = numbered[loggedCount...].reduce(0) { $0 + $1.command.count }
-    var taken = 0
-    while taken < waiting.count, weight == 0 || weight + waiting[taken].command.count <= limit {
-      weight += waiting[taken].command.count
-      taken += 1
+    guard hasUnlogged else { return nil }
+    var (end, weight) = (loggedCount, 0)
+    while end < numbered.count + waiting.count {
+      weight += (end < numbered.count ? numbered[end] : waiting[end - numbered.count]).command.count + 1
+      if weight > limit, end > loggedCount { break }
+      end += 1
     }
+    let taken = max(0, end - numbered.count)
     numbered.append(contentsOf: waiting.prefix(taken))
     waiting.removeFirst(taken)
-    guard numbered.count > loggedCount else { return nil }
     return Batch(
       origin: origin, session: session, first: firstNumber + loggedCount,
-      commands: numbered[loggedCount...].map(\.command))
+      commands: numbered[loggedCount..<end].map(\.command))
+  }
+
+  /// Whether there are commands after those of a batch of this queue.
+  func hasCommands(after batch: Batch) -> Bool {
+    batch.last + 1 < firstNumber + numbered.count + waiting.count
   }
 
   /// Whether others may have a batch of this node: one of this process has left it before.

@@ -4,12 +4,13 @@ public import EddyTiming
 ///
 /// Raft as in Ongaro and Ousterhout, "In search of an understandable consensus algorithm" (2014), and
 /// Ongaro's thesis (2014), for a fixed set of nodes. A node is given messages, instants, commands, and word of
-/// what is durable; it returns directives. The same calls give the same directives.
+/// what is durable; it returns directives. The same calls give the same directives. See <doc:HostingTheEngine>.
 ///
 /// **Rounds.** The leader sends an append to every follower at most once a window, and each follower answers
 /// with a report: 2(n−1) messages whatever the number of commands. A follower's report carries the commands of
 /// its clients, and it learns of their commitment from a later append, so neither needs a message of its own.
-/// A round does not wait for the window when all clients that were heard of lately wait for it.
+/// A round does not wait for the window when all clients that were heard of lately wait for it, or when a follower has
+/// more commands than a report holds.
 ///
 /// **Elections.** A node that has not heard the leader for the length of the election lease asks whether it
 /// would be elected (pre-vote, thesis section 9.6), and a voter answers as soon as it, too, has stopped hearing
@@ -96,8 +97,8 @@ public struct Raft: Sendable {
   public enum Start: Sendable {
     /// A new cluster, in which nobody has voted.
     case new
-    /// The records that the node has stored, in their order. Each must be well-formed for the cluster; see
-    /// ``RaftRecord/isWellFormed(count:)``.
+    /// The records that the node has stored, in their order. They must be well-formed for the cluster; see
+    /// ``RaftRecord/areWellFormed(_:count:)``.
     case recovered([RaftRecord])
     /// Nothing: the node has lost its vote, so it takes part as a learner only.
     case lost
@@ -309,9 +310,7 @@ extension Raft {
       if let batch = log[commit].batch { execute(batch, at: commit) }
     }
     serveReads()
-    if log.byteCount > log.byteCountAtCompaction + options.compactionThreshold {
-      directives.isSnapshotDue = true
-    }
+    if log.byteCount - log.byteCountAtCompaction > snapshotInterval { directives.isSnapshotDue = true }
   }
 
   private mutating func execute(_ batch: Batch, at index: Int) {

@@ -37,6 +37,16 @@ struct RaftLog {
     return Array(entries[start..<end])
   }
 
+  /// The least index, from that of ``base`` on, after which the entries up to `end` weigh at most `limit` bytes.
+  func index(before end: Int, by limit: Int) -> Int {
+    var (index, weight) = (end, 0)
+    while index > base.index, weight + self[index].byteCount <= limit {
+      weight += self[index].byteCount
+      index -= 1
+    }
+    return index
+  }
+
   /// The last index whose entry has at most `term`: where a log of that term may agree with this one.
   func lastIndex(ofTermAtMost term: Int, from index: Int) -> Int {
     var index = min(index, last.index)

@@ -40,7 +40,8 @@ public struct RaftMessage: Hashable, Sendable {
     case voteRequest(VoteRequest)
     /// The answer to a request for a vote.
     case vote(Vote)
-    /// A piece of a snapshot for a follower that lacks entries which the leader no longer has.
+    /// A piece of a snapshot for a follower that lacks entries which the leader no longer has. One without bytes asks
+    /// how many have arrived.
     case snapshot(SnapshotPiece)
     /// The leader asks a follower to be elected at once (thesis, section 3.10).
     case transfer
@@ -98,6 +99,8 @@ public struct RaftMessage: Hashable, Sendable {
     public var stamp: Int
     /// Commands of the follower's clients that are not in its log.
     public var batch: Batch?
+    /// Whether the follower has more commands than `batch` holds. It sends them once those are in its log.
+    public var hasMoreCommands = false
     /// Whether all clients of the follower that were heard of lately wait for commands or reads.
     public var isComplete: Bool
     /// The number of the follower's latest read request; 0 if none waits.

@@ -23,14 +23,22 @@ public struct RaftOptions: Sendable {
   public var campaignLead = Duration.milliseconds(100)
   /// The interval of messages to a follower that does not answer.
   public var probeInterval = Duration.milliseconds(400)
-  /// The most bytes of commands in one message, and of a piece of a snapshot.
+  /// The most bytes of commands in one message, and of a piece of a snapshot. A command counts 1 byte more than it has,
+  /// and an entry 16 more.
+  ///
+  /// A longer command is not cut: it has a message of its own. A host whose messages have a maximum length must not
+  /// propose a command that exceeds it.
   public var messageLimit = 1 << 18
   /// The most bytes of commands that a node keeps waiting.
   public var queueLimit = 1 << 26
-  /// The number of bytes that the log grows by before a snapshot is taken.
+  /// The least number of bytes that the log grows by before a snapshot is taken. If the last snapshot is longer, the log
+  /// grows by its length, so that a command costs the same however large the state is.
   public var compactionThreshold = 1 << 22
 
   public init() {}
+
+  /// Whether so many bytes of commands are a good part of a message: too many to send again without need.
+  func isLong(_ byteCount: Int) -> Bool { byteCount > messageLimit / 4 }
 
   /// The minimum length of `duration` by another clock. The holder of a lease relies on it.
   func shortened(_ duration: Duration) -> Duration { duration * (1000 - clockDrift) / 1000 }

@@ -20,7 +20,7 @@ extension RaftMessage {
     case .voteRequest(let request): return request.last.isWellFormed
     case .vote(let vote): return vote.leader.map((0..<count).contains) ?? true
     case .snapshot(let piece):
-      return piece.position.isWellFormed && areWellFormed(piece.sessions, count: count) && piece.offset >= 0
+      return piece.position.isWellFormed && areSessions(piece.sessions, count: count) && piece.offset >= 0
         && piece.total >= 0
     case .transfer, .doubt: return true
     }
@@ -47,13 +47,35 @@ extension RaftRecord {
     case .entries(let index, let entries):
       index >= 0 && entries.allSatisfy { $0.term >= 0 && $0.batch?.isWellFormed(count: count) ?? true }
     case .snapshot(let snapshot, let base):
-      snapshot.position.isWellFormed && base.isWellFormed && areWellFormed(snapshot.sessions, count: count)
+      snapshot.position.isWellFormed && base.isWellFormed && areSessions(snapshot.sessions, count: count)
     }
+  }
+
+  /// Whether a node of a cluster of `count` can have stored these records in this order: each is well-formed, and the
+  /// entries leave no gap and replace nothing that a snapshot holds. An engine must not be recovered from any others.
+  ///
+  /// - Parameters:
+  ///   - records: All that a node has stored.
+  ///   - count: The number of nodes.
+  public static func areWellFormed(_ records: [RaftRecord], count: Int) -> Bool {
+    var (base, commit, end) = (0, 0, 0)
+    for record in records {
+      guard record.isWellFormed(count: count) else { return false }
+      switch record {
+      case .vote: break
+      case .entries(let index, let entries):
+        guard (base...end).contains(index), index <= .max - entries.count else { return false }
+        end = index + entries.count
+      case .snapshot(let snapshot, let kept):
+        (base, commit, end) = (kept.index, snapshot.position.index, kept.index)
+      }
+    }
+    return (base...end).contains(commit)
   }
 }
 
 /// Whether these can be the numbers of the last commands of `count` nodes.
-private func areWellFormed(_ sessions: [Int], count: Int) -> Bool {
+private func areSessions(_ sessions: [Int], count: Int) -> Bool {
   sessions.count == count && sessions.allSatisfy { (0...Batch.greatestNumber).contains($0) }
 }
 
@@ -63,7 +85,7 @@ extension Position {
 
 extension Batch {
   /// Numbers begin with microseconds of a clock, and sums of them must not overflow.
-  fileprivate static let greatestNumber = Int.max / 2
+  static let greatestNumber = Int.max / 2
 
   fileprivate func isWellFormed(count: Int) -> Bool {
     (0..<count).contains(origin) && session > 0 && first >= session && !commands.isEmpty

@@ -233,6 +233,7 @@ final class RaftCluster {
     messageCount += 1
     onSend?(message, sender, receiver)
     violation = violation ?? votes.note(message, from: sender, to: receiver)
+    violation = violation ?? message.excess(over: options.messageLimit)
     let isCut = network.blocked.contains([sender, receiver])
     transcript?.append("\(milliseconds) n\(sender) \(isCut ? "-x" : "->") n\(receiver) \(message.line)")
     let copies = random.chance(network.duplication) ? 2 : 1

@@ -12,6 +12,9 @@ import EddyTiming
 /// **Errors.** A request that nobody has seen is answered with error 11 when no leader has taken it in time. One that
 /// may be executed later gets no answer, so that its client records it as indefinite.
 ///
+/// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``LineBudget``.
+/// Results do not travel between nodes: each node executes all commands, and answers its own clients at any length.
+///
 /// **Restarts.** With a disk the node is the same as before. Without one it has lost its vote, and takes part as a
 /// learner: it forwards commands and has all entries, and counts for no majority.
 ///
@@ -24,6 +27,8 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private(set) var machine = Machine()
   private var waiting = WaitingRequests<Machine.Command>()
   private var groupCommit: GroupCommit
+  private var budget = LineBudget.unlimited
+  private var parts = EntryParts()
   private var indices: [String: Int] = [:]
   /// Commands of entries that are not known to be committed, as far as they were looked at.
   private var uncommitted: [Position: [Machine.Command]] = [:]
@@ -42,17 +47,19 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 
   func start(on node: Node) {
     for (index, name) in node.cluster.enumerated() { indices[name] = index }
+    budget = LineBudget(line: node.maximumLineLength, cluster: node.cluster)
     var raftOptions = RaftOptions()
     raftOptions.window = options.window
+    raftOptions.compactionThreshold = options.compactionThreshold
+    raftOptions.messageLimit = min(raftOptions.messageLimit, budget.messageLimit)
+    raftOptions.queueLimit = max(raftOptions.queueLimit, node.maximumLineLength)
     let start: Raft.Start
-    do throws(JSONError) {
+    do {
       start = try recovered(on: node)
     } catch {
       return stop(node, unreadable: "a record of its disk", error)
     }
-    if case .recovered(let records) = start,
-      !records.allSatisfy({ $0.isWellFormed(count: node.cluster.count) })
-    {
+    if case .recovered(let records) = start, !RaftRecord.areWellFormed(records, count: node.cluster.count) {
       return node.stopTakingPart(
         "its disk has a record that no node of a cluster of \(node.cluster.count) writes")
     }
@@ -64,20 +71,18 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   }
 
   /// Ends the node's part in the cluster.
-  private func stop(_ node: Node, unreadable what: String, _ error: JSONError) {
+  private func stop(_ node: Node, unreadable what: String, _ error: some Error) {
     raft = nil
     node.stopTakingPart("cannot read \(what): \(error)")
   }
 
   /// The engine's start: new, recovered from the disk, or lost.
-  private func recovered(on node: Node) throws(JSONError) -> Raft.Start {
+  private func recovered(on node: Node) throws -> Raft.Start {
     guard let storage = node.storage else { return node.isRestart ? .lost : .new }
     let stored = storage.recovered
     guard node.isRestart || stored.snapshot != nil || !stored.records.isEmpty else { return .new }
     return .recovered(
-      try ([stored.snapshot].compactMap { $0 } + stored.records).map { (record) throws(JSONError) in
-        try RaftRecord(decoding: record)
-      })
+      try ([stored.snapshot].compactMap { $0 } + stored.records).map(RaftRecord.init(stored:)))
   }
 
   func stop(on node: Node) {
@@ -92,7 +97,9 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     guard let sender = indices[message.source] else {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
     }
-    raft?.receive(try RaftMessage(message), from: sender, at: node.now)
+    var decoded = try RaftMessage(message)
+    if message.type == "entry_part", try !parts.complete(&decoded, with: EntryParts.Part(message)) { return }
+    raft?.receive(decoded, from: sender, at: node.now)
     proceed(on: node)
   }
 }
@@ -114,10 +121,12 @@ extension ConsensusHost {
       raft?.noteActivity(at: node.now)
       return reply(to: message, outcome, on: node)
     }
+    let encoded = command.isReadOnly ? nil : Self.encode(command)
+    if let refusal = encoded.flatMap(budget.refusal) { return node.reject(message, refusal) }
     var request = WaitingRequests<Machine.Command>.Request(message: message, client: client, command: command)
     if command.isReadOnly { request.read = raft?.requestRead(at: node.now) }
     let token = waiting.add(request, until: node.now + options.patience)
-    if !command.isReadOnly, raft?.propose(Self.encode(command), token: token, at: node.now) != true {
+    if let encoded, raft?.propose(encoded, token: token, at: node.now) != true {
       _ = waiting.remove(token)
       return reply(to: message, .failure(.temporarilyUnavailable("too many requests wait")), on: node)
     }
@@ -221,7 +230,13 @@ extension ConsensusHost {
     // A directive before this one may have stopped the node.
     guard raft != nil else { return }
     switch directive {
-    case .send(let message, let receiver): message.send(to: node.cluster[receiver], on: node)
+    case .send(let message, let receiver):
+      guard let entry = budget.overlongEntry(of: message) else {
+        return message.send(to: node.cluster[receiver], on: node)
+      }
+      for part in EntryParts.cut(entry, limit: budget.partLimit) {
+        message.send(part, to: node.cluster[receiver], on: node)
+      }
     case .persist(let record):
       records.written += 1
       node.storage?.append(record.encoded)
@@ -336,6 +351,8 @@ public struct ConsensusOptions: Sendable {
   /// The time that a request waits for a leader before it is answered with error 11, if it is certain that it
   /// was not and will not be executed.
   public var patience: Duration
+  /// The least growth of the log between two snapshots, in bytes.
+  var compactionThreshold = RaftOptions().compactionThreshold
 
   public init(window: Duration = .milliseconds(200), patience: Duration = .milliseconds(900)) {
     self.window = window

@@ -7,18 +7,19 @@ public import EddyRaft
 extension RaftMessage {
   /// The types of messages between nodes.
   static let types: Set<String> = [
-    "append_entries", "report", "request_vote", "vote", "snapshot", "transfer", "doubt",
+    "append_entries", "entry_part", "report", "request_vote", "vote", "snapshot", "transfer", "doubt",
   ]
 
   /// Terms, indices, stamps: far more than they come to, and so little that sums of them cannot overflow.
   private static let counts = 0..<(1 << 60)
 
-  /// Throws `RPCError.malformedRequest(_:)` if the body is none of ``types``.
+  /// Throws `RPCError.malformedRequest(_:)` if the body is none of ``types``. A part of an entry is read as an append
+  /// without entries; see ``EntryParts``.
   init(_ message: Message) throws(RPCError) {
     let term = try message.integer("term", in: Self.counts)
     let body: Body
     switch message.type {
-    case "append_entries": body = .append(try Append(message))
+    case "append_entries", "entry_part": body = .append(try Append(message))
     case "report": body = .report(try Report(message))
     case "request_vote": body = .voteRequest(try VoteRequest(message))
     case "vote": body = .vote(try Vote(message))
@@ -50,6 +51,18 @@ extension RaftMessage {
     case .snapshot(let piece): node.send(to: receiver, type: "snapshot") { write(&$0, piece.write) }
     case .transfer: node.send(to: receiver, type: "transfer") { write(&$0) { _ in } }
     case .doubt: node.send(to: receiver, type: "doubt") { write(&$0) { _ in } }
+    }
+  }
+
+  /// Sends an append with a part of its entry in place of the entry.
+  func send(_ part: EntryParts.Part, to receiver: String, on node: Node) {
+    guard case .append(var append) = body else { preconditionFailure("only an append has an entry") }
+    append.entries = []
+    node.send(to: receiver, type: "entry_part") { writer in
+      write(&writer) {
+        append.write(to: &$0)
+        part.write(to: &$0)
+      }
     }
   }
 
@@ -167,6 +180,7 @@ extension RaftMessage.Report {
       outcome: try Outcome(message), echo: try message.count("echo"), stamp: try message.count("at"),
       batch: batch, isComplete: message.contains("complete"), read: try message.optionalCount("read") ?? 0,
       isActive: message.contains("active"), isLearner: message.contains("learner"))
+    hasMoreCommands = batch != nil && message.contains("more")
   }
 
   fileprivate func write(to body: inout JSONWriter) {
@@ -174,6 +188,7 @@ extension RaftMessage.Report {
     body.field("echo", echo)
     body.field("at", stamp)
     if let batch { body.field("commands", batch) }
+    if batch != nil, hasMoreCommands { body.field("more", true) }
     if isComplete { body.field("complete", true) }
     if read > 0 { body.field("read", read) }
     if isActive { body.field("active", true) }

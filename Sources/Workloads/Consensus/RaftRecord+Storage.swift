@@ -1,39 +1,19 @@
 import EddyNode
 import EddyRaft
 
-// Records of the log on disk, as JSON:
+// Records of the log on disk have the encoding of `EddyRaft`. Those of earlier versions are JSON, and are still read:
 //
 //     ["vote", term, candidate or null]
 //     ["entries", index before the first, entries…]
 //     ["snapshot", [term, index], [term, index] of the base, [sessions…], state]
 
 extension RaftRecord {
-  /// The record as bytes.
-  var encoded: [UInt8] {
-    var writer = JSONWriter()
-    writer.array {
-      switch self {
-      case .vote(let term, let candidate):
-        $0.value("vote")
-        $0.value(term)
-        $0.value(candidate)
-      case .entries(let index, let entries):
-        $0.value("entries")
-        $0.value(index)
-        for entry in entries { $0.value(entry) }
-      case .snapshot(let snapshot, let base):
-        $0.value("snapshot")
-        $0.value(snapshot.position)
-        $0.value(base)
-        $0.value(snapshot.sessions)
-        $0.encoded(snapshot.data[...])
-      }
-    }
-    return writer.bytes
+  /// Reads a record of a disk. Throws if the bytes are no record: another program has written them.
+  init(stored bytes: [UInt8]) throws {
+    if bytes.first == UInt8(ascii: "[") { try self.init(json: bytes) } else { try self.init(decoding: bytes) }
   }
 
-  /// Throws if the bytes are no record: another program has written them.
-  init(decoding bytes: [UInt8]) throws(JSONError) {
+  private init(json bytes: [UInt8]) throws(JSONError) {
     var reader = JSONReader(bytes)
     try reader.beginArray()
     switch try reader.nextElement() ? try reader.readString() : "" {

@@ -1,0 +1,54 @@
+import EddyTiming
+
+/// A snapshot on its way to one follower.
+///
+/// Its bytes are sent only in answer to a report. A round sends a piece without bytes, which asks how many have
+/// arrived. So a follower that is dead costs no more than that.
+struct OutgoingSnapshot: Equatable {
+  let snapshot: Snapshot
+  /// The number of bytes that have arrived, and the end of those that were sent.
+  private(set) var received = 0
+  private var sent = 0
+  /// The time at which bytes were last sent, as a stamp; nil before the first.
+  private var lastStamp: Int?
+
+  /// The maximum number of full pieces that are sent and have not arrived.
+  static let inFlightLimit = 16
+  /// The longest character of UTF-8, and so the least limit of a piece.
+  private static let longestCharacter = 4
+
+  init(_ snapshot: Snapshot) { self.snapshot = snapshot }
+
+  /// Takes a report that so many bytes have arrived. Returns the pieces to send now.
+  ///
+  /// - Parameters:
+  ///   - count: The number of bytes.
+  ///   - echo: The leader's stamp that the report echoes.
+  ///   - stamp: The present time as a stamp.
+  ///   - options: Those of the cluster.
+  mutating func pieces(afterReportOf count: Int, echo: Int, at stamp: Int, _ options: RaftOptions)
+    -> [Range<Int>]
+  {
+    guard count < snapshot.data.count else { return [] }
+    // What was sent well before the round that the report answers is lost, on the way or by a restart.
+    let isLost = lastStamp.map { echo > $0 + (options.probeInterval / 4).nanoseconds / 1000 } ?? true
+    guard isLost || count > received else { return [] }
+    (received, sent) = (count, isLost ? count : max(sent, count))
+    let limit = max(options.messageLimit, Self.longestCharacter)
+    var pieces: [Range<Int>] = []
+    while sent < snapshot.data.count, (sent - received) / limit < Self.inFlightLimit {
+      let end = endOfPiece(from: sent, limit: limit)
+      pieces.append(sent..<end)
+      (sent, lastStamp) = (end, stamp)
+    }
+    return pieces
+  }
+
+  /// The end of a piece of at most `limit` bytes. Text in UTF-8 is not cut within a character.
+  private func endOfPiece(from start: Int, limit: Int) -> Int {
+    guard snapshot.data.count - start > limit else { return snapshot.data.count }
+    var end = start + limit
+    while end > start + limit - (Self.longestCharacter - 1), snapshot.data[end] & 0xC0 == 0x80 { end -= 1 }
+    return end
+  }
+}
