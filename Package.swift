@@ -216,7 +216,8 @@ let package = Package(
     tests(
       "WorkloadsTests",
       [
-        "EddyWorkloads", "EddyRegistry", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyReport",
+        "EddyWorkloads", "EddyRegistry", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyRaft",
+        "EddyReport",
         "EddyRun", "EddySimulation", "EddySimulationTesting", "EddyNode", "EddyTiming", "GoldenFiles",
       ],
       exclude: ["Transcripts"]),

@@ -16,20 +16,27 @@ struct Follower {
   var incoming: IncomingSnapshot?
   /// Long appends that have overtaken others, without what they say beside their entries.
   var early: [(previous: Position, entries: [Entry])] = []
-  /// The numbers of the last long batch that a report has carried, and the time of that.
-  var lastLongBatch: (first: Int, last: Int, time: Instant)?
+  /// The numbers of the last long batch that a report has carried, the number of times, and the time of the next.
+  var lastLongBatch: (first: Int, last: Int, count: Int, due: Instant)?
   /// Whether the last report has left commands behind.
   var hasMoreCommands = false
 
-  /// Whether a report is to carry a batch. Every report carries a short one; a long one is given time to arrive.
+  /// The time that a byte is first given to reach the leader and to come back, 8 MB a second, and the number of times
+  /// that it doubles.
+  private static let byteTime = Duration.nanoseconds(125)
+  private static let doublings = 4
+
+  /// Whether a report is to carry a batch. Every report carries a short one. A long one is given time to arrive, and more
+  /// after each attempt: copies that queue up behind it would keep the leader from answering.
   mutating func mayForward(_ batch: Batch, at now: Instant, _ options: RaftOptions) -> Bool {
     guard options.isLong(batch.byteCount) else { return true }
-    if let sent = lastLongBatch, sent.first == batch.first, sent.last == batch.last,
-      now - sent.time < options.probeInterval
-    {
-      return false
+    var count = 0
+    if let sent = lastLongBatch, sent.first == batch.first, sent.last == batch.last {
+      guard now >= sent.due else { return false }
+      count = sent.count
     }
-    lastLongBatch = (batch.first, batch.last, now)
+    let delay = options.probeInterval + Self.byteTime * (batch.byteCount << min(count, Self.doublings))
+    lastLongBatch = (batch.first, batch.last, count + 1, now + delay)
     return true
   }
 }

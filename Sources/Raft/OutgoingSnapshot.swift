@@ -14,8 +14,6 @@ struct OutgoingSnapshot: Equatable {
 
   /// The maximum number of full pieces that are sent and have not arrived.
   static let inFlightLimit = 16
-  /// The longest character of UTF-8, and so the least limit of a piece.
-  private static let longestCharacter = 4
 
   init(_ snapshot: Snapshot) { self.snapshot = snapshot }
 
@@ -34,21 +32,24 @@ struct OutgoingSnapshot: Equatable {
     let isLost = lastStamp.map { echo > $0 + (options.probeInterval / 4).nanoseconds / 1000 } ?? true
     guard isLost || count > received else { return [] }
     (received, sent) = (count, isLost ? count : max(sent, count))
-    let limit = max(options.messageLimit, Self.longestCharacter)
+    let limit = max(options.messageLimit, 1)
     var pieces: [Range<Int>] = []
     while sent < snapshot.data.count, (sent - received) / limit < Self.inFlightLimit {
-      let end = endOfPiece(from: sent, limit: limit)
+      let end = snapshot.data.endOfPiece(from: sent, limit: limit)
       pieces.append(sent..<end)
       (sent, lastStamp) = (end, stamp)
     }
     return pieces
   }
+}
 
-  /// The end of a piece of at most `limit` bytes. Text in UTF-8 is not cut within a character.
-  private func endOfPiece(from start: Int, limit: Int) -> Int {
-    guard snapshot.data.count - start > limit else { return snapshot.data.count }
+extension [UInt8] {
+  /// The end of a piece of at most `limit` bytes, or 4 if that is more. Text in UTF-8 is not cut within a character.
+  package func endOfPiece(from start: Int, limit: Int) -> Int {
+    let limit = Swift.max(limit, 4)
+    guard count - start > limit else { return count }
     var end = start + limit
-    while end > start + limit - (Self.longestCharacter - 1), snapshot.data[end] & 0xC0 == 0x80 { end -= 1 }
+    while end > start + limit - 3, self[end] & 0xC0 == 0x80 { end -= 1 }
     return end
   }
 }

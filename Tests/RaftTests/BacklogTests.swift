@@ -56,6 +56,21 @@ struct BacklogTests {
     #expect(sent < 2 * 400 * 3 / 2)
   }
 
+  /// The leader's rounds arrive, and the follower's reports are still on their way.
+  @Test func aLongCommandIsNotForwardedWithEveryReport() {
+    var node = RaftNode(.new)
+    node.append([Entry(term: 1)], after: .zero, commit: 1)
+    _ = node.raft.propose(Array(repeating: 1, count: 8 << 20), token: 1, at: node.now)
+    node.raft.flush(isComplete: true, at: node.now)
+    var sent = node.pass(milliseconds: 0).map(\.0)
+    for _ in 0..<50 {
+      sent += node.sent(in: node.append([], after: Position(term: 1, index: 1), commit: 1))
+      sent += node.pass(milliseconds: 200).map(\.0)
+    }
+    let copies = sent.count { if case .report(let report) = $0.body { report.batch != nil } else { false } }
+    #expect((2...4).contains(copies))
+  }
+
   @Test func aDeadFollowerIsSentNoBytesOfASnapshot() throws {
     let (cluster, leader) = try cluster(threshold: 300)
     cluster.kill((leader + 1) % 3)

@@ -13,6 +13,7 @@ import EddyTiming
 /// may be executed later gets no answer, so that its client records it as indefinite.
 ///
 /// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``LineBudget``.
+/// One of many megabytes is proposed in pieces; see ``SplitCommands``.
 /// Results do not travel between nodes: each node executes all commands, and answers its own clients at any length.
 ///
 /// **Restarts.** With a disk the node is the same as before. Without one it has lost its vote, and takes part as a
@@ -25,6 +26,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   /// The engine; nil before the start, and once the node has stopped.
   private(set) var raft: Raft?
   private(set) var machine = Machine()
+  private var split = SplitCommands()
   private var waiting = WaitingRequests<Machine.Command>()
   private var groupCommit: GroupCommit
   private var budget = LineBudget.unlimited
@@ -52,7 +54,8 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     raftOptions.window = options.window
     raftOptions.compactionThreshold = options.compactionThreshold
     raftOptions.messageLimit = min(raftOptions.messageLimit, budget.messageLimit)
-    raftOptions.queueLimit = max(raftOptions.queueLimit, node.maximumLineLength)
+    // The longest command must find room, with the escapes of its pieces.
+    raftOptions.queueLimit = max(raftOptions.queueLimit, min(node.maximumLineLength, .max / 4) / 4 * 9)
     let start: Raft.Start
     do {
       start = try recovered(on: node)
@@ -126,7 +129,7 @@ extension ConsensusHost {
     var request = WaitingRequests<Machine.Command>.Request(message: message, client: client, command: command)
     if command.isReadOnly { request.read = raft?.requestRead(at: node.now) }
     let token = waiting.add(request, until: node.now + options.patience)
-    if let encoded, raft?.propose(encoded, token: token, at: node.now) != true {
+    if let encoded, !propose(encoded, token: token, at: node.now) {
       _ = waiting.remove(token)
       return reply(to: message, .failure(.temporarilyUnavailable("too many requests wait")), on: node)
     }
@@ -134,6 +137,22 @@ extension ConsensusHost {
     raft?.flush(isComplete: isComplete, at: node.now)
     proceed(on: node)
   }
+
+  /// Proposes a command, in pieces if it is long. Only the last one has the request's token; the others have its negative.
+  private func propose(_ command: RaftCommand, token: Int, at now: Instant) -> Bool {
+    guard let limit = budget.pieceLimit(of: command, above: options.pieceLength) else {
+      return raft?.propose(command, token: token, at: now) ?? false
+    }
+    let pieces = SplitCommands.pieces(of: command, limit: limit)
+    let isTaken = pieces.indices.allSatisfy {
+      raft?.propose(pieces[$0], token: $0 == pieces.count - 1 ? token : -token, at: now) ?? false
+    }
+    if !isTaken { withdrawPieces(of: token) }
+    return isTaken
+  }
+
+  /// Takes back the pieces of a command that will not be finished, as far as they have not left this node.
+  private func withdrawPieces(of token: Int) { while raft?.withdraw(token: -token) == true {} }
 
   private static func encode(_ command: Machine.Command) -> RaftCommand {
     var writer = JSONWriter()
@@ -195,6 +214,7 @@ extension ConsensusHost {
       guard waiting[token]?.read != nil || raft?.withdraw(token: token) == true,
         let request = waiting.remove(token)
       else { continue }
+      if request.read == nil { withdrawPieces(of: token) }
       reply(to: request.message, .failure(.temporarilyUnavailable(reasonWithoutLeader(on: node))), on: node)
     }
   }
@@ -251,7 +271,7 @@ extension ConsensusHost {
     case .forget(let tokens): for token in tokens { _ = waiting.remove(token) }
     case .takeSnapshot:
       var writer = JSONWriter()
-      machine.writeSnapshot(to: &writer)
+      split.writeSnapshot(with: machine, to: &writer)
       raft?.compact(writer.bytes, at: node.now)
     case .serveReads(let number): answerReads(through: number, on: node)
     case .note(let event): log(event, on: node)
@@ -262,7 +282,8 @@ extension ConsensusHost {
     for (index, bytes) in batch.commands.enumerated() {
       let request = (tokens?[index]).flatMap { waiting.remove($0) }
       do throws(JSONError) {
-        let command = if let request { request.command } else { try Self.decode(bytes) }
+        guard let whole = try split.take(bytes, from: batch.origin) else { continue }
+        let command = if let request { request.command } else { try Self.decode(whole) }
         let outcome = machine.execute(command, wantsReply: request != nil)
         if let request, let outcome { reply(to: request.message, outcome, on: node) }
       } catch {
@@ -275,7 +296,7 @@ extension ConsensusHost {
   private func restore(_ snapshot: Snapshot, on node: Node) {
     var reader = JSONReader(snapshot.data)
     do throws(JSONError) {
-      machine = try Machine(restoring: &reader)
+      machine = try split.restore(from: &reader)
       try reader.finish()
     } catch {
       stop(node, unreadable: "the snapshot of the state after entry \(snapshot.position.index)", error)
@@ -341,21 +362,5 @@ extension ConsensusHost {
     state.field("log_end", raft.lastPosition.index)
     state.field("commit_index", raft.commit)
     machine.writeState(to: &state)
-  }
-}
-
-/// Options of a replicated state machine.
-public struct ConsensusOptions: Sendable {
-  /// The least time between two rounds of the leader, unless all known clients wait.
-  public var window: Duration
-  /// The time that a request waits for a leader before it is answered with error 11, if it is certain that it
-  /// was not and will not be executed.
-  public var patience: Duration
-  /// The least growth of the log between two snapshots, in bytes.
-  var compactionThreshold = RaftOptions().compactionThreshold
-
-  public init(window: Duration = .milliseconds(200), patience: Duration = .milliseconds(900)) {
-    self.window = window
-    self.patience = patience
   }
 }

@@ -48,6 +48,12 @@ struct LineBudget {
   /// The length of a part of an entry before base64 adds a third.
   var partLimit: Int { 2 * messageLimit }
 
+  /// The number of a command's bytes in each of its pieces; nil if it is not longer than `length`, or does not travel.
+  func pieceLimit(of command: RaftCommand, above length: Int) -> Int? {
+    guard command.count > length, commandLimit < .max else { return nil }
+    return min(length, commandLimit / Self.growth)
+  }
+
   /// The definite error for a command that cannot travel between nodes; nil if it can.
   func refusal(of command: RaftCommand) -> RPCError? {
     guard command.count > commandLimit else { return nil }

@@ -38,7 +38,7 @@ extension RaftRecord {
 
 extension JSONDecodable {
   /// Reads the next element of an array.
-  fileprivate init(readingElement reader: inout JSONReader) throws(JSONError) {
+  init(readingElement reader: inout JSONReader) throws(JSONError) {
     _ = try reader.nextElement()
     try self.init(reading: &reader)
   }

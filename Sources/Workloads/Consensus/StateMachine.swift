@@ -9,7 +9,7 @@ protocol StateMachine: SendableMetatype {
   init()
   /// The state that a snapshot holds.
   init(restoring snapshot: inout JSONReader) throws(JSONError)
-  /// Writes the state as one value.
+  /// Writes the state as one array.
   func writeSnapshot(to writer: inout JSONWriter)
 
   /// Writes the state as a member of an object.

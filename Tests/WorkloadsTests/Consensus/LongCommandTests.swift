@@ -10,10 +10,10 @@ import Testing
   enum Workload: CaseIterable {
     case linKV, listAppend
 
-    /// A node that takes a snapshot after so many bytes of log.
-    func handler(threshold: Int = 1 << 22) -> any Handler {
+    /// A node that takes a snapshot after so many bytes of log, and splits commands above a length.
+    func handler(threshold: Int = 1 << 22, pieceLength: Int = 1 << 20) -> any Handler {
       var options = ConsensusOptions()
-      options.compactionThreshold = threshold
+      (options.compactionThreshold, options.pieceLength) = (threshold, pieceLength)
       return self == .linKV ? LinKV(options) : TxnListAppend(options)
     }
 
@@ -78,6 +78,32 @@ import Testing
       #expect(list?.map(\.description) == Array(repeating: value, count: 20))
     }
     #expect(cluster.overlong == [] && cluster.counts["snapshot", default: 0] > 50)
+  }
+
+  /// The node that is away is sent a snapshot that has the first pieces of the command.
+  @Test(arguments: Workload.allCases) func aLongCommandTravelsInPiecesThatSnapshotsKeep(workload: Workload)
+    throws
+  {
+    let cluster = ShortLineCluster(names: Self.names, line: 4096) {
+      workload.handler(threshold: 100, pieceLength: 500)
+    }
+    let value = Self.string(3600, of: #"é\""#)
+    cluster.kill(2)
+    cluster.advance(1_000)
+    let id = cluster.post(workload.write(1, value), to: 1)
+    for _ in 0..<5_000 where !cluster.hasSnapshot(0, beginningWith: #"{"state":"#) { cluster.advance(1) }
+    #expect(cluster.hasSnapshot(0, beginningWith: #"{"state":"#) && cluster.replies[id] == nil)
+    for node in [0, 2] { cluster.start(node) }
+    #expect(cluster.ask(workload.write(2, "1"), to: 1)?.type.hasSuffix("_ok") == true)
+    for node in 0..<3 { #expect(try workload.read(1, at: node, of: cluster) == value) }
+  }
+
+  @Test func noLineBetweenNodesHasManyMegabytes() throws {
+    let cluster = ShortLineCluster(names: Self.names, line: 64 << 20) { LinKV() }
+    let value = Self.string(3 << 20)
+    #expect(cluster.ask(Workload.linKV.write(1, value), to: 1)?.type == "write_ok")
+    #expect(try Workload.linKV.read(1, at: 2, of: cluster) == value)
+    #expect(cluster.longestLine < 1_100_000)
   }
 
   @Test(arguments: Workload.allCases) func entriesFromATimeOfLongerLinesTravelInParts(workload: Workload)
@@ -183,9 +209,10 @@ extension LongCommandTests {
     var random = SeededGenerator(seed: seed)
     let workload = Workload.allCases[Int(seed % 2)]
     let (line, threshold) = (random.pick([1024, 2048, 4096])!, random.pick([4_000, 20_000, 1 << 22])!)
+    let pieceLength = seed % 4 < 2 ? 300 : 1 << 20
     let names = (0..<random.pick([3, 3, 5])!).map { "node \"\($0)\"" }
     let cluster = ShortLineCluster(names: names, line: line, seed: seed) {
-      workload.handler(threshold: threshold)
+      workload.handler(threshold: threshold, pieceLength: pieceLength)
     }
     var writes: [(id: Int, value: String)] = []
     for _ in 0..<25 {

@@ -1,4 +1,5 @@
 import EddyNode
+import EddyRaft
 import EddyTiming
 
 /// Nodes with disks that read short lines, on a network that delays, loses and duplicates. A line between nodes that is too
@@ -20,6 +21,8 @@ final class ShortLineCluster {
   private(set) var replies: [Int: Message] = [:]
   /// The beginnings of the lines that were too long.
   private(set) var overlong: [String] = []
+  /// The length of the longest line between nodes.
+  private(set) var longestLine = 0
   /// The number of messages between nodes by their types.
   private(set) var counts: [String: Int] = [:]
 
@@ -47,6 +50,14 @@ final class ShortLineCluster {
   }
 
   func kill(_ index: Int) { nodes[index] = nil }
+
+  /// Whether a node's disk has a snapshot whose state begins with a text.
+  func hasSnapshot(_ index: Int, beginningWith text: String) -> Bool {
+    guard case .snapshot(let snapshot, _)? = try? RaftRecord(decoding: disks[index].snapshot ?? []) else {
+      return false
+    }
+    return snapshot.data.starts(with: text.utf8)
+  }
 
   /// The line of a request.
   func request(_ fields: String, to index: Int) -> String {
@@ -127,6 +138,7 @@ final class ShortLineCluster {
       return
     }
     counts[message.type, default: 0] += 1
+    longestLine = max(longestLine, bytes.count)
     guard bytes.count <= line else {
       return overlong.append(String(decoding: bytes.prefix(200), as: UTF8.self))
     }
