@@ -63,7 +63,7 @@ test-build:
 run_tests = swift test -c release --skip-build
 
 ## examples: builds and tests the packages in Examples/, and one of them in a folder elsewhere
-EXAMPLES = Greeter Lock Register Tickets
+EXAMPLES = Bank Greeter Lock Register Tickets
 .PHONY: examples
 examples:
 	@for example in $(EXAMPLES); do $(call test_package,Examples/$$example) || exit; done
