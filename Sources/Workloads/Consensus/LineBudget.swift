@@ -51,7 +51,7 @@ struct LineBudget {
   /// The number of a command's bytes in each of its pieces; nil if it is not longer than `length`, or does not travel.
   func pieceLimit(of command: RaftCommand, above length: Int) -> Int? {
     guard command.count > length, commandLimit < .max else { return nil }
-    return min(length, commandLimit / Self.growth)
+    return min(length, commandLimit / Self.growth, RaftOptions().messageLimit)
   }
 
   /// The definite error for a command that cannot travel between nodes; nil if it can.

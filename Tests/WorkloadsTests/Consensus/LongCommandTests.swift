@@ -103,7 +103,7 @@ import Testing
     let value = Self.string(3 << 20)
     #expect(cluster.ask(Workload.linKV.write(1, value), to: 1)?.type == "write_ok")
     #expect(try Workload.linKV.read(1, at: 2, of: cluster) == value)
-    #expect(cluster.longestLine < 1_100_000)
+    #expect(cluster.longestLine < 300_000)
   }
 
   @Test(arguments: Workload.allCases) func entriesFromATimeOfLongerLinesTravelInParts(workload: Workload)
