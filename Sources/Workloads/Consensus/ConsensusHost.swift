@@ -12,6 +12,10 @@ import EddyTiming
 /// **Errors.** A request that nobody has seen is answered with error 11 when no leader has taken it in time. One that
 /// may be executed later gets no answer, so that its client records it as indefinite.
 ///
+/// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``LineBudget``.
+/// One of many megabytes is proposed in pieces; see ``SplitCommands``.
+/// Results do not travel between nodes: each node executes all commands, and answers its own clients at any length.
+///
 /// **Restarts.** With a disk the node is the same as before. Without one it has lost its vote, and takes part as a
 /// learner: it forwards commands and has all entries, and counts for no majority.
 ///
@@ -22,8 +26,11 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   /// The engine; nil before the start, and once the node has stopped.
   private(set) var raft: Raft?
   private(set) var machine = Machine()
+  private var split = SplitCommands()
   private var waiting = WaitingRequests<Machine.Command>()
   private var groupCommit: GroupCommit
+  private var budget = LineBudget.unlimited
+  private var parts = EntryParts()
   private var indices: [String: Int] = [:]
   /// Commands of entries that are not known to be committed, as far as they were looked at.
   private var uncommitted: [Position: [Machine.Command]] = [:]
@@ -42,17 +49,20 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 
   func start(on node: Node) {
     for (index, name) in node.cluster.enumerated() { indices[name] = index }
+    budget = LineBudget(line: node.maximumLineLength, cluster: node.cluster)
     var raftOptions = RaftOptions()
     raftOptions.window = options.window
+    raftOptions.compactionThreshold = options.compactionThreshold
+    raftOptions.messageLimit = min(raftOptions.messageLimit, budget.messageLimit)
+    // The longest command must find room, with the escapes of its pieces.
+    raftOptions.queueLimit = max(raftOptions.queueLimit, min(node.maximumLineLength, .max / 4) / 4 * 9)
     let start: Raft.Start
-    do throws(JSONError) {
+    do {
       start = try recovered(on: node)
     } catch {
       return stop(node, unreadable: "a record of its disk", error)
     }
-    if case .recovered(let records) = start,
-      !records.allSatisfy({ $0.isWellFormed(count: node.cluster.count) })
-    {
+    if case .recovered(let records) = start, !RaftRecord.areWellFormed(records, count: node.cluster.count) {
       return node.stopTakingPart(
         "its disk has a record that no node of a cluster of \(node.cluster.count) writes")
     }
@@ -64,20 +74,18 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   }
 
   /// Ends the node's part in the cluster.
-  private func stop(_ node: Node, unreadable what: String, _ error: JSONError) {
+  private func stop(_ node: Node, unreadable what: String, _ error: some Error) {
     raft = nil
     node.stopTakingPart("cannot read \(what): \(error)")
   }
 
   /// The engine's start: new, recovered from the disk, or lost.
-  private func recovered(on node: Node) throws(JSONError) -> Raft.Start {
+  private func recovered(on node: Node) throws -> Raft.Start {
     guard let storage = node.storage else { return node.isRestart ? .lost : .new }
     let stored = storage.recovered
     guard node.isRestart || stored.snapshot != nil || !stored.records.isEmpty else { return .new }
     return .recovered(
-      try ([stored.snapshot].compactMap { $0 } + stored.records).map { (record) throws(JSONError) in
-        try RaftRecord(decoding: record)
-      })
+      try ([stored.snapshot].compactMap { $0 } + stored.records).map(RaftRecord.init(stored:)))
   }
 
   func stop(on node: Node) {
@@ -92,7 +100,9 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     guard let sender = indices[message.source] else {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
     }
-    raft?.receive(try RaftMessage(message), from: sender, at: node.now)
+    var decoded = try RaftMessage(message)
+    if message.type == "entry_part", try !parts.complete(&decoded, with: EntryParts.Part(message)) { return }
+    raft?.receive(decoded, from: sender, at: node.now)
     proceed(on: node)
   }
 }
@@ -114,10 +124,12 @@ extension ConsensusHost {
       raft?.noteActivity(at: node.now)
       return reply(to: message, outcome, on: node)
     }
+    let encoded = command.isReadOnly ? nil : Self.encode(command)
+    if let refusal = encoded.flatMap(budget.refusal) { return node.reject(message, refusal) }
     var request = WaitingRequests<Machine.Command>.Request(message: message, client: client, command: command)
     if command.isReadOnly { request.read = raft?.requestRead(at: node.now) }
     let token = waiting.add(request, until: node.now + options.patience)
-    if !command.isReadOnly, raft?.propose(Self.encode(command), token: token, at: node.now) != true {
+    if let encoded, !propose(encoded, token: token, at: node.now) {
       _ = waiting.remove(token)
       return reply(to: message, .failure(.temporarilyUnavailable("too many requests wait")), on: node)
     }
@@ -125,6 +137,22 @@ extension ConsensusHost {
     raft?.flush(isComplete: isComplete, at: node.now)
     proceed(on: node)
   }
+
+  /// Proposes a command, in pieces if it is long. Only the last one has the request's token; the others have its negative.
+  private func propose(_ command: RaftCommand, token: Int, at now: Instant) -> Bool {
+    guard let limit = budget.pieceLimit(of: command, above: options.pieceLength) else {
+      return raft?.propose(command, token: token, at: now) ?? false
+    }
+    let pieces = SplitCommands.pieces(of: command, limit: limit)
+    let isTaken = pieces.indices.allSatisfy {
+      raft?.propose(pieces[$0], token: $0 == pieces.count - 1 ? token : -token, at: now) ?? false
+    }
+    if !isTaken { withdrawPieces(of: token) }
+    return isTaken
+  }
+
+  /// Takes back the pieces of a command that will not be finished, as far as they have not left this node.
+  private func withdrawPieces(of token: Int) { while raft?.withdraw(token: -token) == true {} }
 
   private static func encode(_ command: Machine.Command) -> RaftCommand {
     var writer = JSONWriter()
@@ -186,6 +214,7 @@ extension ConsensusHost {
       guard waiting[token]?.read != nil || raft?.withdraw(token: token) == true,
         let request = waiting.remove(token)
       else { continue }
+      if request.read == nil { withdrawPieces(of: token) }
       reply(to: request.message, .failure(.temporarilyUnavailable(reasonWithoutLeader(on: node))), on: node)
     }
   }
@@ -221,7 +250,13 @@ extension ConsensusHost {
     // A directive before this one may have stopped the node.
     guard raft != nil else { return }
     switch directive {
-    case .send(let message, let receiver): message.send(to: node.cluster[receiver], on: node)
+    case .send(let message, let receiver):
+      guard let entry = budget.overlongEntry(of: message) else {
+        return message.send(to: node.cluster[receiver], on: node)
+      }
+      for part in EntryParts.cut(entry, limit: budget.partLimit) {
+        message.send(part, to: node.cluster[receiver], on: node)
+      }
     case .persist(let record):
       records.written += 1
       node.storage?.append(record.encoded)
@@ -236,7 +271,7 @@ extension ConsensusHost {
     case .forget(let tokens): for token in tokens { _ = waiting.remove(token) }
     case .takeSnapshot:
       var writer = JSONWriter()
-      machine.writeSnapshot(to: &writer)
+      split.writeSnapshot(with: machine, to: &writer)
       raft?.compact(writer.bytes, at: node.now)
     case .serveReads(let number): answerReads(through: number, on: node)
     case .note(let event): log(event, on: node)
@@ -247,7 +282,8 @@ extension ConsensusHost {
     for (index, bytes) in batch.commands.enumerated() {
       let request = (tokens?[index]).flatMap { waiting.remove($0) }
       do throws(JSONError) {
-        let command = if let request { request.command } else { try Self.decode(bytes) }
+        guard let whole = try split.take(bytes, from: batch.origin) else { continue }
+        let command = if let request { request.command } else { try Self.decode(whole) }
         let outcome = machine.execute(command, wantsReply: request != nil)
         if let request, let outcome { reply(to: request.message, outcome, on: node) }
       } catch {
@@ -260,7 +296,7 @@ extension ConsensusHost {
   private func restore(_ snapshot: Snapshot, on node: Node) {
     var reader = JSONReader(snapshot.data)
     do throws(JSONError) {
-      machine = try Machine(restoring: &reader)
+      machine = try split.restore(from: &reader)
       try reader.finish()
     } catch {
       stop(node, unreadable: "the snapshot of the state after entry \(snapshot.position.index)", error)
@@ -326,19 +362,5 @@ extension ConsensusHost {
     state.field("log_end", raft.lastPosition.index)
     state.field("commit_index", raft.commit)
     machine.writeState(to: &state)
-  }
-}
-
-/// Options of a replicated state machine.
-public struct ConsensusOptions: Sendable {
-  /// The least time between two rounds of the leader, unless all known clients wait.
-  public var window: Duration
-  /// The time that a request waits for a leader before it is answered with error 11, if it is certain that it
-  /// was not and will not be executed.
-  public var patience: Duration
-
-  public init(window: Duration = .milliseconds(200), patience: Duration = .milliseconds(900)) {
-    self.window = window
-    self.patience = patience
   }
 }
