@@ -9,7 +9,9 @@ import Testing
 
 /// Swarms whose nodes have a small longest line, and whose clients send values that fill it.
 @Suite struct LongValueSwarmTests {
-  private static let workloads = ["broadcast", "echo", "g-set", "kafka", "txn-rw-register"]
+  private static let workloads = [
+    "broadcast", "echo", "g-set", "kafka", "lin-kv", "txn-list-append", "txn-rw-register",
+  ]
 
   private func plan(_ workload: String, seed: UInt64) throws -> SimulationPlan {
     var plan = try SimulationPlan.promised(workload, seed: seed)
