@@ -12,7 +12,7 @@ import EddyTiming
 /// **Errors.** A request that nobody has seen is answered with error 11 when no leader has taken it in time. One that
 /// may be executed later gets no answer, so that its client records it as indefinite.
 ///
-/// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``LineBudget``.
+/// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``CommandBudget``.
 /// One of many megabytes is proposed in pieces; see ``SplitCommands``.
 /// Results do not travel between nodes: each node executes all commands, and answers its own clients at any length.
 ///
@@ -29,7 +29,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private var split = SplitCommands()
   private var waiting = WaitingRequests<Machine.Command>()
   private var groupCommit: GroupCommit
-  private var budget = LineBudget.unlimited
+  private var budget = CommandBudget.unlimited
   private var parts = EntryParts()
   private var indices: [String: Int] = [:]
   /// Commands of entries that are not known to be committed, as far as they were looked at.
@@ -49,7 +49,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 
   func start(on node: Node) {
     for (index, name) in node.cluster.enumerated() { indices[name] = index }
-    budget = LineBudget(line: node.maximumLineLength, cluster: node.cluster)
+    budget = CommandBudget(line: node.maximumLineLength, cluster: node.cluster)
     var raftOptions = RaftOptions()
     raftOptions.window = options.window
     raftOptions.compactionThreshold = options.compactionThreshold

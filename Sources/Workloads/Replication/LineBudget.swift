@@ -15,10 +15,12 @@ struct LineBudget {
   init() { (line, names) = (0, 0) }
 
   /// O(size of the cluster).
-  init(_ node: Node) {
-    line = node.maximumLineLength
-    names = 2 * (node.cluster.lazy.map(\.writtenLength).max() ?? 0)
+  init(line: Int, cluster: [String]) {
+    self.line = line
+    names = 2 * (cluster.lazy.map(\.writtenLength).max() ?? 0)
   }
+
+  init(_ node: Node) { self.init(line: node.maximumLineLength, cluster: node.cluster) }
 
   /// The bytes of a line that are left beside the names and `overhead` other bytes.
   func room(beside overhead: Int) -> Int { max(0, line - names - overhead) }

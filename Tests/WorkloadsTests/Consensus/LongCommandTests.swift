@@ -134,7 +134,7 @@ import Testing
   /// Messages with all fields and the greatest numbers, as full as the engine makes them.
   @Test(arguments: [(3, 1024), (3, 4096), (150, 8192)]) func theLongestMessagesFit(count: Int, line: Int) {
     let names = (0..<count).map { "a \"long\" name \($0)" }
-    let budget = LineBudget(line: line, cluster: names)
+    let budget = CommandBudget(line: line, cluster: names)
     let (most, last) = (Int.max / 2, count - 1)
     let place = Position(term: most, index: most)
     func entry(_ length: Int) -> Entry {

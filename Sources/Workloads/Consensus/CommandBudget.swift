@@ -5,7 +5,7 @@ import EddyRaft
 ///
 /// It counts with the longest envelope there can be, so that what fits once fits from every node, by every relay, and in
 /// every later term.
-struct LineBudget {
+struct CommandBudget {
   /// The length of the longest command. It has a message of its own.
   let commandLimit: Int
   /// The limit for the engine, which cuts everything else.
@@ -13,7 +13,7 @@ struct LineBudget {
   private let line: Int
 
   /// The budget of a node that sends nothing to others.
-  static let unlimited = LineBudget(commandLimit: .max, messageLimit: .max, line: .max)
+  static let unlimited = CommandBudget(commandLimit: .max, messageLimit: .max, line: .max)
 
   /// The longest message without its commands or data, the names of nodes, and the sessions of a snapshot: all fields,
   /// with numbers of 19 digits.
@@ -35,8 +35,7 @@ struct LineBudget {
       self = .unlimited
       return
     }
-    let name = cluster.reduce(0) { max($0, RawJSON(string: $1).bytes.count) }
-    let room = line - Self.envelope - 2 * name
+    let room = LineBudget(line: line, cluster: cluster).room(beside: Self.envelope)
     let share = (room - Self.sessionLength * cluster.count) / Self.growth
     // Without room for a piece of a snapshot no node could catch up, so nothing is accepted.
     self.init(
