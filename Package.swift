@@ -299,7 +299,7 @@ let package = Package(
         "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
         "EddyNode", "EddyTiming",
       ],
-      exclude: ["Nodes"]),
+      exclude: ["EarlierDisks", "Nodes"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11

@@ -38,6 +38,15 @@ import Testing
 
   private var hops: Int { (try? Data(contentsOf: directory.appending(path: "hops")).count) ?? 0 }
 
+  /// Waits without giving up the thread. Other tests may keep it for longer than the node's processes live.
+  private func holdsSoon(_ condition: () throws -> Bool) rethrows -> Bool {
+    for _ in 0..<3_000 {
+      if try condition() { return true }
+      usleep(20_000)
+    }
+    return false
+  }
+
   @Test(arguments: hostFlags, [SIGINT, SIGKILL])
   func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
     let run = try family(flags + ["--time-limit", "600", "--fault", "pause n0 0.1..600"])
@@ -58,11 +67,9 @@ import Testing
   @Test func allGoOnAfterAPause() async throws {
     let run = try family(["--time-limit", "600", "--fault", "pause n0 0.1..0.2"])
     try await run.start()
-    try await eventually("the end of the pause") { run.stored("history.jsonl").contains("resume") }
+    #expect(holdsSoon { run.stored("history.jsonl").contains("resume") })
     let before = hops
-    try await eventually("running processes") {
-      try areStopped() == [false, false, false, false] && hops > before + 1
-    }
+    #expect(try holdsSoon { try areStopped() == [false, false, false, false] && hops > before + 1 })
     kill(run.process.processIdentifier, SIGKILL)
     try await eventually("the end of all processes") { isGone }
   }

@@ -10,10 +10,10 @@ struct CommandBudget {
   let commandLimit: Int
   /// The limit for the engine, which cuts everything else.
   let messageLimit: Int
-  private let line: Int
+  private let line: LineBudget
 
   /// The budget of a node that sends nothing to others.
-  static let unlimited = CommandBudget(commandLimit: .max, messageLimit: .max, line: .max)
+  static let unlimited = CommandBudget(commandLimit: .max, messageLimit: .max, line: LineBudget())
 
   /// The longest message without its commands or data, the names of nodes, and the sessions of a snapshot: all fields,
   /// with numbers of 19 digits.
@@ -25,7 +25,7 @@ struct CommandBudget {
   /// The least limit for the engine.
   private static let leastMessageLimit = 16
 
-  private init(commandLimit: Int, messageLimit: Int, line: Int) {
+  private init(commandLimit: Int, messageLimit: Int, line: LineBudget) {
     (self.commandLimit, self.messageLimit, self.line) = (commandLimit, messageLimit, line)
   }
 
@@ -35,7 +35,8 @@ struct CommandBudget {
       self = .unlimited
       return
     }
-    let room = LineBudget(line: line, cluster: cluster).room(beside: Self.envelope)
+    let line = LineBudget(line: line, cluster: cluster)
+    let room = line.room(beside: Self.envelope)
     let share = (room - Self.sessionLength * cluster.count) / Self.growth
     // Without room for a piece of a snapshot no node could catch up, so nothing is accepted.
     self.init(
@@ -56,9 +57,7 @@ struct CommandBudget {
   /// The definite error for a command that cannot travel between nodes; nil if it can.
   func refusal(of command: RaftCommand) -> RPCError? {
     guard command.count > commandLimit else { return nil }
-    return .malformedRequest(
-      "the request is too long to replicate: its command has \(command.count) bytes, and at most \(commandLimit) "
-        + "fit a line of \(line) bytes between nodes (--max-line)")
+    return line.refusal(of: "the request's command", length: command.count, limit: commandLimit)
   }
 
   /// The entry of an append that does not fit a line; nil for all other messages. The engine sends such an entry alone.

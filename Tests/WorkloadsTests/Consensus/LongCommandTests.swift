@@ -47,7 +47,7 @@ import Testing
     let value = Self.string(4096 - cluster.request(workload.write(1, ""), to: 0).utf8.count)
     let refusal = RPCError(reply: try #require(cluster.ask(workload.write(1, value), to: 0)))
     #expect(refusal.code == 12)
-    #expect(refusal.text.contains("at most 3704 fit a line of 4096 bytes"))
+    #expect(refusal.text.contains("the limit of 3704: a line between nodes has at most 4096 bytes"))
     let longest = 3704 - (workload == .linKV ? #"["write",1,]"# : #"[["append",1,]]"#).count
     for node in 0..<3 {
       #expect(cluster.ask(workload.write(node + 2, Self.string(longest + 1)), to: node)?.type == "error")
