@@ -20,7 +20,8 @@ public import EddyNode
 /// only the sync fails.
 ///
 /// **Backpressure.** While more than ``Options/outputHighWaterMark`` bytes of output are queued, the daemon
-/// neither reads input nor fires timers. So memory stays bounded and no message is lost. Log lines can be
+/// neither reads input nor fires timers. So memory stays bounded and no message is lost. With long messages the mark
+/// is 16 times the longest, up to 256 MiB: nodes that write to each other must also read. Log lines can be
 /// lost: while the log's reader is slow, new lines are dropped, and a later line says how many.
 public enum Daemon {
   /// The configuration of a node's process, besides the handler.

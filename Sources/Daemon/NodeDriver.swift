@@ -13,6 +13,10 @@ final class NodeDriver {
   /// their requests are written once per turn.
   private static let drainThreshold = 256 << 10
 
+  /// Input goes on while the queued output is less than this many of the largest steps, and this many bytes. Two nodes on
+  /// each other's pipes would wait for ever if both paused at the first long message.
+  private static let queuedSteps = (count: 16, bytes: 256 << 20)
+
   /// The time that shutdown waits for a slow reader of the log.
   private static let logFlushLimit = Duration.seconds(1)
 
@@ -34,6 +38,8 @@ final class NodeDriver {
   private var timer: (id: TimerID, deadline: Instant)?
   // Unchecked, as every line reads it and no callback runs within an access.
   @exclusivity(unchecked) private var isFlushScheduled = false
+  /// The most bytes that one line of input had, or that one step wrote, as far as they matter for ``queuedSteps``.
+  private var largestStep = 0
   private var isFinishing = false
   private var wasInterrupted = false
   private var hasFailed = false
@@ -123,7 +129,10 @@ extension NodeDriver {
     case .line(let bytes):
       if unnamedDirectory != nil { openDisk(namedBy: bytes) }
       node.receive(bytes, at: loop.now)
-      if node.outputCount >= Self.drainThreshold { drain() }
+      if node.outputCount >= Self.drainThreshold {
+        largestStep = max(largestStep, bytes.count)
+        drain()
+      }
     case .overlong(let length):
       node.reportLongLine(length: length, at: loop.now)
     case .end(nil):
@@ -193,8 +202,12 @@ extension NodeDriver {
 
   /// Writes the node's output. Pauses input while too much of the output is queued.
   private func drain() {
+    // Earlier steps have left less than the threshold.
+    largestStep = max(largestStep, node.outputCount - Self.drainThreshold)
     node.drainOutput { output.writeNow($0) }
-    if output.isFull { input?.pause() }
+    if output.isFull, output.count >= min(Self.queuedSteps.count * largestStep, Self.queuedSteps.bytes) {
+      input?.pause()
+    }
   }
 
   private func resume() {

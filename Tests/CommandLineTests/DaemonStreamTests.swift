@@ -130,6 +130,23 @@ import Testing
     #expect(outcome.output.dropFirst() == ids.map { Line.echoReply($0, payload) }[...])
   }
 
+  /// Whoever should read them may be a node that waits until this one reads.
+  @Test func aFewLongMessagesThatNobodyReadsDoNotStopInput() throws {
+    let daemon = try DaemonProcess()
+    _ = try daemon.ask(Line.initialize)
+    daemon.outputReader?.pause()
+    let payload = "\"" + String(repeating: "x", count: 1_000_000) + "\""
+    for id in 2..<32 { daemon.write(Line.echo(id, payload)) }
+    for _ in 0..<20_000 where daemon.input.count > 20_000_000 {
+      try daemon.loop.runOnce(maximumWait: .milliseconds(1))
+    }
+    #expect(daemon.input.count <= 20_000_000)
+    for _ in 0..<500 { try daemon.loop.runOnce(maximumWait: .milliseconds(1)) }
+    #expect(daemon.input.count > 10_000_000)
+    daemon.outputReader?.resume()
+    #expect(try daemon.finish().output.count == 31)
+  }
+
   @Test func aLogThatNobodyReadsIsDroppedAndCounted() throws {
     let daemon = try DaemonProcess()
     daemon.logReader?.pause()
