@@ -55,6 +55,12 @@ import Testing
     #expect(text.contains("n0 has 1 task waiting for something other than the node"), "\(text)")
   }
 
+  @Test func aTaskThatWouldUseTheNodeAfterTheRunIsTheLikelyCauseOfAFailure() throws {
+    let (code, text) = try simulate("--seed 1 --availability total -- later")
+    #expect(code == 1)
+    #expect(text.contains("Likely cause: n0 has started a task on another thread"), "\(text)")
+  }
+
   @Test func whatAHandlerPrintsIsItsLog() throws {
     let outcome = try daemon("print").finish()
     #expect(outcome.log == ["request 3"])

@@ -24,6 +24,12 @@ private final class Pinged: Handler {
     case "loop": while true { _ = node.random.next() }
     case "thread": Task { node.reply(to: request, type: "ping_ok") }
     case "clock": node.task { _ in try? await ContinuousClock().sleep(for: .seconds(600)) }
+    case "later":
+      Task {
+        try await Task.sleep(for: .seconds(600))
+        node.send(to: "c1", type: "news")
+      }
+      node.reply(to: request, type: "pong")
     case "print":
       print("request", count)
       fallthrough

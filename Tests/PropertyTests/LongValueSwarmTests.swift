@@ -35,6 +35,15 @@ import Testing
     #expect(refused > 0 || workload == "echo")
   }
 
+  /// Under their faults nothing of some function succeeds, and one of its operations is refused for its length.
+  @Test(arguments: [("lin-kv", 1076), ("lin-kv", 1145), ("txn-list-append", 1311)] as [(String, UInt64)])
+  func theRefusalOfALongValueIsNoMistake(workload: String, seed: UInt64) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let outcome = try #require(try plan(workload, seed: seed).run { _ in makeHandler() })
+    #expect(outcome.run.history.operations.contains { $0.error?.name == "too-long" })
+    #expect(outcome.symptom == nil)
+  }
+
   @Test func aQuarterOfThePlansHaveLongValuesAndAreOtherwiseTheSame() throws {
     var count = 0
     for seed in 1...200 as ClosedRange<UInt64> {

@@ -46,11 +46,14 @@ struct RunConclusion {
   func judge() -> ExitCode {
     var (files, recording) = writeRun()
     let found = self.results ?? Results(of: run, checker: checker)
+    // Work outside of virtual time may explain any verdict but a valid one.
+    let hint = found.validity == .valid ? nil : run.hintOnNodes
+    let mistakes = (run.mistakes + [hint].compactMap(\.self)).uniqued()
     var results = found.explained(
       by: recording,
       trials: Trials(
         withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) }),
-      mistakes: run.mistakes)
+      mistakes: mistakes)
     results.reproducibility = reproducibility?.json
     let notes =
       notes + run.remarks.filter { !run.mistakes.contains($0) }

@@ -1,3 +1,5 @@
+import EddyCheckers
+import EddyHistory
 import EddyWire
 
 /// Makes some values of a workload long on their way to the nodes: `--value-size`.
@@ -23,7 +25,7 @@ struct ValuePadding {
   private static let valueFields = ["echo", "message", "element", "msg", "value", "from", "to"]
 
   /// The largest length of a value, in bytes of JSON.
-  private let size: Int
+  fileprivate let size: Int
   private let seed: UInt64
 
   /// Nil if the options ask for no long values.
@@ -37,10 +39,18 @@ struct ValuePadding {
 
 extension ValuePadding {
   /// The request with its values padded. Of a transaction only one value is, so that the request stays within a line.
-  fileprivate func padded(_ request: Request) -> Request {
+  ///
+  /// - Returns: Also the number of bytes that the long values have together.
+  fileprivate func padded(_ request: Request) -> (request: Request, length: Int) {
+    var length = 0
+    func padded(_ value: JSONValue, of key: JSONValue) -> JSONValue? {
+      let long = self.padded(value, of: key)
+      length += long.map { RawJSON(encoding: $0).bytes.count } ?? 0
+      return long
+    }
     var writer = JSONWriter()
     writer.object(request.fields)
-    guard case .object(var fields) = RawJSON(written: writer).decoded() else { return request }
+    guard case .object(var fields) = RawJSON(written: writer).decoded() else { return (request, 0) }
     for name in Self.valueFields {
       if let long = fields[name].flatMap({ padded($0, of: fields["key"] ?? .null) }) { fields[name] = long }
     }
@@ -52,9 +62,10 @@ extension ValuePadding {
       }
       fields["txn"] = .array(operations)
     }
-    return Request(request.type) { [fields] body in
+    let long = Request(request.type) { [fields] body in
       for (name, value) in fields { body.field(key: name, value) }
     }
+    return (long, length)
   }
 
   /// Nil if the value stays as it is. 0 always does: the probes of lin-kv write nothing else, and must succeed.
@@ -125,11 +136,21 @@ extension Client {
 private struct PaddedClient: Client {
   var client: any Client
   let padding: ValuePadding
+  /// The bytes of the long values of the current operation.
+  var length = 0
 
   mutating func invoke(_ invocation: Invocation) -> ClientStep {
     let step = client.invoke(invocation)
-    guard case .send(let request) = step else { return step }
-    return .send(padding.padded(request))
+    guard case .send(var request) = step else { return step }
+    (request, length) = padding.padded(request)
+    return .send(request)
+  }
+
+  /// A node may refuse a long value, and drops a request whose values together are longer than a line.
+  func receive(error: RPCError) -> ClientStep? {
+    let reason = OperationError(name: OperationError.tooLong, text: error.text)
+    if length > 0, error.code == RPCError.Code.malformedRequest { return .complete(.fail(reason)) }
+    return error == .noReply && length > padding.size ? .complete(.info(reason)) : nil
   }
 
   /// Only the first request of an operation has values.

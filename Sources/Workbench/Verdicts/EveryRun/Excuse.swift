@@ -3,7 +3,7 @@ import EddyTiming
 
 /// A reason why an operation of a correct node may not have succeeded.
 enum Excuse: CaseIterable {
-  /// The answer follows from the data: there is no such key, or it has another value.
+  /// The answer follows from the data: there is no such key, it has another value, or a value is too long.
   case legalAnswer
   /// A fault was in force, or had ended not long before.
   case fault
@@ -69,7 +69,7 @@ struct Excuses {
   func excuse(for end: Operation) -> Excuse? {
     guard end.kind != .invoke else { return .end }
     let name = end.error?.name ?? ""
-    if legalAnswers.contains(end.index) { return .legalAnswer }
+    if legalAnswers.contains(end.index) || name == OperationError.tooLong { return .legalAnswer }
     guard !end.isReplyMalformed, !Self.refusals.contains(name) else { return nil }
     let start = history.invocation(of: end)?.time ?? end.time
     if isDisturbed(start...max(start, end.time)) { return .fault }

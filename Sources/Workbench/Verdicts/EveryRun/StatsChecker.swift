@@ -182,6 +182,9 @@ extension OperationError {
   /// The name of the error of an operation whose reply violated the workload's protocol.
   static let malformedReply = "malformed-reply"
 
+  /// The name of the error of an operation whose values the workbench has made too long for the nodes.
+  package static let tooLong = "too-long"
+
   /// An error with the defect of a reply, and what the reply has there. The codec reports it as an RPC error; only its text is
   /// kept, because no node sent the code.
   package init(malformedReply problem: any Error, in reply: Message) {
