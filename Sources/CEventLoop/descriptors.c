@@ -36,11 +36,7 @@ void *eddy_thread_context(void) { return thread_context; }
 void eddy_set_thread_context(void *context) { thread_context = context; }
 
 int32_t eddy_divert_standard_output(void) {
-  // Without a standard error, what is printed is lost.
-  int32_t target = fcntl(STDERR_FILENO, F_GETFD) < 0 ? eddy_open_null() : eddy_duplicate(STDERR_FILENO);
-  if (target < 0) return target;
-  int32_t result = target == STDOUT_FILENO ? 0 : (int32_t)eddy_result_of(dup2(target, STDOUT_FILENO));
-  if (target != STDOUT_FILENO) close(target);
+  int32_t result = (int32_t)eddy_result_of(dup2(STDERR_FILENO, STDOUT_FILENO));
   fflush(stdout);
   setvbuf(stdout, NULL, _IOLBF, 0);
   return result;

@@ -50,7 +50,8 @@ final class NodeDriver {
     let input = try StandardStream.input.open()
     let output = try StandardStream.output.open()
     let error = try StandardStream.error.open()
-    try System.divertStandardOutput()
+    // The null device that stands in for a closed output has that stream's own number.
+    if output.number != StandardStream.output.rawValue { try System.divertStandardOutput() }
     loop = try EventLoop()
     let seed = if let seed = options.seed { seed } else { try System.entropy() }
     let isNamed = options.dataDirectory.map { $0.naming("") == $0 } ?? true

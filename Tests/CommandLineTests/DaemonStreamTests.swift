@@ -83,6 +83,7 @@ import Testing
         let (_, exit) = try shell("< \(path) \(redirections)")
         #expect(exit == .code(0))
       }
+      #expect(try !shell("< \(path) 2>&1 >&-").0.contains("init_ok"))
       let (output, exit) = try shell("< \(path) 2>&-")
       #expect(output == Line.initializeReply + "\n")
       #expect(exit == .code(0))
