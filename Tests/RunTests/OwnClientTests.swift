@@ -99,16 +99,20 @@ struct OwnClientTests {
   }
 
   @Test func aClientSaysWhatAnErrorMeans() {
-    let outcome = run({ jobs, _ in jobs.client = Jobs.simple.onError { $1.code == 1000 ? .ok(.null) : nil } })
-    {
-      _, _, count throws(RPCError) in throw RPCError(code: count == 3 ? 1001 : 1000, text: "")
+    let outcome = run { jobs, _ in
+      jobs.client = Jobs.simple.onError { $1.code == 1000 ? .ok(.null) : nil }
+    } take: {
+      _, _, count throws(RPCError) in
+      throw RPCError(code: count == 3 ? 1001 : 1000, text: "")
     }
     #expect(takes(outcome).prefix(4).map(\.kind) == [.ok, .ok, .info, .ok])
   }
 
   @Test func aClientWaitsBetweenTwoRequestsForLongerThanItsTimeout() throws {
     var times: [Instant] = []
-    let outcome = run({ jobs, _ in jobs.client = Persistent(pause: .seconds(6)) }) { request, node, count in
+    let outcome = run { jobs, _ in
+      jobs.client = Persistent(pause: .seconds(6))
+    } take: { request, node, count in
       times.append(node.now)
       // The first is refused, the second forgotten.
       if count == 1 { node.reply(to: request, error: .abort()) }
@@ -166,7 +170,9 @@ struct OwnClientTests {
   }
 
   @Test func anOperationWithoutEndIsGivenUp() {
-    let outcome = run({ jobs, _ in jobs.client = Persistent(pause: .seconds(1)) }) { request, node, count in
+    let outcome = run { jobs, _ in
+      jobs.client = Persistent(pause: .seconds(1))
+    } take: { request, node, count in
       if count < 3 {
         node.reply(to: request, type: "take_ok")
       } else {
