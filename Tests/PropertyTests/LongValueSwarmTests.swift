@@ -23,7 +23,8 @@ import Testing
   @Test(arguments: workloads) func noSeedViolatesTheWorkload(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var refused = 0
-    for seed in 1...12 as ClosedRange<UInt64> {
+    // Registers have few values. With the last seed one of them is beyond the limit.
+    for seed in Array(1...12) + [1076] as [UInt64] {
       let outcome = try #require(try plan(workload, seed: seed).run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "\(outcome.plan.command)")
       // A compare-and-set with two long values is longer than a line itself.
