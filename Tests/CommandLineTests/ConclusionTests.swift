@@ -99,7 +99,7 @@ import Testing
       "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet",
       "--init-timeout", "60")
     try await run.start()
-    try await run.wait(for: "the node") { !run.nodeProcesses(1).isEmpty }
+    try #require(holdsSoon { !run.nodeProcesses(1).isEmpty })
     // It is none of the node's processes, which the run kills.
     let tracer = Process()
     tracer.executableURL = URL(filePath: Files.node("lingering"))

@@ -38,15 +38,6 @@ import Testing
 
   private var hops: Int { (try? Data(contentsOf: directory.appending(path: "hops")).count) ?? 0 }
 
-  /// Waits without giving up the thread. Other tests may keep it for longer than the node's processes live.
-  private func holdsSoon(_ condition: () throws -> Bool) rethrows -> Bool {
-    for _ in 0..<3_000 {
-      if try condition() { return true }
-      usleep(20_000)
-    }
-    return false
-  }
-
   @Test(arguments: hostFlags, [SIGINT, SIGKILL])
   func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
     let run = try family(flags + ["--time-limit", "600", "--fault", "pause n0 0.1..600"])

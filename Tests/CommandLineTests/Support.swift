@@ -82,7 +82,8 @@ final class WorkbenchRun {
     return try FileHandle(forWritingTo: url)
   }
 
-  func start() async throws {
+  /// Runs on its caller's executor, so that the caller goes on at once when the process has started.
+  nonisolated(nonsending) func start() async throws {
     await Places.shared.enter()
     hasPlace = true
     try process.run()
@@ -117,6 +118,15 @@ func eventually(_ what: String, _ condition: () throws -> Bool) async throws {
     try await Task.sleep(for: .milliseconds(20))
   }
   Issue.record("no sign of \(what)")
+}
+
+/// Whether `condition` holds within a minute. It keeps the thread, for a run that cannot wait until other tests give one back.
+func holdsSoon(_ condition: () throws -> Bool) rethrows -> Bool {
+  for _ in 0..<3_000 {
+    if try condition() { return true }
+    usleep(20_000)
+  }
+  return false
 }
 
 /// Lets a few runs go on at a time: in real time, on a small machine, more would be late.
