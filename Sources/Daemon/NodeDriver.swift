@@ -251,7 +251,7 @@ extension NodeDriver {
     stop()
   }
 
-  /// Lets the handler say its last words, and finishes.
+  /// Calls the handler's `stop` unless the driver is finishing already, and finishes.
   private func stop() {
     if !isFinishing { node.stop(at: loop.now) }
     finish()

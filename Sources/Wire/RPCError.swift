@@ -28,17 +28,17 @@ public struct RPCError: Error, Hashable, Sendable {
   /// The code's name in Maelstrom's table, such as `key-does-not-exist`; `nil` for a code that is not in it.
   public var name: String? {
     switch code {
-    case 0: "timeout"
-    case 1: "node-not-found"
-    case 10: "not-supported"
-    case 11: "temporarily-unavailable"
-    case 12: "malformed-request"
-    case 13: "crash"
-    case 14: "abort"
-    case 20: "key-does-not-exist"
-    case 21: "key-already-exists"
-    case 22: "precondition-failed"
-    case 30: "txn-conflict"
+    case Code.timeout: "timeout"
+    case Code.nodeNotFound: "node-not-found"
+    case Code.notSupported: "not-supported"
+    case Code.temporarilyUnavailable: "temporarily-unavailable"
+    case Code.malformedRequest: "malformed-request"
+    case Code.crash: "crash"
+    case Code.abort: "abort"
+    case Code.keyDoesNotExist: "key-does-not-exist"
+    case Code.keyAlreadyExists: "key-already-exists"
+    case Code.preconditionFailed: "precondition-failed"
+    case Code.transactionConflict: "txn-conflict"
     default: nil
     }
   }
@@ -47,7 +47,9 @@ public struct RPCError: Error, Hashable, Sendable {
   /// indefinite, which is always safe.
   public var isDefinite: Bool {
     switch code {
-    case 1, 10, 11, 12, 14, 20, 21, 22, 30: true
+    case Code.nodeNotFound, Code.notSupported, Code.temporarilyUnavailable, Code.malformedRequest, Code.abort,
+      Code.keyDoesNotExist, Code.keyAlreadyExists, Code.preconditionFailed, Code.transactionConflict:
+      true
     default: false
     }
   }

@@ -1,7 +1,7 @@
 public import EddyNode
 public import EddyWire
 
-// Each call is the one with a closure, and waits for it.
+// The `async` forms of a node's calls. Each makes the call that takes a closure, and waits for its result.
 //
 // A body that may be left out is an overload, not a default argument: Swift 6.3 crashes on `catch … where` around a function
 // with typed errors and a closure as a default argument.

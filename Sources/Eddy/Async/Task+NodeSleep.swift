@@ -1,8 +1,8 @@
 import EddyNode
 import EddyWire
 
-// These take the place of the standard library's in files that import Eddy. Those wait on the machine's clock and go on
-// on another thread, so that a simulation would be over before them.
+// These overloads shadow the standard library's `Task.sleep` in files that import Eddy. The standard library's waits on the
+// machine's clock and resumes on another thread, so a simulation would end before the task continues.
 
 extension Task where Success == Never, Failure == Never {
   /// In a task of a node, waits on the node's clock, as `node.sleep(for:)` does. In any other task, waits on the machine's.

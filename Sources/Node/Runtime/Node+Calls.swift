@@ -1,4 +1,4 @@
-// Calls that are made of others.
+// Calls to several nodes, and the forwarding of a request.
 
 extension Node {
   /// Sends a request to several nodes at once, and runs `then` once: when enough of them have replied without an error, with

@@ -1,3 +1,4 @@
+/// Walks /proc to signal every descendant of a process. See descendants.h.
 #define _GNU_SOURCE
 #include "descendants.h"
 

@@ -99,7 +99,9 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     try checkNodes()
-    if flags.programs.bin == nil { guardian.prepare() } else { try ProgramSimulator.checkMachine() }
+    if flags.programs.bin == nil { guardian.prepare() }
+    // The sweep or grade that has started a batch has made this check.
+    if flags.programs.bin != nil, !logs.batch { try ProgramSimulator.checkMachine() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }

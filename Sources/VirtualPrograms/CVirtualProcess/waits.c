@@ -1,3 +1,4 @@
+/// Tracing for calls that wait for another thread: repeats a call, stops at output, and finds threads that open a named pipe.
 #define _GNU_SOURCE
 #include "eddy_waits.h"
 #include "eddy_result.h"

@@ -1,3 +1,4 @@
+/// The watch of simulated nodes: its thread, its hook in Swift's runtime and its stream for `print`. See CSteps.h.
 #define _GNU_SOURCE
 #include "CSteps.h"
 

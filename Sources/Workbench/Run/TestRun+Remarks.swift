@@ -16,10 +16,11 @@ extension TestRun {
   /// Those of ``remarks`` that say why replies did not reach their clients.
   package var mistakes: [String] {
     let isAnyUnanswered = progress.failed + progress.indeterminate > 0
+    let hint = hintOnNodes.flatMap { remarkOnForgotten == nil ? nil : $0 }
     return oddLines.remarks(onRead: false)
       + [
         context.replies.stray?.sentence, isAnyUnanswered ? unfinishedReply : nil,
-        remarkOnForgotten == nil ? nil : hintOnNodes,
+        hint,
       ].compactMap(\.self)
   }
 

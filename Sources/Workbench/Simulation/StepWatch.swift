@@ -136,7 +136,7 @@ package final class StepWatch {
           + "\(Instant(nanoseconds: Int(place.time)).seconds) of virtual time\(phase). Does it loop without end, or wait?"
       )
     }
-    // Again and again: after the first signal the runtime may print a backtrace and let the thread go on.
+    // The signal is sent every second, because the runtime may print a backtrace for the first and resume the thread.
     guard let limit, seconds >= limit.seconds else { return false }
     limit.isExceeded.pointee = 1
     return true

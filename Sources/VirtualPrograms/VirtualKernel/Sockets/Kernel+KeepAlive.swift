@@ -11,7 +11,7 @@ extension Socket {
 }
 
 extension Kernel {
-  /// Notes a sign of life of the other end. Data counts as acknowledged when it is sent, unless the network reports its loss.
+  /// Notes that the other end has answered. Data counts as acknowledged when it is sent, unless the network reports its loss.
   func hear(_ link: Link) { (link.watch.heardAt, link.watch.questions) = (now, 0) }
 
   /// Starts keep-alive anew, or stops it, as the options of an open link say.

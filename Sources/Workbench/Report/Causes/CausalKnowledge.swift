@@ -204,7 +204,7 @@ extension CausalKnowledge {
     }
     let first = carriers.min { (trace.arrival(of: $0) ?? .max, $0) < (trace.arrival(of: $1) ?? .max, $1) }
     if earlier.future[answer], first.flatMap(trace.arrival).map({ $0 < answer }) != true { return }
-    // Else it would read as if the operation had come after the answer.
+    // An operation with a greater number seems to follow the answer, so the sentence gives its start.
     let begin =
       earlier.number > later.number
       ? ", which had begun at \(trace.events[earlier.invocation].time.seconds)," : ""
