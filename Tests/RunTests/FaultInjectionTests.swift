@@ -21,7 +21,7 @@ import Testing
         case .setPartition(let partition): self.partition = partition
         case .setShare(.lost, let probability): loss = probability
         case .setShare(.duplicated, let probability): duplication = probability
-        case .order(.kill, let node): #expect(down.insert(node).inserted)
+        case .order(.kill, let node), .order(.cutPower, let node): #expect(down.insert(node).inserted)
         case .order(.start, let node): #expect(down.remove(node) != nil)
         case .order(.pause, let node): #expect(paused.insert(node).inserted)
         case .order(.resume, let node): #expect(paused.remove(node) != nil)

@@ -206,7 +206,7 @@ extension ProcessCluster {
       if unread > run.limits.unreadInput / run.options.nodes.count, unreadCount > run.limits.unreadInput {
         fail(.unreadInput(bytes: unread), node)
       }
-    case .order(.kill, let node): kill(node)
+    case .order(.kill, let node), .order(.cutPower, let node): kill(node)
     case .order(.pause, let node): nodes[node]?.pause()
     case .order(.resume, let node): nodes[node]?.resume()
     }

@@ -229,7 +229,7 @@ extension NodeHost {
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
     switch order {
     case .start: start(node)
-    case .kill: kill(node)
+    case .kill, .cutPower: kill(node)
     case .pause: pause(node)
     case .resume: resume(node, at: now)
     }

@@ -43,6 +43,15 @@ package protocol VirtualNodes: AnyObject {
   func setStalls(upTo longest: Duration, seed: UInt64)
   /// Makes the nodes' wall clocks jump from time to time, by at most `largest`.
   func setClockJumps(upTo largest: Duration)
+
+  /// Tells where the disks' events go, and the nodes that end by themselves after an error of their disk.
+  func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
+  /// What a loss of power would meet on a node's disk now.
+  func diskActivity(of node: Int) -> DiskActivity
+  /// Operations begin: what the nodes have set up is durable, and disks may have faults from now on.
+  func beginDiskFaults()
+  /// Disks work from now on.
+  func endDiskFaults()
 }
 
 extension VirtualNodes {
@@ -60,6 +69,10 @@ extension VirtualNodes {
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {}
   /// Objects of the simulator have no wall clock.
   package func setClockJumps(upTo largest: Duration) {}
+  package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {}
+  package func diskActivity(of node: Int) -> DiskActivity { DiskActivity() }
+  package func beginDiskFaults() {}
+  package func endDiskFaults() {}
 }
 
 extension Conditions {

@@ -266,7 +266,7 @@ extension TracedNode {
     move(to: now)
     switch command.kind {
     case .order(.start): start()
-    case .order(.kill): kill()
+    case .order(.kill), .order(.cutPower): kill()
     case .order(.pause):
       isPaused = true
       parked += queue.removeAll()

@@ -70,6 +70,8 @@ package enum NodeOrder: Sendable, BitwiseCopyable {
   case start
   /// End it at once; what is in its memory is lost.
   case kill
+  /// End it if it runs. Its disk loses what is not synced.
+  case cutPower
   /// Stop it: its input and its timers wait.
   case pause
   case resume

@@ -22,7 +22,7 @@ extension TestRun {
   private func give(_ order: NodeOrder, to node: Int) {
     context.perform(.order(order, node: node))
     switch order {
-    case .kill:
+    case .kill, .cutPower:
       if leader == node { leader = nil }
       context.network.kill(node, at: context.now)
       setup.abandon(node, in: &context)

@@ -39,6 +39,15 @@ public struct DiskConditions: Sendable, Equatable {
   public var latency: Duration
   /// The faults of every disk.
   public var faults: [DiskFault]
+  /// Whether a sync fails now and then with an error of the device: `--disk-faults fail`.
+  public var syncsFail = false
+  /// Whether only what POSIX promises is durable, and not what ext4 adds: `--disk-faults strict`.
+  public var isStrict = false
+  /// Whether the run has the fault `power-loss`, so that a kill is never a loss of power.
+  package var areKillsHarmless = false
+
+  /// Whether a kill is a loss of power.
+  package var killsLosePower: Bool { !areKillsHarmless && (faults.contains(.lose) || faults.contains(.tear)) }
 
   /// Disks, by default fast and without faults.
   public init(latency: Duration = .milliseconds(1), faults: [DiskFault] = []) {

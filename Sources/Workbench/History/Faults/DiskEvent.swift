@@ -1,0 +1,88 @@
+package import EddyTiming
+
+/// Something that happens to a node's disk. Files are named by their paths below the node's directory.
+package struct DiskEvent: Equatable, Sendable {
+  package enum Kind: Equatable, Sendable {
+    /// A sync that ends at the event's time. The file is empty for a sync of everything, and ends with `/` for a directory.
+    case sync(file: String, start: Instant, outcome: SyncOutcome)
+    /// The disk takes no more data from the event's time on.
+    case full(until: Instant)
+    /// The power is lost, and with it these changes, in the order in which they were made. Of very many, only the first and
+    /// the last ones are there.
+    case loss([LostChange], omitted: Int)
+  }
+
+  package enum SyncOutcome: String, Sendable {
+    case done, failed
+    /// The power was lost while it ran.
+    case cut
+  }
+
+  package var node: Int
+  package var time: Instant
+  package var kind: Kind
+
+  package init(node: Int, time: Instant, _ kind: Kind) {
+    (self.node, self.time, self.kind) = (node, time, kind)
+  }
+}
+
+/// A change of a file or of a directory that a loss of power has taken back.
+package struct LostChange: Equatable, Sendable {
+  package enum Kind: String, Sendable {
+    case write
+    /// A write through a memory map. It was made between ``LostChange/start`` and ``LostChange/time``.
+    case mappedWrite = "mapped-write"
+    /// The file was cut or extended.
+    case resizing
+    case creation, renaming, removal
+  }
+
+  /// Why the disk did not have it.
+  package enum Cause: String, Sendable {
+    /// No sync that covers it had begun.
+    case unsynced
+    case syncRunning = "sync-running"
+    case syncFailed = "sync-failed"
+    /// The data of the file was synced, and its name was not.
+    case directoryUnsynced = "directory-unsynced"
+  }
+
+  package var kind: Kind
+  package var cause: Cause
+  /// The earliest and the latest time at which it was made.
+  package var start, time: Instant
+  /// The file's name when the power was lost; for a change of a name, the name that it makes or removes.
+  package var file: String
+  /// The name before a renaming.
+  package var formerName: String?
+  /// The place of a write in the file.
+  package var range: Range<Int>
+  /// What was written, or what a file held whose name is lost; of many bytes, the first and the last ones.
+  package var bytes: [UInt8]
+  /// Whether the disk kept a part of it.
+  package var isTorn: Bool
+
+  package init(
+    _ kind: Kind, _ cause: Cause, start: Instant? = nil, time: Instant, file: String,
+    formerName: String? = nil,
+    range: Range<Int> = 0..<0, bytes: [UInt8] = [], isTorn: Bool = false
+  ) {
+    (self.kind, self.cause, self.start, self.time) = (kind, cause, start ?? time, time)
+    (self.file, self.formerName, self.range, self.bytes, self.isTorn) = (
+      file, formerName, range, bytes, isTorn
+    )
+  }
+}
+
+/// What a loss of power would meet on a node's disk now.
+package struct DiskActivity: Equatable, Sendable {
+  /// Whether there is anything to lose.
+  package var hasUnsynced: Bool
+  /// The end of the first running sync that has something to write; nil if there is none.
+  package var syncEnd: Instant?
+
+  package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil) {
+    (self.hasUnsynced, self.syncEnd) = (hasUnsynced, syncEnd)
+  }
+}
