@@ -10,7 +10,7 @@ import http.client
 import json
 from contextlib import closing
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 
 class Etcd(Adapter):
@@ -20,7 +20,8 @@ class Etcd(Adapter):
         self.run(
             "etcd", "--name", self.name, "--data-dir", f"{self.directory}/etcd", "--log-level", "warn",
             "--listen-peer-urls", "http://0.0.0.0:2380", "--initial-advertise-peer-urls", f"http://{self.name}:2380",
-            "--initial-cluster", ",".join(f"{name}=http://{name}:2380" for name in self.names), *self.options)
+            "--initial-cluster", ",".join(f"{name}=http://{name}:2380" for name in self.names),
+            *self.options, *OPTIONS)
 
     def check(self) -> None:
         call("range", {"key": encode("")})

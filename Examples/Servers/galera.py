@@ -11,7 +11,7 @@ import subprocess
 import pymysql
 from pymysql.constants import ER
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 SETUP = """FLUSH PRIVILEGES;
 CREATE USER eddy;
@@ -40,7 +40,7 @@ class Galera(Adapter):
                  "--wsrep-on=ON", "--wsrep-provider=/usr/lib/galera/libgalera_smm.so", "--wsrep-sst-method=rsync",
                  f"--wsrep-node-address={self.name}", f"--wsrep-cluster-address=gcomm://{','.join(self.names)}",
                  "--wsrep-provider-options=gcache.size=16M",
-                 *(["--wsrep-new-cluster"] if is_new and self.name == self.names[0] else []))
+                 *(["--wsrep-new-cluster"] if is_new and self.name == self.names[0] else []), *OPTIONS)
 
     def check(self) -> None:
         with connect() as connection, connection.cursor() as cursor:

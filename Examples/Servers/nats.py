@@ -10,7 +10,7 @@ import json
 import socket
 import uuid
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 
 class Nats(Adapter):
@@ -23,7 +23,7 @@ class Nats(Adapter):
               listen: "0.0.0.0:6222"
               routes: [{", ".join(f"nats://{name}:6222" for name in self.names)}]
             }}
-            """))
+            """), *OPTIONS)
 
     def check(self) -> None:
         replicas = min(len(self.names), 5)  # NATS takes no more.

@@ -10,7 +10,7 @@ import os
 import socket
 import subprocess
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 SCHEMA = {"name": "KV", "version": "1.0.0", "tables": {
     "Pair": {"columns": {"key": {"type": "integer"}, "value": {"type": "integer"}}, "indexes": [["key"]], "isRoot": True},
@@ -26,7 +26,8 @@ class Ovsdb(Adapter):
             create = ["--election-timer=200", "create-cluster", database, schema, own]
             join = ["join-cluster", database, "KV", own, first]
             subprocess.run(["ovsdb-tool", *(create if own == first else join)], check=True)
-        self.run("ovsdb-server", "--remote=ptcp:6640", f"--unixctl={self.directory}/ctl", "-vsyslog:off", database)
+        self.run("ovsdb-server", "--remote=ptcp:6640", f"--unixctl={self.directory}/ctl", "-vsyslog:off",
+                 *OPTIONS, database)
 
     def check(self) -> None:
         self.rows(0)

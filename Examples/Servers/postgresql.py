@@ -15,7 +15,7 @@ import shutil
 import subprocess
 import time
 
-from server import Adapter, Failure, log
+from server import OPTIONS, Adapter, Failure, log
 
 PROGRAMS = sorted(glob.glob("/usr/lib/postgresql/*/bin"))[-1]
 TABLE = "CREATE TABLE IF NOT EXISTS lists (key text PRIMARY KEY, elements int[] NOT NULL);"
@@ -34,7 +34,8 @@ class PostgreSQL(Adapter):
             os.rename(f"{data}.new", data)
         self.run(f"{PROGRAMS}/postgres", "-D", data, "-h", "*",
                  "-k", "",  # A socket's file would be copied to replicas.
-                 "-c", "dynamic_shared_memory_type=mmap")  # Files in /dev/shm would outlive the run.
+                 "-c", "dynamic_shared_memory_type=mmap",  # Files in /dev/shm would outlive the run.
+                 *OPTIONS)
 
     def create(self, data: str) -> None:
         command("initdb", "--username=postgres", "--encoding=UTF8", "--no-sync", data)

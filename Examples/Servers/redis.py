@@ -11,7 +11,7 @@ import json
 import socket
 from typing import BinaryIO
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 COMPARE_AND_SET = """
 local value = redis.call('GET', KEYS[1])
@@ -31,7 +31,7 @@ class Redis(Adapter):
             appendonly yes
             replica-announce-ip {self.name}
             {f"replicaof {master} 6379" if self.name != master else ""}
-            """))
+            """), *OPTIONS)
         self.run("redis-sentinel", self.file("sentinel.conf", f"""
             dir {self.directory}
             protected-mode no

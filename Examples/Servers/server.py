@@ -5,6 +5,7 @@ docs/servers.md says how to write an adapter.
 import json
 import os
 import pwd
+import shlex
 import shutil
 import subprocess
 import sys
@@ -14,6 +15,7 @@ import traceback
 
 TIMEOUT = 2  # The seconds that a call to the server may take.
 INIT_TIMEOUT = float(os.environ.get("EDDY_INIT_TIMEOUT", 10))  # The seconds that Eddy waits for the answer to `init`.
+OPTIONS = shlex.split(os.environ.get("OPTIONS", ""))  # Further arguments of the server: --env OPTIONS='…'.
 READS = {"read", "poll", "list_committed_offsets"}  # If such a request fails, nothing has happened.
 
 

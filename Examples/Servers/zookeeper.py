@@ -14,7 +14,7 @@ import os
 from kazoo.client import KazooClient
 from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError
 
-from server import Adapter, Failure
+from server import OPTIONS, Adapter, Failure
 
 
 class ZooKeeper(Adapter):
@@ -26,7 +26,7 @@ class ZooKeeper(Adapter):
             "tickTime=500", "initLimit=10", "syncLimit=4", *servers]))
         self.run(
             "java", "-cp", "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar",
-            "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+            "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", *OPTIONS,
             "org.apache.zookeeper.server.quorum.QuorumPeerMain", configuration)
         self.client = KazooClient("127.0.0.1:2181")
         self.client.start_async()
