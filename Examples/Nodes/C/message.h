@@ -3,11 +3,12 @@
 #define MESSAGE_H
 
 #include <err.h>
-#include <limits.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { MAX_PEERS = 64, MAX_VALUES = 4096, MAX_NAME = 32 };
 
@@ -58,7 +59,9 @@ static inline bool equals(text value, const char *other) {
   return (size_t)value.length == strlen(other) && strncmp(value.start, other, strlen(other)) == 0;
 }
 
+// What the node has learned is on the disk before it says anything.
 static inline void begin_message(text dest, const char *type) {
+  if (node.journal != NULL && fflush(node.journal) != 0) err(1, "journal");
   printf("{\"src\":\"%s\",\"dest\":\"%.*s\",\"body\":{\"type\":\"%s\"", node.id, dest.length, dest.start, type);
 }
 
@@ -85,18 +88,29 @@ static inline int learn(long value) {
     if (node.values[i] == value) return i;
   }
   if (node.value_count == MAX_VALUES) errx(1, "more than %d values: raise MAX_VALUES", MAX_VALUES);
-  if (node.journal != NULL && (fprintf(node.journal, "%ld\n", value) < 0 || fflush(node.journal) != 0)) err(1, "journal");
+  if (node.journal != NULL && fprintf(node.journal, "[%ld]\n", value) < 0) err(1, "journal");
   node.values[node.value_count] = value;
   return node.value_count++;
 }
 
-// Learns the values from before a kill. Those that are learned later are added to the file.
+// Learns the values from before a kill. Those that are learned later are added to the file, whose writes are synced.
 static inline void open_journal(const char *directory) {
-  char path[PATH_MAX];
-  snprintf(path, sizeof path, "%s/values", directory);
-  FILE *file = fopen(path, "a+");
-  if (file == NULL) err(1, "%s", path);
-  for (long value; fscanf(file, "%ld", &value) == 1;) learn(value);
+  int names = open(directory, O_RDONLY);
+  FILE *file = names < 0 ? NULL : fdopen(openat(names, "values", O_RDWR | O_CREAT | O_SYNC, 0644), "r+");
+  if (file == NULL || fsync(names) != 0 || fseek(file, 0, SEEK_END) != 0) err(1, "%s/values", directory);
+  size_t size = (size_t)ftell(file);
+  char *bytes = calloc(size + 1, 1), end;
+  rewind(file);
+  if (bytes == NULL || fread(bytes, 1, size, file) != size) err(1, "journal");
+  // After a failed sync, what is read may not be on the disk: write it again.
+  rewind(file);
+  if (fwrite(bytes, 1, size, file) != size || fflush(file) != 0) err(1, "journal");
+  for (size_t place = 0; place < size; place++) {
+    long value;
+    // A loss of power may have torn a value off its bracket.
+    if (bytes[place] == '[' && sscanf(bytes + place, "[%ld%c", &value, &end) == 2 && end == ']') learn(value);
+  }
+  free(bytes);
   node.journal = file;
 }
 

@@ -3,8 +3,8 @@
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
 //
-// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-// file when it starts. Without one a killed node forgets.
+// With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+// file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 #include "message.h"
 
 #include <err.h>

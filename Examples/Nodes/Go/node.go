@@ -3,14 +3,15 @@
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
 //
-// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-// file when it starts. Without one a killed node forgets.
+// With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+// file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
-	"fmt"
+	"io"
 	"log"
 	"math/rand"
 	"os"
@@ -54,7 +55,7 @@ type Node struct {
 	state   sync.Mutex
 	id      string
 	values  set
-	journal *os.File
+	journal io.Writer
 	// For each neighbour, the values that it is not known to have.
 	unacknowledged map[string]set
 }
@@ -62,9 +63,7 @@ type Node struct {
 func (n *Node) send(dest string, body Body) {
 	n.output.Lock()
 	defer n.output.Unlock()
-	if err := n.writer.Encode(Message{Src: n.id, Dest: dest, Body: body}); err != nil {
-		log.Fatal(err)
-	}
+	check(n.writer.Encode(Message{Src: n.id, Dest: dest, Body: body}))
 }
 
 func (n *Node) gossip() {
@@ -105,17 +104,19 @@ func (n *Node) setNeighbours(nodes []string) {
 }
 
 func (n *Node) learn(values []int) {
+	var fresh []int
 	for _, value := range values {
 		if _, known := n.values[value]; known {
 			continue
 		}
-		if _, err := fmt.Fprintln(n.journal, value); err != nil {
-			log.Fatal(err)
-		}
+		fresh = append(fresh, value)
 		n.values[value] = struct{}{}
 		for _, lacking := range n.unacknowledged {
 			lacking[value] = struct{}{}
 		}
+	}
+	if len(fresh) > 0 {
+		check(json.NewEncoder(n.journal).Encode(fresh))
 	}
 }
 
@@ -157,22 +158,38 @@ func (n *Node) start(body Body) {
 	go n.gossip()
 }
 
-// openJournal returns the file of the values, and those that it has from before a kill.
-func openJournal() (*os.File, set) {
-	path := os.DevNull
-	if len(os.Args) > 1 {
-		path = os.Args[1] + "/values"
+// openJournal returns the file of the values, whose writes are synced, and the values that it has.
+func openJournal() (io.Writer, set) {
+	values := set{}
+	if len(os.Args) < 2 {
+		return io.Discard, values
 	}
-	journal, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	journal, err := os.OpenFile(os.Args[1]+"/values", os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644)
+	check(err)
+	directory, err := os.Open(os.Args[1])
+	check(err)
+	check(directory.Sync()) // The file's name.
+	check(directory.Close())
+	text, err := os.ReadFile(journal.Name())
+	check(err)
+	_, err = journal.Write(append(text, '\n')) // After a failed sync, what is read may not be on the disk: write it again.
+	check(err)
+	for _, line := range bytes.Split(text, []byte("\n")) {
+		var list []int
+		if json.Unmarshal(line, &list) != nil {
+			continue // A loss of power may have torn a line.
+		}
+		for _, value := range list {
+			values[value] = struct{}{}
+		}
+	}
+	return journal, values
+}
+
+func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
-	values := set{}
-	decoder := json.NewDecoder(journal)
-	for value := 0; decoder.Decode(&value) == nil; {
-		values[value] = struct{}{}
-	}
-	return journal, values
 }
 
 func main() {
@@ -182,9 +199,7 @@ func main() {
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
 		var message Message
-		if err := json.Unmarshal(lines.Bytes(), &message); err != nil {
-			log.Fatal(err)
-		}
+		check(json.Unmarshal(lines.Bytes(), &message))
 		reply := node.handle(message.Src, message.Body)
 		if message.Body.MsgID != nil {
 			reply.Type = message.Body.Type + "_ok"
@@ -192,7 +207,5 @@ func main() {
 			node.send(message.Src, reply)
 		}
 	}
-	if err := lines.Err(); err != nil {
-		log.Fatal(err)
-	}
+	check(lines.Err())
 }

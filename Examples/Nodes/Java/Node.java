@@ -1,11 +1,12 @@
 import java.io.BufferedReader;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,25 +27,36 @@ import java.util.stream.Stream;
  * <p>A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of
  * the topology; before it comes, all other nodes.
  *
- * <p>With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
- * file when it starts. Without one a killed node forgets.
+ * <p>With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+ * file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
  */
 public final class Node {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final PrintStream output = new PrintStream(System.out, false);
   private String id = "";
-  private final FileOutputStream journal;
-  private final Set<Integer> values;
+  private OutputStream journal = OutputStream.nullOutputStream();
+  private final Set<Integer> values = new TreeSet<>();
   /** For each neighbour, the values that it is not known to have. */
   private final Map<String, Set<Integer>> unacknowledged = new TreeMap<>();
 
-  private Node(String path) throws IOException {
-    journal = new FileOutputStream(path, true);
-    values = numbers(Files.readString(Path.of(path)));
+  /** Opens the file of the values, whose writes are synced, and takes the values that it has. */
+  private void openJournal(Path directory) throws IOException {
+    Path path = directory.resolve("values");
+    journal = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    try (var names = FileChannel.open(directory)) {
+      names.force(true);
+    }
+    String text = Files.readString(path);
+    remember(text); // After a failed sync, what is read may not be on the disk: write it again.
+    // A loss of power may have torn a line.
+    text.lines().filter(line -> line.matches("\\[[-0-9, ]*\\]")).forEach(line -> values.addAll(numbers(line)));
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    var node = new Node(arguments.length > 0 ? arguments[0] + "/values" : "/dev/null");
+    var node = new Node();
+    if (arguments.length > 0) {
+      node.openJournal(Path.of(arguments[0]));
+    }
     var requests = Executors.newFixedThreadPool(2);
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = input.readLine()) != null; ) {
@@ -102,20 +114,21 @@ public final class Node {
   }
 
   private void learn(Set<Integer> received) {
-    for (Integer value : received) {
-      if (!values.contains(value)) {
-        remember(value);
-        values.add(value);
-        unacknowledged.values().forEach(lacking -> lacking.add(value));
-      }
+    var fresh = new TreeSet<>(received);
+    fresh.removeAll(values);
+    if (!fresh.isEmpty()) {
+      remember(fresh.toString());
+      values.addAll(fresh);
+      unacknowledged.values().forEach(lacking -> lacking.addAll(fresh));
     }
   }
 
-  private void remember(int value) {
+  private void remember(String line) {
     try {
-      journal.write((value + "\n").getBytes());
+      journal.write((line + "\n").getBytes());
     } catch (IOException error) {
-      throw new UncheckedIOException(error);
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1); // An exception would end only this thread.
     }
   }
 
@@ -165,6 +178,6 @@ public final class Node {
   }
 
   private static Stream<String> items(String list) {
-    return Stream.of(list.split("[\\[\\]\", \n]+")).filter(item -> !item.isEmpty());
+    return Stream.of(list.split("[\\[\\]\", ]+")).filter(item -> !item.isEmpty());
   }
 }

@@ -4,17 +4,34 @@
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
 //
-// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-// file when it starts. Without one a killed node forgets.
+// With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+// file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 'use strict';
 
 const fs = require('node:fs');
 const readline = require('node:readline');
 
 let nodeId;
-const journal = fs.openSync(process.argv[2] ? `${process.argv[2]}/values` : '/dev/null', 'a+');
-const values = new Set(fs.readFileSync(journal, 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line)));
+const values = new Set();
+const journal = process.argv[2] ? openJournal(process.argv[2]) : fs.openSync('/dev/null', 'w');
 let unacknowledged = new Map(); // For each neighbour, the values that it is not known to have.
+
+// Returns the file of the values, whose writes are synced, and takes the values that it has.
+function openJournal(directory) {
+  const { O_RDWR, O_CREAT, O_SYNC } = fs.constants;
+  const file = fs.openSync(`${directory}/values`, O_RDWR | O_CREAT | O_SYNC);
+  fs.fsyncSync(fs.openSync(directory)); // The file's name.
+  const text = fs.readFileSync(`${directory}/values`, 'utf8');
+  fs.writeFileSync(file, text + '\n'); // After a failed sync, what is read may not be on the disk: write it again.
+  for (const line of text.split('\n')) {
+    try {
+      for (const value of JSON.parse(line)) values.add(value);
+    } catch {
+      // A loss of power may have torn a line.
+    }
+  }
+  return file;
+}
 
 function send(dest, body) {
   process.stdout.write(JSON.stringify({ src: nodeId, dest, body }) + '\n');
@@ -25,9 +42,9 @@ function setNeighbours(nodes) {
 }
 
 function learn(messages) {
-  for (const value of messages) {
-    if (values.has(value)) continue;
-    fs.writeSync(journal, JSON.stringify(value) + '\n');
+  const fresh = messages.filter((value) => !values.has(value));
+  if (fresh.length > 0) fs.writeFileSync(journal, JSON.stringify(fresh) + '\n');
+  for (const value of fresh) {
     values.add(value);
     for (const lacking of unacknowledged.values()) lacking.add(value);
   }

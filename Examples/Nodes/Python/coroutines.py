@@ -4,10 +4,11 @@
 A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 topology; before it comes, all other nodes.
 
-With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-file when it starts. Without one a killed node forgets.
+With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 """
 import asyncio
+import contextlib
 import json
 import os
 import random
@@ -16,12 +17,25 @@ import sys
 LONGEST_LINE = 1 << 20  # Bytes.
 
 
+def open_journal():
+    """Returns the file of the values, whose writes are synced, and the values that it has."""
+    if not sys.argv[1:]:
+        return open(os.devnull, "w"), set()
+    file = open(os.open(os.path.join(sys.argv[1], "values"), os.O_RDWR | os.O_CREAT | os.O_SYNC, 0o644), "r+")
+    os.fsync(os.open(sys.argv[1], os.O_RDONLY))  # The file's name.
+    text, found = file.read(), set()
+    file.seek(0)
+    print(text, file=file, flush=True)  # After a failed sync, what is read may not be on the disk: write it again.
+    for line in text.split("\n"):
+        with contextlib.suppress(ValueError):  # A loss of power may have torn a line.
+            found.update(json.loads(line))
+    return file, found
+
+
 class Node:
     def __init__(self, body):
         self.id = body["node_id"]
-        self.journal = open(os.path.join(sys.argv[1], "values") if sys.argv[1:] else os.devnull, "a+")
-        self.journal.seek(0)
-        self.values = {json.loads(line) for line in self.journal}
+        self.journal, self.values = open_journal()
         self.set_neighbours(node for node in body["node_ids"] if node != self.id)
 
     def set_neighbours(self, nodes):
@@ -30,8 +44,8 @@ class Node:
 
     def learn(self, messages):
         new = set(messages) - self.values
-        for value in new:
-            print(json.dumps(value), file=self.journal, flush=True)
+        if new:
+            print(json.dumps(list(new)), file=self.journal, flush=True)
         self.values |= new
         for lacking in self.unacknowledged.values():
             lacking |= new

@@ -4,9 +4,10 @@
 A value is sent to each neighbour again and again until the neighbour acknowledges it, so lost messages, partitions and
 pauses delay values and do not lose them. The neighbours are those of the topology; before it comes, all other nodes.
 
-With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-file when it starts. Without one a killed node forgets.
+With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 """
+import contextlib
 import json
 import os
 import random
@@ -14,12 +15,26 @@ import sys
 import threading
 import time
 
+
+def open_journal():
+    """Returns the file of the values, whose writes are synced, and the values that it has."""
+    if not sys.argv[1:]:
+        return open(os.devnull, "w"), set()
+    file = open(os.open(os.path.join(sys.argv[1], "values"), os.O_RDWR | os.O_CREAT | os.O_SYNC, 0o644), "r+")
+    os.fsync(os.open(sys.argv[1], os.O_RDONLY))  # The file's name.
+    text, found = file.read(), set()
+    file.seek(0)
+    print(text, file=file, flush=True)  # After a failed sync, what is read may not be on the disk: write it again.
+    for line in text.split("\n"):
+        with contextlib.suppress(ValueError):  # A loss of power may have torn a line.
+            found.update(json.loads(line))
+    return file, found
+
+
 state = threading.Lock()
 output = threading.Lock()
 node_id = None
-journal = open(os.path.join(sys.argv[1], "values") if sys.argv[1:] else os.devnull, "a+")
-journal.seek(0)
-values = {json.loads(line) for line in journal}
+journal, values = open_journal()
 unacknowledged = {}  # For each neighbour, the values that it is not known to have.
 
 
@@ -52,8 +67,8 @@ def set_neighbours(nodes):
 
 def learn(messages):
     new = set(messages) - values
-    for value in new:
-        print(json.dumps(value), file=journal, flush=True)
+    if new:
+        print(json.dumps(list(new)), file=journal, flush=True)
     values.update(new)
     for lacking in unacknowledged.values():
         lacking.update(new)

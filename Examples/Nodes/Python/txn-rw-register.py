@@ -42,7 +42,7 @@ def tell(other):
 
 @on("init")
 def start(body):
-    transactions = list(remembered())
+    transactions = remembered()
     for stamp, writes in transactions:
         apply(stamp, writes)
     for other in maelstrom.node_ids:

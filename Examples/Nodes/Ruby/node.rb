@@ -4,8 +4,8 @@
 # A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 # topology; before it comes, all other nodes.
 #
-# With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-# file when it starts. Without one a killed node forgets.
+# With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+# file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 require 'json'
 require 'set'
 
@@ -13,9 +13,8 @@ class Node
   def initialize
     @state = Mutex.new
     @output = Mutex.new
-    @journal = File.open(ARGV.empty? ? File::NULL : File.join(ARGV[0], 'values'), 'a+')
-    @journal.sync = true
-    @values = @journal.each_line.to_set { |line| JSON.parse(line) }
+    @values = Set.new
+    open_journal(ARGV[0]) unless ARGV.empty?
     @unacknowledged = {} # For each neighbour, the values that it is not known to have.
     $stdout.sync = true
   end
@@ -32,6 +31,21 @@ class Node
   end
 
   private
+
+  # Opens the file of the values, whose writes are synced, and takes the values that it has.
+  def open_journal(directory)
+    @journal = File.open(File.join(directory, 'values'), File::RDWR | File::CREAT | File::SYNC)
+    @journal.sync = true
+    File.open(directory, &:fsync) # The file's name.
+    text = @journal.read
+    @journal.rewind
+    @journal.write("#{text}\n") # After a failed sync, what is read may not be on the disk: write it again.
+    text.each_line do |line|
+      @values.merge(JSON.parse(line))
+    rescue JSON::ParserError
+      next # A loss of power may have torn a line.
+    end
+  end
 
   # What the reply has beside its type.
   def handle(source, body)
@@ -62,7 +76,7 @@ class Node
 
   def learn(messages)
     new = messages.reject { |value| @values.include?(value) }
-    new.each { |value| @journal.write("#{JSON.generate(value)}\n") }
+    @journal&.write("#{JSON.generate(new)}\n") unless new.empty?
     @values.merge(new)
     @unacknowledged.each_value { |lacking| lacking.merge(new) }
   end

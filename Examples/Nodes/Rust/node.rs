@@ -3,15 +3,15 @@
 //! A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 //! topology; before it comes, all other nodes.
 //!
-//! With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-//! file when it starts. Without one a killed node forgets.
+//! With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+//! file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 
 use std::collections::hash_map::RandomState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
-use std::fs::File;
+use std::fs::{self, File};
 use std::hash::{BuildHasher, Hasher};
-use std::io::{self, BufRead, Read, Write};
+use std::io::{self, BufRead, Write};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -21,7 +21,7 @@ type Values = BTreeSet<i64>;
 struct Node {
     id: String,
     values: Values,
-    journal: File,
+    journal: Option<File>,
     /// For each neighbour, the values that it is not known to have.
     unacknowledged: BTreeMap<String, Values>,
 }
@@ -29,11 +29,24 @@ struct Node {
 impl Node {
     /// A node with the values that its journal has from before a kill.
     fn new() -> io::Result<Node> {
-        let path = env::args().nth(1).map_or("/dev/null".to_owned(), |directory| directory + "/values");
-        let mut journal = File::options().read(true).append(true).create(true).open(path)?;
-        let mut text = String::new();
-        journal.read_to_string(&mut text)?;
-        Ok(Node { id: String::new(), values: numbers(&text), journal, unacknowledged: BTreeMap::new() })
+        let mut node = Node { id: String::new(), values: Values::new(), journal: None, unacknowledged: BTreeMap::new() };
+        let Some(directory) = env::args().nth(1) else { return Ok(node) };
+        let path = format!("{directory}/values");
+        node.journal = Some(File::options().write(true).create(true).truncate(false).open(&path)?);
+        File::open(directory)?.sync_all()?; // The file's name.
+        let text = fs::read_to_string(path)?;
+        node.remember(&text)?; // After a failed sync, what is read may not be on the disk: write it again.
+        // A loss of power may have torn a line.
+        let whole = text.lines().filter(|line| line.starts_with('[') && line.ends_with(']') && !line.contains('\0'));
+        node.values = whole.flat_map(numbers).collect();
+        Ok(node)
+    }
+
+    /// Writes a line to the journal, and syncs it.
+    fn remember(&mut self, line: &str) -> io::Result<()> {
+        let Some(journal) = &mut self.journal else { return Ok(()) };
+        journal.write_all(format!("{line}\n").as_bytes())?;
+        journal.sync_data()
     }
 
     fn send(&self, dest: &str, body: &str) {
@@ -62,8 +75,8 @@ impl Node {
 
     fn learn(&mut self, values: &Values) {
         let new: Values = values.difference(&self.values).copied().collect();
-        for value in &new {
-            self.journal.write_all(format!("{value}\n").as_bytes()).expect("the journal can be written");
+        if !new.is_empty() {
+            self.remember(&list(&new)).expect("the journal can be written");
         }
         for lacking in self.unacknowledged.values_mut() {
             lacking.extend(&new);
@@ -126,7 +139,7 @@ fn strings(list: &str) -> Vec<String> {
 }
 
 fn numbers(text: &str) -> Values {
-    text.split(['[', ',', ']', '\n']).filter_map(|number| number.trim().parse().ok()).collect()
+    text.split(['[', ',', ']']).filter_map(|number| number.trim().parse().ok()).collect()
 }
 
 fn list(values: &Values) -> String {

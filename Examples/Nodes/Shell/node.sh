@@ -5,13 +5,16 @@
 # pipe, so all state is in the variables of one loop. A value is sent to each neighbour at each tick until the neighbour
 # acknowledges it. The neighbours are those of the topology; before it comes, all other nodes.
 #
-# With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-# file when it starts. Without one a killed node forgets.
+# With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+# file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 
-journal=/dev/null
-if [ "$1" ]; then journal=$1/values; fi
-: >>"$journal"
-node_id='' neighbours='' begun='' values=$(cat "$journal")
+journal=${1:+$1/values} node_id='' neighbours='' begun='' values=''
+if [ "$journal" ]; then
+  # After a failed sync, what is read may not be on the disk: write it again. The directory has the file's name.
+  echo >>"$journal" && dd if="$journal" of="$journal" bs=1M conv=notrunc status=none && sync "$journal" "$1" || exit
+  # A loss of power may have torn a line.
+  values=$(grep -ax '\[[-0-9 ]*\]' "$journal" | tr -d '[]\n')
+fi
 # For each other node NODE, the values that it is known to have are in known_NODE.
 
 # Puts the text of the value of field $1 into $value. This is enough of JSON for these workloads: values are numbers,
@@ -77,7 +80,10 @@ gossip() {
 # Adds those values of the list $1 that are new to the node's.
 remember() {
   subtract "$1" "$values"
-  printf '%s' "$rest" >>"$journal" || exit
+  if [ "$journal" ] && [ "$rest" ]; then
+    # The signal is for the whole node: this loop is one of its processes.
+    echo "[$rest]" >>"$journal" && sync "$journal" || { kill $$; exit 1; }
+  fi
   values=$values$rest
 }
 

@@ -3,8 +3,8 @@
 // A value is sent to each neighbour again and again until the neighbour acknowledges it. The neighbours are those of the
 // topology; before it comes, all other nodes.
 //
-// With a directory as its argument the node writes each value to a file there before it acknowledges it, and reads the
-// file when it starts. Without one a killed node forgets.
+// With a directory as its argument the node syncs each value to a file there before it acknowledges it, and reads the
+// file when it starts. It ends if the disk fails. Without a directory a killed node forgets.
 import Foundation
 
 typealias Object = [String: Any]
@@ -12,17 +12,33 @@ typealias Object = [String: Any]
 /// The time of the next gossip. Not by the wall clock, which may be set back.
 func nextGossip() -> ContinuousClock.Instant { .now + .milliseconds(Int.random(in: 200..<300)) }
 
-let path = CommandLine.arguments.dropFirst().first.map { $0 + "/values" } ?? "/dev/null"
-let descriptor = open(path, O_RDWR | O_CREAT | O_APPEND, 0o644)
-if descriptor < 0 {
-  perror(path)
+/// The file of the values, whose writes are synced, and the values that it has.
+func openJournal() throws -> (FileHandle, Set<Int>) {
+  guard let directory = CommandLine.arguments.dropFirst().first else { return (.nullDevice, []) }
+  let descriptor = open(directory + "/values", O_RDWR | O_CREAT | O_SYNC, 0o644)
+  // The sync of the directory is for the file's name.
+  if descriptor < 0 || fsync(open(directory, O_RDONLY)) != 0 { fail(String(cString: strerror(errno))) }
+  let file = FileHandle(fileDescriptor: descriptor)
+  let text = try file.readToEnd() ?? Data()
+  // After a failed sync, what is read may not be on the disk: write it again.
+  try file.seek(toOffset: 0)
+  remember(text, in: file)
+  // A loss of power may have torn a line.
+  let whole = text.split(separator: UInt8(ascii: "\n")).filter { !$0.contains(0) }
+  return (file, Set(whole.flatMap { (try? JSONDecoder().decode([Int].self, from: $0)) ?? [] }))
+}
+
+func remember(_ line: Data, in file: FileHandle) {
+  do { try file.write(contentsOf: line + [UInt8(ascii: "\n")]) } catch { fail("\(error)") }
+}
+
+func fail(_ reason: String) -> Never {
+  FileHandle.standardError.write(Data("journal: \(reason)\n".utf8))
   exit(1)
 }
-let journal = FileHandle(fileDescriptor: descriptor)
-let remembered = String(decoding: try journal.readToEnd() ?? Data(), as: UTF8.self)
 
 var name = ""
-var values = Set(remembered.split(separator: "\n").compactMap { Int($0) })
+var (journal, values) = try openJournal()
 /// For each neighbour, the values that it is not known to have.
 var unacknowledged: [String: Set<Int>] = [:]
 
@@ -35,7 +51,7 @@ func send(_ destination: String, _ body: Object) throws {
 /// Takes values; those that are new here go on to all neighbours but the one that they come from.
 func learn(_ learned: [Int], from source: String) {
   let new = Set(learned).subtracting(values)
-  for value in new.sorted() { journal.write(Data("\(value)\n".utf8)) }
+  if !new.isEmpty { remember(Data("\(new.sorted())".utf8), in: journal) }
   values.formUnion(new)
   for neighbour in unacknowledged.keys where neighbour != source { unacknowledged[neighbour]?.formUnion(new) }
   unacknowledged[source]?.subtract(learned)
