@@ -175,6 +175,11 @@ search-figures: test-build
 	python3 Benchmarks/races.py
 	python3 Benchmarks/servers.py
 
+## disk-figures: real servers under losses of power and faults of disks, into docs/disks.md; COLUMN=verify for one column
+.PHONY: disk-figures
+disk-figures: build
+	python3 Benchmarks/disks.py --columns '$(or $(COLUMN),.*)' '$(SERVER)'
+
 ## convergence: the test that all nodes have the same values after the last fault, with CONVERGENCE_SEEDS seeds
 CONVERGENCE_SEEDS = 1000
 .PHONY: convergence
