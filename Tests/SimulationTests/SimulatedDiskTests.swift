@@ -40,14 +40,14 @@ import Testing
     _ = disk.take(work(1...3), at: zero)
     disk.endSync(failed: false)
     _ = disk.take(work(4...6), at: zero)
-    disk.crash()
+    disk.kill(at: zero)
     #expect(disk.recover().records == (1...3).map(record))
   }
 
   @Test func withoutFaultsAKillLosesNothing() {
     var disk = disk()
     _ = disk.take(work(1...3, sync: false), at: zero)
-    disk.crash()
+    disk.kill(at: zero)
     #expect(disk.recover().records == (1...3).map(record))
   }
 
@@ -58,7 +58,7 @@ import Testing
       _ = disk.take(work(1...2), at: zero)
       disk.endSync(failed: false)
       _ = disk.take(work(3...6), at: zero)
-      disk.crash()
+      disk.kill(at: zero)
       let records = disk.recover().records
       #expect(records == (1...6).map(record).prefix(records.count).map { $0 })
       counts[records.count, default: 0] += 1
@@ -80,7 +80,7 @@ import Testing
       _ = disk.take(work(1...2), at: zero)
       disk.endSync(failed: false)
       _ = disk.take(work(3...9), at: zero)
-      disk.crash()
+      disk.kill(at: zero)
       lengths.insert(disk.fileLength)
       #expect(disk.recover().records.starts(with: [record(1), record(2)]))
     }
@@ -89,7 +89,8 @@ import Testing
     _ = whole.take(work(1...2), at: zero)
     whole.endSync(failed: false)
     _ = whole.take(work(3...9), at: zero)
-    whole.crash()
+    whole.kill(at: zero)
+    _ = whole.recover()
     #expect(lengths.max() == whole.fileLength)
   }
 
@@ -103,7 +104,7 @@ import Testing
         StorageWork(
           operations: [.replaceAll(snapshot: [1], records: [record(2)]), .append(record(3))], sync: 4),
         at: zero)
-      disk.crash()
+      disk.kill(at: zero)
       outcomes[disk.recover(), default: 0] += 1
     }
     #expect(outcomes.count == 2)

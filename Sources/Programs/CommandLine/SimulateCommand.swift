@@ -262,8 +262,29 @@ struct SimulateCommand: ParsableCommand {
     console.report("shrunk: from \(outcome.size) to \(smallest.size), with the same symptom: \(symptom)")
     if let interruption {
       console.report("The shrink was interrupted by signal \(interruption); this is its best result so far.")
+    } else if outcome.plan.options.has(.powerLoss), reason == nil {
+      console.report(comparisonWithKills(of: plan, session))
     }
     return smallest
+  }
+
+  /// A sentence that says whether the failure of a shrunk run needs its losses of power.
+  private func comparisonWithKills(of plan: SimulationPlan, _ session: ShrinkSession) -> String {
+    guard plan.options.has(.powerLoss) else { return "It fails without any loss of power too." }
+    var other: Symptom?
+    let kills = plan.keepingPower
+    // A run that traps is not carried out here.
+    if trap(of: kills) == nil, let outcome = try? carryOut(kills) {
+      guard let symptom = outcome.symptom else {
+        return "With kills in place of its losses of power it does not fail: it needs what the disks lose."
+      }
+      if session.isLike(outcome) {
+        return "With kills in place of its losses of power it fails in the same way."
+      }
+      other = symptom
+    }
+    return "With kills in place of its losses of power it fails in another way"
+      + (other.map { ": \($0)" } ?? ".")
   }
 }
 

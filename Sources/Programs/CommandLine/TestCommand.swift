@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyCheckers
 import EddyEventLoop
+import EddyHistory
 import EddyNode
 import EddyProcess
 import EddyProcessCluster
@@ -72,6 +73,11 @@ struct TestCommand: ParsableCommand {
   func validate() throws {
     let plan = try flags.plan()
     try RunFlags.check(plan)
+    if plan.options.has(.powerLoss) {
+      throw ValidationError(
+        "power-loss would only be a kill: in real time the kernel keeps what a node has written; "
+          + "run in virtual time, with 'eddy simulate', or use kill")
+    }
     if !bins.isEmpty { try flags.checkForPrograms() }
     // The parser names unknown flags after this. Until then their values count as flags of Eddy's own nodes.
     if !bins.isEmpty, let problem = try findProgram().problem(for: plan.options.nodes) {

@@ -24,5 +24,7 @@ public struct NodePromise: Sendable, Equatable {
   }
 
   /// The loss under a fault, given by its name in `--nemesis`; nil if the nodes survive it.
-  public func loss(under fault: String) -> String? { fault == "kill" ? lossWhenKilled : nil }
+  public func loss(under fault: String) -> String? {
+    fault == "kill" || fault == "power-loss" ? lossWhenKilled : nil
+  }
 }

@@ -17,6 +17,8 @@ struct RunContext {
     case nextOperation
     /// The nemesis acts.
     case nemesis
+    /// Nodes that have given up start again.
+    case restart
     /// The time limit: operations end.
     case endOfOperations
     /// The end of recovery.

@@ -107,6 +107,9 @@ public struct TestOptions: Sendable, Equatable {
     self.seed = seed
   }
 
+  /// Whether the nemesis or the script has a fault of this kind.
+  package func has(_ fault: Fault) -> Bool { faults.contains(fault) || script.contains { $0.fault == fault } }
+
   /// The names n0, n1, …, as for `--node-count`.
   public static func nodeNames(_ count: Int) -> [String] { (0..<count).map { "n\($0)" } }
 }

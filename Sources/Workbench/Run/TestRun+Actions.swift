@@ -6,6 +6,8 @@ extension TestRun {
     /// Write a line, given without newline, to a node's standard input.
     case deliver(line: [UInt8], node: Int)
     case order(NodeOrder, node: Int)
+    /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/disks``.
+    case setDiskFaults(Bool)
   }
 
   /// A request to the driver. The cases are fixed, so that a driver can switch over them.
@@ -14,7 +16,7 @@ extension TestRun {
     case start(node: Int)
     /// Write a line, given without newline, to a node's standard input.
     case deliver(line: [UInt8], node: Int)
-    /// Kill a node, as with SIGKILL.
+    /// Kill a node, as with SIGKILL. A loss of power is this action too, also for a node that is down.
     case kill(node: Int)
     /// Pause a node, as with SIGSTOP.
     case pause(node: Int)
@@ -24,13 +26,14 @@ extension TestRun {
 
   /// Removes and returns what the driver is to do, in order.
   public func takeActions() -> [Action] {
-    takeCommands().map { command in
+    takeCommands().compactMap { command -> Action? in
       switch command {
       case .deliver(let line, let node): .deliver(line: line, node: node)
       case .order(.start, let node): .start(node: node)
       case .order(.kill, let node), .order(.cutPower, let node): .kill(node: node)
       case .order(.pause, let node): .pause(node: node)
       case .order(.resume, let node): .resume(node: node)
+      case .setDiskFaults: nil
       }
     }
   }

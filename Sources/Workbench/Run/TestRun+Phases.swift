@@ -16,8 +16,10 @@ extension TestRun {
       apply(nemesis?.act(at: now, leader: leader) ?? [])
       scheduleNemesis()
     case .nemesis: break
+    case .restart: apply(nemesis?.restartEnded(at: now) ?? [])
     case .endOfOperations:
       phase = .draining
+      if disks != nil { context.perform(.setDiskFaults(false)) }
       clients.endOperations(at: now)
       let overtime = Overtime(options, steps: clients.stepCount)
       context.schedule(.endOfOvertime, at: now + overtime.duration)
@@ -71,8 +73,9 @@ extension TestRun {
   private func beginOperations() {
     phase = .running
     context.origin = now
+    if disks != nil { context.perform(.setDiskFaults(true)) }
     clients.open(in: &context)
-    nemesis = FaultInjector(options, random: context.random.split(), start: now)
+    nemesis = FaultInjector(options, random: context.random.split(), start: now, disks: disks)
     context.schedule(.endOfOperations, at: now + options.timeLimit)
     clients.beginOperations(in: &context)
     scheduleNemesis()

@@ -39,6 +39,8 @@ public final class TestRun {
   @exclusivity(unchecked) var nemesis: FaultInjector?
   /// The node that leads, as far as nodes have said so.
   var leader: Int?
+  /// The nodes' simulated disks; nil if they have none. To be set before the run begins.
+  package var disks: DiskProbe?
   /// Storage of the last message parsed, reused for the next one unless a message still refers to it.
   @exclusivity(unchecked) var storage: MessageStorage?
   /// Limits on the memory and disk that nodes use.

@@ -1,4 +1,5 @@
 public import EddyCheckers
+import EddyHistory
 import EddyNetwork
 import EddyRun
 
@@ -72,14 +73,16 @@ public final class FaultTrials {
 
   private var isRepeatable: Bool { outcome.failure == nil && outcome.reproducibility?.isCertain ?? true }
 
-  /// The history has no faults that were skipped already, but the plan numbers them too.
+  /// The history has no faults that were skipped already, but the plan numbers them too. It does not number nodes that give up.
   private func plan(with change: Change) -> SimulationPlan {
     var plan = outcome.plan
     plan.options.messageChanges.deliveries.formUnion(change.deliveries)
     let skipped = plan.options.skippedFaults
     let inHistory = (0..<outcome.run.startedFaultCount).filter { !skipped.contains($0) }
+    let faults = outcome.run.history.faults
+    let injected = faults.indices.filter { faults[$0].fault != .givingUp }
     plan.options.skippedFaults.formUnion(
-      inHistory.enumerated().filter { change.faults.contains($0.offset) }.map(\.element))
+      zip(injected, inHistory).filter { change.faults.contains($0.0) }.map(\.1))
     return plan
   }
 }

@@ -75,6 +75,8 @@ final class NodeHost: VirtualNodes {
   /// Called when a node exceeds a limit. After too many expiries at one instant its timers do not fire any
   /// more.
   var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
+  /// Called when a node has ended because its disk has refused a sync.
+  var gaveUp: (_ node: Int) -> Void = { _ in }
   /// The nodes' log lines with their virtual instants, in order.
   var log: [LogLine] { logs.lines }
   @exclusivity(unchecked) private var logs: NodeLogs
@@ -229,7 +231,12 @@ extension NodeHost {
   func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
     switch order {
     case .start: start(node)
-    case .kill, .cutPower: kill(node)
+    case .kill:
+      end(node)
+      if !disks.isEmpty { disks[node].kill(at: now) }
+    case .cutPower:
+      end(node)
+      if !disks.isEmpty { disks[node].losePower(at: now) }
     case .pause: pause(node)
     case .resume: resume(node, at: now)
     }
@@ -247,11 +254,11 @@ extension NodeHost {
     slots[node].endedSync = nil
   }
 
-  func kill(_ node: Int) {
+  /// Ends a node, if it runs.
+  func end(_ node: Int) {
     stateRecorder?.end(node)
     discard(node)
     slots[node].inbox = Inbox()
-    if !disks.isEmpty { disks[node].crash() }
     if let wakeUp = slots[node].wakeUp.take() { events.remove(wakeUp) }
   }
 

@@ -62,6 +62,8 @@ public struct Shrinker {
   {
     var candidate = plan
     change(&candidate)
+    // A command line refuses what has no effect.
+    if plan.losesPower, !candidate.losesPower { candidate.conditions.disks?.isStrict = false }
     guard attempts > 0, candidate != plan else { return false }
     attempts -= 1
     guard fails(candidate) else { return false }
@@ -87,6 +89,7 @@ extension Shrinker {
   private mutating func shrinkFaults(_ plan: inout SimulationPlan) {
     for fault in plan.options.faults { _ = attempt(&plan) { $0.options.faults.removeAll { $0 == fault } } }
     for fault in plan.options.script { _ = attempt(&plan) { $0.options.script.removeAll { $0 == fault } } }
+    if plan.options.has(.powerLoss) { _ = attempt(&plan) { $0.replacePowerLossWithKills() } }
     if !plan.options.faults.isEmpty {
       minimize(&plan, from: 0, to: min(plan.options.faultLimit, 64)) { $0.options.faultLimit = $1 }
     }
@@ -209,7 +212,9 @@ extension Shrinker {
       $0.conditions = Conditions()
       $0.conditions.disks = disks
     }
-    for fault in disks.faults { _ = attempt(&plan) { $0.conditions.disks?.faults.removeAll { $0 == fault } } }
+    for name in disks.faultNames {
+      _ = attempt(&plan) { $0.conditions.disks?.faultNames.removeAll { $0 == name } }
+    }
     _ = attempt(&plan) { $0.conditions.disks?.latency = DiskConditions().latency }
   }
 

@@ -14,6 +14,8 @@ public final class SimulatedRun {
   private let nodes: any VirtualNodes
   /// The same nodes, if they are objects of this process.
   private var host: NodeHost?
+  /// The nodes' disks; nil if they have none.
+  private let disks: DiskConditions?
 
   /// - Parameters:
   ///   - run: A run that has not begun.
@@ -36,7 +38,8 @@ public final class SimulatedRun {
     calls: NodeCalls?, makeHandler: @escaping (_ node: Int) -> any Handler
   ) {
     let host = NodeHost(
-      count: run.options.nodes.count, seed: Self.seed(of: run), logLevel: logLevel, disks: conditions.disks,
+      count: run.options.nodes.count, seed: Self.seed(of: run), logLevel: logLevel,
+      disks: conditions.disks(with: run.options),
       watch: StepWatch(seed: run.options.seed, names: run.options.nodes, limit: calls?.limit),
       makeHandler: makeHandler)
     host.limits = run.limits
@@ -57,6 +60,7 @@ public final class SimulatedRun {
   package init(_ run: TestRun, conditions: Conditions, nodes: any VirtualNodes) {
     self.run = run
     self.nodes = nodes
+    disks = conditions.disks(with: run.options)
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
     conditions.apply(to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run))
@@ -89,6 +93,7 @@ public final class SimulatedRun {
   /// Runs to the end.
   public func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
+    observeDisks(in: cluster)
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
     run.begin(at: cluster.now)
@@ -106,13 +111,28 @@ public final class SimulatedRun {
     }
   }
 
+  private func observeDisks(in cluster: VirtualTime) {
+    guard let disks else { return }
+    // The run outlives the nodes.
+    run.disks = DiskProbe(latency: disks.latency) { [weak nodes] in
+      nodes?.diskActivity(of: $0) ?? DiskActivity()
+    }
+    nodes.observeDisks(
+      events: { _ in },
+      gaveUp: { [run, weak cluster] in run.noteGivingUp(of: $0, at: cluster?.now ?? run.now) })
+  }
+
   private func carryOut(at now: Instant) {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
         switch command {
+        case .order(.cutPower, let node) where disks?.keepsPower == true:
+          nodes.carryOut(.kill, on: node, at: now)
         case .order(let order, let node): nodes.carryOut(order, on: node, at: now)
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
+        case .setDiskFaults(true): nodes.beginDiskFaults()
+        case .setDiskFaults(false): nodes.endDiskFaults()
         }
       }
       commands = run.takeCommands()

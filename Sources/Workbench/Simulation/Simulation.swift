@@ -49,7 +49,8 @@ public final class Simulation {
   ///   - seed: The seed of all randomness.
   ///   - latency: The latency between nodes, in milliseconds.
   ///   - logLevel: The minimum level of the nodes' log lines.
-  ///   - disks: The nodes' disks, which survive kills; nil for none.
+  ///   - disks: The nodes' disks, which survive kills; nil for none. A node whose sync fails, by
+  ///     `DiskConditions.syncsFail`, is down until ``restart(_:)``.
   ///   - maximumLineLength: The length in bytes of the longest line that the nodes read; nil for 64 MiB. They drop and
   ///     log longer ones.
   ///   - handler: Makes the handler of a node; called for each start.
@@ -69,6 +70,8 @@ public final class Simulation {
     host.failed = { [nodes] cause, node in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
     time = VirtualTime(host, carrier: self)
     for node in 0..<count { start(node) }
+    host.gaveUp = { [unowned self] in noteEnd(of: $0, by: .givingUp) }
+    host.beginDiskFaults()
   }
 
   private var network: Network {
@@ -293,17 +296,28 @@ extension Simulation {
 
   /// Kills a node and starts it again, with nothing of its state but its disk. It may be down already.
   public func restart(_ node: Int) {
-    kill(node)
-    for fault in [Fault.kill, .pause] { note(fault, of: node, isInForce: false) }
+    if !faults.contains(FaultRecord(.powerLoss, victims: [nodes[node]])) { kill(node) }
+    for fault in [Fault.kill, .powerLoss, .givingUp, .pause] { note(fault, of: node, isInForce: false) }
     start(node, isRestart: true)
   }
 
   /// Kills a node. Its state is lost, as is every message that reaches it while it is down. The disk's faults decide
   /// which writes without a sync are kept.
   public func kill(_ node: Int) {
-    host.kill(node)
+    host.carryOut(.kill, on: node, at: now)
+    noteEnd(of: node, by: .kill)
+  }
+
+  /// Cuts a node's power: it ends as by ``kill(_:)``, and its disk loses what is not synced, or with `DiskFault.tear` a
+  /// part of that. The node may be down already. ``restart(_:)`` starts it again.
+  public func cutPower(_ node: Int) {
+    host.carryOut(.cutPower, on: node, at: now)
+    noteEnd(of: node, by: .powerLoss)
+  }
+
+  private func noteEnd(of node: Int, by fault: Fault) {
     network.kill(node, at: now)
-    note(.kill, of: node, isInForce: true)
+    note(fault, of: node, isInForce: true)
   }
 
   /// Makes a node's clock run fast, or slow if `drift` is negative, in parts per million.

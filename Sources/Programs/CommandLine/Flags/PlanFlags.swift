@@ -50,7 +50,7 @@ struct PlanFlags: ParsableArguments {
         try plan.apply(texts)
       }
       if simulation.isDrawn {
-        let models = plan.options.consistencyModels
+        let (asked, models) = (plan, plan.options.consistencyModels)
         func draw(_ seed: UInt64) -> SimulationPlan {
           .swarm(
             workload: workload, faults: promise.survivedFaults, models: models, isDurable: promise.isDurable,
@@ -58,6 +58,7 @@ struct PlanFlags: ParsableArguments {
         }
         plan = simulation.search ? .richest(seed: plan.options.seed, draw) : draw(plan.options.seed)
         let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
+        drawPowerLoss(into: &plan, asked, promise)
         try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
         // Only Eddy's own nodes are known to take any JSON as a value.
         if programs.bin == nil, workload != HandlerRegistry.own?.workload { plan.drawLongValues() }
@@ -68,6 +69,7 @@ struct PlanFlags: ParsableArguments {
       plan.nodeArguments = nodeArguments
       plan.programFlags = programs.words
       try programs.check(plan)
+      try checkDisks(of: plan, promise)
       checked = plan
     } catch {
       throw ValidationError("\(error)")

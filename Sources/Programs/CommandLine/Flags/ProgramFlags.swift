@@ -102,16 +102,17 @@ struct ProgramFlags: ParsableArguments {
   /// The promise that a program's nodes are assumed to make: they survive kills only if they have a directory
   /// for their data.
   func promise(arguments: [String]) -> NodePromise {
-    let isDurable = arguments.contains { $0.contains(Program.directoryWord) }
-    return NodePromise(lossWhenKilled: isDurable ? nil : "a program without a directory loses what it knows.")
+    NodePromise(
+      lossWhenKilled: haveDirectories(arguments) ? nil : "a program without a directory loses what it knows.")
+  }
+
+  /// Whether the nodes are programs with directories of their own. All programs of a run get the same arguments.
+  func haveDirectories(_ arguments: [String]) -> Bool {
+    bin != nil && arguments.contains { $0.contains(Program.directoryWord) }
   }
 
   /// Refuses options that only the other kind of nodes has.
   func check(_ plan: SimulationPlan) throws(OptionError) {
-    if bin != nil, plan.conditions.disks != nil {
-      throw OptionError(
-        "simulated disks are for Eddy's own nodes; a program's own directory is {dir} among its arguments")
-    }
     if bin == nil, plan.conditions.clockJump > 0 {
       throw OptionError("--clock-jump is for programs: Eddy's own nodes read no wall clock")
     }

@@ -22,7 +22,7 @@ extension NodePromise {
   /// - Parameter areModelsGiven: Whether the flag for consistency models was given.
   func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [String] {
     let options = plan.options
-    let hasDisks = isDurable && plan.conditions.disks != nil
+    let hasDisks = isDurable && plan.disks != nil
     var notes = hasDisks || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
     guard let promised = models?.first else { return notes }
     let more = options.consistencyModels.filter { !$0.isImplied(by: promised) }.map(\.rawValue)

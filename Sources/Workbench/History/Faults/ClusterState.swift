@@ -41,27 +41,35 @@ package struct ClusterState: Equatable, Sendable {
     for fate in MessageFate.allCases where shares[fate] != next.shares[fate] {
       directives.append(.setShare(fate, next.shares[fate] ?? 0))
     }
-    for condition in NodeCondition.allCases {
-      let (before, after) = (nodes(condition), next.nodes(condition))
-      for node in before.symmetricDifference(after).sorted() {
-        directives.append(
-          .order(after.contains(node) ? condition.orders.enter : condition.orders.leave, node: node))
-      }
+    for node in stopped.union(next.stopped).sorted() {
+      if let order = order(to: next, for: node) { directives.append(.order(order, node: node)) }
+    }
+    for node in nodes(.paused).symmetricDifference(next.nodes(.paused)).sorted() {
+      directives.append(.order(next.nodes(.paused).contains(node) ? .pause : .resume, node: node))
     }
     return directives
   }
+
+  /// The nodes that do not run.
+  private var stopped: Set<Int> { nodes(.down).union(nodes(.unpowered)).union(nodes(.ended)) }
+
+  /// What ends or starts a node that does not run in one of two states. A node that is down can lose its power; one
+  /// without power cannot be killed.
+  private func order(to next: ClusterState, for node: Int) -> NodeOrder? {
+    if next.nodes(.unpowered).contains(node) { return nodes(.unpowered).contains(node) ? nil : .cutPower }
+    if next.nodes(.down).contains(node) {
+      return nodes(.down).contains(node) || nodes(.unpowered).contains(node) ? nil : .kill
+    }
+    return next.nodes(.ended).contains(node) ? nil : .start
+  }
 }
 
-/// A condition in which a fault holds a node. Each is independent: a node that is started during its pause runs.
-package enum NodeCondition: String, CaseIterable, Sendable {
-  case down, paused
-
-  fileprivate var orders: (enter: NodeOrder, leave: NodeOrder) {
-    switch self {
-    case .down: (.kill, .start)
-    case .paused: (.pause, .resume)
-    }
-  }
+/// A condition in which a fault holds a node. A pause is independent of the others: a node that is started during its
+/// pause runs.
+package enum NodeCondition: Sendable {
+  case down, unpowered, paused
+  /// It has ended by itself, so it needs no order to end.
+  case ended
 }
 
 /// What a driver does to a node.

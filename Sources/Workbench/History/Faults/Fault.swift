@@ -3,8 +3,14 @@
 /// A kind is one row of this file. Its draws, its notation for `--fault`, its entries in a history, its words and its
 /// pictures follow from the row.
 public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomStringConvertible {
-  /// All faults, in the order in which they are listed and drawn.
+  /// The faults that every run can have, in the order in which they are listed and drawn.
+  ///
+  /// ``powerLoss`` is not among them: it needs disks in virtual time. See ``allWithDisks``.
   public static let allCases: [Fault] = [.partition, .kill, .pause, .loss, .duplicate]
+  /// The faults that a run with simulated disks can have.
+  public static let allWithDisks: [Fault] = allCases + [.powerLoss]
+  /// The faults that a history can have.
+  package static let recorded: [Fault] = allWithDisks + [.givingUp]
 
   /// Messages between some nodes are dropped.
   public static let partition = Fault(
@@ -21,6 +27,15 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Messages between nodes are delivered twice at random.
   public static let duplicate = Fault(
     "duplicate", .messages(.duplicated), entries: ("start-duplicate", "stop-duplicate"), ending: "stop")
+  /// Nodes lose their power, and later start again. Their disks lose what is not synced.
+  public static let powerLoss = Fault(
+    "power-loss", .nodes(.unpowered, "without power"), entries: ("cut-power", "restore-power"),
+    ending: "restart")
+  /// A node has ended by itself after an error of its disk, and is started again. Nobody can ask for this fault, and
+  /// `--without-faults` has no number for it.
+  package static let givingUp = Fault(
+    "gave-up", .nodes(.ended, "gave up after an error of its disk"), entries: ("give-up", "start-again"),
+    ending: "restart")
 
   /// The part of a ``ClusterState`` that a fault changes.
   package enum Effect: Sendable, Equatable {
@@ -46,12 +61,14 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 
   /// The fault with this name; nil if there is none.
   public init?(rawValue: String) {
-    guard let fault = Self.allCases.first(where: { $0.rawValue == rawValue }) else { return nil }
+    guard let fault = Self.allWithDisks.first(where: { $0.rawValue == rawValue }) else { return nil }
     self = fault
   }
 
   /// Whether nodes lose what is in their memory.
-  package var endsNodes: Bool { if case .nodes(.down, _) = effect { true } else { false } }
+  package var endsNodes: Bool {
+    if case .nodes(let condition, _) = effect { condition != .paused } else { false }
+  }
 
   public var description: String { rawValue }
 }

@@ -13,7 +13,7 @@ package struct FaultCodec: Sendable {
   private let faults: [Fault]
 
   /// A codec for these faults.
-  package init(_ faults: [Fault] = Fault.allCases) { self.faults = faults }
+  package init(_ faults: [Fault] = Fault.recorded) { self.faults = faults }
 
   /// The entry for the start of a fault.
   package static func start(of record: FaultRecord, at time: Instant) -> Operation {

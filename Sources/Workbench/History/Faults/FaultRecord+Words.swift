@@ -30,7 +30,7 @@ extension FaultRecord {
     case .nodes(let condition, let word):
       let concerned = nodes.isEmpty ? victims : nodes.filter(victims.contains)
       guard !concerned.isEmpty else { return nil }
-      let state = word == condition.rawValue ? word : "\(condition.rawValue) (\(word))"
+      let state = word == condition.words ? word : "\(condition.words) (\(word))"
       return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
     case .messages(let fate): return "messages between nodes were \(fate.rawValue) at random (\(label))"
     }
@@ -41,7 +41,7 @@ extension FaultRecord {
     switch fault.effect {
     case .links: links.marks(among: nodes)
     case .nodes(let condition, _):
-      victims.map { FaultMark(node: $0, tint: condition.tint, text: "is \(condition.rawValue)") }
+      victims.map { FaultMark(node: $0, tint: condition.tint, text: "is \(condition.words)") }
     case .messages: []
     }
   }
@@ -58,6 +58,14 @@ extension FaultRecord {
 
 extension NodeCondition {
   fileprivate var tint: FaultTint { self == .paused ? .paused : .down }
+
+  fileprivate var words: String {
+    switch self {
+    case .down, .ended: "down"
+    case .unpowered: "without power"
+    case .paused: "paused"
+    }
+  }
 }
 
 /// A tint of a fault, in the order of legends.

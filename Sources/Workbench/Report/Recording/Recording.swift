@@ -43,9 +43,14 @@ public struct Recording: Sendable {
     self.marks = marks
   }
 
-  /// The numbers by which `--without-faults` knows the faults of the history.
+  /// The numbers by which `--without-faults` knows the faults of the history. Nodes that give up are no faults that it can
+  /// leave out, and have the numbers after those.
   var faultNumbers: [Int] {
-    Array((0...).lazy.filter { !skippedFaults.contains($0) }.prefix(history.faults.count))
+    let faults = history.faults.map(\.fault)
+    let numbers = Array((0...).lazy.filter { !skippedFaults.contains($0) }.prefix(faults.count))
+    let count = faults.count { $0 != .givingUp }
+    var (injected, others) = (numbers[..<count], numbers[count...])
+    return faults.map { $0 == .givingUp ? others.removeFirst() : injected.removeFirst() }
   }
 
   /// The index in ``messages`` of the message with this `id`; nil if the recording lacks it. O(log n).

@@ -58,7 +58,7 @@ extension DiagramDrawing {
   /// Gives each kind of fault a column, and more if several of the kind are in force at once.
   private static func columns(of faults: [FaultInterval]) -> [Int] {
     var (columns, count) = (faults.map { _ in 0 }, 0)
-    for kind in Fault.allCases {
+    for kind in Fault.recorded {
       var ends: [Instant] = []
       for (index, fault) in faults.enumerated() where fault.fault == kind {
         let column = ends.firstIndex { $0 <= fault.start } ?? ends.count

@@ -6,7 +6,8 @@ import EddyWire
 ///
 /// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin.
 /// From then on it alternates between stop and start, independently of the others, at intervals drawn
-/// uniformly from 0 to twice the mean. Scripted faults start and end at their given times.
+/// uniformly from 0 to twice the mean. Scripted faults start and end at their given times. Losses of power are
+/// drawn apart from the others: see ``PowerLossSeries``.
 ///
 /// A fault can be skipped by the options or displaced by a scripted one. It is still drawn and still ends,
 /// but without effect, so that all other faults stay the same.
@@ -27,6 +28,15 @@ struct FaultInjector {
     var next: Instant
     /// The fault that was drawn last; nil once it has ended.
     var started: StartedFault?
+    /// The series from which its faults come, and the one that is next or in force; nil if they are drawn here.
+    var planned: (series: PowerLossSeries, draw: PowerLossSeries.Draw)?
+
+    init(_ fault: Fault, _ options: TestOptions, start: Instant) {
+      (self.fault, next) = (fault, start)
+      guard var series = PowerLossSeries(of: fault, options, start: start) else { return }
+      let draw = series.next()
+      (planned, next) = ((series, draw), draw.start)
+    }
   }
 
   /// A scripted fault.
@@ -45,6 +55,9 @@ struct FaultInjector {
   private let interval: Duration
   /// The instant at which operations began: the zero of the history's times.
   private let origin: Instant
+  /// The instant at which operations end.
+  private let end: Instant
+  private let disks: DiskProbe?
   private var random: SeededGenerator
   private var schedules: [Schedule]
   private var script: [ScriptedSchedule]
@@ -57,19 +70,23 @@ struct FaultInjector {
   /// The faults that have an effect now, each with that effect, and what they do together.
   private var inForce: [(record: FaultRecord, effect: ClusterState)] = []
   private var state = ClusterState()
+  /// The nodes that have given up, each with the time of its restart.
+  private var ended: [(fault: StartedFault, restart: Instant)] = []
   /// The scripted faults that had no effect, because no node led when they were to begin.
   private(set) var withoutAim: [ScriptedFault] = []
 
   /// - Parameter start: When operations begin.
-  init(_ options: TestOptions, random: SeededGenerator, start: Instant) {
+  init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe?) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     interval = options.nemesisInterval
-    origin = start
+    (origin, end, self.disks) = (start, start + options.timeLimit, disks)
     remaining = options.faultLimit
     skipped = options.skippedFaults
     self.random = random
-    schedules = options.faults.map { Schedule(fault: $0, next: start) }
+    // Two series of one kind would be the same.
+    let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
+    schedules = faults.map { Schedule($0, options, start: start) }
     script = options.script.map { scripted in
       ScriptedSchedule(
         fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
@@ -97,11 +114,14 @@ struct FaultInjector {
     cluster.leader = leader
     var directives = followScript(at: now)
     for index in schedules.indices where schedules[index].next <= now {
+      if let draw = schedules[index].planned?.draw {
+        directives += follow(draw, of: index, at: now)
+        continue
+      }
       if let started = schedules[index].started.take() {
         directives += stop(started, at: now)
       } else if remaining > 0 {
-        remaining -= 1
-        directives += draw(index, at: now)
+        directives += start(cluster.draw(schedules[index].fault, &random), of: index, at: now)
       }
       schedules[index].next = now + drawInterval()
     }
@@ -110,13 +130,14 @@ struct FaultInjector {
 
   /// Stops every fault in force, for good.
   mutating func stopAll(at now: Instant) -> [FaultDirective] {
-    let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started)
-    (schedules, script) = ([], [])
+    let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started) + ended.map(\.fault)
+    (schedules, script, ended) = ([], [], [])
     return allStarted.flatMap { stop($0, at: now) }
   }
 
-  private mutating func draw(_ index: Int, at now: Instant) -> [FaultDirective] {
-    let fault = cluster.draw(schedules[index].fault, &random)
+  /// Starts a fault that was drawn for a schedule.
+  private mutating func start(_ fault: FaultRecord, of index: Int, at now: Instant) -> [FaultDirective] {
+    remaining -= 1
     if script.contains(where: { $0.started?.fault.excludes(fault) == true }) {
       schedules[index].started = StartedFault(fault: fault, isInForce: false)
       return []
@@ -169,6 +190,10 @@ struct FaultInjector {
   private mutating func begin(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
     defer { startedCount += 1 }
     guard !skipped.contains(startedCount) else { return (StartedFault(fault: fault, isInForce: false), []) }
+    return enforce(fault, at: now)
+  }
+
+  private mutating func enforce(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
     inForce.append((fault, ClusterState(fault, among: cluster.nodes)))
     let entry = FaultCodec.start(of: fault, at: time(now))
     return (StartedFault(fault: fault, isInForce: true), follow() + [.record(entry)])
@@ -197,5 +222,65 @@ struct FaultInjector {
 
   private mutating func drawInterval() -> Duration {
     .nanoseconds(Int(random.unit() * 2 * Double(interval.nanoseconds)))
+  }
+}
+
+// MARK: - Losses of power
+
+extension FaultInjector {
+  /// Starts or ends the current fault of a schedule's series, or lets it wait for a sync.
+  private mutating func follow(_ draw: PowerLossSeries.Draw, of index: Int, at now: Instant)
+    -> [FaultDirective]
+  {
+    let started = schedules[index].started.take()
+    guard started == nil, remaining > 0 else {
+      if let next = schedules[index].planned?.series.next() {
+        schedules[index].planned?.draw = next
+        schedules[index].next = next.start
+      }
+      return started.map { stop($0, at: now) } ?? []
+    }
+    let record: FaultRecord
+    switch draw.subject {
+    case .partition(let partition): record = partition
+    case .loss(let aim):
+      let latest = latestStart(of: draw, index)
+      if let look = aim.nextLook(at: now, since: draw.start, latest: latest, disks, target: cluster.aim) {
+        schedules[index].next = look
+        return []
+      }
+      let victims = aim.victims(disks, target: cluster.aim)
+      record = FaultRecord(.powerLoss, victims: victims.map { cluster.nodes[$0] })
+    }
+    schedules[index].next = draw.end
+    return start(record, of: index, at: now)
+  }
+
+  /// The time until which a loss may wait: half of its length, and not until anything else happens. So faults start in
+  /// the same order whatever the disks do, and their numbers mean the same when some are left out.
+  private func latestStart(of draw: PowerLossSeries.Draw, _ index: Int) -> Instant {
+    let others =
+      schedules.indices.filter { $0 != index }.map { schedules[$0].next } + script.compactMap(\.next)
+    let next = others.reduce(end, min)
+    return min(draw.start + (draw.end - draw.start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
+  }
+}
+
+// MARK: - Nodes that give up
+
+extension FaultInjector {
+  /// Holds a node down that has ended by itself, until ``restartEnded(at:)`` is called at `restart` or all faults stop.
+  mutating func holdEnded(_ node: Int, at now: Instant, until restart: Instant) -> [FaultDirective] {
+    guard !state.nodes(.ended).contains(node) else { return [] }
+    let (started, directives) = enforce(FaultRecord(.givingUp, victims: [cluster.nodes[node]]), at: now)
+    ended.append((started, restart))
+    return directives
+  }
+
+  /// Releases the nodes whose restart is due. Each starts unless another fault holds it down.
+  mutating func restartEnded(at now: Instant) -> [FaultDirective] {
+    let due = ended.filter { $0.restart <= now }
+    ended.removeAll { $0.restart <= now }
+    return due.flatMap { stop($0.fault, at: now) }
   }
 }

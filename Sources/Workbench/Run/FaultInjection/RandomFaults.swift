@@ -28,7 +28,7 @@ package struct RandomFaults {
   }
 
   /// The node that faults are aimed at; nil if they hit any.
-  private var aim: Int? { target == .leader ? leader : nil }
+  var aim: Int? { target == .leader ? leader : nil }
 
   /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
   package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
@@ -42,13 +42,17 @@ package struct RandomFaults {
     }
   }
 
-  /// The node that faults are aimed at; else one node, a minority, a majority or all nodes, with equal probability, in
-  /// ascending order. The draws are the same.
+  /// The node that faults are aimed at; else random ones, in ascending order. The draws are the same.
   private func drawVictims(_ random: inout SeededGenerator) -> [Int] {
-    let sizes = [1, max(1, (nodes.count - 1) / 2), nodes.count / 2 + 1, nodes.count]
-    let size = random.pick(sizes)!
-    let victims = random.shuffle(Array(nodes.indices)).prefix(size).sorted()
-    return aim.map { [$0] } ?? victims
+    let (order, count) = Self.drawVictims(among: nodes.count, &random)
+    return aim.map { [$0] } ?? order.prefix(count).sorted()
+  }
+
+  /// All nodes in a random order, and how many of them are hit: one, a minority, a majority or all, with equal
+  /// probability.
+  static func drawVictims(among nodes: Int, _ random: inout SeededGenerator) -> (order: [Int], count: Int) {
+    let count = random.pick([1, max(1, (nodes - 1) / 2), nodes / 2 + 1, nodes])!
+    return (random.shuffle(Array(0..<nodes)), count)
   }
 }
 

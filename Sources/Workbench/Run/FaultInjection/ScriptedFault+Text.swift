@@ -7,6 +7,7 @@ import EddyWire
 //     partition n0,n1|n2 2..5         only n0 and n1 hear each other, and n2 nobody of them
 //     partition n0>n1 2..5            what n0 sends does not reach n1
 //     kill n2 at 3, restart at 4      the same as: kill n2 3..4
+//     power-loss n0,n1 8..9           as a kill, and their disks lose what is not synced
 //     pause n1,n2 2..                 until all faults end
 //     loss 30% 1..3                   without a number 20 %
 //
@@ -27,7 +28,7 @@ extension ScriptedFault {
     guard let fault = Fault(rawValue: kind) else {
       throw Refusal(
         "\"\(kind)\" in \"\(text)\" is no fault; must be one of "
-          + Fault.allCases.map(\.rawValue).enumerated(limit: .max, conjunction: "or"))
+          + Fault.allWithDisks.map(\.rawValue).enumerated(limit: .max, conjunction: "or"))
     }
     let rest = Array(words.dropFirst())
     guard let first = Self.firstWordOfTimes(rest) else {

@@ -44,6 +44,14 @@ public struct ScriptedFault: Sendable, Hashable {
     self.effect = effect
   }
 
+  /// A loss of power of these nodes, which start again at the end. Its ``effect`` is the nearest one, a kill; ``fault``
+  /// tells them apart. `end` must be after `start`, and `start` not negative.
+  public static func powerLoss(_ nodes: [String], from start: Duration, to end: Duration? = nil) -> Self {
+    var scripted = Self(kind: .powerLoss, from: start, to: end)
+    scripted.groups = [nodes]
+    return scripted
+  }
+
   /// A fault that concerns nothing yet.
   init(kind: Fault, from start: Duration, to end: Duration?) {
     precondition(start >= .zero && end.map { $0 > start } ?? true, "a fault ends after its beginning")
@@ -126,7 +134,7 @@ extension ScriptedFault {
 
 extension TestOptions {
   /// Why the run cannot have the faults of its script, as the end of a sentence that begins with `--fault`; nil if it
-  /// can. Two faults of one kind may not be in force at one time, except different partitions, and kills and pauses of
+  /// can. Two faults of one kind may not be in force at one time, except different partitions, and faults of
   /// different nodes.
   public var conflict: String? {
     for fault in script {

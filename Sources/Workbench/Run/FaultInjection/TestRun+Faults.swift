@@ -1,6 +1,6 @@
 import EddyHistory
 import EddyNetwork
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 extension TestRun {
@@ -22,16 +22,38 @@ extension TestRun {
   private func give(_ order: NodeOrder, to node: Int) {
     context.perform(.order(order, node: node))
     switch order {
-    case .kill, .cutPower:
-      if leader == node { leader = nil }
-      context.network.kill(node, at: context.now)
-      setup.abandon(node, in: &context)
+    case .kill, .cutPower: noteEnd(of: node)
     case .start:
       context.network.start(node)
       oddLines.resumeReading(node)
       setup.initialize(node, isRestart: true, in: &context)
     case .pause, .resume: break
     }
+  }
+
+  private func noteEnd(of node: Int) {
+    if leader == node { leader = nil }
+    context.network.kill(node, at: context.now)
+    setup.abandon(node, in: &context)
+  }
+
+  /// The time after which a node that has given up is started again, as by a supervisor.
+  private static let restartDelay = Duration.seconds(1)
+
+  /// Takes the news that a node has ended by itself after an error of its disk. That is right, so the run goes on: the
+  /// history has it as a fault, at whose end the node starts again.
+  ///
+  /// Before operations no disk has faults, so there it is a failure.
+  package func noteGivingUp(of node: Int, at now: Instant) {
+    guard !isFinished else { return }
+    move(to: now)
+    let restart = self.now + Self.restartDelay
+    guard let directives = nemesis?.holdEnded(node, at: self.now, until: restart) else {
+      return fail(RunFailure(.crashed(status: "an error of its disk"), node: options.nodes[node]))
+    }
+    noteEnd(of: node)
+    apply(directives)
+    context.schedule(.restart, at: restart)
   }
 }
 

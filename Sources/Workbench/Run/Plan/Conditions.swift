@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire
@@ -31,6 +32,14 @@ public struct Conditions: Sendable, Equatable {
 
   /// Gives the nodes disks, unless they have some.
   mutating func giveDisks() { if disks == nil { disks = DiskConditions() } }
+
+  /// The disks of a run with these options: a loss of power needs some, and then a kill loses nothing.
+  package func disks(with options: TestOptions) -> DiskConditions? {
+    guard options.has(.powerLoss) else { return disks }
+    var disks = disks ?? DiskConditions()
+    disks.areKillsHarmless = true
+    return disks
+  }
 }
 
 /// The disks of a simulated run: each node has one, which survives the node's kills.
@@ -45,6 +54,8 @@ public struct DiskConditions: Sendable, Equatable {
   public var isStrict = false
   /// Whether the run has the fault `power-loss`, so that a kill is never a loss of power.
   package var areKillsHarmless = false
+  /// Whether the nodes are only killed when they are to lose their power: for a comparison with the run in which they do.
+  package var keepsPower = false
 
   /// Whether a kill is a loss of power.
   package var killsLosePower: Bool { !areKillsHarmless && (faults.contains(.lose) || faults.contains(.tear)) }
@@ -56,10 +67,28 @@ public struct DiskConditions: Sendable, Equatable {
   }
 }
 
+extension DiskConditions {
+  private static let switches: [(name: String, path: any WritableKeyPath<Self, Bool> & Sendable)] = [
+    ("fail", \.syncsFail), ("strict", \.isStrict),
+  ]
+
+  /// The words that `--disk-faults` takes.
+  static let allFaultNames = DiskFault.allCases.map(\.rawValue) + switches.map(\.name)
+
+  /// The value of `--disk-faults`: the names of ``faults``, then `fail` and `strict`.
+  package var faultNames: [String] {
+    get { faults.map(\.rawValue) + Self.switches.filter { self[keyPath: $0.path] }.map(\.name) }
+    set {
+      faults = newValue.compactMap(DiskFault.init(rawValue:))
+      for (name, path) in Self.switches { self[keyPath: path] = newValue.contains(name) }
+    }
+  }
+}
+
 /// A fault of a simulated disk.
 ///
 /// Without ``lose`` and ``tear`` a kill loses nothing that was handed to the disk, as when a process ends and its
-/// kernel does not.
+/// kernel does not. Neither does it in a run with the fault `power-loss`: there they say what a loss of power does.
 public enum DiskFault: String, Sendable, CaseIterable {
   /// A kill loses what was not synced.
   case lose

@@ -185,20 +185,23 @@ extension OptionFormat<Bool> {
 
 extension OptionFormat where Value: RawRepresentable & CaseIterable, Value.RawValue == String {
   /// One of the raw values of an enumeration.
-  static var choice: Self {
-    let words = Value.allCases.map(\.rawValue)
-    return Self(
-      valueName: "name", choices: words,
-      parse: { (text) throws(OptionError) in
-        guard let value = Value(rawValue: text) else {
-          throw OptionError("must be one of \(words.commaSeparated)")
-        }
-        return value
-      }, print: { $0.rawValue })
-  }
+  static var choice: Self { choice(of: Array(Value.allCases)) { $0.rawValue } }
 }
 
 extension OptionFormat {
+  /// One of some values, by its name.
+  static func choice(of values: [Value], named name: @escaping @Sendable (Value) -> String) -> Self {
+    let words = values.map(name)
+    return Self(
+      valueName: "name", choices: words,
+      parse: { (text) throws(OptionError) in
+        guard let index = words.firstIndex(of: text) else {
+          throw OptionError("must be one of \(words.commaSeparated)")
+        }
+        return values[index]
+      }, print: { name($0) })
+  }
+
   /// One or more values, separated by commas. An empty list stands for an absent option.
   static func list<Element>(of format: OptionFormat<Element>, _ valueName: String = "list") -> Self
   where Value == [Element] {

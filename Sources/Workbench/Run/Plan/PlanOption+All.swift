@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNetwork
 
 extension PlanOption {
@@ -97,7 +98,10 @@ extension PlanOption {
   // MARK: Faults
 
   public static let nemesis = PlanOption(
-    "nemesis", \.options.faults, .list(of: .choice), help: "Faults to inject, separated by commas.")
+    "nemesis", \.options.faults, .list(of: .choice(of: Fault.allWithDisks) { $0.rawValue }),
+    help: """
+      Faults to inject, separated by commas. With power-loss, disks lose what is not synced; it is for 'eddy simulate'.
+      """)
 
   public static let nemesisTarget = PlanOption(
     "nemesis-target", \.options.nemesisTarget, .choice,
@@ -119,7 +123,8 @@ extension PlanOption {
     help: """
       A fault at fixed times, in seconds since the beginning of operations: 'partition n0,n1|n2 2..5' (or n0>n1: what \
       n0 sends does not reach n1), 'kill n2 at 3, restart at 4' (or 'kill n2 3..4'), 'pause n1 2..4', 'loss 30% 1..3', \
-      'duplicate 1..3'. The names leader and others stand for nodes. Can be repeated, and combined with --nemesis.
+      'duplicate 1..3', 'power-loss n0,n1 8..9'. The names leader and others stand for nodes. Can be repeated, and \
+      combined with --nemesis.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.script = try OptionFormat.script.parse(text) },
     writer: { OptionFormat.script.print($0.options.script) })
@@ -274,13 +279,14 @@ extension PlanOption {
   // MARK: Disks
 
   private static let syncTime = OptionFormat<Duration>.milliseconds(atMost: 1e6)
-  private static let diskFaultList = OptionFormat<[DiskFault]>.list(of: .choice)
+  private static let diskFaultList = OptionFormat<[String]>.list(
+    of: .choice(of: DiskConditions.allFaultNames) { $0 })
 
   public static let disk = PlanOption(
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
-      Give each of Eddy's own nodes a disk, which survives the node's kills. Nodes of lin-kv and txn-list-append have one \
-      whenever nodes are killed.
+      Give each node a simulated disk, which survives the node's kills; a program's is its directory {dir}. Eddy's own \
+      nodes of lin-kv and txn-list-append have one whenever nodes are killed.
       """,
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)
@@ -301,7 +307,7 @@ extension PlanOption {
     },
     writer: { plan in
       let lacksDisks =
-        plan.kills && plan.conditions.disks == nil && plan.programFlags.isEmpty
+        plan.kills && plan.disks == nil && plan.programFlags.isEmpty
         && durableWorkloads.contains(plan.options.workload)
       return presence.print(lacksDisks)
     })
@@ -319,14 +325,15 @@ extension PlanOption {
   public static let diskFaults = PlanOption(
     "disk-faults", diskFaultList, standard: nil, isAlwaysWritten: false,
     help: """
-      What disks do wrong, separated by commas: a kill loses what was not synced (lose) or tears the last write \
-      (tear), a sync takes ten times as long (slow), a sync fails because the disk is full (full). Gives the nodes \
-      disks.
+      What disks do wrong, separated by commas: a kill is a loss of power, unless the run has power-loss (lose); \
+      as lose, and a loss of power keeps a part of what was not synced (tear); a sync takes ten times as long (slow); \
+      the disk is full (full); a sync fails with an error of the device (fail); a program's disk keeps only what POSIX \
+      promises, not what ext4 adds (strict). Gives the nodes disks.
       """,
     reader: { (text, plan) throws(OptionError) in
       let faults = try diskFaultList.parse(text)
       plan.conditions.giveDisks()
-      plan.conditions.disks?.faults = faults
+      plan.conditions.disks?.faultNames = faults
     },
-    writer: { $0.conditions.disks.flatMap { diskFaultList.print($0.faults) } })
+    writer: { $0.conditions.disks.flatMap { diskFaultList.print($0.faultNames) } })
 }

@@ -148,6 +148,30 @@ extension SimulationPlan {
 }
 
 extension SimulationPlan {
+  /// Draws from the plan's seed whether nodes lose their power, as other faults are drawn, and how their disks behave
+  /// then. A plan in which they do not stays as it is.
+  ///
+  /// It is for nodes that keep on their disks what they promise. A plan without disks gets some that may be slow and have
+  /// no other fault: a right server may refuse to start after a torn write or a failed sync.
+  ///
+  /// - Parameters:
+  ///   - isCertain: Whether nodes lose their power whatever the seed is.
+  ///   - syncsMayFail: Whether the nodes promise to survive syncs that fail.
+  public mutating func drawPowerLoss(isCertain: Bool = false, syncsMayFail: Bool = false) {
+    // A separate generator, so that the rest of the run does not depend on whether this is drawn.
+    var random = SeededGenerator(seed: options.seed ^ 0xB1AC_0075)
+    guard random.chance(0.4) || isCertain else { return }
+    if !options.faults.contains(.powerLoss) { options.faults.append(.powerLoss) }
+    var disks = DiskConditions(
+      latency: .microseconds(random.pick([100, 1_000, 1_000, 5_000, 20_000])!),
+      faults: random.chance(0.3) ? [.slow] : [])
+    disks = conditions.disks ?? disks
+    if syncsMayFail, random.chance(0.3) { disks.syncsFail = true }
+    conditions.disks = disks
+  }
+}
+
+extension SimulationPlan {
   /// The share of plans that have long values.
   private static let longValueShare = 0.25
   /// The longest lines that values are drawn for. With longer ones a run would spend its time on copies.

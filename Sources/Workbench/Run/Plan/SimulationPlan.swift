@@ -14,7 +14,13 @@ public struct SimulationPlan: Sendable, Equatable {
   /// own nodes.
   public var programFlags: [String] = []
 
-  /// Whether nodes are killed.
+  /// The disks that the run has: those of the conditions, or default ones if nodes lose their power.
+  package var disks: DiskConditions? { conditions.disks(with: options) }
+
+  /// Whether disks lose what is not synced: by the fault `power-loss`, or by kills that count as such.
+  package var losesPower: Bool { options.has(.powerLoss) || kills && disks?.killsLosePower == true }
+
+  /// Whether nodes are killed or lose their power.
   public var kills: Bool { (options.faults + options.script.map(\.fault)).contains(where: \.endsNodes) }
 
   /// Gives the nodes disks with default conditions, unless they have some.

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNode
 import EddyTiming
 
@@ -22,18 +23,37 @@ extension NodeHost {
 
   func report(_ sync: Sync, to node: Int, at now: Instant) {
     guard mayExpire(node, at: now) else { return }
+    let hasFailed = disks[node].hasFailed
     call(node, at: now) {
-      if let error = sync.error {
+      if hasFailed {
+        $0.storageHasFailed("cannot sync the log: Input/output error", at: $1)
+      } else if let error = sync.error {
         $0.storageDidFail(error, through: sync.position, at: $1)
       } else {
         $0.storageDidSync(through: sync.position, at: $1)
       }
     }
     drain(node, at: now)
+    guard hasFailed else { return }
+    // The daemon exits then.
+    end(node)
+    gaveUp(node)
   }
 
   /// Reads a node's disk when the node starts; nil if it has no disk.
   func recoverStorage(of node: Int) -> NodeStorage? {
     disks.isEmpty ? nil : NodeStorage(disks[node].recover())
   }
+
+  func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void) {
+    self.gaveUp = gaveUp
+    for node in disks.indices { disks[node].observe = { events(DiskEvent(node: node, time: $1, $0)) } }
+  }
+
+  func diskActivity(of node: Int) -> DiskActivity { disks.isEmpty ? DiskActivity() : disks[node].activity }
+
+  // Only failing syncs wait for operations. No node needs a fast disk, or one with room, to answer `init`.
+  func beginDiskFaults() { for node in disks.indices { disks[node].mayFail = true } }
+
+  func endDiskFaults() { for node in disks.indices { disks[node].mayFail = false } }
 }

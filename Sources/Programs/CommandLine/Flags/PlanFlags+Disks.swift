@@ -1,0 +1,56 @@
+import EddyHistory
+import EddyRegistry
+import EddyRun
+
+// Which nodes can have disks and lose their power.
+
+extension PlanFlags {
+  /// Lets a swarm draw losses of power for nodes that have disks. A plan of Eddy's own nodes without disks stays as it is.
+  ///
+  /// - Parameter asked: The plan of the flags alone.
+  func drawPowerLoss(into plan: inout SimulationPlan, _ asked: SimulationPlan, _ promise: NodePromise) {
+    let isNamed = asked.options.faults.contains(.powerLoss)
+    guard run.nemesis == nil || isNamed, !simulation.noDisk else { return }
+    if programs.haveDirectories(nodeArguments) {
+      plan.drawPowerLoss(isCertain: isNamed || asked.disks?.isStrict == true && !asked.losesPower)
+    } else if promise.isDurable, plan.conditions.disks != nil {
+      plan.drawPowerLoss(isCertain: isNamed, syncsMayFail: true)
+    }
+  }
+
+  /// Refuses flags of disks that would do nothing, and losses of power that would only be kills.
+  func checkDisks(of plan: SimulationPlan, _ promise: NodePromise) throws(OptionError) {
+    let isOwn = programs.bin == nil
+    let remedy = "put {dir} among its arguments, as in '-- {dir}', and let it keep its files there"
+    if plan.options.has(.powerLoss) {
+      let refusal = "power-loss would only be a kill: "
+      if simulation.noDisk {
+        throw OptionError(refusal + "--no-disk takes the disks away; leave it out, or use kill")
+      }
+      if !isOwn, !programs.haveDirectories(nodeArguments) {
+        throw OptionError(refusal + "the program has no directory of its own; \(remedy), or use kill")
+      }
+      // Of the nodes of a program with a workload of its own nothing is known.
+      if isOwn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
+        throw OptionError(
+          refusal + "Eddy's own nodes of \(plan.options.workload) keep nothing on a disk; "
+            + "use kill, or the workload lin-kv or txn-list-append")
+      }
+    }
+    guard let disks = plan.disks else { return }
+    if !isOwn, !programs.haveDirectories(nodeArguments) {
+      throw OptionError("a program's simulated disk is its own directory, and this one has none; \(remedy)")
+    }
+    guard disks.isStrict else { return }
+    if isOwn {
+      throw OptionError(
+        "--disk-faults strict is for the files of programs, and Eddy's own nodes have none in a simulation; "
+          + "leave it out, or run --bin eddy-node -- \(plan.options.workload) --data-dir {dir}")
+    }
+    if !plan.losesPower {
+      throw OptionError(
+        "--disk-faults strict says what a loss of power takes, and this run has none; "
+          + "add --nemesis power-loss or --fault 'power-loss \(plan.options.nodes[0]) 3..4'")
+    }
+  }
+}

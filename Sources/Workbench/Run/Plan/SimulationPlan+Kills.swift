@@ -1,0 +1,28 @@
+import EddyHistory
+
+// Kills in place of losses of power. A failure that stays with them does not come from what disks lose.
+
+extension SimulationPlan {
+  /// The same run, but that its nodes are only killed at the instants at which they would lose their power. No command
+  /// repeats it.
+  package var keepingPower: SimulationPlan {
+    var plan = self
+    plan.conditions.disks = disks
+    plan.conditions.disks?.keepsPower = true
+    return plan
+  }
+
+  /// Replaces the fault `power-loss` with kills that lose nothing, on the same disks. Random kills come at other times.
+  /// Does nothing if scripted kills would then be in conflict.
+  package mutating func replacePowerLossWithKills() {
+    var changed = options
+    changed.faults = options.faults.map { $0 == .powerLoss ? .kill : $0 }.uniqued()
+    for index in changed.script.indices where changed.script[index].fault == .powerLoss {
+      changed.script[index].effect = .kill(changed.script[index].nodes)
+    }
+    guard changed.conflict == nil else { return }
+    conditions.giveDisks()
+    conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear }
+    options = changed
+  }
+}
