@@ -39,6 +39,7 @@ struct RunContext {
   /// The network, with the services.
   var serviceNetwork: ServiceNetwork
   var history = History()
+  var disks = DiskRecord()
   /// The network clients, open and closed.
   var clients = ClientTable()
   /// The replies that were not as they should be.

@@ -43,6 +43,7 @@ extension Recording {
     notes = omission.map { [$0] } ?? []
     skippedFaults = run.options.skippedFaults
     abortTime = run.abortTime
+    disks = run.disks.since(run.origin)
   }
 }
 

@@ -14,6 +14,7 @@ public import EddyWire
 ///     history.jsonl    every operation, as `HistoryFile` describes
 ///     messages.jsonl   every message, as `MessageRecord` describes
 ///     states.jsonl     what the nodes know after each step, as `StateRecord` describes; of simulated runs only
+///     disks.jsonl      syncs and losses of power, as `DiskFile` describes; only if the disks had any
 ///     node-logs/       the standard error of each node
 ///     node-data/       a directory for each node whose arguments ask for one
 ///     index.html       the report; its pictures are `.svg` files beside it
@@ -143,6 +144,11 @@ public struct RunDirectory: Sendable {
   /// Writes `states.jsonl`.
   public func write(_ states: [StateRecord]) throws(StoreError) {
     try write(lines: states, to: StateReader.name)
+  }
+
+  /// Writes `disks.jsonl`, unless nothing has happened to the disks.
+  func write(_ disks: DiskRecord) throws(StoreError) {
+    if !disks.events.isEmpty { try write(lines: DiskFile.lines(of: disks), to: DiskFile.name) }
   }
 
   /// Reads `messages.jsonl` and sorts it in the order of sending. Nil if the file does not exist. An incomplete last

@@ -75,6 +75,7 @@ public struct RunFiles {
       if !recording.states.isEmpty {
         write { (directory) throws(StoreError) in try directory.write(recording.states) }
       }
+      write { (directory) throws(StoreError) in try directory.write(recording.disks) }
     case .inJournal:
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)

@@ -54,6 +54,12 @@ extension StoredRun {
       return try StateReader(path: path, nodes: nodes)
     }
 
+    /// The file of the disks' events; nil if there is none.
+    func disks(nodes: Int) throws(StoredRunError) -> DiskFile? {
+      guard let path = file(DiskFile.name)?.path else { return nil }
+      return try DiskFile(path: path, nodes: nodes)
+    }
+
     /// A sentence that explains why there are no messages.
     var missingMessages: String {
       guard let directory, Self.exists("\(directory)/net-journal") else {

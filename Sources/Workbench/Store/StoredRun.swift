@@ -69,7 +69,7 @@ public struct StoredRun: Sendable {
     self.warnings = warnings
   }
 
-  /// Reads the messages, logs and states beside a history.
+  /// Reads the messages, logs, states and events of disks beside a history.
   private static func recording(
     of history: History, _ options: JSONValue?, at location: Location, _ path: String
   ) throws(StoredRunError) -> Recording {
@@ -93,6 +93,12 @@ public struct StoredRun: Sendable {
     if let file = try location.states(nodes: nodes.count) {
       recording.states = file.states.records
       recording.notes += file.notes
+    }
+    if let file = try location.disks(nodes: nodes.count) {
+      recording.disks = file.record
+      if file.isCut {
+        recording.notes.append("\(DiskFile.name) is cut off: later syncs and losses of power are not shown.")
+      }
     }
     return recording
   }

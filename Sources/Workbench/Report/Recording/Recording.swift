@@ -21,6 +21,8 @@ public struct Recording: Sendable {
   public var marks: [LogLine]
   /// The nodes' states after each step that changed them, in the order of time. Empty if they were not recorded.
   public var states: [StateRecord] = []
+  /// The syncs, the full periods and the losses of power of the nodes' disks, in the order of time.
+  package var disks = DiskRecord()
   /// Sentences about missing messages and states.
   public var notes: [String] = []
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.

@@ -1,0 +1,147 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+/// A run's `disks.jsonl`: a line about the disks, then one for each event. Times are in nanoseconds since the start of
+/// operations, and a node is its index.
+///
+///     {"type":"disks","strict":false}
+///     {"type":"sync","time":5000000,"node":0,"file":"wal","start":4000000,"outcome":"done"}
+///     {"type":"full","time":6000000,"node":0,"until":8000000}
+///     {"type":"loss","time":9000000,"node":0,"omitted":0,"changes":[{"kind":"write","cause":"unsynced", …}]}
+struct DiskFile {
+  /// The name of the file in the directory of a run.
+  static let name = "disks.jsonl"
+
+  private(set) var record = DiskRecord()
+  /// Whether its end is missing.
+  private(set) var isCut = false
+
+  /// Reads a file. Throws an error that names the first line that is damaged.
+  ///
+  /// - Parameter nodes: The number of nodes of the run.
+  init(path: String, nodes: Int) throws(StoredRunError) {
+    var splitter = FormSplitter()
+    let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
+      do throws(HistoryFileError) {
+        try splitter.feed(bytes) { (form) throws(HistoryFileError) in
+          do {
+            try take(
+              Fields(json: JSONValue(parsing: String(decoding: form.bytes, as: UTF8.self))), nodes: nodes)
+          } catch {
+            throw HistoryFileError(line: form.line, reason: "\(error)")
+          }
+        }
+      } catch {
+        throw StoredRunError("\(path), line \(error.line): \(error.reason)")
+      }
+    }
+    isCut = splitter.isCut || !isWhole
+    record = record.since(.zero)
+  }
+
+  private mutating func take(_ line: Fields, nodes: Int) throws {
+    let kind: DiskEvent.Kind
+    switch try line.text("type") {
+    case "disks":
+      record.isStrict = line.json["strict"] == true
+      if line.json["last-dropped-sync"] != nil { record.lastDroppedSync = try line.time("last-dropped-sync") }
+      return
+    case "sync":
+      kind = try .sync(file: line.text("file"), start: line.time("start"), outcome: line.word("outcome"))
+    case "full": kind = .full(until: try line.time("until"))
+    case "loss":
+      guard case .array(let changes)? = line.json["changes"] else { throw Fields.Wrong("changes", "a list") }
+      kind = try .loss(
+        changes.map { try Fields(json: $0).change() }, omitted: line.count("omitted", below: 1 << 40))
+    default: throw Fields.Wrong("type", "disks, sync, full or loss")
+    }
+    record.append(try DiskEvent(node: line.count("node", below: nodes), time: line.time("time"), kind))
+  }
+}
+
+/// The members of an object, checked as they are read.
+private struct Fields {
+  struct Wrong: Error, CustomStringConvertible {
+    let description: String
+
+    init(_ key: String, _ expected: String) { description = "\"\(key)\" must be \(expected)" }
+  }
+
+  let json: JSONValue
+
+  func text(_ key: String) throws -> String {
+    guard let text = json[key]?.text else { throw Wrong(key, "a string") }
+    return text
+  }
+
+  func word<Word: RawRepresentable<String>>(_ key: String) throws -> Word {
+    guard let word = Word(rawValue: try text(key)) else {
+      throw Wrong(key, "one of the words that Eddy writes")
+    }
+    return word
+  }
+
+  func time(_ key: String) throws -> Instant {
+    guard let nanoseconds = json[key]?.integer else { throw Wrong(key, "a number of nanoseconds") }
+    return try Instant(recorded: nanoseconds)
+  }
+
+  func count(_ key: String, below limit: Int) throws -> Int {
+    guard let count = json[key]?.integer, count >= 0, count < limit else {
+      throw Wrong(key, "an integer from 0 to \(limit - 1)")
+    }
+    return count
+  }
+
+  func change() throws -> LostChange {
+    guard let bytes = [UInt8](base64: try text("bytes")) else { throw Wrong("bytes", "base64") }
+    let offset = try count("offset", below: .max)
+    return try LostChange(
+      word("kind"), word("cause"), start: time("start"), time: time("time"), file: text("file"),
+      formerName: json["former-name"]?.text, range: offset..<offset + count("length", below: .max - offset),
+      bytes: bytes, isTorn: json["torn"] == true)
+  }
+}
+
+// MARK: - Writing
+
+extension DiskFile {
+  /// The lines of the file of a record.
+  static func lines(of record: DiskRecord) -> some Sequence<JSONValue> {
+    var head: JSONObject = ["type": "disks", "strict": .bool(record.isStrict)]
+    head["last-dropped-sync"] = record.lastDroppedSync.map(json)
+    return (0...record.events.count).lazy.map { [head] in
+      $0 == 0 ? .object(head) : json(record.events[$0 - 1])
+    }
+  }
+
+  private static func json(_ time: Instant) -> JSONValue { .integer(time.nanoseconds) }
+
+  private static func json(_ event: DiskEvent) -> JSONValue {
+    func line(_ type: JSONValue, _ rest: (String, JSONValue)...) -> JSONValue {
+      .object(
+        JSONObject([("type", type), ("time", json(event.time)), ("node", .integer(event.node))] + rest))
+    }
+    return switch event.kind {
+    case .sync(let file, let start, let outcome):
+      line("sync", ("file", .string(file)), ("start", json(start)), ("outcome", .string(outcome.rawValue)))
+    case .full(let end): line("full", ("until", json(end)))
+    case .loss(let changes, let omitted):
+      line("loss", ("omitted", .integer(omitted)), ("changes", .array(changes.map(json))))
+    }
+  }
+
+  private static func json(_ change: LostChange) -> JSONValue {
+    var object: JSONObject = [
+      "kind": .string(change.kind.rawValue), "cause": .string(change.cause.rawValue),
+      "start": json(change.start),
+      "time": json(change.time), "file": .string(change.file), "offset": .integer(change.range.lowerBound),
+      "length": .integer(change.range.count),
+    ]
+    object["former-name"] = change.formerName.map { .string($0) }
+    if change.isTorn { object["torn"] = true }
+    object["bytes"] = .string(change.bytes.base64)
+    return .object(object)
+  }
+}
