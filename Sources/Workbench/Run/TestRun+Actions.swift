@@ -6,7 +6,7 @@ extension TestRun {
     /// Write a line, given without newline, to a node's standard input.
     case deliver(line: [UInt8], node: Int)
     case order(NodeOrder, node: Int)
-    /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/disks``.
+    /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/diskProbe``.
     case setDiskFaults(Bool)
   }
 

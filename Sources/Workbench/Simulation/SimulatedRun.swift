@@ -113,12 +113,13 @@ public final class SimulatedRun {
 
   private func observeDisks(in cluster: VirtualTime) {
     guard let disks else { return }
+    run.disks.isStrict = disks.isStrict
     // The run outlives the nodes.
-    run.disks = DiskProbe(latency: disks.latency) { [weak nodes] in
+    run.diskProbe = DiskProbe(latency: disks.latency) { [weak nodes] in
       nodes?.diskActivity(of: $0) ?? DiskActivity()
     }
     nodes.observeDisks(
-      events: { _ in },
+      events: { [run] in run.record($0) },
       gaveUp: { [run, weak cluster] in run.noteGivingUp(of: $0, at: cluster?.now ?? run.now) })
   }
 

@@ -76,7 +76,7 @@ struct FaultInjector {
   private(set) var withoutAim: [ScriptedFault] = []
 
   /// - Parameter start: When operations begin.
-  init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe?) {
+  init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     interval = options.nemesisInterval
