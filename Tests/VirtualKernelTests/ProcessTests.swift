@@ -1,7 +1,8 @@
 import EddyNode
 import EddyTiming
-import EddyVirtualKernel
 import Testing
+
+@testable import EddyVirtualKernel
 
 @Suite struct ProcessTests {
   private let fixture = Fixture()
@@ -231,8 +232,11 @@ import Testing
     let output: Set<SystemCall> = [.write, .writev]
     // The filter looks at what these ask for.
     let filtered: Set<SystemCall> = [.ioctl, .fcntl, .flock]
-    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.fair)) == output.union(filtered))
-    #expect(Set(SystemCall.allCases).subtracting(SystemCall.stopping(.random)) == filtered)
+    let usual = Set(SystemCall.allCases.filter { !$0.isForDisk })
+    #expect(Set(SystemCall.stopping(.fair)) == usual.subtracting(output).subtracting(filtered))
+    #expect(Set(SystemCall.stopping(.random)) == usual.subtracting(filtered))
+    let withDisk = SystemCall.stopping(.fair, hasDisk: true)
+    #expect(Set(SystemCall.allCases).subtracting(withDisk) == filtered.union([.open, .openat, .mmap]))
     #expect(Fixture().call(.write, 1) == .make)
   }
 }

@@ -24,7 +24,7 @@ public final class Kernel {
     case yield(Int)
     /// The real kernel makes the call, which does not wait.
     case make
-    /// The real kernel makes the call, which reads a file and concerns no other thread.
+    /// The real kernel makes the call, which uses a file and concerns no other thread.
     case readFile
     /// The real kernel makes the call. ``Kernel/returned(_:_:by:)`` gets its result.
     case observe
@@ -69,6 +69,8 @@ public final class Kernel {
   public var doubt: (String) -> Void = { _ in }
   /// Whether the real network of the programs is one of their own, from which nothing leaves.
   public var hasOwnNetwork = true
+  /// Whether the driver has a simulated disk, which answers syncs.
+  public var hasDisk = false
   /// The addresses outside of the cluster that programs have tried.
   var outsiders: [SocketAddress] = []
   /// The threads whose attempts have failed, in the order of their first ones. Some wait no more.
@@ -173,6 +175,11 @@ public final class Kernel {
       .pause, .rt_sigsuspend, .rt_sigtimedwait:
       signalCall(call, thread)
     case .fsync, .fdatasync, .sync, .syncfs: synchronize(call, thread)
+    case .open, .openat, .mmap, .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate,
+      .ftruncate, .fallocate, .msync, .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink,
+      .symlinkat, .rename,
+      .renameat, .renameat2, .unlink, .unlinkat, .rmdir:
+      .readFile
     case .getrusage, .sysinfo, .times, .sched_setaffinity, .sched_getaffinity, .getcpu, .getrandom:
       describeMachine(call, thread)
     case .ptrace, .rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue:

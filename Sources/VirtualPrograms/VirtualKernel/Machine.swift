@@ -199,7 +199,7 @@ extension Machine {
   }
 
   /// Words in a process's memory; nil if an address is not mapped.
-  func words(_ count: Int, at address: UInt64, of process: VirtualProcess) -> [UInt64]? {
+  package func words(_ count: Int, at address: UInt64, of process: VirtualProcess) -> [UInt64]? {
     var words = [UInt64](repeating: 0, count: count)
     let isRead = words.withUnsafeMutableBytes { read(process, at: address, into: $0) }
     return isRead ? words : nil

@@ -118,6 +118,36 @@ public enum SystemCall: Int32, CaseIterable, Sendable {
   case sync = 162
   case syncfs = 306
 
+  // Changes of files. They stop only where a node has a simulated disk.
+  /// These three stop only if they make or empty a file, or map one for writing.
+  case open = 2
+  case openat = 257
+  case mmap = 9
+  case openat2 = 437
+  case creat = 85
+  case pwrite64 = 18
+  case pwritev = 296
+  case pwritev2 = 328
+  case copy_file_range = 326
+  case truncate = 76
+  case ftruncate = 77
+  case fallocate = 285
+  case msync = 26
+  case mkdir = 83
+  case mkdirat = 258
+  case mknod = 133
+  case mknodat = 259
+  case link = 86
+  case linkat = 265
+  case symlink = 88
+  case symlinkat = 266
+  case rename = 82
+  case renameat = 264
+  case renameat2 = 316
+  case unlink = 87
+  case unlinkat = 263
+  case rmdir = 84
+
   // Properties of the machine.
   case getrusage = 98
   case sysinfo = 99
@@ -184,10 +214,34 @@ extension SystemCall {
   /// Calls that write into a descriptor. They may wait if it is a socket or a pipe.
   public static let output: [SystemCall] = [.write, .writev]
 
+  /// Whether it stops only for a simulated disk.
+  var isForDisk: Bool {
+    switch self {
+    case .open, .openat, .mmap, .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate,
+      .ftruncate, .fallocate, .msync, .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink,
+      .symlinkat, .rename,
+      .renameat, .renameat2, .unlink, .unlinkat, .rmdir:
+      true
+    default: false
+    }
+  }
+
+  /// Whether it may change a file, or wait for a disk.
+  public var mayConcernDisk: Bool {
+    switch self {
+    case .write, .writev, .sendfile, .splice, .fsync, .fdatasync, .sync, .syncfs: true
+    default: isForDisk
+    }
+  }
+
   /// The calls that always stop. Output into the standard streams needs no decision. Where the order of threads is drawn it
-  /// stops nevertheless: programs give up locks around it, so that is where a race between threads shows.
-  public static func stopping(_ order: RunQueue.Order) -> [SystemCall] {
-    allCases.filter { ![.ioctl, .flock, .fcntl].contains($0) && (order != .fair || !output.contains($0)) }
+  /// stops nevertheless: programs give up locks around it, so that is where a race between threads shows. With a disk it stops
+  /// as the streams may be files.
+  public static func stopping(_ order: RunQueue.Order, hasDisk: Bool = false) -> [SystemCall] {
+    allCases.filter { call in
+      guard ![.ioctl, .flock, .fcntl, .open, .openat, .mmap].contains(call) else { return false }
+      return hasDisk || !call.isForDisk && (order != .fair || !output.contains(call))
+    }
   }
 }
 

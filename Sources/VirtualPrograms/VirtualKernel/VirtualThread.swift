@@ -102,6 +102,8 @@ public struct RecentCalls: Sendable {
     }
   }
 
+  public var last: SystemCall? { next == 0 ? calls.last : calls[next - 1] }
+
   /// From the oldest to the newest.
   public var list: [SystemCall] { Array(calls[next...] + calls[..<next]) }
 }

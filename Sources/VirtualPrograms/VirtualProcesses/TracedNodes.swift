@@ -39,6 +39,7 @@ package final class TracedNodes: VirtualNodes {
   package var advanced: ((Instant) -> Void)?
   package var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
   private var hasFailed = false
+  private var diskObserver: (events: (DiskEvent) -> Void, gaveUp: (Int) -> Void)?
   package var log: [LogLine] { logs.lines }
   private var logs: NodeLogs
   /// Whether another run from the same seed gives the same messages.
@@ -89,6 +90,9 @@ extension TracedNodes {
     set { setup.limits = newValue }
   }
 
+  /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
+  package func giveDisks(_ conditions: DiskConditions, folder: String) { setup.disks = (conditions, folder) }
+
   /// The nodes' wall clocks at the start, in seconds since 1970; nil for the usual date.
   package var date: Int? {
     get { setup.date }
@@ -115,6 +119,22 @@ extension TracedNodes {
 
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {
     nodes[node].segments.append(line)
+  }
+}
+
+// MARK: - Disks
+
+extension TracedNodes {
+  package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {
+    diskObserver = (events, gaveUp)
+  }
+
+  package func diskActivity(of node: Int) -> DiskActivity { nodes[node].state.disk }
+  package func beginDiskFaults() { tellDisks(mayHaveFaults: true) }
+  package func endDiskFaults() { tellDisks(mayHaveFaults: false) }
+
+  private func tellDisks(mayHaveFaults: Bool) {
+    for node in nodes.indices where setup.disks != nil { tell(node, .diskFaults(mayHaveFaults)) }
   }
 }
 
@@ -188,6 +208,10 @@ extension TracedNodes {
       transmitted(
         SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: isLossy))
     case .failed: if let cause = event.failure { fail(cause, node) }
+    case .disk:
+      var packet = Packet(event.bytes)
+      diskObserver?.events(packet.takeDiskEvent())
+    case .gaveUp: diskObserver?.gaveUp(node)
     case .uncertain: audit.add(reason: event.text)
     case .refused: audit.add(remark: event.text)
     case .executed:

@@ -64,6 +64,7 @@ struct ProgramSimulator {
       made.limits = run.limits
       made.recordsLines = flags.verify
       made.date = flags.date
+      if let disks = plan.disks { made.giveDisks(disks, folder: directory.path) }
       made.advanced = console.map(Self.reportProgress)
       host = made
       return made

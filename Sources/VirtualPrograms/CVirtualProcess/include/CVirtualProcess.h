@@ -124,6 +124,8 @@ typedef struct {
   /// The numbers of the system calls that stop unless their first argument is a standard stream.
   const int32_t *file_calls;
   int32_t file_call_count;
+  /// Whether calls stop that make or empty a file, or map one for writing.
+  bool watches_files;
 } eddy_traced_command;
 
 /// Starts a program, stopped at the end of its exec. Its addresses are not randomized, and its reads of the time

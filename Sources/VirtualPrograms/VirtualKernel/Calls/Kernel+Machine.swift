@@ -19,8 +19,9 @@ extension Kernel {
 // MARK: - The disk
 
 extension Kernel {
-  /// Nothing is written now: the machine does not lose its power, so what a killed program has written is there anyway.
+  /// Without a simulated disk nothing is written now: what a killed program has written is there anyway.
   func synchronize(_ call: Call, _ thread: VirtualThread) -> Decision {
+    if hasDisk { return .make }
     if call.number == .sync { return .complete(0) }
     // For anything but a file, the real kernel returns the error at once.
     return machine.inspect(call.int(0), by: thread)?.kind == .file ? .complete(0) : .make

@@ -16,6 +16,10 @@ struct NodeEvent {
     case uncertain, refused
     /// The text is the path of an executable that a process runs.
     case executed
+    /// The bytes are a packet with an event of its disk.
+    case disk
+    /// The program has ended after an error of its disk. The node is down.
+    case gaveUp
     case failed(Failure, amount: Int = 0, limit: Int = 0)
   }
 

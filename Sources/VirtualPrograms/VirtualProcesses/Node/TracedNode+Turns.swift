@@ -82,7 +82,8 @@ extension TracedNode {
   /// Continues a thread by its `resumption`.
   private func resume(_ thread: VirtualThread) -> Step {
     switch thread.resumption.take() {
-    case nil, .make: return run(thread)
+    case nil: return run(thread)
+    case .make: return make(thread)
     case .complete(let result): return skipCall(thread, result)
     case .restart:
       _ = eddy_trace_restart_call(thread.id)
@@ -120,12 +121,12 @@ extension TracedNode {
     case .yield(let result):
       queue.yielded(thread)
       return rest(thread, .complete(result))
-    case .make: return mayRest ? rest(thread, .make) : run(thread)
+    case .make: return mayRest ? rest(thread, .make) : make(thread)
     case .readFile:
       // Drawn orders switch threads here too: files are a way to share data.
       let isFree = queue.order == .fair && execution.fileReads < Self.fileReadLimit
       if isFree { execution.fileReads += 1 }
-      return mayRest && !isFree ? rest(thread, .make) : run(thread)
+      return mayRest && !isFree ? rest(thread, .make) : make(thread)
     case .observe: return observe(thread)
     case .makeAs(let call): return observe(thread, as: call)
     case .attempt(let call): return attempt(call, thread)
@@ -142,17 +143,23 @@ extension TracedNode {
   ///
   /// - Parameter other: A call to make instead.
   private func observe(_ thread: VirtualThread, as other: Call? = nil) -> Step {
-    let call = Tracer.call(of: thread.id)
+    guard let call = Tracer.call(of: thread.id) else { return run(thread) }
+    return step(thread, through: call, as: other) { result in
+      kernel.returned(call, result, by: thread)
+      if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
+      if call.number == .getdents64 || call.number == .getdents { execution.fileReads += 1 }
+      return run(thread)
+    }
+  }
+
+  /// Makes a thread's call, or another one instead, and stops it there. `then` takes the result, unless something else happens.
+  func step(_ thread: VirtualThread, through call: Call, as other: Call?, then: (Int) -> Step) -> Step {
     if let other { Tracer.replaceCall(of: thread.id, with: other) }
     _ = eddy_trace_step_call(thread.id)
     guard let stop = waitForStop(of: thread) else { return .rests }
-    if other != nil, let call { Tracer.finishCall(of: thread.id, call) }
-    guard case .callDone = stop, let call else { return handle(stop, of: thread, mayRest: false) }
-    let result = Int(Int64(bitPattern: Tracer.registers(of: thread.id).rax))
-    kernel.returned(call, result, by: thread)
-    if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
-    if call.number == .getdents64 || call.number == .getdents { execution.fileReads += 1 }
-    return run(thread)
+    if other != nil { Tracer.finishCall(of: thread.id, call) }
+    guard case .callDone = stop else { return handle(stop, of: thread, mayRest: false) }
+    return then(Int(Int64(bitPattern: Tracer.registers(of: thread.id).rax)))
   }
 
   /// Hides from a program that the processor has random numbers: it then takes those of the kernel.

@@ -30,6 +30,8 @@ final class TracedNode {
     /// Delays of its threads that never wait.
     var strain = Strain()
     var waits = LocalWaits()
+    /// Whether it has ended after an error of its disk, as it may.
+    var hasGivenUp = false
   }
 
   enum Event {
@@ -48,6 +50,7 @@ final class TracedNode {
   let kernel: Kernel
   let machine: TracedMachine
   private let world: ProgramWorld?
+  private(set) var disk: ProgramDisk?
   var queue: RunQueue
   var events = TimerQueue<Event>()
   /// All threads, by their ids.
@@ -65,11 +68,11 @@ final class TracedNode {
   private var isPaused = false
   /// Threads whose turn came while the node was paused.
   private var parked: [VirtualThread] = []
-  private var conditions = Conditions()
-  private var output = Output()
+  var conditions = Conditions()
+  var output = Output()
 
   /// Conditions that last longer than an execution.
-  private struct Conditions {
+  struct Conditions {
     /// The largest delay before a line is processed.
     var processingDelay = Duration.zero
     /// The largest jump of the wall clock; zero for none.
@@ -77,7 +80,7 @@ final class TracedNode {
   }
 
   /// The amounts of output and log at the present instant, which are limited.
-  private struct Output {
+  struct Output {
     var linesAtThisInstant = 0
     /// The bytes of its log at this instant.
     var logLength = 0
@@ -90,7 +93,7 @@ final class TracedNode {
   }
 
   /// Set once the node has failed: no thread runs any more.
-  private(set) var hasFailed = false
+  var hasFailed = false
 
   /// - Parameter world: The namespace that its programs run in; nil for this process's.
   init(
@@ -115,6 +118,8 @@ final class TracedNode {
     // No two machines start a program at the same nanosecond, with which many programs seed their random numbers.
     var chance = SeededGenerator(seed: seed ^ 0xC10C)
     kernel.clock.wall += chance.below(1_000_000)
+    disk = makeDisk(seed: seed ^ 0xD15C)
+    kernel.hasDisk = disk != nil
     if world == nil {
       report(
         NodeEvent(.uncertain, "process ids are the machine's, as no namespace for them may be made here"))
@@ -148,6 +153,10 @@ final class TracedNode {
       if !hasFailed, let thread = queue.next() {
         thread.isQueued = false
         runTurn(of: thread)
+      } else if execution.hasGivenUp {
+        end(losingPower: false)
+        hasFailed = false
+        report(NodeEvent(.gaveUp))
       } else if execution.turns == 0 {
         guard wakeOpeners() || wakeOverdueThreads() else { return }
       } else {
@@ -173,6 +182,7 @@ final class TracedNode {
   private func move(to now: Instant) {
     if now > self.now { output = Output() }
     self.now = now
+    disk?.advance(to: now)
     if kernel.advance(to: now) { recheck() }
   }
 
@@ -192,70 +202,11 @@ final class TracedNode {
   func fail(_ cause: RunFailure.Cause) {
     guard !hasFailed else { return }
     hasFailed = true
-    report(NodeEvent(failure: cause))
-  }
-}
-
-// MARK: - Lines
-
-extension TracedNode {
-  /// The number of bytes of input that the program's pipe has no room for.
-  var unreadCount: Int { execution.streams?.unwrittenCount ?? 0 }
-
-  /// The beginning of the last output line, if the line has no newline; otherwise empty.
-  var unfinishedLine: [UInt8] { execution.streams?.unfinishedLine ?? [] }
-
-  private func deliver(_ line: [UInt8]) {
-    guard conditions.processingDelay > .zero else { return receive(line) }
-    let delay = Duration.nanoseconds(Int(random.unit() * Double(conditions.processingDelay.nanoseconds)))
-    events.insert(.line(line, incarnation: incarnation), at: now + delay)
-  }
-
-  private func receive(_ line: [UInt8]) {
-    guard let streams = execution.streams else { return }
-    streams.send(line)
-    if streams.isInputClosed { return fail(.closed(stream: "standard input")) }
-    recheck()
-  }
-
-  /// The most bytes that the node may log at one instant.
-  private var logLimit: Int { setup.limits.logsInMemory / 4 }
-
-  /// Whether a part of what it has logged at this instant is left out.
-  var isLoggingTooMuch: Bool { output.logLength > logLimit }
-
-  /// Reports the node's new output and log. Returns whether there was any.
-  @discardableResult
-  func drain() -> Bool {
-    guard let streams = execution.streams else { return false }
-    var printed = PrintedLines()
-    var logged = PrintedLines()
-    var excess: RunFailure.Cause?
-    let hasPrinted = streams.drain(
-      line: { if excess == nil, output.mayPrint(limit: setup.limits.messagesPerInstant) { printed.add($0) } },
-      overlong: { excess = excess ?? .overlongLine(length: $0, limit: NodeStreams.maximumLineLength) },
-      overlongLog: { logged.add("… a line of \($0) bytes is left out here.") },
-      logLine: { line in
-        let wasTooMuch = isLoggingTooMuch
-        output.logLength += line.count
-        if !isLoggingTooMuch {
-          logged.add(line)
-        } else if !wasTooMuch {
-          logged.add("… lines are left out here: too many at one instant.")
-        }
-      })
-    guard !hasFailed else { return hasPrinted }
-    if !logged.bytes.isEmpty { report(NodeEvent(.logged, bytes: logged.bytes)) }
-    if !printed.bytes.isEmpty {
-      for call in setup.recordsCalls ? execution.lastThread?.lastCalls.list ?? [] : [] {
-        report(NodeEvent(.called(call)))
-      }
-      report(NodeEvent(.printed, bytes: printed.bytes))
+    switch cause {
+    case .ended, .crashed, .closed: execution.hasGivenUp = disk?.hasErred ?? false
+    default: break
     }
-    if let excess { fail(excess) }
-    // The run fails when it takes the lines.
-    if output.linesAtThisInstant > setup.limits.messagesPerInstant { hasFailed = true }
-    return hasPrinted
+    if !execution.hasGivenUp { report(NodeEvent(failure: cause)) }
   }
 }
 
@@ -266,7 +217,9 @@ extension TracedNode {
     move(to: now)
     switch command.kind {
     case .order(.start): start()
-    case .order(.kill), .order(.cutPower): kill()
+    case .order(.kill):
+      end(losingPower: execution.process != nil && setup.disks?.conditions.killsLosePower == true)
+    case .order(.cutPower): end(losingPower: true)
     case .order(.pause):
       isPaused = true
       parked += queue.removeAll()
@@ -281,6 +234,7 @@ extension TracedNode {
       conditions.clockJump = largest
       scheduleJump()
     case .processingDelay(let delay): conditions.processingDelay = delay
+    case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.faults.end() }
     }
   }
 
@@ -291,6 +245,7 @@ extension TracedNode {
     do {
       let path = setup.program.otherPaths[number] ?? setup.program.path
       let command = [path] + (try setup.program.arguments(number))
+      disk?.programStarts()
       var id: Int32 = -1
       execution.streams = try NodeStreams.open { ends in
         if let world {

@@ -135,7 +135,7 @@ extension Tracer {
   ) throws(StartError) -> Int32 {
     let program = setup.program
     let streams = (ends.input.number, ends.output.number, ends.errors.number)
-    let calls = SystemCall.stopping(setup.order).map(\.rawValue)
+    let calls = SystemCall.stopping(setup.order, hasDisk: setup.disks != nil).map(\.rawValue)
     let output = SystemCall.output.map(\.rawValue)
     let result = withArgumentVector(command) { arguments in
       withArgumentVector(program.environment) { environment in
@@ -146,7 +146,8 @@ extension Tracer {
               standard_input: streams.0, standard_output: streams.1, standard_error: streams.2,
               calls: calls.baseAddress!, call_count: Int32(calls.count),
               file_calls: output.baseAddress!,
-              file_call_count: setup.order == .fair ? Int32(output.count) : 0)
+              file_call_count: setup.stopsAtOutput ? 0 : Int32(output.count),
+              watches_files: setup.disks != nil)
             return eddy_trace_spawn(&command)
           }
         }

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
@@ -50,7 +51,7 @@ final class NodeGroup {
   private func state(of node: TracedNode) -> NodeState {
     NodeState(
       node: node.number, nextDeadline: node.nextDeadline, unreadCount: node.unreadCount,
-      unfinishedLine: node.unfinishedLine)
+      unfinishedLine: node.unfinishedLine, disk: node.disk?.activity ?? DiskActivity())
   }
 }
 
@@ -65,4 +66,9 @@ struct NodeSetup {
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false
+  /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
+  var disks: (conditions: DiskConditions, folder: String)?
+
+  /// Whether output into the standard streams stops from the start.
+  var stopsAtOutput: Bool { order != .fair || disks != nil }
 }

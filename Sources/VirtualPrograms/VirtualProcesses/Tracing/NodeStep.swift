@@ -27,6 +27,8 @@ struct NodeCommand {
     case clockJumps(Duration)
     /// The largest delay before it processes a line from now on.
     case processingDelay(Duration)
+    /// Its disk may have faults from now on, or works.
+    case diskFaults(Bool)
   }
 
   var kind: Kind
@@ -55,4 +57,5 @@ struct NodeState {
   var unreadCount = 0
   /// The beginning of its last output line, if the line has no newline; otherwise empty.
   var unfinishedLine: [UInt8] = []
+  var disk = DiskActivity()
 }

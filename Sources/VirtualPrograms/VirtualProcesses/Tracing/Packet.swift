@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyTiming
 
 /// Values as bytes, for a process that was forked from this one. Both have the same code and the same machine, so a value
@@ -69,6 +70,7 @@ extension Packet {
       packet.put(state.node)
       packet.put(state.nextDeadline)
       packet.put(state.unreadCount, state.unfinishedLine)
+      packet.put(state.disk)
     }
   }
 
@@ -78,7 +80,7 @@ extension Packet {
       states: takeList {
         NodeState(
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
-          unfinishedLine: $0.takeBytes())
+          unfinishedLine: $0.takeBytes(), disk: $0.take())
       })
   }
 
@@ -86,4 +88,54 @@ extension Packet {
     put(value)
     put(bytes: bytes)
   }
+}
+
+// MARK: - Events of disks
+
+extension Packet {
+  private enum DiskKind { case sync, full, loss }
+
+  init(_ event: DiskEvent) {
+    put((event.node, event.time))
+    switch event.kind {
+    case .sync(let file, let start, let outcome):
+      put(DiskKind.sync, Array(file.utf8))
+      put(start)
+      put(outcome)
+    case .full(let end):
+      put(DiskKind.full)
+      put(end)
+    case .loss(let changes, let omitted):
+      put(DiskKind.loss)
+      put(list: changes) { packet, change in
+        packet.put((change.kind, change.cause, change.start, change.time), Array(change.file.utf8))
+        packet.put(bytes: Array((change.formerName ?? "").utf8))
+        packet.put(change.range, change.bytes)
+        packet.put(change.isTorn)
+      }
+      put(omitted)
+    }
+  }
+
+  mutating func takeDiskEvent() -> DiskEvent {
+    let (node, time) = take((Int, Instant).self)
+    let kind: DiskEvent.Kind =
+      switch take(DiskKind.self) {
+      case .sync: .sync(file: takeText(), start: take(), outcome: take())
+      case .full: .full(until: take())
+      case .loss: .loss(takeList { $0.takeLostChange() }, omitted: take())
+      }
+    return DiskEvent(node: node, time: time, kind)
+  }
+
+  private mutating func takeLostChange() -> LostChange {
+    let (kind, cause, start, time) = take((LostChange.Kind, LostChange.Cause, Instant, Instant).self)
+    let (file, former) = (takeText(), takeText())
+    return LostChange(
+      kind, cause, start: start, time: time, file: file, formerName: former.isEmpty ? nil : former,
+      range: take(),
+      bytes: takeBytes(), isTorn: take())
+  }
+
+  private mutating func takeText() -> String { String(decoding: takeBytes(), as: UTF8.self) }
 }

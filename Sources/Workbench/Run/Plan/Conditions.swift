@@ -57,6 +57,10 @@ public struct DiskConditions: Sendable, Equatable {
   /// Whether the nodes are only killed when they are to lose their power: for a comparison with the run in which they do.
   package var keepsPower = false
 
+  /// How often a slow disk's sync takes how much longer, and the longest time for which a disk is full.
+  package static let slowness = (probability: 0.1, factor: 10)
+  package static let longestFullness = Duration.seconds(2)
+
   /// Whether a kill is a loss of power.
   package var killsLosePower: Bool { !areKillsHarmless && (faults.contains(.lose) || faults.contains(.tear)) }
 

@@ -11,8 +11,8 @@ import EddyTiming
 /// What is not synced when the node ends stays in the kernel's memory. A loss of power takes it; else the node's next start
 /// finds it and makes it durable, as the daemon's does.
 struct SimulatedDisk {
-  private static let slowness = (probability: 0.1, factor: 10)
-  private static let filling = (probability: 0.05, longest: Duration.seconds(2))
+  /// The probability with which a sync finds the disk full.
+  private static let filling = 0.05
   private static let failureProbability = 0.02
   /// The name of the daemon's file.
   private static let fileName = "log"
@@ -63,8 +63,8 @@ struct SimulatedDisk {
     guard work.sync != nil else { return nil }
     guard !pending.isEmpty else { return (now, nil) }
     var latency = conditions.latency
-    if conditions.faults.contains(.slow), random.chance(Self.slowness.probability) {
-      latency *= Self.slowness.factor
+    if conditions.faults.contains(.slow), random.chance(DiskConditions.slowness.probability) {
+      latency *= DiskConditions.slowness.factor
     }
     let isFull = isFull(at: now)
     let isDoomed = !isFull && mayFail && conditions.syncsFail && random.chance(Self.failureProbability)
@@ -74,8 +74,8 @@ struct SimulatedDisk {
 
   private mutating func isFull(at now: Instant) -> Bool {
     guard conditions.faults.contains(.full) else { return false }
-    if now >= isFullUntil, random.chance(Self.filling.probability) {
-      isFullUntil = now + .nanoseconds(1 + random.below(Self.filling.longest.nanoseconds))
+    if now >= isFullUntil, random.chance(Self.filling) {
+      isFullUntil = now + .nanoseconds(1 + random.below(DiskConditions.longestFullness.nanoseconds))
       observe?(.full(until: isFullUntil), now)
     }
     return now < isFullUntil

@@ -1,0 +1,139 @@
+// The real files below a simulated disk.
+#define _GNU_SOURCE
+#include "eddy_disk.h"
+#include "eddy_result.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { PAGE = 4096, CHUNK = 16 * PAGE, LONGEST_RUN = 1 << 20 };
+
+static const char ZEROS[CHUNK];
+
+static int64_t least(int64_t a, int64_t b) { return a < b ? a : b; }
+
+static int32_t describe(int result, const struct stat *found, eddy_file_status *status) {
+  if (result < 0) return -errno;
+  *status = (eddy_file_status){
+      .device = found->st_dev, .number = found->st_ino, .size = found->st_size, .links = (int64_t)found->st_nlink,
+      .type = S_ISREG(found->st_mode) ? EDDY_FILE_REGULAR : S_ISDIR(found->st_mode) ? EDDY_FILE_DIRECTORY : EDDY_FILE_OTHER,
+      .permissions = found->st_mode & 07777, .owner = found->st_uid, .group = found->st_gid};
+  return 0;
+}
+
+int32_t eddy_disk_status(const char *path, bool follows_link, eddy_file_status *status) {
+  struct stat found;
+  return describe(follows_link ? stat(path, &found) : lstat(path, &found), &found, status);
+}
+
+int32_t eddy_disk_status_of(int32_t file, eddy_file_status *status) {
+  struct stat found;
+  return describe(fstat(file, &found), &found, status);
+}
+
+int32_t eddy_disk_position(int32_t file, int64_t *position) {
+  *position = lseek(file, 0, SEEK_CUR);
+  return (int32_t)eddy_result_of(fcntl(file, F_GETFL));
+}
+
+int32_t eddy_disk_open(const char *path, bool writes) {
+  int flags = (writes ? O_RDWR : O_RDONLY) | O_CLOEXEC;
+  int64_t file;
+  EDDY_UNINTERRUPTED(file, open(path, flags));
+  struct stat found;
+  if (file != -EACCES || stat(path, &found) < 0 || chmod(path, S_IRUSR | S_IWUSR) < 0) return (int32_t)file;
+  EDDY_UNINTERRUPTED(file, open(path, flags));
+  (void)chmod(path, found.st_mode & 07777);
+  return (int32_t)file;
+}
+
+int32_t eddy_disk_open_nameless(const char *path) {
+  int64_t file;
+  EDDY_UNINTERRUPTED(file, open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));
+  if (file >= 0) (void)unlink(path);
+  return (int32_t)file;
+}
+
+int32_t eddy_disk_read(int32_t file, int64_t offset, void *bytes, int64_t count) {
+  int64_t done = 0, part = 0;
+  for (; done < count; done += part) {
+    EDDY_UNINTERRUPTED(part, pread(file, (char *)bytes + done, (size_t)(count - done), offset + done));
+    if (part <= 0) break;
+  }
+  memset((char *)bytes + done, 0, (size_t)(count - done));
+  return part < 0 ? (int32_t)part : 0;
+}
+
+int32_t eddy_disk_write(int32_t file, int64_t offset, const void *bytes, int64_t count) {
+  for (int64_t done = 0, part; done < count; done += part) {
+    EDDY_UNINTERRUPTED(part, pwrite(file, (const char *)bytes + done, (size_t)(count - done), offset + done));
+    if (part < 0) return (int32_t)part;
+  }
+  return 0;
+}
+
+int32_t eddy_disk_clear(int32_t file, int64_t start, int64_t end) {
+  int64_t result = -1;
+  if (end - start >= PAGE) {
+    EDDY_UNINTERRUPTED(result, fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, start, end - start));
+  }
+  if (result == 0) return 0;
+  for (result = 0; start < end && result == 0; start += CHUNK) {
+    result = eddy_disk_write(file, start, ZEROS, least(CHUNK, end - start));
+  }
+  return (int32_t)result;
+}
+
+int32_t eddy_disk_resize(int32_t file, int64_t size) {
+  int64_t result;
+  EDDY_UNINTERRUPTED(result, ftruncate(file, size));
+  return (int32_t)result;
+}
+
+/// The first place from `offset` on that is in no hole.
+static int64_t next_data(int32_t file, int64_t offset) {
+  if (file < 0) return INT64_MAX;
+  int64_t found = lseek(file, offset, SEEK_DATA);
+  return found >= 0 ? found : errno == ENXIO ? INT64_MAX : offset;
+}
+
+bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int64_t *end) {
+  char own[CHUNK], others[CHUNK];
+  const char *compared = other < 0 ? ZEROS : others;
+  int64_t first = -1, last = -1;
+  bool is_over = false;
+  for (int64_t at = *start, count; at < *end && !is_over; at += count) {
+    if (first < 0 && *end - at > CHUNK) at = least(next_data(file, at), next_data(other, at));
+    if (at >= *end) break;
+    count = least(CHUNK - at % PAGE, *end - at);
+    eddy_disk_read(file, at, own, count);
+    if (other >= 0) eddy_disk_read(other, at, others, count);
+    for (int64_t from = 0, to; from < count && !is_over; from = to) {
+      to = least(count, from + PAGE - (at + from) % PAGE);
+      if (memcmp(own + from, compared + from, (size_t)(to - from)) == 0) {
+        is_over = first >= 0;
+        continue;
+      }
+      int64_t low = from, high = to;
+      while (own[low] == compared[low]) low++;
+      while (own[high - 1] == compared[high - 1]) high--;
+      if (first < 0) first = at + low;
+      last = at + high;
+      is_over = last - first > LONGEST_RUN - PAGE;
+    }
+  }
+  *start = first, *end = last;
+  return first >= 0;
+}
+
+int32_t eddy_disk_link(const char *path, const char *name) { return (int32_t)eddy_result_of(link(path, name)); }
+
+int32_t eddy_disk_make_directory(const char *path, const eddy_file_status *like) {
+  if (mkdir(path, S_IRWXU) < 0) return -errno;
+  // Only root's programs have other owners.
+  (void)!chown(path, like->owner, like->group);
+  return (int32_t)eddy_result_of(chmod(path, like->permissions));
+}

@@ -1,0 +1,49 @@
+/// The real files below a simulated disk.
+#ifndef EDDY_DISK_H
+#define EDDY_DISK_H
+
+#include "CVirtualProcess.h"
+
+#pragma clang assume_nonnull begin
+
+typedef enum : int32_t { EDDY_FILE_REGULAR, EDDY_FILE_DIRECTORY, EDDY_FILE_OTHER } eddy_file_type;
+
+typedef struct {
+  uint64_t device, number;
+  int64_t size, links;
+  eddy_file_type type;
+  uint32_t permissions, owner, group;
+} eddy_file_status;
+
+int32_t eddy_disk_status(const char *path, bool follows_link, eddy_file_status *status);
+int32_t eddy_disk_status_of(int32_t file, eddy_file_status *status);
+
+/// The flags of an open file, and its position.
+int32_t eddy_disk_position(int32_t file, int64_t *position);
+
+/// Opens a file for reading, or for writing too, also if its owner has taken these rights away.
+int32_t eddy_disk_open(const char *path, bool writes);
+
+/// Makes a file and removes its name.
+int32_t eddy_disk_open_nameless(const char *path);
+
+/// Reads `count` bytes, with zeros for those beyond the end of the file.
+int32_t eddy_disk_read(int32_t file, int64_t offset, void *bytes, int64_t count);
+int32_t eddy_disk_write(int32_t file, int64_t offset, const void *bytes, int64_t count);
+
+/// Makes a part of a file zeros, and gives its whole blocks back if it is long.
+int32_t eddy_disk_clear(int32_t file, int64_t start, int64_t end);
+int32_t eddy_disk_resize(int32_t file, int64_t size);
+
+/// Narrows a part of a file to the first run of pages, at most 1 MiB, in which it differs from another file, and then to the
+/// first and last byte that differ. -1 is a file of zeros. Returns whether there is a difference. Moves the files' positions.
+bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int64_t *end);
+
+/// Gives a file another name.
+int32_t eddy_disk_link(const char *path, const char *name);
+
+/// Makes a directory with the permissions and the owner of another.
+int32_t eddy_disk_make_directory(const char *path, const eddy_file_status *like);
+
+#pragma clang assume_nonnull end
+#endif

@@ -1,0 +1,90 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+
+/// A real file, whatever its names are.
+struct FileID: Hashable {
+  var device: UInt64
+  var number: UInt64
+}
+
+typealias FileStatus = eddy_file_status
+
+extension FileStatus {
+  /// Nil if there is no such file.
+  init?(_ path: String, followsLink: Bool = false) {
+    self.init()
+    guard eddy_disk_status(path, followsLink, &self) == 0 else { return nil }
+  }
+
+  init?(of descriptor: Int32) {
+    self.init()
+    guard eddy_disk_status_of(descriptor, &self) == 0 else { return nil }
+  }
+
+  var id: FileID { FileID(device: device, number: number) }
+  var isDirectory: Bool { type == EDDY_FILE_DIRECTORY }
+  var isRegular: Bool { type == EDDY_FILE_REGULAR }
+}
+
+/// A file of the machine, opened by this process. Beyond its end it has zeros.
+final class RealFile {
+  private let descriptor: Descriptor
+
+  init(_ path: String, writes: Bool = false) throws(Errno) {
+    descriptor = Descriptor(owning: try Errno.check(eddy_disk_open(path, writes)))
+  }
+
+  /// A new file, which has this path only for a moment.
+  init(namelessAt path: String) throws(Errno) {
+    descriptor = Descriptor(owning: try Errno.check(eddy_disk_open_nameless(path)))
+  }
+
+  var size: Int { Int(FileStatus(of: descriptor.number)?.size ?? 0) }
+
+  func read(_ range: Range<Int>) -> [UInt8] {
+    guard !range.isEmpty else { return [] }
+    return [UInt8](unsafeUninitializedCapacity: range.count) { buffer, count in
+      _ = eddy_disk_read(descriptor.number, Int64(range.lowerBound), buffer.baseAddress!, Int64(range.count))
+      count = range.count
+    }
+  }
+
+  /// The bytes of a part; of more than `limit`, the first and the last ones.
+  func excerpt(of range: Range<Int>, limit: Int) -> [UInt8] {
+    range.count <= limit ? read(range) : read(range.prefix(limit / 2)) + read(range.suffix(limit / 2))
+  }
+
+  func write(_ bytes: [UInt8], at offset: Int) throws(Errno) {
+    try Errno.check(eddy_disk_write(descriptor.number, Int64(offset), bytes, Int64(bytes.count)))
+  }
+
+  func clear(_ range: Range<Int>) throws(Errno) {
+    try Errno.check(eddy_disk_clear(descriptor.number, Int64(range.lowerBound), Int64(range.upperBound)))
+  }
+
+  func resize(to size: Int) throws(Errno) {
+    try Errno.check(eddy_disk_resize(descriptor.number, Int64(size)))
+  }
+
+  /// The parts of a range that differ from another file, or from zeros, each of at most 1 MiB. Holes cost nothing.
+  func differences(from other: RealFile? = nil, in range: Range<Int>) -> [Range<Int>] {
+    var found: [Range<Int>] = []
+    while true {
+      var (start, end) = (Int64(found.last?.upperBound ?? range.lowerBound), Int64(range.upperBound))
+      guard eddy_disk_find_difference(descriptor.number, other?.descriptor.number ?? -1, &start, &end) else {
+        return found
+      }
+      found.append(Int(start)..<Int(end))
+    }
+  }
+}
+
+/// A descriptor of a program.
+struct Holder: Equatable {
+  var process: Int32
+  var descriptor: Int32
+
+  /// The path by which this process reaches its file.
+  var path: String { "/proc/\(process)/fd/\(descriptor)" }
+  var file: FileID? { FileStatus(path, followsLink: true)?.id }
+}

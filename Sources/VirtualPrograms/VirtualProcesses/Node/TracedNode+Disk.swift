@@ -1,0 +1,57 @@
+import CEddyVirtualProcess
+import EddyHistory
+import EddyTiming
+import EddyVirtualKernel
+
+extension TracedNode {
+  private static let inputOutputError = -5
+
+  /// The disk below the node's directory; nil if the run has no disks.
+  func makeDisk(seed: UInt64) -> ProgramDisk? {
+    guard let (conditions, folder) = setup.disks else { return nil }
+    let host = ProgramDisk.Host(
+      processes: { [unowned self] in execution.processes.map(\.id) },
+      report: { [report, number] in
+        report(NodeEvent(.disk, bytes: Packet(DiskEvent(node: number, time: $0, $1)).bytes))
+      },
+      remark: { [report] in report(NodeEvent(.refused, $0)) })
+    return ProgramDisk(conditions, folder: folder, name: setup.hosts.names[number], seed: seed, host: host)
+  }
+
+  /// Lets the real kernel make a thread's own call, unless the node's disk has a say in it.
+  func make(_ thread: VirtualThread) -> Step {
+    guard let disk, thread.lastCalls.last?.mayConcernDisk == true, let call = Tracer.call(of: thread.id)
+    else {
+      return run(thread)
+    }
+    defer { disk.limitChanges() }
+    switch DiskCaller(disk: disk, machine: machine, thread: thread).action(on: call) {
+    case .none: return run(thread)
+    case .answer(let result): return skipCall(thread, result)
+    // A parked thread is not held by its call: no signal ends its wait.
+    case .wait(let wait):
+      let result = wait.fails ? Self.inputOutputError : 0
+      return wait.time > .zero ? park(thread, .complete(result), for: wait.time) : skipCall(thread, result)
+    case .observe(let count, let conclude):
+      var shorter = call
+      shorter.arguments[2] = UInt64(count ?? 0)
+      return step(thread, through: call, as: count == nil ? nil : shorter) { result in
+        guard let wait = conclude(result) else { return run(thread) }
+        if wait.fails {
+          var registers = Tracer.registers(of: thread.id)
+          registers.rax = UInt64(bitPattern: Int64(Self.inputOutputError))
+          _ = eddy_trace_set_registers(thread.id, &registers)
+        }
+        return wait.time > .zero ? park(thread, nil, for: wait.time) : run(thread)
+      }
+    }
+  }
+
+  /// Ends the program at once, and with `losesPower` takes back what its disk does not have.
+  func end(losingPower losesPower: Bool) {
+    // Files that the end closes do not count as closed if the power is lost.
+    disk?.noticeClosings()
+    kill()
+    if losesPower { disk?.losePower() } else { disk?.programsHaveEnded() }
+  }
+}
