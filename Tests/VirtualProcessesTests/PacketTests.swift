@@ -21,6 +21,23 @@ import Testing
     #expect("\(packet.takeStep())" == "\(step)")
   }
 
+  @Test func theEventsOfADiskAreReadAsTheyWereWritten() {
+    let (first, second) = (Instant(nanoseconds: 1), Instant(nanoseconds: 2))
+    let changes = [
+      LostChange(
+        .mappedWrite, .syncFailed, start: first, time: second, file: "é", range: 3..<5, bytes: [6],
+        isTorn: true),
+      LostChange(.renaming, .directoryUnsynced, time: first, file: "a/b", formerName: "c"),
+    ]
+    for kind in [
+      DiskEvent.Kind.sync(file: "a", start: first, outcome: .cut), .full(until: second),
+      .loss(changes, omitted: 7),
+    ] {
+      var packet = Packet(Packet(DiskEvent(node: 3, time: second, kind)).bytes)
+      #expect(packet.takeDiskEvent() == DiskEvent(node: 3, time: second, kind))
+    }
+  }
+
   @Test func aReportIsReadAsItWasWritten() {
     let causes: [RunFailure.Cause] = [
       .ended, .crashed(status: "3"), .closed(stream: "output"), .notStarted(reason: "é"),
@@ -34,7 +51,10 @@ import Testing
     let report = GroupReport(
       reports: events.enumerated().map { NodeReport(node: $0, event: $1) },
       states: [
-        NodeState(node: 0), NodeState(node: 1, nextDeadline: .zero, unreadCount: 8, unfinishedLine: [9]),
+        NodeState(node: 0),
+        NodeState(
+          node: 1, nextDeadline: .zero, unreadCount: 8, unfinishedLine: [9],
+          disk: DiskActivity(hasUnsynced: true, syncEnd: .zero)),
       ])
     var packet = Packet(Packet(report).bytes)
     let read = packet.takeReport()

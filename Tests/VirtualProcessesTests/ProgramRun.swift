@@ -14,12 +14,14 @@ final class ProgramRun {
 
   init(
     _ path: String, _ arguments: [String] = [], seed: UInt64 = 1, order: RunQueue.Order = .fair,
-    environment: [String] = ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"]
+    environment: [String] = ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"],
+    disks: (DiskConditions, folder: String)? = nil
   ) {
     host = TracedNodes(
       ProgramLaunch(path: path, environment: environment) { _ throws(ProgramLaunch.CannotStart) in arguments
       },
       names: ["n0"], seed: seed, order: order)
+    if let (conditions, folder) = disks { host.giveDisks(conditions, folder: folder) }
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
     host.failed = { [unowned self] cause, _ in failure = cause }
     host.carryOut(.start, on: 0, at: .zero)
@@ -37,6 +39,14 @@ final class ProgramRun {
   func runToEnd() {
     run()
     host.end()
+  }
+
+  /// Runs for so long, and is then at that time.
+  func wait(_ time: Duration) {
+    let end = now + time
+    run(until: end - .zero)
+    now = end
+    host.advance(to: now)
   }
 
   func send(_ line: String) { host.deliver(Array(line.utf8), to: 0, at: now) }

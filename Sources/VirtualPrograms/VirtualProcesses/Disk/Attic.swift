@@ -24,7 +24,10 @@ final class Attic {
     deinit {
       switch place {
       case .memory: attic.bytesInMemory -= range.count
-      case .overflow(let offset): try? attic.overflow?.clear((offset..<offset + range.count).pages)
+      case .overflow(let offset):
+        let pages = (offset..<offset + range.count).pages
+        attic.bytesInFile -= pages.count
+        try? attic.overflow?.clear(pages)
       }
     }
 
@@ -47,14 +50,13 @@ final class Attic {
 
   let path: String
   private(set) var bytesInMemory = 0
+  private(set) var bytesInFile = 0
   private var overflow: RealFile?
   private var overflowEnd = 0
   /// The number of names that it has given out.
   private var names = 0
 
   init(_ path: String) { self.path = path }
-
-  deinit { empty() }
 
   /// Removes the files and directories that are in it.
   func empty() {
@@ -89,6 +91,7 @@ final class Attic {
       let offset = overflowEnd
       try overflow?.write(file.read(part), at: offset)
       overflowEnd += (0..<part.count).pages.count
+      bytesInFile += overflowEnd - offset
       return Bytes(part, .overflow(offset: offset), in: self)
     }
   }

@@ -26,7 +26,8 @@ final class DiskTree {
   func path(of place: Inode.Place) -> String? { path(of: place.directory).map { "\($0)/\(place.name)" } }
 
   private func path(of directory: Inode) -> String? {
-    directory === root ? path : directory === aside ? attic.path : directory.place.flatMap { path(of: $0) }
+    guard directory !== root, directory !== aside else { return directory === root ? path : attic.path }
+    return directory.isRemoved ? nil : directory.place.flatMap { path(of: $0) }
   }
 
   /// Meets the node's directory, if it has one, when its program first starts.

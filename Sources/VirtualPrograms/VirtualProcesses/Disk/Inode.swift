@@ -40,7 +40,7 @@ final class Inode {
 
   /// As it was when the disk last met it by a name.
   var status: FileStatus
-  /// The name that it got last; nil for the node's directory, and for what has left it.
+  /// The name that it got last; nil for the node's directory, and for a file that never had one.
   var place: Place?
   /// The numbers of the change that made it, and of its last one.
   let birth: Int

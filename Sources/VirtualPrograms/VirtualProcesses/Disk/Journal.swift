@@ -64,8 +64,10 @@ final class Journal {
     return !unsynced.isEmpty
   }
 
-  /// The number of changes that the disk does not have.
-  var count: Int { unsynced.reduce(0) { $0 + $1.data.changes.count + $1.namings.count } }
+  /// The number of changes that the disk does not have. One that has replaced several pieces counts for each.
+  var count: Int {
+    unsynced.reduce(0) { $1.data.changes.reduce($0 + $1.namings.count) { $0 + max(1, $1.old.count) } }
+  }
 
   /// ext4 commits its journal: the disk takes names and sizes in the order in which they changed.
   ///

@@ -165,7 +165,6 @@ extension ProgramDisk {
       return true
     }
     (tree[inode.status.id], inode.isRemoved) = (nil, true)
-    if hasLeft { inode.place = nil }
     return !hasLeft
   }
 }

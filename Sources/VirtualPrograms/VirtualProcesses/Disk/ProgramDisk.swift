@@ -19,8 +19,9 @@ final class ProgramDisk {
     var remark: (String) -> Void
   }
 
-  /// The most changes that wait for a sync. Then the disk takes them, as Linux does when too much of its memory waits.
-  static let changeLimit = 200_000
+  /// The most changes that wait for a sync, and the most bytes that they have replaced. Then the disk takes them, as Linux does
+  /// when too much of its memory waits.
+  static let limits = (changes: 500_000, bytes: 4 << 30)
   private static let lookInterval = Duration.seconds(5)
 
   let tree: DiskTree
@@ -31,7 +32,7 @@ final class ProgramDisk {
   var losses: SeededGenerator
   private(set) var now = Instant.zero
   private var nextLook = Instant.zero
-  private var nextCount = 0
+  private var callsUntilCount = 0
   /// The running syncs, in the order of their ends, and the number of the last change that a sync has covered.
   var syncs: [Sync] = []
   var lastCovered = 0
@@ -52,6 +53,12 @@ final class ProgramDisk {
     journal = Journal(tree, isStrict: conditions.isStrict)
     (faults, losses) = (DiskFaults(conditions, random.split()), random.split())
     self.host = host
+  }
+
+  deinit {
+    // A directory and the files that it has named refer to each other.
+    for inode in journal.unsynced { inode.namings = [] }
+    tree.attic.empty()
   }
 
   var activity: DiskActivity {
@@ -86,13 +93,23 @@ final class ProgramDisk {
     journal.writeOld(at: now)
   }
 
-  /// Keeps the number of changes that wait, and with it the memory, within the limit.
-  func limitChanges() {
-    guard journal.last >= nextCount else { return }
-    let count = journal.count
-    nextCount = journal.last + max(Self.changeLimit - count, Self.changeLimit / 100)
-    guard count >= Self.changeLimit else { return }
-    host.remark("\(Self.changeLimit) changes of files waited for a sync at one time, and the disk took them")
+  /// Keeps what waits for a sync within the limits. Called after each call.
+  func keepLimits() {
+    callsUntilCount -= 1
+    let limits = Self.limits
+    if callsUntilCount <= 0 {
+      let room = limits.changes - journal.count
+      callsUntilCount = max(room / 2, limits.changes / 100)
+      if room <= 0 { overflow("\(limits.changes) changes of files") }
+    }
+    if tree.attic.bytesInFile > limits.bytes {
+      overflow("changes that had replaced \(limits.bytes >> 30) GiB")
+    }
+  }
+
+  private func overflow(_ what: String) {
+    host.remark(
+      "\(what) waited for a sync at one time: the disk took them, so a loss of power lost less than it may")
     journal.writeAll(upTo: journal.last)
   }
 

@@ -24,7 +24,7 @@ extension TracedNode {
     else {
       return run(thread)
     }
-    defer { disk.limitChanges() }
+    defer { disk.keepLimits() }
     switch DiskCaller(disk: disk, machine: machine, thread: thread).action(on: call) {
     case .none: return run(thread)
     case .answer(let result): return skipCall(thread, result)

@@ -1,0 +1,113 @@
+import EddyHistory
+import EddyRun
+import EddyTiming
+import Foundation
+import Testing
+
+@testable import EddyVirtualProcesses
+
+extension ProgramTests {
+  /// Syncs that fail, disks that are full, and programs that write much.
+  @Suite(.enabled(if: DiskRun.hasPython)) struct DiskErrorTests {
+    private let failing = DiskConditions(fails: true, isStrict: false)
+
+    /// Lets so much time pass that the next sync fails.
+    private func failingRun() throws -> DiskRun {
+      let run = try DiskRun(
+        failing, setup: "put('a', b'o' * 4096 + b'old'); f = open('a', O_RDWR); g = open('a', O_RDWR)")
+      run.program.wait(.seconds(11))
+      return run
+    }
+
+    @Test func aFailedSyncIsReportedOnceForEachOpenFileAndItsDataIsNotWritten() throws {
+      let run = try failingRun()
+      let results = run.run(
+        "pwrite(f, b'new', 4096); print(*[result(fsync, file) for file in (f, f, g, g)], result(flush, 'a'), pread(f, 3, 4096))"
+      )
+      #expect(results == ["EIO None EIO None None b'new'"])
+      run.program.host.endDiskFaults()
+      run.run("pwrite(f, b'n', 0); fsync(f)", for: .seconds(60))
+      run.order(.cutPower)
+      #expect(run.tree.hasPrefix("a=no") && run.tree.hasSuffix("oold"))
+      #expect(run.lost.map(\.cause) == [.syncFailed])
+    }
+
+    @Test func aLaterWriteToThePageWritesAllOfIt() throws {
+      let run = try failingRun()
+      #expect(run.run("pwrite(f, b'new', 4096); print(result(fsync, f))") == ["EIO"])
+      run.program.host.endDiskFaults()
+      run.run("pwrite(f, b'!', 4099); fsync(f)")
+      run.order(.cutPower)
+      #expect(run.tree.hasSuffix("onew!") && run.lost.isEmpty)
+    }
+
+    @Test func anAppendWhoseSyncFailedIsZerosAfterTheNextOne() throws {
+      let run = try failingRun()
+      #expect(
+        run.run("print(result(put, 'a', b'new', O_APPEND | O_DSYNC), result(fsync, open('a', O_RDWR)))") == [
+          "EIO None"
+        ])
+      run.order(.cutPower)
+      #expect(run.tree.hasSuffix("old___"))
+    }
+
+    @Test func aProgramThatEndsAfterAnErrorGivesUpAndOtherwiseFails() throws {
+      let run = try failingRun()
+      run.run("system('sleep 100 &'); write(f, b'n'); fsync(f)")
+      #expect(run.hasGivenUp && run.program.failure == nil)
+      run.order(.start)
+      #expect(run.run("print(1)") == ["1"])
+      run.run("1 / 0")
+      #expect(run.program.failure == .crashed(status: "exit status 1"))
+    }
+
+    @Test func aFullDiskTakesOnlyWhatHasItsBlocks() throws {
+      let run = try DiskRun(
+        DiskConditions(faults: [.full]),
+        setup:
+          "put('a', b'o' * 100); f = open('a', O_RDWR); g = open('b', O_RDWR | O_CREAT); posix_fallocate(g, 0, 9000)"
+      )
+      let results = run.run(
+        """
+        while result(mkdir, 'd') is None: rmdir('d'); time.sleep(0.01)
+        print(result(pwrite, f, b'n' * 5000, 100), result(pwrite, f, b'n', 4096), result(pwrite, f, b'n', 0))
+        print(result(write, g, b'n' * 9000), result(posix_fallocate, g, 0, 20000), result(put, 'c', b''))
+        time.sleep(2)
+        while result(pwrite, f, b'n', 4096) != 1: time.sleep(0.1)
+        print(fstat(f).st_size)
+        """, for: .seconds(30))
+      #expect(results == ["3996 ENOSPC 1", "9000 ENOSPC None", "4097"])
+      #expect(run.events.contains { if case .full = $0.kind { true } else { false } })
+    }
+
+    @Test func whatIsSetUpTakesNoTimeAndMeetsNoError() throws {
+      let run = try DiskRun(
+        DiskConditions(latency: .seconds(1), .full, fails: true, isStrict: true),
+        setup: "for n in range(50): put('a', b'o' * 4096, sync=True)")
+      run.order(.cutPower)
+      #expect(run.bytes("a")?.count == 50 * 4096 && run.events.count == 1)
+    }
+
+    @Test func oldDataBeyondTheMemoryComesBackFromAFile() throws {
+      let count = 3 * Attic.memoryLimit / 2
+      let run = try DiskRun(setup: "put('a', bytes(range(1, 256)) * \(count / 255)); truncate('a', 1 << 40)")
+      run.run("put('a', b'n' * \(count), 0); truncate('a', 5)")
+      run.order(.cutPower)
+      let file = try RealFile(run.folder + "/n0/a")
+      #expect(file.size == 1 << 40)
+      #expect(file.read(count / 255 * 255 - 3..<count / 255 * 255 + 1) == [253, 254, 255, 0])
+      #expect(file.read(0..<255) == Array(1...255))
+      run.program.host.end()
+      #expect(try FileManager.default.contentsOfDirectory(atPath: run.folder) == ["n0"])
+    }
+
+    @Test func theAtticHoldsLittleInMemoryAndGivesItsSpaceBack() throws {
+      let run = try DiskRun(setup: "put('a', b'o' * \(3 * Attic.memoryLimit))")
+      let attic = Attic(run.folder + "/attic")
+      var kept = try attic.keep(.everything, of: RealFile(run.folder + "/n0/a"))
+      #expect(attic.bytesInMemory == Attic.memoryLimit && attic.bytesInFile == 2 * Attic.memoryLimit)
+      kept.removeAll()
+      #expect(attic.bytesInMemory == 0 && attic.bytesInFile == 0)
+    }
+  }
+}
