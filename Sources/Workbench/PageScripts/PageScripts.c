@@ -18,6 +18,7 @@ static const unsigned char run_script[] = {
 #embed "run/view.js" suffix(, )
 #embed "run/labels.js" suffix(, )
 #embed "run/margins.js" suffix(, )
+#embed "run/disks.js" suffix(, )
 #embed "run/diagram.js" suffix(, )
 #embed "run/overview.js" suffix(, )
 #embed "run/states.js" suffix(, )

@@ -156,12 +156,26 @@ extension RunConclusion {
   /// Concludes a simulated run, whether it finished or failed.
   func conclude(_ outcome: SimulationOutcome) -> ExitCode {
     guard case .failed(let failure) = run.phase else { return judge() }
-    guard outcome.reproducibility != nil else { return explain("\(failure)", code: .notCarriedOut) }
+    // A node may end because of what another one has lost.
+    let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
+    let disk =
+      run.disks.since(run.origin).troubles(of: suspects, among: run.options.nodes).map { "\n\($0)" } ?? ""
+    guard outcome.reproducibility != nil else { return explain("\(failure)\(disk)", code: .notCarriedOut) }
     let node = run.options.nodes.firstIndex(of: failure.node)
     let report = FailureReport(
       failure, unfinishedLine: outcome.unfinishedLine,
       log: outcome.log.filter { $0.node == node }.map(\.text),
       logPath: "\(directory.nodeLogs)/\(failure.node).log")
-    return explain("\(report)", code: .notCarriedOut)
+    return explain("\(report)\(disk)", code: .notCarriedOut)
+  }
+}
+
+extension RunFailure {
+  /// Whether a node has ended or does not start, as one does that cannot read or write its files.
+  fileprivate var mayComeFromDisk: Bool {
+    switch cause {
+    case .crashed, .ended, .closed, .noAnswer, .setupFailed: true
+    default: false
+    }
   }
 }

@@ -1,8 +1,10 @@
 import ArgumentParser
 import EddyCheckers
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
 import EddyProcessCluster
+import EddyReport
 import EddyRun
 import EddySimulation
 
@@ -134,7 +136,14 @@ extension SimulateCommand {
     guard let symptom = outcome.symptom else { return false }
     // A program may have crashed because of what it was refused.
     let notes = outcome.failure == nil ? [] : outcome.reproducibility?.remarks ?? []
-    pass(.failing, (["\(symptom)"] + notes).joined(separator: "; "), outcome.plan.command)
+    let run = outcome.run
+    let disk =
+      outcome.failure == nil
+      ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
+      : nil
+    pass(
+      .failing, (["\(symptom)"] + [disk].compactMap(\.self) + notes).joined(separator: "; "),
+      outcome.plan.command)
     return true
   }
 }

@@ -15,7 +15,7 @@ const LABELLED_MESSAGES = 220;
 
 class Diagram {
   constructor(run, palette) {
-    Object.assign(this, { run, palette, arrows: [], boxes: [], dots: [], labels: new Labels(run, palette) });
+    Object.assign(this, { run, palette, arrows: [], boxes: [], dots: [], diskBoxes: [], labels: new Labels(run, palette) });
   }
 
   // Draws a view on a surface. `scene` has `filter`, `related` (or null), `selection` (or null), `instant`, `cursor`, and
@@ -26,6 +26,7 @@ class Diagram {
     surface.begin(view.width, view.height, this.palette.paper);
     this.#drawFaults();
     this.#drawLanes();
+    this.diskBoxes = drawDisks(this);
     this.#drawInstant();
     const isSparse = this.#drawMessages();
     this.#drawOperations();

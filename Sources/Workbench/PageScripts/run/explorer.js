@@ -19,6 +19,7 @@ class Explorer {
     this.details = new Details(run, this);
     this.operationList = new OperationList(run, this);
     this.statePanel = new StatePanel(run, new States(run));
+    this.diskStrip = run.disks.length > 0 ? new DiskStrip(run, this.palette) : null;
     this.#build();
     this.overview = new Overview(run, this.overviewCanvas, this.palette);
     this.surface = new CanvasSurface(this.canvas, this.fonts);
@@ -59,7 +60,8 @@ class Explorer {
     this.lanesBar = element("div", { class: "lanes" }, this.lanesBefore, this.lanesNote, this.lanesAfter);
     this.root.replaceChildren(
       ...(run.excerpt ? [element("p", { class: "note" }, this.#excerptNote())] : []),
-      this.toolbar, this.overviewCanvas, element("label", { class: "scrub" }, "Instant ", this.slider),
+      this.toolbar, this.overviewCanvas, ...(this.diskStrip ? [this.diskStrip.element] : []),
+      element("label", { class: "scrub" }, "Instant ", this.slider),
       element("p", { class: "shown" }, this.shownNote, this.wholeButton), this.lanesBar,
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
         element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
@@ -255,6 +257,7 @@ class Explorer {
     // On paper a picture takes the place of the diagram.
     if (this.canvas.clientWidth === 0 && this.view.width > 0) return;
     this.overview.resize();
+    this.diskStrip?.draw(this.overview, this.fonts);
     this.#reshape(() => Object.assign(this.view, { width: this.canvas.clientWidth || 600, height: this.canvas.clientHeight || 400 }));
   }
 

@@ -19,6 +19,7 @@ function attachDiagramInput(explorer) {
     const last = pointers.get(event.pointerId);
     if (!last) {
       canvas.classList.toggle("over", explorer.diagram.hit(event.offsetX, event.offsetY) !== null);
+      if (explorer.diskStrip) canvas.title = tipAt(explorer.diagram.diskBoxes, event.offsetX, event.offsetY);
       return;
     }
     const [dx, dy] = [event.offsetX - last[0], event.offsetY - last[1]];

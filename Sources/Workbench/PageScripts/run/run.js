@@ -37,6 +37,7 @@ class Run {
       totalOperations: data.operationCount ?? data.operations.length, totalMarks: data.markCount ?? data.marks.length, abort: data.abort,
       reasons: data.events.reasons, causes: data.events.causes, types: data.messages.types, states: data.states ?? [], proof: new Set(data.proof ?? []),
     });
+    this.disks = (data.disks ?? []).map((disk) => new Disk(disk, data.nodes[disk.node]));
     this.#readMessages(data.messages);
     this.#readEvents(data.events);
     this.#join();

@@ -27,9 +27,28 @@ struct FaultCauses {
   /// The maximum number of faults in sentences.
   private static let limit = 3
 
+  /// Adds the causes among the faults to an account, and before them what the disks tell, unless the anomaly occurs also
+  /// when no node ends.
+  mutating func add(
+    to account: inout AnomalyAccount, _ disk: DiskAccount?, of example: Anomaly.Example, _ name: String,
+    _ scope: AnomalyScope
+  ) {
+    guard let disk,
+      trials.withoutFaults(Set(faults.indices.filter { faults[$0].fault.endsNodes }))?.contain(
+        example, of: name) != true
+    else { return add(to: &account, of: example, name, scope) }
+    // What nodes could know of a write does not matter once they have lost it.
+    if disk.namesChange, account.causes.isEmpty { account = AnomalyAccount() }
+    let isOpen = account.headline == nil || account.causes == [.forgotten]
+    add(to: &account, of: example, name, scope)
+    if isOpen || disk.namesChange && !account.isConfirmed { account.headline = disk.sentences[0] }
+    account.isConfirmed = account.isConfirmed || disk.namesChange
+    account.sentences = disk.sentences + account.sentences
+  }
+
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
   /// messages lost to faults are no cause either.
-  mutating func add(
+  private mutating func add(
     to account: inout AnomalyAccount, of example: Anomaly.Example, _ name: String, _ scope: AnomalyScope
   ) {
     let earlier = faults.indices.filter { faults[$0].start <= scope.span.upperBound }

@@ -6,7 +6,7 @@ import EddyWire
 
 extension Results {
   /// The same results, with circumstances added to each example of an anomaly: the faults that caused it, the fate of the
-  /// messages that carried a lost value, what services and their users did, and what nodes could know. Of a run that
+  /// messages that carried a lost value, what services and their users did, what nodes could know, and what their disks lost. Of a run that
   /// is not valid they also have the likely cause, such as a deadlock or an exception in a node's log.
   ///
   /// A checker knows only the history; this step adds the network. It does not change the verdict.
@@ -22,12 +22,13 @@ extension Results {
   package func explained(by recording: Recording, trials: Trials, mistakes: [String] = []) -> Results {
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     var faults = FaultCauses(recording, trials)
+    var disks = DiskCauses(recording.disks, recording.history, nodes: recording.nodes)
     var headlines: [String: String] = [:]
     var results = mapAnomalies { anomaly in
       let explained = anomaly.examples.map { example -> (example: Anomaly.Example, account: AnomalyAccount) in
         guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
         var account = explainer.account(of: example, anomaly.name)
-        faults.add(to: &account, of: example, anomaly.name, scope)
+        faults.add(to: &account, disks?.account(of: example, anomaly.name), of: example, anomaly.name, scope)
         var example = example
         example.circumstances = account.sentences
         example.messages = account.messages
@@ -226,7 +227,7 @@ struct AnomalyAccount {
 
   /// The mistake of the nodes that the sentences show, for the top of a report; nil if they show none.
   var headline: String?
-  /// Whether a repetition of the run has confirmed the cause.
+  /// Whether a repetition of the run, or a change that a disk lost, has confirmed the cause.
   var isConfirmed = false
 
   var isEmpty: Bool { sentences.isEmpty && headline == nil }

@@ -42,7 +42,22 @@ extension Results {
     // Records that no poll returned may have been in the replies that could not be read.
     let malformed = anomalies.first.map { $0.name == "unseen" } ?? true ? malformedReplies : nil
     let caught = exception?.isUncaught == false && (isStuck || headline == nil) ? exception?.sentence : nil
-    causes += [malformed, causes.isEmpty ? headline : nil, caught].compactMap(plain)
+    causes += [malformed, causes.isEmpty ? headline : nil].compactMap(plain)
+    if let troubles = diskTroubles(in: recording) {
+      causes.insert(contentsOf: [troubles].compactMap(plain), at: min(1, causes.count))
+    }
+    causes += [caught].compactMap(plain)
     return Array(causes.prefix(Self.causeLimit))
+  }
+
+  /// What has happened to the disk of a node that stopped answering; nil if nothing has.
+  private func diskTroubles(in recording: Recording) -> String? {
+    guard !recording.disks.events.isEmpty else { return nil }
+    let stuck = anomalies.filter { $0.name == "unresponsive" }.flatMap(\.examples).compactMap(
+      \.operations.first
+    )
+    .filter(recording.history.indices.contains).compactMap { recording.history[$0].node }
+    return recording.disks.troubles(of: (silent?.nodes ?? []) + stuck, among: recording.nodes)
+      .map { "A node stopped answering, perhaps because of its disk. \($0)" }
   }
 }

@@ -107,6 +107,7 @@ struct EmbeddedRun {
           }
         }
       }
+      writeDisks(&writer)
       writer.field("states") { $0.array { list in for state in states { write(state, &list) } } }
       writer.field("proof", (report.results?.anomalies ?? []).flatMap(\.examples).flatMap(\.operations))
       writer.field("stories") {
@@ -138,6 +139,13 @@ extension EmbeddedRun {
       $0.field("node", lane.node.flatMap { report.recording.nodes.firstIndex(of: $0) } ?? -1)
       if let thread = lane.thread { $0.field("thread", thread) }
     }
+  }
+
+  private func writeDisks(_ writer: inout JSONWriter) {
+    let disks = NodeDisk.all(in: report.recording.disks, of: report.recording.nodes)
+    guard !disks.isEmpty else { return }
+    let focus = trace.events.isEmpty ? .zero : trace.events[Self.focus(report, trace)].time
+    writer.field("disks") { EmbeddedDisks(disks: disks, focus: focus).write(&$0) }
   }
 
   /// For each event: the time since the event before, and 8 × the subject's distance from the one before of its kind,
@@ -323,5 +331,5 @@ extension Journal.DropReason {
 
 extension Instant {
   /// Whole microseconds, rounded down.
-  fileprivate var microseconds: Int { nanoseconds >= 0 ? nanoseconds / 1000 : -((999 - nanoseconds) / 1000) }
+  var microseconds: Int { nanoseconds >= 0 ? nanoseconds / 1000 : -((999 - nanoseconds) / 1000) }
 }

@@ -1,5 +1,5 @@
 /// A sentence of an anomaly, with links to the operations, messages and faults that it names by their numbers:
-/// "operation 17", "message 1042", "fault 0". What stands in double quotes is a value, and names nothing.
+/// "operation 17", "message 1042", "fault 0", and to losses of power. What stands in double quotes is a value, and names nothing.
 struct ReferenceText {
   struct Part: Equatable {
     var text: String
@@ -8,6 +8,9 @@ struct ReferenceText {
   }
 
   private static let targets = ["operation": "op", "message": "m", "fault": "fault"]
+
+  /// The words before the time of a loss of power.
+  static let lossPrefix = "power was lost at "
 
   private(set) var parts: [Part] = []
 
@@ -20,6 +23,12 @@ struct ReferenceText {
         let quoted = Self.quotation(rest)
         plain += quoted
         rest = rest[quoted.endIndex...]
+        continue
+      }
+      if let loss = Self.loss(rest) {
+        parts += (plain.isEmpty ? [] : [Part(text: plain)]) + [loss]
+        plain = ""
+        rest = rest.dropFirst(loss.text.count)
         continue
       }
       let word = rest.prefix { $0.isLetter }
@@ -39,6 +48,14 @@ struct ReferenceText {
       }
     }
     if !plain.isEmpty { parts.append(Part(text: plain)) }
+  }
+
+  /// The loss of power with which a text begins; nil if there is none.
+  private static func loss(_ text: Substring) -> Part? {
+    guard text.hasPrefix(lossPrefix) else { return nil }
+    let time = text.dropFirst(lossPrefix.count).prefix { $0.isNumber || $0 == "." }
+    return text[time.endIndex...].hasPrefix(" s")
+      ? Part(text: "\(lossPrefix)\(time) s", target: "#loss-\(time)") : nil
   }
 
   /// The string of JSON with which a text begins. One that was shortened ends with "…".

@@ -94,11 +94,14 @@ public struct Report {
   /// The number of ``stories`` that are examples of anomalies.
   var anomalyStoryCount: Int { stories.count - causes.count { !$0.operations.isEmpty } }
 
+  private var examples: [Anomaly.Example] { (results?.anomalies ?? []).flatMap(\.examples) + causes }
+
+  /// The targets of the links in the page's accounts, such as `#op-17`.
+  var linkTargets: [String] { examples.flatMap { ReferenceText($0.text).parts.compactMap(\.target) } }
+
   /// The entries of the history and the `id`s of the messages that the page's accounts link to.
   var references: (entries: [Int], messages: [Int]) {
-    let anomalies = results?.anomalies ?? []
-    let examples = anomalies.flatMap(\.examples) + causes
-    let targets = examples.flatMap { ReferenceText($0.text).parts.compactMap(\.target) }
+    let targets = linkTargets
     func numbers(_ prefix: String) -> [Int] {
       targets.compactMap { $0.hasPrefix(prefix) ? Int($0.dropFirst(prefix.count)) : nil }
     }

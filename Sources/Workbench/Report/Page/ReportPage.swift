@@ -47,7 +47,7 @@ struct ReportPage {
   private var sections: [(inout Markup) -> Void] {
     [
       writeAnomalies, writeValues, writeWalk, writeRerun, writeOverTime, writeMessages, writeTables,
-      writeFaults,
+      writeFaults, writeDisks,
       writeOptions,
       writeLogs,
     ]

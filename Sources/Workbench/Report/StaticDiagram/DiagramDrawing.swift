@@ -11,6 +11,7 @@ struct DiagramDrawing {
   private let faults: [FaultInterval]
   /// By fault: the column of its bar.
   private let columns: [Int]
+  private let disks: DiskMarks
   private let width: Double
 
   private static let faultColumn = 18.0
@@ -21,14 +22,16 @@ struct DiagramDrawing {
     self.selection = selection
     faults = trace.recording.history.faults.filter { $0.overlaps(selection.window) }
     columns = Self.columns(of: faults)
-    let boundaries = (faults.flatMap { [$0.start, $0.end] } + [trace.abort?.time]).compactMap(\.self)
-      .filter { selection.window.contains($0) }
+    disks = DiskMarks(trace.recording, selection)
+    let boundaries =
+      (faults.flatMap { [$0.start, $0.end] } + [trace.abort?.time]).compactMap(\.self)
+      .filter { selection.window.contains($0) } + disks.times
     let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
     let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
     width = max(draft.width, 760)
     // The legend is limited to the width of a window, so that it is visible without scrolling.
-    legend = DiagramLegend(trace, selection, faults, width: min(width, 1000) - 2 * Self.padding)
+    legend = DiagramLegend(trace, selection, faults, disks, width: min(width, 1000) - 2 * Self.padding)
     layout = DiagramLayout(
       trace, selection, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
   }
@@ -43,6 +46,7 @@ struct DiagramDrawing {
     drawFaults(&content)
     drawAxis(&content)
     drawLanes(&content)
+    disks.draw(layout, &content)
     drawEvents(&content)
     drawAbort(&content)
     return DiagramPicture(

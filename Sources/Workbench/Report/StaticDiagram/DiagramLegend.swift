@@ -29,6 +29,8 @@ struct DiagramLegend {
     case operation(String)
     case mark
     case fault(String)
+    case disk(String)
+    case outage
     case note
 
     var width: Double { if case .note = self { 0 } else { 30 } }
@@ -39,7 +41,10 @@ struct DiagramLegend {
   private static let itemHeight = 20.0
   private static let textSize = 11.0
 
-  init(_ trace: Trace, _ selection: DiagramSelection, _ faults: [FaultInterval], width: Double) {
+  init(
+    _ trace: Trace, _ selection: DiagramSelection, _ faults: [FaultInterval], _ disks: DiskMarks,
+    width: Double
+  ) {
     self.width = width
     let messages = selection.messages.map { trace.recording.messages[$0] }
     let (from, to) = (selection.window.lowerBound.clock, selection.window.upperBound.clock)
@@ -67,6 +72,8 @@ struct DiagramLegend {
     }
     addOperations(trace, selection)
     addFaults(trace, faults)
+    items += disks.legend.map { Item(symbol: .disk($0.style), text: $0.text) }
+    if !disks.times.isEmpty { items.append(Item(symbol: .outage, text: "power lost")) }
     if !selection.marks.isEmpty { items.append(Item(symbol: .mark, text: "log line")) }
     items.append(
       Item(
@@ -170,6 +177,8 @@ extension DiagramLegend {
       svg.element("g", ["class": "mark"]) { $0.path("", "M8 10l5-5l5 5l-5 5z") }
     case .fault(let style):
       svg.box(style, 5, 2, 16, 16, radius: 2)
+    case .disk(let style): svg.element("g", ["class": style]) { $0.box("", 11, 2, 4, 16) }
+    case .outage: svg.element("path", ["class": "abort", "fill": "none", "d": DiskMarks.bolt(13, 10)])
     case .note: break
     }
   }

@@ -1,0 +1,114 @@
+package import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+/// What a loss of power took of one file.
+struct FileLoss {
+  let file: String
+  let changes: [LostChange]
+
+  /// The files of a loss: those with a torn write or a failed sync first, text logs last, else those that lost most.
+  static func all(of loss: NodeDisk.Loss) -> [FileLoss] {
+    let byFile = Dictionary(grouping: loss.changes, by: \.file)
+    let files = loss.changes.map(\.file).uniqued().map { FileLoss(file: $0, changes: byFile[$0] ?? []) }
+    let ranks = files.map { ($0.isDamaged ? 0 : $0.isTextLog ? 2 : 1, -$0.changes.count) }
+    return files.indices.sorted { (ranks[$0].0, ranks[$0].1, $0) < (ranks[$1].0, ranks[$1].1, $1) }.map {
+      files[$0]
+    }
+  }
+
+  /// Whether it may now have bytes that the program never wrote in this order.
+  var isDamaged: Bool { changes.contains { $0.isTorn || $0.cause == .syncFailed } }
+
+  /// Whether it is a log for people.
+  var isTextLog: Bool {
+    let written = changes.lazy.filter { !$0.bytes.isEmpty }.prefix(8)
+    return written.contains(where: \.isLogLine) && written.allSatisfy(\.bytes.isText)
+  }
+
+  /// Whether it grows at its end, as a log of writes does.
+  var isAppendedTo: Bool {
+    let ranges = changes.filter { $0.kind == .write }.map(\.range)
+    return (ranges.last?.lowerBound ?? 0) > 0
+      && zip(ranges, ranges.dropFirst()).allSatisfy { $0.upperBound <= $1.upperBound && $0 != $1 }
+  }
+
+  /// Such as "its creation and 3 writes (120 bytes)".
+  var what: String {
+    changes.map(\.kind).uniqued().map { kind in
+      let all = changes.filter { $0.kind == kind }
+      let times = all.count > 1 ? " (\(all.count.grouped) times)" : ""
+      // The lengths of a stored run may be anything.
+      let bytes = all.reduce(0) { $0 + min($1.range.count, 1 << 40) }.counted("byte")
+      return switch kind {
+      case .write: "\(all.count.counted("write")) (\(bytes))"
+      case .mappedWrite: "\(bytes) written through a memory map"
+      case .resizing: "\(all.count.counted("change")) of its length"
+      case .creation: "its creation\(times)"
+      case .renaming: "its renaming\(all[0].formerName.map { " from \($0.asFileName)" } ?? "")\(times)"
+      case .removal: "its removal\(times)"
+      }
+    }.enumerated(limit: .max)
+  }
+
+  /// Such as "from 1.000 s to 4.200 s".
+  var when: String {
+    let (first, last) = (changes.map(\.start).min()?.seconds ?? "", changes.map(\.time).max()?.seconds ?? "")
+    return first == last ? "at \(first)" : "from \(first) to \(last)"
+  }
+
+  /// Such as "not synced; torn".
+  var why: String {
+    let causes = changes.map { change in
+      switch change.cause {
+      case .unsynced where !change.isOfName: "not synced"
+      case .syncRunning: "a sync was still running"
+      case .syncFailed: "a sync had failed"
+      case .unsynced, .directoryUnsynced: "\(file.directoryInWords) was not synced"
+      }
+    }
+    return (causes.uniqued() + (changes.contains(where: \.isTorn) ? ["the disk kept a part"] : [])).joined(
+      separator: "; ")
+  }
+
+  /// All of it on a line.
+  var line: String { "\(file.asFileName): \(what), \(when); \(why)" }
+}
+
+extension NodeDisk {
+  /// Lines on what may keep the node from working: its last losses of changes, a failed sync, a full disk.
+  var troubles: [String] {
+    var found: [(time: Instant, lines: [String])] = []
+    let taking = losses.filter { $0.count > 0 }
+    // A file may have been damaged by an earlier loss than the last.
+    for loss in taking.suffix(2) {
+      let files = FileLoss.all(of: loss)
+      let limit = loss.time == taking.last?.time ? 4 : 2
+      let rest = files.count > limit ? ["and changes of \((files.count - limit).counted("more file"))"] : []
+      let lines = (files.prefix(limit).map(\.line) + rest).map { "  \($0)" }
+      found.append(
+        (loss.time, ["On \(name) \(loss.phrase), and its disk lost \(loss.count.counted("change")):"] + lines)
+      )
+    }
+    if let loss = losses.last, loss.count == 0 {
+      found.append((loss.time, ["On \(name) \(loss.phrase), when it had nothing unsynced."]))
+    }
+    if let sync = syncs.last(where: { $0.outcome == .failed }) {
+      found.append((sync.end, ["On \(name) a sync of \(sync.object) failed at \(sync.end.seconds)."]))
+    }
+    if let full = fullPeriods.last {
+      let period = "from \(full.lowerBound.seconds) to \(full.upperBound.seconds)"
+      found.append((full.lowerBound, ["The disk of \(name) was full \(period)."]))
+    }
+    return found.indices.sorted { (found[$0].time, $0) < (found[$1].time, $1) }.flatMap { found[$0].lines }
+  }
+}
+
+extension DiskRecord {
+  /// Lines on what has happened to the disk of the first of some nodes that had trouble with it; nil if none had.
+  package func troubles(of suspects: [String], among nodes: [String]) -> String? {
+    let disks = NodeDisk.all(in: self, of: nodes)
+    return suspects.lazy.compactMap { name in disks.first { $0.name == name }?.troubles }
+      .first { !$0.isEmpty }?.joined(separator: "\n")
+  }
+}

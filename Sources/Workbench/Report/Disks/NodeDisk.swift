@@ -1,0 +1,101 @@
+import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+/// The events of one node's disk by their kinds, each in the order of time.
+struct NodeDisk {
+  struct Sync {
+    let file: String
+    let start, end: Instant
+    let outcome: DiskEvent.SyncOutcome
+
+    /// What was synced, in words.
+    var object: String {
+      file.isEmpty
+        ? "all files" : file.hasSuffix("/") ? String.directory(named: file.dropLast()) : file.asFileName
+    }
+  }
+
+  /// A loss of power.
+  struct Loss {
+    let time: Instant
+    let changes: [LostChange]
+    /// The number of changes that were lost too, and are not recorded.
+    let omitted: Int
+
+    var count: Int { changes.count + omitted }
+    /// The words by which accounts name it; ``ReferenceText`` makes them a link.
+    var phrase: String { ReferenceText.lossPrefix + time.seconds }
+    /// The `id` of its rows on the page, which the losses of one millisecond share.
+    var anchor: String { "loss-\(time.seconds.dropLast(2))" }
+    /// Such as "power lost, 3 changes undone".
+    var label: String {
+      "power lost, \(count == 0 ? "nothing unsynced" : "\(count.counted("change")) undone")"
+    }
+  }
+
+  let node: Int
+  let name: String
+  private(set) var syncs: [Sync] = []
+  private(set) var fullPeriods: [ClosedRange<Instant>] = []
+  private(set) var losses: [Loss] = []
+  /// By file: the indices of its syncs.
+  private var syncsOfFile: [String: [Int]] = [:]
+
+  /// The disks that have events, in the order of the nodes. O(events).
+  static func all(in record: DiskRecord, of nodes: [String]) -> [NodeDisk] {
+    guard !record.events.isEmpty else { return [] }
+    var disks = nodes.enumerated().map { NodeDisk(node: $0.offset, name: $0.element) }
+    for event in record.events where disks.indices.contains(event.node) { disks[event.node].take(event) }
+    return disks.filter { !$0.syncs.isEmpty || !$0.fullPeriods.isEmpty || !$0.losses.isEmpty }
+  }
+
+  private init(node: Int, name: String) { (self.node, self.name) = (node, name) }
+
+  private mutating func take(_ event: DiskEvent) {
+    switch event.kind {
+    case .sync(let file, let start, let outcome):
+      syncsOfFile[file, default: []].append(syncs.count)
+      syncs.append(Sync(file: file, start: min(start, event.time), end: event.time, outcome: outcome))
+    case .full(let end): fullPeriods.append(event.time...max(end, event.time))
+    case .loss(let changes, let omitted):
+      losses.append(Loss(time: event.time, changes: changes, omitted: omitted))
+    }
+  }
+
+  /// The successful syncs that began at `start` or later and were over by `end`. O(log n + their number).
+  func syncs(from start: Instant, to end: Instant) -> [Sync] {
+    syncs[syncs.partitioningIndex { $0.end >= start }...].prefix { $0.end <= end }
+      .filter { $0.start >= start && $0.outcome == .done }
+  }
+
+  /// The last sync of a file, or of all files, that had ended in this way by a time.
+  func lastSync(of file: String, _ outcome: DiskEvent.SyncOutcome, until time: Instant) -> Sync? {
+    [file, ""].compactMap { name in
+      let all = syncsOfFile[name] ?? []
+      return all[..<all.partitioningIndex { syncs[$0].end > time }].last { syncs[$0].outcome == outcome }
+    }.max().map { syncs[$0] }
+  }
+
+  /// The first sync of a file, or of all files, that ended in this way from `start` to `end`.
+  func firstSync(of file: String, _ outcome: DiskEvent.SyncOutcome, from start: Instant, to end: Instant)
+    -> Sync?
+  {
+    [file, ""].compactMap { name in
+      let all = syncsOfFile[name] ?? []
+      return all[all.partitioningIndex { syncs[$0].end >= start }...].first { syncs[$0].outcome == outcome }
+    }.min().flatMap { syncs[$0].end <= end ? syncs[$0] : nil }
+  }
+}
+
+extension String {
+  /// The name of a file in a sentence. A long one keeps its end.
+  var asFileName: String { (count > 100 ? "…" + suffix(99) : self).visible(limit: 100) }
+
+  /// The directory that has this file, in words.
+  var directoryInWords: String { Self.directory(named: self[..<(lastIndex(of: "/") ?? startIndex)]) }
+
+  fileprivate static func directory(named name: Substring) -> String {
+    name.isEmpty || name == "." ? "the node's directory" : "the directory \(String(name).asFileName)"
+  }
+}

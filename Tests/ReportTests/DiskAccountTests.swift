@@ -1,0 +1,300 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddyTiming
+import HistoryScripts
+import Testing
+
+@testable import EddyReport
+
+/// A change that a disk lost, as a test writes it: made at a millisecond, with a text.
+func change(
+  _ file: String, _ time: Int, _ text: String = "\u{1}\u{2}", _ kind: LostChange.Kind = .write,
+  _ cause: LostChange.Cause = .unsynced, from former: String? = nil, isTorn: Bool = false
+) -> LostChange {
+  LostChange(
+    kind, cause, time: time.ms, file: file, formerName: former, range: 100..<100 + text.utf8.count,
+    bytes: Array(text.utf8), isTorn: isTorn)
+}
+
+func powerLoss(_ changes: LostChange..., at time: Int = 4900, on node: Int = 0, omitted: Int = 0) -> DiskEvent
+{
+  DiskEvent(node: node, time: time.ms, .loss(changes, omitted: omitted))
+}
+
+func sync(
+  _ file: String, _ span: ClosedRange<Int>, _ outcome: DiskEvent.SyncOutcome = .done, on node: Int = 0
+) -> DiskEvent {
+  DiskEvent(
+    node: node, time: span.upperBound.ms, .sync(file: file, start: span.lowerBound.ms, outcome: outcome))
+}
+
+extension Recording {
+  /// A recording of three nodes with events of their disks.
+  init(_ spans: [Span], disks events: [DiskEvent], nemesis: [Operation] = [], trips: [Trip] = []) {
+    self.init(nodes: ["n0", "n1", "n2"], spans, trips, nemesis: nemesis)
+    for event in events { disks.append(event) }
+    disks = disks.since(.zero)
+  }
+}
+
+/// What the disks tell of an anomaly.
+struct DiskAccountTests {
+  private static let lostElement = [add("17", 4100...4200), finalRead("[]", 9000...9010)]
+  private static let head = "n0 acknowledged add 17 at 4.200 s (operation 1)"
+
+  private func explained(_ recording: Recording, by checker: some Checker = SetFullChecker(add: "add"))
+    -> Results
+  {
+    let results = Results(history: recording.history, workload: checker).explained(by: recording)
+    #expect(results.validity == .invalid)
+    return results
+  }
+
+  private func sentences(_ events: DiskEvent..., isStrict: Bool = false, nemesis: [Operation] = [])
+    -> [String]
+  {
+    var recording = Recording(Self.lostElement, disks: events, nemesis: nemesis)
+    recording.disks.isStrict = isStrict
+    return explained(recording).anomalies[0].examples[0].circumstances
+  }
+
+  @Test func aValueThatWasNotSyncedIsTheLikelyCauseEverywhere() {
+    let recording = Recording(Self.lostElement, disks: [powerLoss(change("wal/0001", 4150, "17\n"))])
+    let results = explained(recording)
+    let sentence = "\(Self.head), wrote it to wal/0001 and did not sync it; power was lost at 4.900 s."
+    #expect(results.consoleText.hasPrefix("Likely cause: \(sentence)\n"))
+    #expect(results.summary.likelyCauses == [sentence])
+    #expect(
+      results.anomalies[0].examples[0].circumstances == [
+        sentence, "n0 had never synced wal/0001 under that name since operations began.",
+      ])
+    #expect(
+      results.briefCause(in: recording.disks, recording.history, nodes: recording.nodes)
+        == "n0 did not sync wal/0001")
+  }
+
+  static let variants: [([DiskEvent], String)] = [
+    ([sync("wal", 3000...3001), powerLoss(change("wal", 4150, "17"))], "n0 had last synced wal at 3.001 s."),
+    ([powerLoss(change("wal", 4150))], ", probably wrote it to wal and did not sync it;"),
+    ([powerLoss(change("wal", 4150, "170 n17 1.17 08:17"))], ", probably wrote it to wal"),
+    (
+      [powerLoss(change("a", 4150), change("b", 4800, "16 17"))],
+      ", wrote it to b only afterwards, at 4.800 s, and did not"
+    ),
+    (
+      [sync("b", 4300...4301), powerLoss(change("b", 4800, "17"))],
+      ", wrote it to b later, at 4.800 s, and did not"
+    ),
+    ([powerLoss(change("wal", 4300))], ", probably wrote it to wal only afterwards"),
+    (
+      [sync("wal", 4890...4900, .cut), powerLoss(change("wal", 4150, "17", .write, .syncRunning))],
+      " and its sync, begun at 4.890 s, was still running;"
+    ),
+    (
+      [sync("wal", 4160...4170, .failed), powerLoss(change("wal", 4150, "17", .write, .syncFailed))],
+      " and went on after its sync had failed at 4.170 s;"
+    ),
+    (
+      [sync("wal", 4160...4170), powerLoss(change("wal", 3000, "9", .write, .syncFailed))],
+      "after a failed sync of its write at 3.000 s; power was lost at 4.900 s, which left a hole at byte 100"
+    ),
+    (
+      [sync("d/wal", 4160...4170), powerLoss(change("d/wal", 10, "\u{1}", .creation, .directoryUnsynced))],
+      " and synced the file, but not the directory d after creating d/wal at 0.010 s;"
+    ),
+    (
+      [
+        sync("new", 4150...4160),
+        powerLoss(change("set", 4170, "[17]", .renaming, .directoryUnsynced, from: "new")),
+      ],
+      ", wrote it to set and synced the file, but not the node's directory after renaming new to set;"
+    ),
+    (
+      [powerLoss(change("map", 4150, "17", .mappedWrite))],
+      ", wrote it to map through a memory map and did not sync it;"
+    ),
+    ([powerLoss(change("wal", 4150, "17", isTorn: true))], "a part of that write, which may happen"),
+    (
+      [powerLoss(change("server.log", 4110, "12:00:04 added 17"), change("data", 4150))],
+      "probably wrote it to data and"
+    ),
+    (
+      [powerLoss()],
+      " and had nothing of it on the way to the disk; power was lost at 4.900 s. It was only in memory"
+    ),
+    ([sync("wal", 4150...4160), powerLoss(change("wal", 4300))], " and had synced wal by then;"),
+    (
+      [sync("wal", 4150...4160), powerLoss(change("x.log", 4110, "we have added 17"))],
+      "probably recovery or replication"
+    ),
+    ([sync("wal", 4500...4501), powerLoss()], "Either the value was only in memory, or recovery"),
+    (
+      [powerLoss(change("wal", 4150, "17"), on: 1)],
+      "; n1 wrote it to wal and did not sync it; there power was lost"
+    ),
+    (
+      [
+        powerLoss(change("wal", 4150, "17")), powerLoss(change("wal", 4150, "17"), on: 1),
+        powerLoss(change("b", 4190, "17"), at: 5000, on: 2),
+      ],
+      "n1 and n2 (in b at 5.000 s) lost it too."
+    ),
+  ]
+
+  @Test(arguments: variants.indices) func eachWayToLoseAValueHasItsWords(variant: Int) {
+    let (events, words) = Self.variants[variant]
+    let text = explained(Recording(Self.lostElement, disks: events)).anomalies[0].examples[0].text
+    #expect(text.contains(words), "\(text)")
+  }
+
+  @Test func nothingIsClaimedThatDoesNotFollow() {
+    #expect(sentences(powerLoss(change("wal", 100, "17"), at: 4000)).isEmpty)
+    #expect(sentences(powerLoss(change("wal", 4150, "17"), at: 9500)).isEmpty)
+    #expect(sentences(powerLoss(omitted: 5)).isEmpty)
+    #expect(sentences(powerLoss(change("wal", 6000), at: 7000)).isEmpty)
+  }
+
+  @Test func aDigitInBinaryDataIsNoProof() {
+    let noise = String(repeating: "\u{1}", count: 4000)
+    #expect(!change("f", 0, noise + "7\u{2}").has(Array("7".utf8)))
+    #expect(change("f", 0, noise + "789\u{2}").has(Array("789".utf8)))
+  }
+
+  @Test func whatOnlyPOSIXLosesIsSaid() {
+    let (synced, lost) = (
+      sync("wal", 4160...4170), powerLoss(change("wal", 10, "17", .creation, .directoryUnsynced))
+    )
+    #expect(
+      sentences(synced, lost, isStrict: true).last
+        == "POSIX allows this loss; ext4 would have kept the change.")
+    #expect(!sentences(powerLoss(change("wal", 4150, "17")), isStrict: true).joined().contains("POSIX"))
+  }
+
+  @Test func aMajorityThatForgotIsNamed() {
+    func cut(_ node: String, _ others: [String], _ time: Int) -> Operation {
+      let rest = others.map { #""\#($0)":["\#(node)"]"# }.joined(separator: ",")
+      return .nemesis("start-partition", time, #"{"kind":"one","isolated":{"\#(node)":\#(others),\#(rest)}}"#)
+    }
+    let nemesis = [
+      cut("n2", ["n0", "n1"], 3000), cut("n1", ["n0", "n2"], 5000), .nemesis("stop-partition", 8000),
+    ]
+    let lost = powerLoss(change("wal", 4150, "17"))
+    #expect(
+      sentences(lost, nemesis: nemesis)[1]
+        == "n2 had been cut off or down since before the operation. So n0 and n2 were a majority without it; n1, which may "
+        + "still have had it, was cut off from 5.000 s to 8.000 s.")
+    #expect(!sentences(lost, nemesis: Array(nemesis[1...])).joined().contains("majority"))
+  }
+
+  @Test func aDiskIsNotBlamedForWhatHappensWithoutLosses() {
+    let recording = Recording(Self.lostElement, disks: [powerLoss(change("wal", 4150, "17"))])
+    let results = Results(history: recording.history, workload: SetFullChecker(add: "add"))
+    let explained = results.explained(
+      by: recording, trials: Trials(withoutFaults: { _ in results }, delivering: { _ in nil }))
+    #expect(!explained.consoleText.contains("wal"))
+  }
+
+  static let workloads: [(String, [Span], String)] = [
+    ("g-counter", [add("2", 10...20), add("3", 4100...4200), finalRead("2", 9000...9010)], "add 3"),
+    (
+      "unique-ids", [op("generate", result: "17", 4100...4200), op("generate", result: "17", 6000...6010)],
+      "the id 17"
+    ),
+    (
+      "lin-kv",
+      [
+        op("write", "[0,1]", 4110...4120), op("write", "[0,17]", 4130...4200),
+        op("read", "[0,null]", result: "[0,1]", 6000...6010),
+      ],
+      "write 17 to key 0"
+    ),
+    (
+      "txn-list-append",
+      [
+        op("txn", #"[["append",3,17]]"#, 4100...4200),
+        op("txn", #"[["r",3,null]]"#, result: #"[["r",3,[]]]"#, 6000...6010),
+      ],
+      "append 17 to key 3"
+    ),
+    (
+      "txn-list-append",
+      [
+        op("txn", #"[["append",3,17]]"#, 4100...4200),
+        op("txn", #"[["r",3,null]]"#, result: #"[["r",3,[17]]]"#, 4300...4310),
+        op("txn", #"[["append",3,18]]"#, 6000...6010),
+        op("txn", #"[["r",3,null]]"#, result: #"[["r",3,[18]]]"#, 6100...6110),
+      ], "append 17 to key 3"
+    ),
+    (
+      "kafka",
+      [
+        op("send", #"[["send","k",17]]"#, result: #"[["send","k",[0,17]]]"#, 4100...4200),
+        op("send", #"[["send","k",18]]"#, result: #"[["send","k",[0,18]]]"#, 6000...6010),
+      ], "send 17 to key k"
+    ),
+  ]
+
+  @Test(arguments: workloads.indices) func eachWorkloadNamesTheWriteThatWasLost(index: Int) throws {
+    let (workload, spans, label) = Self.workloads[index]
+    let checker = try #require(WorkloadRegistry.workload(TestOptions(workload: workload, nodes: ["n0"])))
+      .checker
+    let recording = Recording(spans, disks: [powerLoss(change("wal", 4115, "1"), change("wal", 4150, "17"))])
+    let cause = explained(recording, by: checker).likelyCauses.first?.explanation ?? ""
+    #expect(
+      cause.hasPrefix("n0 acknowledged \(label) at 4.200 s") && cause.contains("wrote it to wal and did not"),
+      "\(cause)")
+  }
+
+  @Test func aValueThatNobodyAddedPointsToATornFile() {
+    let recording = Recording(
+      [finalRead("[0]", 9000...9010)], disks: [powerLoss(change("wal", 4150, isTorn: true))])
+    #expect(
+      explained(recording).consoleText.contains("power was lost at 4.900 s, which may have damaged wal"))
+  }
+
+  @Test func theTroublesOfANodeAreToldInTheOrderOfTime() {
+    let events = [
+      DiskEvent(node: 1, time: 100.ms, .full(until: 200.ms)), sync("wal", 300...301, .failed, on: 1),
+      powerLoss(
+        change("a.log", 1, "12:00:00 up"), change("wal", 5, "", .creation), change("wal", 4150), on: 1),
+    ]
+    let recording = Recording([], disks: events)
+    #expect(recording.disks.troubles(of: ["n0"], among: recording.nodes) == nil)
+    #expect(
+      recording.disks.troubles(of: ["n0", "n1"], among: recording.nodes) == """
+        The disk of n1 was full from 0.100 s to 0.200 s.
+        On n1 a sync of wal failed at 0.301 s.
+        On n1 power was lost at 4.900 s, and its disk lost 3 changes:
+          wal: its creation and 1 write (2 bytes), from 0.005 s to 4.150 s; the node's directory was not synced; not synced
+          a.log: 1 write (11 bytes), at 0.001 s; not synced
+        """)
+  }
+
+  @Test func aNodeThatStopsAnsweringHasItsDiskAmongTheCauses() {
+    var read = op("read", 9000...14000, .info, error: "net-timeout")
+    read.isFinal = true
+    let recording = Recording([add("1", 10...20), read], disks: [powerLoss(change("wal", 4150))])
+    let results = Results(history: recording.history, workload: SetFullChecker(add: "add")).explained(
+      by: recording)
+    #expect(results.consoleText.contains("perhaps because of its disk. On n0 power was lost at 4.900 s"))
+  }
+
+  @Test func thePageAndTheDiagramShowTheDisks() throws {
+    func files(_ events: [DiskEvent]) -> [String] {
+      let recording = Recording(
+        Self.lostElement, disks: events, trips: [message("c0", "n0", "add", 4100, 4100)])
+      return Report(recording, results: explained(recording), options: [:], command: "").files.prefix(2).map(
+        \.text)
+    }
+    let dense = (0..<2000).map { sync("db", 4300 + $0 / 10...4301 + $0 / 10) }
+    let shown = files(dense + [sync("<b>", 4800...4801, .failed), powerLoss(change("<b>", 4150, "17"))])
+    #expect(shown[0].contains(##"<a href="#loss-4.900">power was lost at 4.900 s</a>"##))
+    #expect(shown[0].contains(#"<tr id="loss-4.900">"#) && shown[0].contains("<code>&lt;b&gt;</code>"))
+    #expect(shown[1].contains("sync of db, 4.300 s to 4.500 s, 2,000 times"))
+    #expect(shown[1].contains("failed sync of &lt;b&gt;") && shown[1].contains("power lost, 1 change undone"))
+    #expect(!files([])[0].contains(#"id="disks""#) && !files([])[0].contains(#""disks":"#))
+  }
+}
