@@ -39,7 +39,11 @@ function describeEvent(run, event) {
 function faultBehind(run, event) {
   const time = run.time[event];
   const kind = run.causes[run.reason[event]];
-  return run.faults.find((fault) => fault.kind === kind && fault.start <= time && time <= (fault.end ?? Infinity));
+  // A node is down after a kill, and also without power or after it has given up.
+  const receiver = run.lanes[run.lane[event]].node;
+  const isKind = (fault) => fault.kind === kind ||
+    (kind === "kill" && fault.marks?.some((mark) => mark.tint === "down" && mark.node === receiver));
+  return run.faults.find((fault) => isKind(fault) && fault.start <= time && time <= (fault.end ?? Infinity));
 }
 
 // A body as it is shown: a long one with a line for each member.
@@ -193,13 +197,15 @@ class Details {
     const command = this.run.command.split("\n")[0];
     // Of eddy, or of a program with a workload of its own.
     if (!/^\S+ simulate /.test(command)) return [];
-    const number = selection.kind === "message" ? this.run.number[selection.index] : this.run.faults[selection.index]?.number;
+    const number = this.run.number[selection.index];
     const loss = selection.kind === "message" ? this.run.arrivals.of(selection.index).find((event) => this.run.kind[event] === DROP) : undefined;
     const fault = loss === undefined ? undefined : faultBehind(this.run, loss);
+    // That a node gives up is no fault that a run can leave out.
+    const without = (label, each) => (each === undefined || each.kind === "gave-up" ? [] : [[label, `--without-faults ${each.number}`]]);
     const choices = {
-      message: fault ? [["With this message delivered", `--deliver ${number}`], ["Without the fault that lost it", `--without-faults ${fault.number}`]]
+      message: fault ? [["With this message delivered", `--deliver ${number}`], ...without("Without the fault that lost it", fault)]
         : [["Without this message", `--drop ${number}`], ["With it 250 ms later", `--delay ${number}:250`]],
-      fault: [["Without this fault", `--without-faults ${number}`]],
+      fault: without("Without this fault", this.run.faults[selection.index]),
     }[selection.kind] ?? [];
     return choices.map(([label, flag]) => {
       const line = command.replace(" simulate ", ` simulate ${flag} `);
