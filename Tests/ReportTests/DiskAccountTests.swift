@@ -268,8 +268,8 @@ struct DiskAccountTests {
         The disk of n1 was full from 0.100 s to 0.200 s.
         On n1 a sync of wal failed at 0.301 s.
         On n1 power was lost at 4.900 s, and its disk lost 3 changes:
-          wal: its creation and 1 write (2 bytes), from 0.005 s to 4.150 s; the node's directory was not synced; not synced
-          a.log: 1 write (11 bytes), at 0.001 s; not synced
+          wal: its creation and 1 write (2 bytes), from 0.005 s to 4.150 s; the node's directory was not synced; the file was not synced
+          a.log: 1 write (11 bytes), at 0.001 s; the file was not synced
         """)
   }
 

@@ -57,11 +57,11 @@ struct FileLoss {
     return first == last ? "at \(first)" : "from \(first) to \(last)"
   }
 
-  /// Such as "not synced; torn".
+  /// Such as "the file was not synced; the disk kept a part".
   var why: String {
     let causes = changes.map { change in
       switch change.cause {
-      case .unsynced where !change.isOfName: "not synced"
+      case .unsynced where !change.isOfName: "the file was not synced"
       case .syncRunning: "a sync was still running"
       case .syncFailed: "a sync had failed"
       case .unsynced, .directoryUnsynced: "\(file.directoryInWords) was not synced"
