@@ -30,7 +30,7 @@ import Testing
     #expect(other == FaultRecord(record.fault, links: record.links, victims: record.victims, share: share))
   }
 
-  @Test(arguments: Fault.allCases) func aFaultIsReadAsItWasWritten(fault: Fault) {
+  @Test(arguments: Fault.recorded) func aFaultIsReadAsItWasWritten(fault: Fault) {
     let codec = FaultCodec()
     for (record, entries) in drawn(fault) {
       if case .start(let read) = codec.decode(entries[0]) {
@@ -46,7 +46,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Fault.allCases) func aHistoryHasEveryFaultFromItsStartToItsEnd(fault: Fault) {
+  @Test(arguments: Fault.recorded) func aHistoryHasEveryFaultFromItsStartToItsEnd(fault: Fault) {
     let drawn = drawn(fault)
     let faults = History(drawn.flatMap(\.entries)).faults
     #expect(faults.count == drawn.count)
@@ -58,7 +58,7 @@ import Testing
   }
 
   /// There each fault has two entries, as Jepsen writes it.
-  @Test(arguments: Fault.allCases) func anEDNFileHasTheSameFaults(fault: Fault) throws {
+  @Test(arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
     let drawn = drawn(fault)
     var text: [UInt8] = []
     EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }
@@ -169,9 +169,9 @@ import Testing
 
   /// An entry is found by its function alone.
   @Test func noTwoFaultsShareANameOrAFunction() {
-    let faults = Fault.allCases
+    let faults = Fault.recorded
     #expect(Set(faults.map { $0.rawValue }).count == faults.count)
     #expect(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count == 2 * faults.count)
-    for fault in Fault.allCases { #expect(Fault(rawValue: fault.rawValue) == fault) }
+    for fault in Fault.allWithDisks { #expect(Fault(rawValue: fault.rawValue) == fault) }
   }
 }

@@ -32,7 +32,7 @@ import Testing
   }
 
   /// And it is said to have happened if anything happened, and only then.
-  @Test(arguments: Fault.allCases) func theEndOfAFaultUndoesItsStart(fault: Fault) {
+  @Test(arguments: Fault.allWithDisks) func theEndOfAFaultUndoesItsStart(fault: Fault) {
     var random = SeededGenerator(seed: 3)
     for _ in 0..<200 {
       let nodes = 1 + random.below(9)

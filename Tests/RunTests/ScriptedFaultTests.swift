@@ -19,6 +19,7 @@ import Testing
     ("pause n1 at 2, resume at 4.25", "pause n1 2..4.25"), ("loss 1..3", "loss 20% 1..3"),
     ("loss 100% 1..", "loss 100% 1.."), ("loss 30 % at 1, stop at 3", "loss 30% 1..3"),
     ("duplicate at 1", "duplicate 20% 1.."), ("kill a..b 1..2", "kill a..b 1..2"),
+    ("power-loss n0, leader at 8, restart at 9", "power-loss n0,leader 8..9"),
   ])
   func whatIsReadIsWrittenInOneWay(text: String, short: String) throws {
     let fault = try ScriptedFault(parsing: text)
@@ -30,7 +31,7 @@ import Testing
     ("", "must name a fault, such as partition n0,n1|n2 2..5"),
     (
       "burn n0 1..2",
-      "\"burn\" in \"burn n0 1..2\" is no fault; must be one of partition, kill, pause, loss or duplicate"
+      "\"burn\" in \"burn n0 1..2\" is no fault; must be one of partition, kill, pause, loss, duplicate or power-loss"
     ),
     ("partition n0|n1", "does not say when"), ("kill n1 2", "does not say when"),
     ("partition n0,n1 2..5", "\"n0,n1\" is one group"), ("partition 2..5", "the name of a node is missing"),

@@ -75,7 +75,7 @@ import Testing
   @Test(arguments: WorkloadRegistry.names) func aRunWithoutOperationsIsCarriedThrough(workload: String) throws
   {
     var options = TestOptions(
-      workload: workload, nodes: ["n0"], timeLimit: .seconds(3), rate: 0, faults: Fault.allCases,
+      workload: workload, nodes: ["n0"], timeLimit: .seconds(3), rate: 0, faults: Fault.allWithDisks,
       nemesisInterval: .milliseconds(500))
     options.livenessBound = .seconds(1)
     let run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))

@@ -16,7 +16,7 @@ struct PlanGenerator {
     var options = TestOptions(
       workload: pick(WorkloadRegistry.names), nodes: nodes(), concurrency: 1 + random.below(200),
       timeLimit: duration(), rate: number(upTo: 1e9), topology: pick(Topology.allCases),
-      faults: some(of: Fault.allCases), partitions: some(of: Partition.Kind.allCases),
+      faults: some(of: Fault.allWithDisks), partitions: some(of: Partition.Kind.allCases),
       nemesisInterval: .milliseconds(1) + duration(), seed: random.next())
     options.latency = Latency(mean: number(upTo: 1e6), distribution: pick(Latency.Distribution.allCases))
     options.deliveryOrder = pick(DeliveryOrder.allCases)
@@ -56,6 +56,9 @@ struct PlanGenerator {
       DiskConditions(
         latency: .nanoseconds(random.below(1_000_000_000_000)), faults: some(of: DiskFault.allCases)),
     ])
+    let (fails, isStrict) = (random.chance(0.3), random.chance(0.3))
+    conditions.disks?.syncsFail = fails
+    conditions.disks?.isStrict = isStrict
     return conditions
   }
 

@@ -76,7 +76,7 @@ import Testing
     ("node-count", "x", "must be a whole number"),
     ("concurrency", "99999999999999999999", "must be at most 1000000"),
     ("time-limit", "0", "must be positive"),
-    ("nemesis", "foo", "must be one of partition, kill, pause, loss, duplicate"),
+    ("nemesis", "foo", "must be one of partition, kill, pause, loss, duplicate, power-loss"),
     ("nemesis", ",", "must name at least one of partition"),
     ("nemesis-interval", "0.0001", "must be at least 1 ms"),
     ("topology", "ring", "must be one of line, grid"), ("availability", "2", "from 0 to 1, or total"),

@@ -21,14 +21,15 @@ extension PlanFlags {
   /// Refuses flags of disks that would do nothing, and losses of power that would only be kills.
   func checkDisks(of plan: SimulationPlan, _ promise: NodePromise) throws(OptionError) {
     let isOwn = programs.bin == nil
-    let remedy = "put {dir} among its arguments, as in '-- {dir}', and let it keep its files there"
+    let remedy =
+      "a program's own directory is {dir} among its arguments: add it, as in '-- {dir}', and keep the files there"
     if plan.options.has(.powerLoss) {
       let refusal = "power-loss would only be a kill: "
       if simulation.noDisk {
         throw OptionError(refusal + "--no-disk takes the disks away; leave it out, or use kill")
       }
       if !isOwn, !programs.haveDirectories(nodeArguments) {
-        throw OptionError(refusal + "the program has no directory of its own; \(remedy), or use kill")
+        throw OptionError(refusal + "the program has no directory; \(remedy), or use kill")
       }
       // Of the nodes of a program with a workload of its own nothing is known.
       if isOwn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
@@ -39,7 +40,7 @@ extension PlanFlags {
     }
     guard let disks = plan.disks else { return }
     if !isOwn, !programs.haveDirectories(nodeArguments) {
-      throw OptionError("a program's simulated disk is its own directory, and this one has none; \(remedy)")
+      throw OptionError("the flags of disks need a directory, and the program has none; \(remedy)")
     }
     guard disks.isStrict else { return }
     if isOwn {

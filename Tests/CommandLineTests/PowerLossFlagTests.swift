@@ -1,0 +1,88 @@
+import ArgumentParser
+import EddyHistory
+import EddyRun
+import Foundation
+import Testing
+
+@testable import EddyCommandLine
+
+/// Which runs can have losses of power and faults of disks.
+@Suite struct PowerLossFlagTests {
+  private static let program = "-w g-set --bin /bin/cat"
+
+  private func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
+
+  private func plan(_ flags: String, seed: UInt64 = 1) throws -> SimulationPlan {
+    try PlanFlags.parse(words(flags)).plan(seed: seed)
+  }
+
+  @Test(arguments: [
+    ("simulate \(program) --nemesis power-loss", "only be a kill: the program has no directory"),
+    (
+      "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis power-loss",
+      "{dir} among its arguments"
+    ),
+    ("test \(program) --nemesis kill,power-loss -- {dir}", "only be a kill: in real time"),
+    ("simulate -w kafka --nemesis power-loss", "own nodes of kafka keep nothing on a disk"),
+    ("simulate -w lin-kv --nemesis power-loss --no-disk", "--no-disk takes the disks away"),
+    ("simulate \(program) --disk-faults fail", "{dir} among its arguments"),
+    (
+      "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
+      "this run has none; add --nemesis"
+    ),
+    ("simulate -w lin-kv --nemesis power-loss --disk-faults strict", "strict is for the files of programs"),
+    ("simulate -w lin-kv --nemesis gave-up", "must be one of"),
+    ("simulate -w lin-kv --disk-faults burn", "must be one of lose, tear, slow, full, fail, strict"),
+  ])
+  func whatWouldDoNothingIsRefused(command: String, reason: String) throws {
+    let error = try #require(throws: (any Error).self) { try EddyCommand.parseAsRoot(words(command)) }
+    #expect(EddyCommand.message(for: error).contains(reason))
+  }
+
+  @Test func aScriptedLossInRealTimeIsAUsageError() throws {
+    let (code, text) = try eddy(["test", "-w", "lin-kv", "--fault", "power-loss n1 1..2"])
+    #expect(code == 254 && text.contains("'eddy simulate'"), "\(text)")
+  }
+
+  @Test(arguments: [
+    "-w lin-kv --nemesis power-loss --disk-faults fail,tear",
+    "\(program) --nemesis power-loss -- {dir}",
+    "\(program) --nemesis kill --disk-faults strict,lose,fail --disk-latency 3 -- --data={dir}/a",
+  ])
+  func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
+    let plan = try plan(flags)
+    #expect(plan.disks != nil && plan.losesPower)
+    #expect(try PlanFlags.parse(plan.arguments).plan() == plan)
+    #expect(try SimulationPlan(json: plan.json) == plan)
+  }
+
+  @Test func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
+    let plans = try (1...40).map { try plan("\(Self.program) --swarm -- {dir}", seed: $0) }
+    #expect((8...25).contains(plans.count { $0.losesPower }))
+    for plan in plans {
+      #expect((plan.disks != nil) == plan.options.has(.powerLoss))
+      #expect(plan.disks?.faultNames.allSatisfy { $0 == "slow" } ?? true)
+    }
+  }
+
+  @Test(arguments: [
+    "\(program) --swarm", "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
+    "-w lin-kv --swarm --no-disk",
+  ])
+  func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
+    for seed in 1...15 as ClosedRange<UInt64> { #expect(try plan(flags, seed: seed).disks == nil) }
+  }
+
+  @Test func aStrictSwarmAlwaysLosesPower() throws {
+    for seed in 1...10 as ClosedRange<UInt64> {
+      #expect(try plan("\(Self.program) --swarm --disk-faults strict -- {dir}", seed: seed).losesPower)
+    }
+  }
+
+  @Test(arguments: ["lin-kv", "txn-list-append"])
+  func eddysOwnNodesSurviveTornWritesAndFailedSyncs(workload: String) throws {
+    let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
+    let (code, text) = try eddy(words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))
+    #expect(code == 0, "\(text)")
+  }
+}

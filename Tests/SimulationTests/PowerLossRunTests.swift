@@ -1,0 +1,245 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRun
+import EddyTiming
+import StorageTesting
+import Testing
+
+@testable import EddySimulation
+
+/// Nodes of this process that lose their power, or whose syncs fail.
+@Suite struct PowerLossRunTests {
+  private func work(_ records: String..., sync: Bool = true) -> StorageWork {
+    StorageWork(operations: records.map { .append(Array($0.utf8)) }, sync: sync ? 0 : nil)
+  }
+
+  private func texts(_ records: [[UInt8]]) -> [String] { records.map { String(decoding: $0, as: UTF8.self) } }
+
+  private func time(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
+
+  // MARK: A disk
+
+  @Test func aLossNamesWhatItTakesAndWhy() throws {
+    var disk = SimulatedDisk(DiskConditions(latency: .milliseconds(2)), SeededGenerator(seed: 1))
+    var events: [DiskEvent.Kind] = []
+    disk.observe = { kind, _ in events.append(kind) }
+    _ = disk.take(work("a"), at: time(0))
+    disk.endSync(failed: false)
+    #expect(disk.activity == DiskActivity())
+    let length = disk.fileLength
+    _ = disk.take(work("b"), at: time(5))
+    _ = disk.take(work("c", sync: false), at: time(6))
+    #expect(disk.activity == DiskActivity(hasUnsynced: true, syncEnd: time(7)))
+    disk.losePower(at: time(6))
+    #expect(texts(disk.recover().records) == ["a"])
+    #expect(
+      events.prefix(2) == [
+        .sync(file: "log", start: time(0), outcome: .done), .sync(file: "log", start: time(5), outcome: .cut),
+      ])
+    guard case .loss(let changes, omitted: 0)? = events.last else { return #expect(Bool(false), "\(events)") }
+    #expect(texts(changes.map(\.bytes)) == ["b", "c"] && changes.map(\.cause) == [.syncRunning, .unsynced])
+    #expect(changes.map(\.time) == [time(5), time(6)] && changes.first?.range.lowerBound == length)
+  }
+
+  @Test(arguments: [false, true]) func whatAFailedSyncCoveredIsReadUntilThePowerIsLost(isLost: Bool) {
+    var conditions = DiskConditions()
+    conditions.syncsFail = true
+    var disk = SimulatedDisk(conditions, SeededGenerator(seed: 1))
+    var count = 0
+    while !disk.hasFailed, count < 2_000 {
+      disk.mayFail = count >= 300
+      _ = disk.take(work("\(count)"), at: time(count))
+      disk.endSync(failed: false)
+      count += 1
+    }
+    #expect((301..<2_000).contains(count))
+    if isLost { disk.losePower(at: time(count)) }
+    #expect(disk.recover().records.count == count - (isLost ? 1 : 0) && !disk.hasFailed)
+  }
+
+  // MARK: Unit tests of nodes
+
+  /// The first element is in a running sync, which the kernel finishes after a kill. The second waits for the next.
+  @Test(arguments: [(true, false, 2), (false, true, 0), (true, true, 1)])
+  func aUnitTestCutsThePower(kills: Bool, cuts: Bool, kept: Int) throws {
+    let cluster = Simulation(nodes: 1, seed: 1, disks: DiskConditions()) { DurableSet(.earlyAcknowledgement) }
+    cluster.advance(by: .seconds(1))
+    for element in 0..<2 {
+      try cluster.request("n0", "add", ["element": .integer(element)])
+      if element == 0 { cluster.post("n0", "read") }
+    }
+    if kills { cluster.kill(0) }
+    if cuts { cluster.cutPower(0) }
+    cluster.restart(0)
+    #expect(try cluster.request("n0", "read")["value"] == .array((0..<kept).map { .integer($0) }))
+    #expect(cluster.history.faults.count == (kills && cuts ? 2 : 1))
+    #expect(cluster.history.faults.allSatisfy { $0.end != nil })
+  }
+
+  // MARK: Runs
+
+  private func plan(_ faults: [Fault], _ diskFaults: String..., seed: UInt64 = 1) -> SimulationPlan {
+    var plan = SimulationPlan(
+      TestOptions(
+        workload: "g-set", nodes: ["n0"], concurrency: 3, timeLimit: .seconds(8), rate: 30, faults: faults,
+        nemesisInterval: .milliseconds(500), seed: seed))
+    if !diskFaults.isEmpty { plan.giveDisks() }
+    plan.conditions.disks?.faultNames = diskFaults
+    return plan
+  }
+
+  private func run(_ plan: SimulationPlan, _ rule: DurableSet.Rule) throws -> SimulationOutcome {
+    try #require(plan.run { _ in DurableSet(rule) })
+  }
+
+  @Test func aLossOfPowerLosesWhatAKillAtTheSameInstantKeeps() throws {
+    let plan = plan([.powerLoss])
+    #expect(!plan.command.contains("disk"))
+    #expect(try run(plan, .earlyAcknowledgement).symptom == .anomalies(["lost"]))
+    let killed = try run(plan.keepingPower, .earlyAcknowledgement)
+    #expect(killed.symptom == nil && killed.run.history.faults.count > 3)
+  }
+
+  @Test func besideLossesOfPowerAKillLosesNothing() throws {
+    var plan = plan([.kill], "lose")
+    #expect(try run(plan, .earlyAcknowledgement).symptom == .anomalies(["lost"]))
+    plan.options.script = [.powerLoss(["n0"], from: .zero, to: .milliseconds(1))]
+    #expect(try run(plan, .earlyAcknowledgement).symptom == nil)
+  }
+
+  @Test(arguments: 1...4 as ClosedRange<UInt64>) func aDurableSetSurvivesAllFaultsOfItsDisk(seed: UInt64)
+    throws
+  {
+    let plan = plan([.powerLoss, .kill, .pause], "tear", "fail", "slow", seed: seed)
+    let outcome = try run(plan, .whenDurable)
+    #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
+    #expect(try outcome.digest == run(plan, .whenDurable).digest)
+  }
+
+  @Test func aNodeWhoseSyncFailsGivesUpAndIsStartedAgainAfterASecond() throws {
+    var plan = plan([], "fail")
+    plan.options.script = [ScriptedFault(.loss(percent: 1), from: .seconds(7))]
+    let outcome = try run(plan, .whenDurable)
+    let faults = outcome.run.history.faults
+    #expect(outcome.symptom == nil && outcome.log.contains { $0.text.contains("cannot use the disk") })
+    #expect(faults.first?.fault == .givingUp && faults.first?.end == faults[0].start + .seconds(1))
+
+    // It has no number among the faults that a trial leaves out.
+    var skipped: Set<Int> = []
+    let trials = FaultTrials(of: outcome) {
+      skipped = $0.options.skippedFaults
+      return nil
+    }
+    _ = trials.results(without: [try #require(faults.firstIndex { $0.fault == .loss })])
+    #expect(skipped == [0])
+  }
+
+  // MARK: A majority that forgets
+
+  /// A set whose additions and reads each reach a majority, so that a read has all that was acknowledged before it.
+  private final class QuorumSet: Handler {
+    private let syncs: Bool
+    private var elements: [Int] = []
+
+    init(syncs: Bool) { self.syncs = syncs }
+
+    func start(on node: Node) {
+      elements = node.storage?.recovered.records.compactMap { Int(String(decoding: $0, as: UTF8.self)) } ?? []
+    }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      let element = try? message.integer("element")
+      store(element, node) { [self] node in
+        guard message.type != "share" else { return answer(message, "share_ok", elements, node) }
+        var isAnswered = false
+        for peer in node.peers {
+          node.call(peer, type: "share", timeout: .seconds(1)) { writer in
+            if let element { writer.field("element", element) }
+          } then: { [self] result, node in
+            guard !isAnswered, let reply = try? result.get() else { return }
+            isAnswered = true
+            if element != nil { return node.reply(to: message, type: "add_ok") }
+            answer(message, "read_ok", Set(elements + Self.numbers(reply.body["value"])).sorted(), node)
+          }
+        }
+      }
+    }
+
+    private func store(_ element: Int?, _ node: Node, then: @escaping (Node) -> Void) {
+      guard let element else { return then(node) }
+      elements.append(element)
+      node.storage?.append(Array("\(element)".utf8))
+      if syncs { node.storage?.sync { then($1) } } else { then(node) }
+    }
+
+    private func answer(_ request: Message, _ type: String, _ elements: [Int], _ node: Node) {
+      node.reply(to: request, type: type) {
+        $0.field("value", JSONValue.array(elements.map { .integer($0) }))
+      }
+    }
+
+    static func numbers(_ list: JSONValue?) -> [Int] {
+      guard case .array(let values)? = list else { return [] }
+      return values.compactMap { if case .integer(let number) = $0 { number } else { nil } }
+    }
+  }
+
+  /// Whether a read lacks an element that was acknowledged before it, though no two nodes have lost their power at once.
+  private func forgets(seed: UInt64, syncs: Bool) throws -> Bool {
+    let options = TestOptions(
+      workload: "g-set", nodes: TestOptions.nodeNames(3), concurrency: 30, timeLimit: .seconds(3), rate: 20,
+      latency: Latency(mean: 2), faults: [.partition, .powerLoss], nemesisInterval: .seconds(1), seed: seed)
+    let history = try #require(SimulationPlan(options).run { _ in QuorumSet(syncs: syncs) }).run.history
+    let done = history.clientEntries.filter { $0.kind == .ok }
+    return history.faults.allSatisfy { $0.record.victims.count < 2 }
+      && done.filter { $0.function == "read" }.contains { read in
+        let (start, seen) = (
+          history.invocation(of: read)?.time ?? .zero, QuorumSet.numbers(read.value?.decoded())
+        )
+        return done.contains { add in
+          add.function == "add" && add.time < start && !seen.contains(Int(add.value?.description ?? "") ?? -1)
+        }
+      }
+  }
+
+  @Test func randomSeedsFindAMajorityThatForgets() throws {
+    let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
+    #expect(seeds.count >= 3)
+    for seed in seeds { #expect(try !forgets(seed: seed, syncs: true)) }
+  }
+
+  // MARK: Swarms and shrinking
+
+  @Test func aPlanThatDrawsNoLossOfPowerStaysAsItIs() {
+    let count = (1...100).count { (seed: UInt64) in
+      let plan = SimulationPlan.swarm(workload: "g-set", faults: Fault.allCases, seed: seed)
+      var drawn = plan
+      drawn.drawPowerLoss()
+      #expect(
+        plan.disks == nil && (drawn == plan || drawn.options.faults == plan.options.faults + [.powerLoss]))
+      return drawn != plan
+    }
+    #expect((25...55).contains(count))
+  }
+
+  @Test func theShrinkerPrefersKillsThatLoseNothing() {
+    var plan = plan([.powerLoss], "tear", "fail", "strict")
+    plan.options.script = [.powerLoss(["n0"], from: .seconds(1))]
+    var shrinker = Shrinker { $0.kills && !$0.options.faults.isEmpty && !$0.options.script.isEmpty }
+    let smallest = shrinker.shrink(plan)
+    #expect(
+      smallest.options.faults == [.kill] && smallest.options.script.map(\.description) == ["kill n0 1.."])
+    #expect(smallest.disks == nil)
+  }
+
+  @Test func theShrinkerDropsEachFaultOfADiskThatIsNotNeeded() {
+    let plan = plan([.powerLoss], "tear", "slow", "fail", "strict")
+    var shrinker = Shrinker { $0.options.has(.powerLoss) && $0.disks?.isStrict == true }
+    #expect(shrinker.shrink(plan).disks?.faultNames == ["strict"])
+    // Without losses of power a command line would refuse `strict`.
+    shrinker = Shrinker { $0.disks?.syncsFail == true && $0.disks?.isStrict == true }
+    #expect(shrinker.shrink(plan).losesPower)
+  }
+}
