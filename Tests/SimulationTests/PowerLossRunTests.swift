@@ -234,6 +234,11 @@ import Testing
     #expect(smallest.disks == nil)
   }
 
+  @Test func theShrinkerDoesNotTakeTheDisksAwayWithTheLossesOfPower() {
+    var shrinker = Shrinker { $0.options.has(.powerLoss) || $0.kills && $0.disks == nil }
+    #expect(shrinker.shrink(plan([.powerLoss, .kill])).options.faults == [.powerLoss])
+  }
+
   @Test func theShrinkerDropsEachFaultOfADiskThatIsNotNeeded() {
     let plan = plan([.powerLoss], "tear", "slow", "fail", "strict")
     var shrinker = Shrinker { $0.options.has(.powerLoss) && $0.disks?.isStrict == true }

@@ -270,7 +270,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// A sentence that says whether the failure of a shrunk run needs its losses of power.
   private func comparisonWithKills(of plan: SimulationPlan, _ session: ShrinkSession) -> String {
-    guard plan.options.has(.powerLoss) else { return "It fails without any loss of power too." }
+    guard plan.losesPower else { return "It fails without any loss of power too." }
     var other: Symptom?
     let kills = plan.keepingPower
     // A run that traps is not carried out here.

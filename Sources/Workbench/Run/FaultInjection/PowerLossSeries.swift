@@ -7,7 +7,7 @@ import EddyWire
 /// It has a generator of its own, and no draw depends on the run's course. So two series from the same options agree.
 ///
 /// **Independent losses** alternate with restarts as kills do, and hit as many nodes. The first comes when there is
-/// something to lose.
+/// something to lose, and in a short run they are short: only a node that is back shows what it has lost.
 ///
 /// **A majority that forgets.** Half of the runs that have partitions too repeat this scene instead:
 ///
@@ -32,7 +32,7 @@ struct PowerLossSeries {
   private let fault: Fault
   private let nodes: [String]
   private let interval: Duration
-  /// The unit of a scene's times, and of the time before the first loss: short enough for a whole scene within the run.
+  /// The unit of a scene's times, of a loss's length and of the time before the first: short enough for a whole scene within the run.
   private let pace: Duration
   /// The kind of the partitions of scenes; nil if the losses are independent.
   private let sceneKind: Partition.Kind?
@@ -71,7 +71,7 @@ struct PowerLossSeries {
   }
 
   private mutating func drawIndependentLoss() -> Draw {
-    let (start, end) = (time, time + duration(0...2, of: interval))
+    let (start, end) = (time, time + duration(0...2, of: pace))
     time = end + duration(0...2, of: interval)
     let (order, count) = RandomFaults.drawVictims(among: nodes.count, &random)
     return Draw(start: start, end: end, subject: .loss(PowerLossAim(count, of: order, &random)))

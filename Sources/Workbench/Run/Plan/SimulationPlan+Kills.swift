@@ -7,7 +7,8 @@ extension SimulationPlan {
   /// repeats it.
   package var keepingPower: SimulationPlan {
     var plan = self
-    plan.conditions.disks = disks
+    plan.giveDisks()
+    plan.conditions.disks?.areKillsHarmless = true
     plan.conditions.disks?.keepsPower = true
     return plan
   }
