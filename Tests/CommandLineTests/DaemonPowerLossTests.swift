@@ -1,0 +1,34 @@
+import Foundation
+import Testing
+
+/// The daemon's storage as a program in virtual time, on disks that lose data.
+@Suite final class DaemonPowerLossTests {
+  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  deinit { try? FileManager.default.removeItem(at: store) }
+
+  private func simulate(_ rule: String, _ flags: String, _ more: String...) throws -> (
+    code: Int32, text: String
+  ) {
+    let words = "simulate -w g-set --node-count 1 \(flags)".split(separator: " ").map(String.init)
+    return try eddy(
+      words + more + ["--store", store.path, "--bin", Files.executable("DurableNode"), "--", rule, "{dir}"])
+  }
+
+  @Test(arguments: ["tear,fail,full", "tear,fail,full,strict"])
+  func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
+    let (code, text) = try simulate(
+      "durable", "--concurrency 60 --time-limit 12 --rate 15 --nemesis power-loss --nemesis-interval 0.7",
+      "--disk-latency", "10", "--disk-faults", faults, "--seed", "2")
+    #expect(code == 0, "\(text)")
+    let history = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
+    #expect(history.contains("cut-power") && history.contains("give-up"))
+  }
+
+  @Test func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
+    let (code, text) = try simulate(
+      "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
+    #expect(
+      code == 1 && text.contains("With kills in place of its losses of power it does not fail"), "\(text)")
+  }
+}
