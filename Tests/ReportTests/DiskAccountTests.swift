@@ -69,7 +69,7 @@ struct DiskAccountTests {
     #expect(results.summary.likelyCauses == [sentence])
     #expect(
       results.anomalies[0].examples[0].circumstances == [
-        sentence, "n0 had never synced wal/0001 under that name since operations began.",
+        sentence, "n0 had never synced a file of that name since operations began.",
       ])
     #expect(
       results.briefCause(in: recording.disks, recording.history, nodes: recording.nodes)
@@ -77,7 +77,10 @@ struct DiskAccountTests {
   }
 
   static let variants: [([DiskEvent], String)] = [
-    ([sync("wal", 3000...3001), powerLoss(change("wal", 4150, "17"))], "n0 had last synced wal at 3.001 s."),
+    (
+      [sync("wal", 3000...3001), powerLoss(change("wal", 4150, "17"))],
+      "n0 had last synced the file at 3.001 s."
+    ),
     ([powerLoss(change("wal", 4150))], ", probably wrote it to wal and did not sync it;"),
     ([powerLoss(change("wal", 4150, "170 n17 1.17 08:17"))], ", probably wrote it to wal"),
     (
@@ -128,8 +131,9 @@ struct DiskAccountTests {
     ([sync("wal", 4150...4160), powerLoss(change("wal", 4300))], " and had synced wal by then;"),
     (
       [sync("wal", 4150...4160), powerLoss(change("x.log", 4110, "we have added 17"))],
-      "probably recovery or replication"
+      "the cause is recovery or replication"
     ),
+    ([sync("wal", 4150...4160, on: 1), powerLoss(), powerLoss(on: 1)], "; n1 had synced wal by then;"),
     ([sync("wal", 4500...4501), powerLoss()], "Either the value was only in memory, or recovery"),
     (
       [powerLoss(change("wal", 4150, "17"), on: 1)],
@@ -148,6 +152,15 @@ struct DiskAccountTests {
     let (events, words) = Self.variants[variant]
     let text = explained(Recording(Self.lostElement, disks: events)).anomalies[0].examples[0].text
     #expect(text.contains(words), "\(text)")
+  }
+
+  @Test func sharedMemoryAndTablesBehindALogOfWritesAreNotBlamed() {
+    let map = LostChange(.mappedWrite, .unsynced, start: 0.ms, time: 4900.ms, file: "shm", bytes: [1])
+    let lost = powerLoss(map, change("table", 4300))
+    #expect(sentences(lost)[0].contains("probably wrote it to shm"))
+    let text = sentences(sync("wal", 3000...3001), sync("wal", 3200...3201), sync("wal", 3400...3401), lost)[
+      0]
+    #expect(text.hasSuffix("It was probably only in memory, and a kill loses it too."), "\(text)")
   }
 
   @Test func nothingIsClaimedThatDoesNotFollow() {
@@ -248,9 +261,9 @@ struct DiskAccountTests {
       "\(cause)")
   }
 
-  @Test func aValueThatNobodyAddedPointsToATornFile() {
+  @Test(arguments: [true, false]) func aValueThatNobodyAddedPointsToATornFileOrToZeros(isTorn: Bool) {
     let recording = Recording(
-      [finalRead("[0]", 9000...9010)], disks: [powerLoss(change("wal", 4150, isTorn: true))])
+      [finalRead("[0]", 9000...9010)], disks: [powerLoss(change("wal", 4150, isTorn: isTorn))])
     #expect(
       explained(recording).consoleText.contains("power was lost at 4.900 s, which may have damaged wal"))
   }

@@ -6,8 +6,8 @@ package import EddyVerdicts
 struct DiskAccount {
   /// The first one says it all; the others add to it.
   var sentences: [String]
-  /// The same in a few words.
-  var brief: String
+  /// The same in a few words; nil if it needs more.
+  var brief: String?
   /// Whether it names a change that a disk lost. Otherwise it says that none was.
   var namesChange = true
 }
@@ -50,7 +50,9 @@ struct DiskCauses {
       (isSum || example.value != nil ? [cited[0]] : cited).map(history.span).map { $0.end ?? $0.start }.max()
       ?? .zero
     if isSum { return account(ofSumAt: horizon) }
-    if Self.garbage.contains(name), history[cited[0]].function != "generate" { return damage(until: horizon) }
+    if Self.garbage.contains(name), history[cited[0]].function != "generate" {
+      return damage(until: horizon, reader: history[cited[0]].node)
+    }
     let writes = missing.find(in: example, cited: cited)
     return writes.lazy.compactMap { [self] in account(of: $0, until: horizon) }.first
       ?? writes.lazy.compactMap { [self] in accountWithoutChange(of: $0, until: horizon) }.first
@@ -117,79 +119,44 @@ struct DiskCauses {
   }
 
   /// The last file that a loss of power has left with a torn write or a hole.
-  private func damage(until horizon: Instant) -> DiskAccount? {
+  ///
+  /// - Parameter reader: A node that returned what nobody wrote. Any write that it lost may have left zeros.
+  private func damage(until horizon: Instant, reader: String? = nil) -> DiskAccount? {
     let losses = disks.flatMap { disk in
       disk.losses.filter { $0.time <= horizon }.map { (disk: disk, loss: $0) }
     }
-    for (disk, loss) in losses.sorted(by: { ($1.loss.time, $0.disk.node) < ($0.loss.time, $1.disk.node) }) {
-      guard let file = FileLoss.all(of: loss).first(where: { $0.isDamaged && !$0.isTextLog }) else {
-        continue
-      }
-      let name = file.file.asFileName
-      let sentence =
-        "On \(disk.name) \(loss.phrase), which may have damaged \(name): it lost \(file.what), \(file.when); \(file.why)."
-      return DiskAccount(
-        sentences: [sentence], brief: "\(disk.name) may have a damaged \(name)", namesChange: false)
+    .sorted { ($1.loss.time, $0.disk.node) < ($0.loss.time, $1.disk.node) }
+    let files = losses.flatMap { disk, loss in
+      FileLoss.all(of: loss).filter { !$0.isTextLog }.map { (disk: disk, loss: loss, file: $0) }
     }
-    return nil
+    let found =
+      files.first(where: \.file.isDamaged)
+      ?? files.first { $0.disk.name == reader && $0.file.changes.contains { $0.kind == .write } }
+    guard let (disk, loss, file) = found else { return nil }
+    let name = file.file.asFileName
+    let sentence =
+      "On \(disk.name) \(loss.phrase), which may have damaged \(name): it lost \(file.what), \(file.when); \(file.why)."
+    let zeros =
+      file.isDamaged ? [] : ["A file may keep its new length, with zeros in place of what was written."]
+    return DiskAccount(
+      sentences: [sentence] + zeros, brief: "\(disk.name) may have a damaged \(name)", namesChange: false)
   }
-}
 
-// MARK: - No change was lost
-
-extension DiskCauses {
-  /// The account of a write of which no disk lost a change: it was synced, or only in memory. Nil if neither is known.
+  /// The account of a write of which no disk lost a change; nil if nothing follows from that.
   private func accountWithoutChange(of write: ClientWrite, until horizon: Instant) -> DiskAccount? {
-    let (start, end) = (write.span.lowerBound, write.span.upperBound)
-    let losses = disks.compactMap { disk in
-      disk.losses.first { $0.time >= end && $0.time <= horizon }.map { (disk: disk, loss: $0) }
+    let candidates = disks.compactMap { disk in
+      disk.losses.first { $0.time >= write.span.upperBound && $0.time <= horizon }
+        .map { UntouchedWrite(write: write, disk: disk, loss: $0) }
     }
-    guard write.isAcknowledged,
-      let (disk, loss) = losses.first(where: { $0.disk.name == write.node }) ?? losses.first,
-      loss.omitted == 0, record.lastDroppedSync.map({ $0 < start }) ?? true
+    // The value was only in memory if none of them synced anything.
+    func rank(_ one: UntouchedWrite) -> (Int, Int) {
+      (one.sync != nil ? 2 : one.laterSync != nil ? 1 : 0, one.isOwn ? 1 : 0)
+    }
+    guard write.isAcknowledged, let found = candidates.max(by: { rank($0) < rank($1) }),
+      found.loss.omitted == 0, record.lastDroppedSync.map({ $0 < write.span.lowerBound }) ?? true
     else { return nil }
-    let isOwn = disk.name == write.node
-    let head = isOwn ? "\(write.words) and" : "\(write.words); \(disk.name)"
-    let tail = "; \(isOwn ? "" : "there ")\(loss.phrase)"
-    func account(_ sentence: String, _ brief: String, namesChange: Bool = false) -> DiskAccount {
-      DiskAccount(sentences: [sentence], brief: "\(disk.name) \(brief)", namesChange: namesChange)
-    }
-    let (before, since) = (disk.syncs(from: start, to: end), disk.syncs(from: start, to: loss.time))
-    if let sync = before.first(where: { !$0.file.hasSuffix("/") }) ?? before.first {
-      let synced = "\(head) had synced \(sync.object) by then"
-      if let hole = loss.changes.first(where: {
-        $0.file == sync.file && $0.cause == .syncFailed && $0.time <= start
-      }) {
-        return account(
-          "\(synced), but had gone on after a failed sync of its write at \(hole.time.seconds)\(tail), which left a hole at byte "
-            + "\(hole.range.lowerBound.grouped), before the value.",
-          "went on after a failed sync of \(sync.object)", namesChange: true)
-      }
-      return damage(until: horizon)
-        ?? account(
-          "\(synced)\(tail), and took nothing that \(disk.name) wrote for it. So the cause is probably recovery or replication, not a missing sync.",
-          "had synced \(sync.object)")
-    }
-    // A kill before the loss of power has emptied the memory already.
-    let isKilled = history.faults.contains {
-      $0.fault.endsNodes && $0.start >= start && $0.start < loss.time && $0.record.victims.contains(disk.name)
-    }
-    let unsynced = FileLoss.all(of: loss).contains {
-      !$0.isTextLog && $0.changes.contains { $0.time >= start }
-    }
-    guard !isKilled, !unsynced else { return nil }
-    if let sync = since.first {
-      return account(
-        "\(head) synced nothing before the answer, and \(sync.object) at \(sync.end.seconds)\(tail), and took nothing that "
-          + "\(disk.name) wrote since. Either the value was only in memory, or recovery or replication dropped it.",
-        "lost no write")
-    }
-    // After some seconds Linux writes by itself what nobody syncs.
-    let isSure = isOwn && (record.isStrict || loss.time - start < .seconds(5))
-    return account(
-      "\(head) had nothing of it on the way to the disk\(tail). \(isOwn ? "It" : "If \(disk.name) had it, it") was "
-        + "\(isSure || !isOwn ? "" : "probably ")only in memory, and a kill loses it too.",
-      "had it only in memory")
+    guard let sync = found.sync else { return found.inMemory(history.faults, isStrict: record.isStrict) }
+    return found.behindHole(sync) ?? damage(until: horizon) ?? found.synced(by: sync)
   }
 }
 
@@ -240,6 +207,6 @@ extension Results {
       return nil
     }
     let accounts = anomaly.examples.compactMap { causes.account(of: $0, anomaly.name) }
-    return accounts.first(where: \.namesChange)?.brief
+    return (accounts.first(where: \.namesChange) ?? accounts.first)?.brief
   }
 }

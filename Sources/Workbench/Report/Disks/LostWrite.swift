@@ -49,10 +49,13 @@ struct LostWrite {
       // If the node has synced something, that and not its log has the value.
       if isTextLog, !synced.isEmpty { continue }
       let isTemporary = file.changes.last?.kind == .removal
+      // Without the value, only an exact time counts in a file that is unlikely to have it.
+      let isSideFile = disk.isSideFile(file.file, at: loss.time)
       var best: (write: LostWrite, rank: [Int])?
       for change in file.changes {
         guard let link = link(change, write, disk, synced, isFirst: isFirst),
-          link == .value || !isTextLog || link == .time
+          link == .value || !isSideFile && !isTextLog
+            || link == .time && (change.kind != .mappedWrite || !isSideFile)
         else { continue }
         let isEarly = change.start <= write.span.upperBound
         let rank = [
@@ -200,10 +203,10 @@ extension LostWrite {
   private func lastSync(isComplete: Bool) -> String? {
     guard change.cause == .unsynced, !change.isOfName else { return nil }
     if let sync = disk.lastSync(of: change.file, .done, until: loss.time) {
-      return "\(disk.name) had last synced \(file) at \(sync.end.seconds)."
+      return "\(disk.name) had last synced the file at \(sync.end.seconds)."
     }
     // Syncs have the name that the file had at their time.
-    return isComplete ? "\(disk.name) had never synced \(file) under that name since operations began." : nil
+    return isComplete ? "\(disk.name) had never synced a file of that name since operations began." : nil
   }
 
   private var doubt: String? {

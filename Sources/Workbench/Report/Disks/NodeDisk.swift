@@ -69,6 +69,15 @@ struct NodeDisk {
       .filter { $0.start >= start && $0.outcome == .done }
   }
 
+  /// Whether a file seems to need no durability, like shared memory or a table behind a log of writes: the node has never
+  /// synced it, and keeps syncing another one.
+  func isSideFile(_ file: String, at time: Instant) -> Bool {
+    guard lastSync(of: file, .done, until: time) == nil else { return false }
+    let end = syncs.partitioningIndex { $0.end > time }
+    let recent = syncs[..<end].suffix(20).filter { $0.end > time - .seconds(5) && !$0.file.hasSuffix("/") }
+    return recent.contains { one in one.file != file && recent.count { $0.file == one.file } >= 3 }
+  }
+
   /// The last sync of a file, or of all files, that had ended in this way by a time.
   func lastSync(of file: String, _ outcome: DiskEvent.SyncOutcome, until time: Instant) -> Sync? {
     [file, ""].compactMap { name in

@@ -1,0 +1,71 @@
+import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+/// An acknowledged write of which a node's next loss of power took no change: it was synced, or only in memory.
+struct UntouchedWrite {
+  let write: ClientWrite
+  let disk: NodeDisk
+  let loss: NodeDisk.Loss
+
+  /// Whether the disk is that of the node that acknowledged the write.
+  var isOwn: Bool { disk.name == write.node }
+
+  private var start: Instant { write.span.lowerBound }
+  private var head: String { isOwn ? "\(write.words) and" : "\(write.words); \(disk.name)" }
+  private var tail: String { "; \(isOwn ? "" : "there ")\(loss.phrase)" }
+
+  /// A sync between arrival and answer, if possible of a file; nil if there was none.
+  var sync: NodeDisk.Sync? {
+    let syncs = disk.syncs(from: start, to: write.span.upperBound)
+    return syncs.first { !$0.file.hasSuffix("/") } ?? syncs.first
+  }
+
+  /// The first sync since the arrival; nil if there was none before the loss.
+  var laterSync: NodeDisk.Sync? { disk.syncs(from: start, to: loss.time).first }
+
+  /// The account if an earlier part of the synced file never reached the disk; else nil.
+  func behindHole(_ sync: NodeDisk.Sync) -> DiskAccount? {
+    guard
+      let hole = loss.changes.first(where: {
+        $0.file == sync.file && $0.cause == .syncFailed && $0.time <= start
+      })
+    else { return nil }
+    let sentence =
+      "\(head) had synced \(sync.object) by then, but had gone on after a failed sync of its write at "
+      + "\(hole.time.seconds)\(tail), which left a hole at byte \(hole.range.lowerBound.grouped), where recovery may have stopped."
+    return DiskAccount(
+      sentences: [sentence], brief: "\(disk.name) went on after a failed sync of \(sync.object)")
+  }
+
+  func synced(by sync: NodeDisk.Sync) -> DiskAccount {
+    let sentence =
+      "\(head) had synced \(sync.object) by then\(tail), and took nothing that \(disk.name) wrote for it. If that sync "
+      + "had the value, the cause is recovery or replication."
+    return DiskAccount(sentences: [sentence], namesChange: false)
+  }
+
+  /// The account if nothing was synced before the answer; nil if the node may have lost the value in another way.
+  func inMemory(_ faults: [FaultInterval], isStrict: Bool) -> DiskAccount? {
+    // A kill before the loss of power has emptied the memory already.
+    let isKilled = faults.contains {
+      $0.fault.endsNodes && $0.start >= start && $0.start < loss.time && $0.record.victims.contains(disk.name)
+    }
+    let unsynced = FileLoss.all(of: loss).filter { !$0.isTextLog && $0.changes.contains { $0.time >= start } }
+    guard !isKilled, unsynced.allSatisfy({ disk.isSideFile($0.file, at: loss.time) }) else { return nil }
+    if let sync = laterSync {
+      let sentence =
+        "\(head) synced nothing before the answer, and \(sync.object) at \(sync.end.seconds)\(tail), and took no write "
+        + "that seems to have it. Either the value was only in memory, or recovery or replication dropped it."
+      return DiskAccount(sentences: [sentence], namesChange: false)
+    }
+    // After some seconds Linux writes by itself what nobody syncs.
+    let isSure = unsynced.isEmpty && (isStrict || loss.time - start < .seconds(5))
+    let sentence =
+      "\(head) had nothing of it on the way to the disk\(tail). \(isOwn ? "It" : "If \(disk.name) had it, it") was "
+      + "\(isSure ? "" : "probably ")only in memory, and a kill loses it too."
+    return DiskAccount(
+      sentences: [sentence], brief: isOwn && isSure ? "\(disk.name) had it only in memory" : nil,
+      namesChange: false)
+  }
+}
