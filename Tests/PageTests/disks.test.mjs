@@ -1,8 +1,10 @@
 // The disks on a page: their marks, and the strip and the tooltips in a browser.
 
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { test } from "node:test";
-import { linesOf, simulate } from "./eddy.mjs";
+import { eddy, here, linesOf, simulate, store, textOf } from "./eddy.mjs";
 import { column, runData, unsigned } from "./runs.mjs";
 import { load } from "./scripts.mjs";
 import { explorer, open, skip } from "./session.mjs";
@@ -51,4 +53,29 @@ test("the page has each sync, and a loss of power has a tooltip on its node's li
     return canvas.title; })()`);
   assert.match(tip, /^n1 at 2\.000\u00a0s: power lost/);
   await page.close("disks");
+});
+
+const forgetful = (...words) => ["--bin", join(here, "forgetful.py"), "--node-count", "1", "--time-limit", "2", "--rate", "10",
+  "--fault", "power-loss n0 1..1.1", "--", "{dir}", ...words];
+const printed = (...words) => Object.values(spawnSync(eddy, words, { encoding: "utf8" }).output).join("");
+
+test("the account of a program's run links to the table of losses, and a later check says the same", { skip }, async () => {
+  const run = simulate("g-set", ...forgetful("set"));
+  const [cause] = JSON.parse(textOf(run, "results.json"))["likely-causes"];
+  assert.match(cause, /^n0 acknowledged add 0 at .*, wrote it to requests and did not sync it; power was lost at 1\.000 s\.$/);
+  assert.ok(printed("check", run).includes(cause));
+  const page = await open(run);
+  const row = await page.value("document.getElementById(document.querySelector('.cause a[href^=\"#loss\"]').hash.slice(1)).textContent");
+  assert.match(row, /n0requests\d+ writes/);
+  await page.close();
+});
+
+test("a node that does not start again has what its disk lost in the report", { skip }, () => {
+  const { failure } = JSON.parse(textOf(simulate("g-set", ...forgetful("set", "fussy")), "results.json"));
+  assert.match(failure, /On n0 power was lost at 1\.000 s, and its disk lost \d+ changes:\n {2}requests: \d+ writes/);
+});
+
+test("the line of a seed names the file", { skip }, () => {
+  assert.match(printed("simulate", "-w", "g-counter", "--seeds", "1..1", "--store", join(store, "sweep"), ...forgetful()),
+    /^seed 1: wrong-sum; n0 did not sync requests: /m);
 });
