@@ -134,7 +134,7 @@ struct DiskAccountTests {
       "the cause is recovery or replication"
     ),
     ([sync("wal", 4150...4160, on: 1), powerLoss(), powerLoss(on: 1)], "; n1 had synced wal by then;"),
-    ([sync("wal", 4500...4501), powerLoss()], "Either the value was only in memory, or recovery"),
+    ([sync("wal", 4500...4501), powerLoss()], "Either it was still only in memory"),
     (
       [powerLoss(change("wal", 4150, "17"), on: 1)],
       "; n1 wrote it to wal and did not sync it; there power was lost"

@@ -55,8 +55,9 @@ struct UntouchedWrite {
     guard !isKilled, unsynced.allSatisfy({ disk.isSideFile($0.file, at: loss.time) }) else { return nil }
     if let sync = laterSync {
       let sentence =
-        "\(head) synced nothing before the answer, and \(sync.object) at \(sync.end.seconds)\(tail), and took no write "
-        + "that seems to have it. Either the value was only in memory, or recovery or replication dropped it."
+        "\(head) had synced nothing for it by then\(tail). \(disk.name) synced \(sync.object) later, at "
+        + "\(sync.end.seconds), and lost no write that seems to have the value. Either it was still only in memory, so "
+        + "that a kill loses it too, or recovery or replication dropped it."
       return DiskAccount(sentences: [sentence], namesChange: false)
     }
     // After some seconds Linux writes by itself what nobody syncs.
