@@ -273,6 +273,11 @@ programs: build
 	-$(MAKE) -k -C Examples/Nodes
 	python3 Benchmarks/programs.py
 
+## ext4: compares what a loss of power leaves on a real ext4 and in the model, into docs/figures/ext4.md; needs root
+.PHONY: ext4
+ext4: build
+	python3 Benchmarks/ext4.py
+
 ## figures: measures the simulated figures, into docs/figures/simulated.md
 .PHONY: figures
 figures: build
