@@ -112,10 +112,10 @@ TABLE = {
         SPARSE,
         ("create b; write a 0 50; fdatasync a", "a: A50 _8142, b: empty"),
         ("create b; write a 4096 50; fdatasync a", "a: _4096 A50 _4046, b: empty"),
-        ("create b; fallocate a 4096 50; fdatasync a", "a: _8192, b: empty"),
+        ("create b; fallocate a 4096 50; fdatasync a", "a: _8192, b: empty", "a: _8192"),
     ) + after(
         "mkdir d",
-        ("create b; fsync d", "b: empty, d: directory"),
+        ("create b; fsync d", "b: empty, d: directory", "d: directory"),
     ),
     "A commit without the data": after(
         SMALL,
@@ -137,8 +137,8 @@ TABLE = {
     ) + after(
         BLOCKS,
         ("append a 50; commit", "a: A4096 B4096"),
-        ("punch a 0 4096; commit", "a: _4096 B4096"),
-        ("punch a 100 8092; commit", "a: A4096 _4096"),
+        ("punch a 0 4096; commit", "a: _4096 B4096", "a: A4096 B4096"),
+        ("punch a 100 8092; commit", "a: A4096 _4096", "a: A4096 B4096"),
         ("zero a 10 20; commit", "a: A4096 B4096"),
     ),
     "Replacing a file without a sync": after(
@@ -147,6 +147,9 @@ TABLE = {
         ("create b; append b 50; rename b a; fsync .", "a: _50"),
         ("create b; append b 50; rename b a; wait 100; fsync .", "a: B50"),
         ("create b; append b 50; rename b a; fsync .; wait 100; commit", "a: B50"),
+        ("create b; fallocate b 0 8192; write b 0 50; rename b a; wait 100; commit", "a: _8192"),
+        ("create b; append b 50; fsync b; append b 50; rename b a; wait 100; commit", "a: B50 _50"),
+        ("create b; append b 50; unlink a; rename b a; wait 100; commit", "a: empty"),
         ("empty a; append a 50; close a", "a: A100"),
         ("empty a; append a 50; close a; commit", "a: _50"),
         ("empty a; append a 50; close a; wait 100; commit", "a: B50"),
@@ -172,12 +175,12 @@ TABLE = {
 DATA = {
     "empty F": 2, "close F": 2, "append F N": 6, "write F O N": 5, "write F O N O_DSYNC": 2, "write F O N O_SYNC": 1,
     "store F O 10": 2, "msync F P 10": 1, "truncate F O": 3, "fallocate F O N": 2, "reserve F O N": 1, "punch F O N": 1,
-    "zero F O N": 1, "fsync F": 2, "fdatasync F": 3, "commit": 3, "create c": 2,
+    "zero F O N": 1, "fsync F": 2, "fdatasync F": 3, "commit": 3, "create c": 2, "wait 100": 1,
 }
 NAMES = {
     "create F": 4, "append F N": 4, "rename F F": 6, "rename D D": 2, "exchange F F": 2, "exchange D F": 1, "link F F": 3,
     "symlink nowhere s": 1, "rename s t": 1, "unlink F": 3, "mkdir D": 2, "rmdir D": 2, "tmpfile F N": 1, "fsync F": 2,
-    "fdatasync F": 2, "fsync D": 1, "commit": 2,
+    "fdatasync F": 2, "fsync D": 1, "commit": 2, "wait 100": 1,
 }
 PATHS = ["a", "a", "a", "b", "b", "c", "d/a", "d/a", "e/a"]
 THEMES = [(DATA, ["a"]), (NAMES, PATHS), (DATA | NAMES, ["a", "a", "b"]), (DATA | NAMES, PATHS)]
