@@ -29,6 +29,11 @@ extension ProgramTests {
       ("put('t', b'new', sync=True); rename('t', 'a')", 0, "a=old d/ t=new", "a=old d/"),
       ("put('t', b'new', sync=True); rename('t', 'a'); flush('.')", 0, "a=new d/", "a=new d/"),
       ("rename('a', 'd/a'); flush('d')", 0, "d/ d/a=old", "a=old d/ d/a=old"),
+      ("put('a', b'', O_TRUNC); put('a', b'new')", 7, "a= d/", "a=old d/"),
+      (
+        "f = open('t', O_RDWR | O_CREAT); posix_fallocate(f, 0, 3); write(f, b'new'); rename('t', 'a')", 7,
+        "a=___ d/", "a=old d/"
+      ),
       ("put('a', b'new', O_TRUNC)", 7, "a=new d/", "a=old d/"),
       ("write(open('a', O_WRONLY | O_TRUNC), b'new')", 7, "a= d/", "a=old d/"),
       ("m = mmap.mmap(open('a', O_RDWR), 3); m[0] = 49; m.flush(); m[1] = 50", 0, "a=1ld d/", "a=1ld d/"),

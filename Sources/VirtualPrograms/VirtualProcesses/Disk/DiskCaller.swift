@@ -25,6 +25,7 @@ struct DiskCaller {
     guard let found = FileCall(call, words: { machine.words($0, at: $1, of: thread.process) }) else {
       return .none
     }
+    disk.noticeClosings()
     switch found {
     case .write(let write):
       return self.write(write, mayBeShort: call.number == .write || call.number == .pwrite64)
@@ -48,7 +49,6 @@ struct DiskCaller {
       guard let place = machine.sharedPlace(of: address, of: thread.process),
         let file = disk.mapped.first(where: { $0.status.number == place.file })
       else { return .none }
-      disk.noticeClosings()
       return .wait(
         disk.sync(file, pages: (Int(place.offset)..<Int(place.offset) + count).pages, isForData: true))
     }
@@ -75,7 +75,6 @@ extension DiskCaller {
     guard let status = path.flatMap({ FileStatus($0, followsLink: true) }), status.isRegular,
       let file = disk.tree[status.id]
     else { return nil }
-    disk.noticeClosings()
     return (file, Int(status.size))
   }
 
@@ -125,7 +124,6 @@ extension DiskCaller {
       return (file, Int(status.size), eddy_disk_position(duplicate, &position) | write.flags)
     }
     guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0 else { return .none }
-    disk.noticeClosings()
     let start = flags & FileCall.Flag.append != 0 ? size : write.offset ?? Int(position)
     let room = disk.room(for: start..<start + write.count, in: file)
     if let room, room == 0 || !mayBeShort { return .answer(Self.noSpace) }
@@ -162,7 +160,7 @@ extension DiskCaller {
     return observe { _ in
       clear?(cleared.count)
       grow?(nil)
-      if mode & punches == 0 { file.data.reserve(range) }
+      if mode & punches == 0 { file.data.preallocate(range) }
     }
   }
 
@@ -193,7 +191,6 @@ extension DiskCaller {
   private func change(_ paths: [String?], _ change: ProgramDisk.NameChange) -> Action {
     let places = paths.map(place)
     guard places.contains(where: { $0 != nil }) else { return .none }
-    disk.noticeClosings()
     let note = disk.willChange(places, change)
     return .observe { _ in
       note()
@@ -202,7 +199,6 @@ extension DiskCaller {
   }
 
   private func sync(_ descriptor: Int32?, _ number: SystemCall) -> Action {
-    disk.noticeClosings()
     guard let descriptor else { return .wait(disk.sync(nil)) }
     // For anything but a file, the real kernel returns the error at once.
     guard case let status?? = machine.with(descriptor, of: thread.process, FileStatus.init(of:)),

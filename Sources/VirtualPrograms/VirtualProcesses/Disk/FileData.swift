@@ -39,8 +39,9 @@ struct FileData {
   /// In order. A change of which the disk has a part may be here in pieces.
   private(set) var changes: [Change] = []
   private(set) var sizeOnDisk: Int
-  /// The pages that the disk has data in, and those that have space on it.
+  /// The pages that the disk has data in, those that fallocate(2) has given blocks, and all that have space on the disk.
   private var allocated: RangeSet<Int>
+  private var preallocated = RangeSet<Int>()
   private(set) var reserved: RangeSet<Int>
 
   /// A file that the disk has.
@@ -50,11 +51,21 @@ struct FileData {
     reserved = allocated
   }
 
-  mutating func reserve(_ range: Range<Int>) { reserved.insert(contentsOf: range.pages) }
+  private mutating func reserve(_ range: Range<Int>) { reserved.insert(contentsOf: range.pages) }
+
+  mutating func preallocate(_ range: Range<Int>) {
+    reserve(range)
+    preallocated.insert(contentsOf: range.pages)
+  }
+
+  private mutating func release(from size: Int) {
+    reserved.formIntersection(RangeSet((0..<size).pages))
+    preallocated.formIntersection(reserved)
+  }
 
   mutating func add(_ change: Change) {
     if let size = change.size {
-      reserved.remove(contentsOf: (0..<size).pages.upperBound..<Range.everything.upperBound)
+      release(from: size)
     } else {
       reserve(change.range)
     }
@@ -85,6 +96,19 @@ struct FileData {
   }
 
   func hasWrites(in pages: Range<Int>) -> Bool { writes(in: pages).contains { _ in true } }
+
+  /// Whether it has data for which ext4 has not chosen blocks yet.
+  var hasDelayedBlocks: Bool {
+    var blocks = allocated.union(preallocated)
+    for change in changes {
+      if let size = change.size {
+        blocks.formIntersection(RangeSet((0..<size).pages).union(preallocated))
+      } else if !change.hasFailed, !RangeSet(change.range).isSubset(of: blocks) {
+        return true
+      }
+    }
+    return false
+  }
 
   /// Whether a sync of these pages changes the file's size or its blocks.
   func needsJournal(for pages: Range<Int>) -> Bool {
@@ -177,6 +201,6 @@ extension FileData {
       for bytes in change.old { try bytes.restore(change.range, in: file) }
     }
     try file.resize(to: sizeOnDisk)
-    reserved.formIntersection(RangeSet((0..<sizeOnDisk).pages))
+    release(from: sizeOnDisk)
   }
 }

@@ -54,7 +54,7 @@ final class Journal {
 
   /// ext4 begins to write a file that has data without blocks (`ext4_alloc_da_blocks` in Linux's fs/ext4/inode.c).
   func writeEarly(_ file: Inode, until end: Instant) {
-    guard !isStrict, file.data.needsJournal(for: .everything) else { return }
+    guard !isStrict, file.data.hasDelayedBlocks else { return }
     file.earlyWrites.append(Inode.EarlyWrite(covered: last, number: last, end: end))
     touch(file, at: nil)
   }

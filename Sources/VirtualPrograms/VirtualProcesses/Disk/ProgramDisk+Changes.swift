@@ -107,6 +107,7 @@ extension ProgramDisk {
   /// become of them.
   func willChange(_ places: [Inode.Place?], _ change: NameChange) -> () -> Void {
     let before = places.map { place in meaning(of: place).map { tree.inode($0, at: place!) } }
+    if change == .rename, let file = before[0] { noticeMappedWrites(of: file) }
     // What may lose its last name: the last one's file, or one that leaves the disk.
     let loser = change == .exchange ? nil : places[places.count - 1] == nil ? 0 : places.count - 1
     if let loser, change == .remove || change == .rename, let file = before[loser], !file.status.isDirectory,
