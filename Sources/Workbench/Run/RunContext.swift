@@ -17,6 +17,8 @@ struct RunContext {
     case nextOperation
     /// The nemesis acts.
     case nemesis
+    /// Nodes that have given up start again.
+    case restart
     /// The time limit: operations end.
     case endOfOperations
     /// The end of recovery.
@@ -39,6 +41,7 @@ struct RunContext {
   /// The network, with the services.
   var serviceNetwork: ServiceNetwork
   var history = History()
+  var disks = DiskRecord()
   /// The network clients, open and closed.
   var clients = ClientTable()
   /// The replies that were not as they should be.
