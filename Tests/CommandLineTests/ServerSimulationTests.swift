@@ -246,8 +246,8 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: "/tmp/eddy-data-failed/n0/server"))
   }
 
-  /// README's example: the leader was paused, and answers a read as if nobody had written meanwhile. Versions of etcd from
-  /// 3.4.37 on do not have the fault.
+  /// The run of Examples/Servers/README.md: the leader was paused, and answers a read as if nobody had written meanwhile.
+  /// Versions of etcd from 3.4.37 on do not have the fault.
   @Test func aStaleReadOfEtcdIsFound() throws {
     defer { remove() }
     let etcd = "/usr/bin/etcd"

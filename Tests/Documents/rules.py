@@ -4,7 +4,7 @@ import re
 import shutil
 import subprocess
 
-VALID, INVALID, UNKNOWN = 0, 1, 2
+VALID, INVALID, UNKNOWN, CRASHED = 0, 1, 2, 255
 
 # A command is run only if it begins so.
 KNOWN = re.compile(r"(eddy|parallel eddy|cd|chmod|cp|export|mkdir|rm -rf store|make maelstrom-\S+|\S+/test\.sh)(\s|$)")
@@ -32,6 +32,8 @@ NEEDS = {
 }
 # The faults of the stale read are fitted to this version.
 ETCD_VERSION = "3.4.23"
+# The seed of the README's lost messages is one of this version.
+NATS_VERSION = "2.9.10"
 
 # A document shows these programs only in runs that fail.
 BUGGY = re.compile(r"--bin \S*\b(BuggyNodes/\w+|Nodes/Python/counter)\.py")
@@ -48,6 +50,8 @@ def reason_to_skip(command: str) -> str | None:
             return f"it needs {need}"
     if "/etcd_proxy.py" in command and ETCD_VERSION not in subprocess.getoutput("etcd --version"):
         return f"it needs etcd {ETCD_VERSION}"
+    if re.search(r"/nats\.py .*--seed ", command) and NATS_VERSION not in subprocess.getoutput("nats-server --version"):
+        return f"it needs NATS {NATS_VERSION}"
     return None
 
 
@@ -66,12 +70,16 @@ def cut_down(command: str) -> str:
 
 def exit_codes(command: str, quoted: str | None) -> set[int]:
     """The codes with which a command may end. A quoted verdict decides."""
-    for verdict, code in (r"^Invalid|\b[1-9]\d* failing", INVALID), (r"^Unknown", UNKNOWN), (r"^Valid|\b0 failing", VALID):
+    for verdict, code in (
+        (r"^Invalid|\b[1-9]\d* failing", INVALID), (r"^Unknown", UNKNOWN), (r"^Valid|\b0 failing", VALID),
+        (r"^node \w+ crashed", CRASHED),
+    ):
         if re.search(verdict, quoted or "", re.MULTILINE):
             return {code}
     if BUGGY.search(command):
         return {INVALID}
     # What one seed shows of a server depends on its version, and in real time on the machine's load.
     if "--bin Examples/Servers/" in command and "--seeds" in command or " --hosts " in command:
-        return {VALID, INVALID, UNKNOWN}
+        # A server may refuse the files that a loss of power has left.
+        return {VALID, INVALID, UNKNOWN} | ({CRASHED} if "power-loss" in command else set())
     return {VALID}
