@@ -48,6 +48,9 @@ struct ProgramSimulator {
   /// The time between two lines about the progress of a slow run.
   private static let progressInterval = Duration.seconds(10)
 
+  /// The number of quick instants for which the real clock is read once. While programs are traced, that costs a signal.
+  private static let instantsPerReading = 64
+
   private func run(_ plan: SimulationPlan, in directory: DataDirectory, _ console: Console?) -> (
     SimulationOutcome, [PrintedLine]
   )? {
@@ -75,8 +78,14 @@ struct ProgramSimulator {
   private static func reportProgress(on console: Console) -> (Instant) -> Void {
     let start = System.monotonicNow
     var next = start + progressInterval
+    var (last, stride, left) = (start, 1, 1)
     return { now in
+      left -= 1
+      guard left == 0 else { return }
       let real = System.monotonicNow
+      // Slow instants, as those at the start of a server, each have their reading.
+      stride = real - last < .milliseconds(100) ? min(2 * stride, instantsPerReading) : 1
+      (last, left) = (real, stride)
       guard real >= next else { return }
       next = real + progressInterval
       console.print("\((now - Instant.zero).short) of virtual time after \((real - start).short)")
