@@ -9,7 +9,8 @@ final class LinkEnds {
     let descriptor: Int32
     /// The zeros that keep the program from writing.
     var filling: Int64
-    var isWatched = false
+    /// What the watcher waits for; nil before it has the descriptor.
+    var watched: (input: Bool, room: Bool)?
   }
 
   let world: ProgramWorld?
@@ -98,9 +99,10 @@ final class LinkEnds {
 
   func watch(_ link: Int, input: Bool, room: Bool) {
     guard let end = ends[link] else { return }
+    if let watched = end.watched, watched == (input, room) { return }
     if watcher < 0 { watcher = eddy_watcher_make() }
-    eddy_watcher_set(watcher, end.descriptor, UInt64(link), input, room, end.isWatched)
-    ends[link]?.isWatched = true
+    eddy_watcher_set(watcher, end.descriptor, UInt64(link), input, room, end.watched != nil)
+    ends[link]?.watched = (input, room)
   }
 
   /// The links with something to do, in ascending order.
