@@ -67,6 +67,9 @@ void draw_numbers(void);
 /// Writes more than a pipe holds to standard output, in one call, and ends.
 void flood_output(void);
 
+/// Prints the order in which threads run and get signals in a scene, and ends. See turns.c.
+void show_turns(const char *scene);
+
 /// Runs a program of several threads that a seed has made. See campaign.c.
 void run_campaign(uint64_t seed);
 

@@ -19,7 +19,7 @@ extension ProgramTests {
     ]
 
     /// The probe's path: beside the tests.
-    private static let path =
+    static let path =
       URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().path + "/SystemCallProbe"
 
     /// What the probe prints with the real kernel.

@@ -2,6 +2,7 @@
 #include "CEventLoop.h"
 #include "CVirtualProcess.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <fcntl.h>
@@ -37,6 +38,7 @@ int32_t eddy_thread_activity_of(int32_t process, int32_t thread, eddy_thread_act
   // The name before the state may have parentheses itself.
   const char *end = strrchr(text, ')');
   *activity = (eddy_thread_activity){.state = end != NULL && end[1] == ' ' ? end[2] : '?', .call = -1};
+  if (activity->state == 'S' && eddy_listener_has_call(thread)) activity->state = 't';
   snprintf(path, sizeof path, "/proc/%d/task/%d/syscall", process, thread);
   if (eddy_read_text(path, text, sizeof text) == 0 && text[0] >= '0' && text[0] <= '9') activity->call = atoi(text);
   return 0;
@@ -56,10 +58,21 @@ static const char *field(const char *text, const char *name) {
   return line == NULL ? NULL : line + strlen(name);
 }
 
-int32_t eddy_inner_id(int32_t thread) {
-  char path[64], text[4096];
+static int32_t read_status(int32_t thread, char *text, size_t capacity) {
+  char path[64];
   snprintf(path, sizeof path, "/proc/%d/status", thread);
-  int32_t result = eddy_read_text(path, text, sizeof text);
+  return eddy_read_text(path, text, capacity);
+}
+
+int32_t eddy_process_of(int32_t thread) {
+  char text[512];
+  const char *id = read_status(thread, text, sizeof text) < 0 ? NULL : field(text, "\nTgid:");
+  return id == NULL ? -ESRCH : atoi(id);
+}
+
+int32_t eddy_inner_id(int32_t thread) {
+  char text[4096];
+  int32_t result = read_status(thread, text, sizeof text);
   if (result < 0) return result;
   const char *ids = field(text, "\nNSpid:");
   if (ids == NULL) return thread;

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "CVirtualProcess.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <fcntl.h>
@@ -63,9 +64,11 @@ void eddy_answer_cpuid(eddy_registers *registers) {
 }
 
 int32_t eddy_trace_refuse_cpuid(int32_t thread) {
-  // ARCH_CPUID_SET
-  const uint64_t arguments[6] = {0x1012, 0};
-  return (int32_t)eddy_call_unseen(thread, SYS_arch_prctl, arguments);
+  const uint64_t arguments[6] = {SET_CPUID, 0};
+  int32_t result = (int32_t)eddy_call_unseen(thread, SYS_arch_prctl, arguments);
+  eddy_tracee *tracee = eddy_tracee_find(thread);
+  if (result == 0 && tracee != NULL) tracee->refuses_cpuid = true;
+  return result;
 }
 
 int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {

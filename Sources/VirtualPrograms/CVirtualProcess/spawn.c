@@ -3,6 +3,7 @@
 #include "CVirtualProcess.h"
 #include "eddy_child.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <errno.h>
@@ -113,7 +114,7 @@ static step execute(const eddy_traced_command *command) {
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
   (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;
-  if (install_filter(command) < 0) return STEP_SECCOMP;
+  if (install_filter(command) < 0 || eddy_install_exposure_filter() < 0) return STEP_SECCOMP;
   execve(command->path, (char *const *)command->arguments, (char *const *)command->environment);
   return STEP_EXEC;
 }
@@ -142,6 +143,7 @@ static void discard(pid_t pid) {
   kill(pid, SIGKILL);
   int64_t ended;
   EDDY_UNINTERRUPTED(ended, waitpid(pid, NULL, __WALL));
+  eddy_tracee_remove(pid);
 }
 
 /// Checks access to the memory and descriptors of the program, which is stopped at its exec. Kills it if there
@@ -220,6 +222,7 @@ int32_t eddy_trace_spawn(const eddy_traced_command *command) {
       if (result == 0) result = check_access(pid);
     }
   }
+  if (result >= 0) eddy_tracee_add(pid, NULL);
   if (go[1] >= 0) eddy_close(go[1]);
   eddy_close(reports[0]);
   return result < 0 ? result : pid;

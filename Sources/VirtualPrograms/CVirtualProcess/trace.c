@@ -1,6 +1,8 @@
 #define _GNU_SOURCE
 #include "CVirtualProcess.h"
+#include "eddy_notifications.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <linux/ptrace.h>
@@ -26,7 +28,7 @@ static eddy_stop_kind kind_of_event(int event) {
   }
 }
 
-int32_t eddy_trace_wait(int32_t thread, bool waits, eddy_stop *stop) {
+int32_t eddy_plain_wait(int32_t thread, bool waits, eddy_stop *stop) {
   int status;
   pid_t id = waitpid(thread, &status, __WALL | (waits ? 0 : WNOHANG));
   if (id < 0) return errno == EINTR ? 0 : -errno;
@@ -53,19 +55,17 @@ int32_t eddy_trace_wait(int32_t thread, bool waits, eddy_stop *stop) {
   return 1;
 }
 
-static int32_t request(enum __ptrace_request what, int32_t thread, intptr_t data) {
-  return (int32_t)eddy_result_of(ptrace(what, thread, NULL, (void *)data));
+int32_t eddy_trace_continue(int32_t thread, int32_t signal) { return eddy_resume(thread, PTRACE_CONT, signal); }
+
+int32_t eddy_trace_step_call(int32_t thread) { return eddy_resume(thread, PTRACE_SYSCALL, 0); }
+
+int32_t eddy_trace_kill(int32_t process) {
+  eddy_notifications_expect_signal(process);
+  return (int32_t)eddy_result_of(kill(process, SIGKILL));
 }
 
-int32_t eddy_trace_continue(int32_t thread, int32_t signal) { return request(PTRACE_CONT, thread, signal); }
-
-int32_t eddy_trace_step_call(int32_t thread) { return request(PTRACE_SYSCALL, thread, 0); }
-
-int32_t eddy_trace_interrupt(int32_t thread) { return request(PTRACE_INTERRUPT, thread, 0); }
-
-int32_t eddy_trace_kill(int32_t process) { return (int32_t)eddy_result_of(kill(process, SIGKILL)); }
-
 int32_t eddy_trace_signal(int32_t process, int32_t thread, int32_t signal, uint64_t value, bool is_timer) {
+  eddy_notifications_expect_signal(process);
   siginfo_t info = {.si_signo = signal, .si_code = is_timer ? SI_TIMER : SI_QUEUE};
   info.si_value.sival_ptr = (void *)value;
   long result = thread == 0 ? syscall(SYS_rt_sigqueueinfo, process, signal, &info)
@@ -77,7 +77,7 @@ int32_t eddy_trace_signal(int32_t process, int32_t thread, int32_t signal, uint6
 
 #if EDDY_VIRTUAL_TIME
 
-int32_t eddy_trace_get_call(int32_t thread, eddy_call *call) {
+int32_t eddy_plain_call(int32_t thread, eddy_call *call) {
   struct ptrace_syscall_info information;
   // Half as long as reading the registers.
   long result = ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof information, &information);
@@ -93,7 +93,18 @@ static int32_t set_register(int32_t thread, size_t offset, uint64_t value) {
   return (int32_t)eddy_result_of(ptrace(PTRACE_POKEUSER, thread, (void *)offset, (void *)value));
 }
 
+int32_t eddy_set_last_argument(int32_t thread, uint64_t value) {
+  return set_register(thread, offsetof(struct user_regs_struct, r9), value);
+}
+
 int32_t eddy_trace_skip_call(int32_t thread, int64_t result) {
+  eddy_tracee *tracee = eddy_tracee_find(thread);
+  if (tracee != NULL && tracee->place == EDDY_PLACE_NOTIFIED) {
+    tracee->is_skipped = true;
+    tracee->result = result;
+    return 0;
+  }
+  if (tracee != NULL) tracee->call.number = UINT64_MAX;
   // Two registers take less than half as long as all.
   int32_t error = set_register(thread, offsetof(struct user_regs_struct, orig_rax), UINT64_MAX);
   return error < 0 ? error : set_register(thread, offsetof(struct user_regs_struct, rax), (uint64_t)result);
@@ -130,10 +141,16 @@ int32_t eddy_trace_restart_call(int32_t thread) {
 }
 
 int32_t eddy_trace_get_registers(int32_t thread, eddy_registers *registers) {
+  eddy_stop_by_ptrace(thread);
   return (int32_t)eddy_result_of(ptrace(PTRACE_GETREGS, thread, NULL, registers));
 }
 
 int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers) {
+  eddy_tracee *tracee = eddy_stop_by_ptrace(thread);
+  if (tracee != NULL && tracee->place == EDDY_PLACE_TRACED) {
+    const eddy_registers *new = registers;
+    tracee->call = (eddy_call){new->orig_rax, {new->rdi, new->rsi, new->rdx, new->r10, new->r8, new->r9}};
+  }
   return (int32_t)eddy_result_of(ptrace(PTRACE_SETREGS, thread, NULL, (void *)registers));
 }
 
@@ -150,8 +167,13 @@ int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers
   return -ENOSYS;
 }
 
-int32_t eddy_trace_get_call(int32_t thread, eddy_call *call) {
+int32_t eddy_plain_call(int32_t thread, eddy_call *call) {
   (void)thread, (void)call;
+  return -ENOSYS;
+}
+
+int32_t eddy_set_last_argument(int32_t thread, uint64_t value) {
+  (void)thread, (void)value;
   return -ENOSYS;
 }
 

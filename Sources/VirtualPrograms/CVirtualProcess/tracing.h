@@ -8,6 +8,9 @@
 #include <stdint.h>
 #include <sys/ptrace.h>
 
+/// ARCH_SET_CPUID of arch_prctl.
+enum { SET_CPUID = 0x1012 };
+
 /// The events that stop a traced thread. All of its threads and children are traced; none outlives the tracer.
 enum {
   TRACE_OPTIONS = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
@@ -43,6 +46,13 @@ void eddy_world_forget_own(void);
 
 /// Reads a file of /proc as a string.
 int32_t eddy_read_text(const char *path, char *text, size_t capacity);
+
+/// The id of a thread's process.
+int32_t eddy_process_of(int32_t thread);
+
+/// Makes cpuid raise a signal in this thread, or not, as it does in the thread that runs next. The reason is that of
+/// `eddy_give_up_counter`, without which this does nothing. The next cpuid here allows it again.
+void eddy_match_cpuid(bool is_refused);
 
 /// Writes a whole file that exists. Returns whether that was possible.
 bool eddy_write_file(const char *path, const char *text);

@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "eddy_waits.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <fcntl.h>
@@ -32,31 +33,42 @@ bool eddy_thread_is_asleep(int32_t process, int32_t thread) {
   return false;
 }
 
+bool eddy_await_trap(int32_t thread, eddy_stop *stop) {
+  siginfo_t change;
+  while (waitid(P_PID, (id_t)thread, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL) < 0) {
+    // The end of a first thread is reported only after those of the others.
+    eddy_thread_activity activity;
+    if (errno != EINTR || (eddy_thread_activity_of(thread, thread, &activity) == 0 && activity.state == 'Z')) return false;
+  }
+  return change.si_code == CLD_TRAPPED && eddy_plain_wait(thread, false, stop) == 1;
+}
+
 #if EDDY_VIRTUAL_TIME
 
 // MARK: Repeating a call
 
 /// Continues a thread until it stops before a call. Stop signals, which cannot be blocked, have no effect.
 static int32_t run_to_call(int32_t thread) {
-  while (eddy_trace_continue(thread, 0) == 0) {
-    // An end stays there for the next wait.
-    siginfo_t change;
-    int64_t result;
-    EDDY_UNINTERRUPTED(result, waitid(P_PID, (id_t)thread, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL));
-    eddy_stop stop;
-    if (result < 0 || change.si_code != CLD_TRAPPED || eddy_trace_wait(thread, false, &stop) != 1) break;
+  eddy_stop stop;
+  while (eddy_trace_continue(thread, 0) == 0 && eddy_await_trap(thread, &stop)) {
     if (stop.kind == EDDY_STOP_CALL) return 0;
   }
   return -ESRCH;
 }
 
 int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call) {
+  eddy_tracee *tracee = eddy_stop_by_ptrace(thread);
   uint64_t mask, all = UINT64_MAX;
   if (ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask) < 0) return -errno;
-  int32_t result = eddy_trace_replace_call(thread, call);
+  // It is ptrace that stops the call, whichever filters the thread has by now.
+  eddy_call marked = *call;
+  marked.arguments[5] = eddy_marked(call->arguments[5]);
+  int32_t result = eddy_trace_replace_call(thread, &marked);
   if (result == 0) result = eddy_trace_restart_call(thread);
   if (result == 0) result = (int32_t)eddy_result_of(ptrace(PTRACE_SETSIGMASK, thread, sizeof all, &all));
   if (result == 0) result = run_to_call(thread);
+  if (result == 0) result = eddy_set_last_argument(thread, call->arguments[5]);
+  if (result == 0 && tracee != NULL) tracee->place = EDDY_PLACE_TRACED, tracee->call = *call;
   return result < 0 ? result : (int32_t)eddy_result_of(ptrace(PTRACE_SETSIGMASK, thread, sizeof mask, &mask));
 }
 

@@ -40,25 +40,33 @@ int32_t eddy_use_processor(int32_t processor) {
   return (int32_t)eddy_result_of(sched_setaffinity(0, sizeof one, processor < 0 ? allowed : &one));
 }
 
-// MARK: The time stamp counter
+// MARK: The time stamp counter and cpuid
 
 #if EDDY_VIRTUAL_TIME
 
 /// Whether this thread may read the counter.
 static volatile sig_atomic_t has_counter = true;
+/// Whether cpuid raises a signal in this thread.
+static _Thread_local volatile sig_atomic_t refuses_cpuid;
 /// The action at SIGSEGV before the counter was given up.
 static struct sigaction usual_action;
 static bool is_action_changed;
 
-/// Takes the counter back if a read of it was the fault.
+static void allow_cpuid(void) {
+  syscall(SYS_arch_prctl, SET_CPUID, 1);
+  refuses_cpuid = false;
+}
+
+/// Takes the counter or cpuid back if its instruction was the fault.
 static void take_counter(int signal, siginfo_t *information, void *context) {
   const uint8_t *code = (const uint8_t *)((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP];
-  bool is_read = information->si_code == SI_KERNEL && code[0] == 0x0F &&
-                 (code[1] == 0x31 || (code[1] == 0x01 && code[2] == 0xF9));
+  bool is_refused = information->si_code == SI_KERNEL && code[0] == 0x0F;
   int error = errno;
-  if (is_read) {
+  if (is_refused && (code[1] == 0x31 || (code[1] == 0x01 && code[2] == 0xF9))) {
     prctl(PR_SET_TSC, PR_TSC_ENABLE);
     has_counter = true;
+  } else if (is_refused && code[1] == 0xA2) {
+    allow_cpuid();
   } else {
     // The instruction faults again.
     sigaction(signal, &usual_action, NULL);
@@ -76,8 +84,14 @@ void eddy_give_up_counter(void) {
   has_counter = prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0;
 }
 
+void eddy_match_cpuid(bool is_refused) {
+  if (is_refused == refuses_cpuid || !is_action_changed) return;
+  if (syscall(SYS_arch_prctl, SET_CPUID, !is_refused) == 0) refuses_cpuid = is_refused;
+}
+
 void eddy_take_counter(void) {
   if (!is_action_changed) return;
+  if (refuses_cpuid) allow_cpuid();
   prctl(PR_SET_TSC, PR_TSC_ENABLE);
   has_counter = true;
   sigaction(SIGSEGV, &usual_action, NULL);
@@ -87,6 +101,7 @@ void eddy_take_counter(void) {
 #else
 
 void eddy_give_up_counter(void) {}
+void eddy_match_cpuid(bool is_refused) { (void)is_refused; }
 void eddy_take_counter(void) {}
 
 #endif

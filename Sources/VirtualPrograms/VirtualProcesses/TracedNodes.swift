@@ -84,6 +84,12 @@ extension TracedNodes {
     set { setup.recordsCalls = newValue }
   }
 
+  /// The number of a thread's calls after which its process stops by notifications; 0 for never. It changes no run.
+  package var callsBeforeNotifications: Int32 {
+    get { setup.callsBeforeNotifications }
+    set { setup.callsBeforeNotifications = newValue }
+  }
+
   package var limits: ResourceLimits {
     get { setup.limits }
     set { setup.limits = newValue }

@@ -174,7 +174,7 @@ typedef struct {
 
 /// Waits until a thread stops. Returns 1, or 0 if the tick came first. ECHILD if there is no such thread.
 ///
-/// - thread: The thread's id; -1 for any.
+/// - thread: The thread's id.
 /// - waits: Whether to wait at all.
 int32_t eddy_trace_wait(int32_t thread, bool waits, eddy_stop *stop);
 

@@ -93,6 +93,8 @@ extension TracedNode {
       SystemCall.output.contains(number), found.rdi <= 2,
       trace(Int32(found.rdi), of: thread.process, thread: thread.id)
     else { return false }
+    // The filter that notifies would bring this thread's new one to the others.
+    eddy_notifications_forgo(thread.id)
     let call = Call(number, [found.rdi, found.rsi, found.rdx, found.r10, found.r8, found.r9])
     guard Tracer.repeatCall(of: thread.id, call) else { return false }
     kernel.continueWriting(call, after: max(0, Int(Int64(bitPattern: found.rax))), by: thread)

@@ -283,6 +283,7 @@ extension TracedNode {
     let process = thread.process
     let isProcess = Tracer.call(of: thread.id)?.number == .exit_group || process.threads.count == 1
     if isProcess {
+      eddy_notifications_expect_signal(thread.id)
       _ = eddy_trace_continue(thread.id, 0)
       return processEnded(process, reap(process))
     }

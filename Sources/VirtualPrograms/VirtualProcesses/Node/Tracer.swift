@@ -152,7 +152,10 @@ extension Tracer {
         }
       }
     }
-    guard result < 0 else { return result }
+    guard result < 0 else {
+      eddy_notifications_allow(result, setup.callsBeforeNotifications, true)
+      return result
+    }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }
     throw .notExecuted(path: command[0], Errno(code: -result))
   }

@@ -22,6 +22,9 @@ final class NodeGroup {
     let shared = sharesWorld ? ProgramWorld(node: 0, hosts: setup.hosts) : nil
     nodes = seeds.enumerated().map { number, seed in
       let world = sharesWorld ? shared : ProgramWorld(node: number, hosts: setup.hosts)
+      var setup = setup
+      // Other nodes could send it a signal.
+      if sharesWorld || world == nil { setup.callsBeforeNotifications = 0 }
       return TracedNode(number, setup, seed: seed, world) { [unowned self] in
         reports.append(NodeReport(node: number, event: $0))
       }
@@ -65,4 +68,7 @@ struct NodeSetup {
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false
+  /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes as long as
+  /// about a hundred of them save.
+  var callsBeforeNotifications: Int32 = 256
 }

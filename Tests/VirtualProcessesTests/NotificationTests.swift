@@ -1,0 +1,77 @@
+import EddyHistory
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyVirtualKernel
+import EddyVirtualProcesses
+import Foundation
+import Testing
+
+extension ProgramTests {
+  /// A program does the same whether notifications stop it or ptrace does.
+  @Suite struct NotificationTests {
+    /// See turns.c.
+    static let scenes = [
+      "kill", "tgkill", "continue", "timer", "child", "crash", "killed", "stop", "filter", "attempts", "exec",
+      "input", "statistics",
+    ]
+
+    /// Whether the kernel has notifications, and no container keeps them away.
+    private static let isAvailable =
+      ProcessInfo.processInfo.isOperatingSystemAtLeast(
+        .init(majorVersion: 5, minorVersion: 19, patchVersion: 0))
+      && (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8))?.contains("Seccomp:\t0") == true
+
+    private func start(_ arguments: [String], _ order: RunQueue.Order, after calls: Int) -> ProgramRun {
+      let run = ProgramRun(ConformanceTests.path, arguments, seed: 3, order: order)
+      run.host.callsBeforeNotifications = Int32(calls)
+      return run
+    }
+
+    /// The last line of a scene is the number of its filters, of which the one that notifies is one.
+    private func compare(_ traced: ProgramRun, _ notified: ProgramRun) throws {
+      #expect(traced.failure == .ended && notified.failure == .ended)
+      #expect(traced.lines.count > 500 && traced.now == notified.now)
+      let difference = zip(traced.lines, notified.lines).dropLast().enumerated().first { $1.0 != $1.1 }
+      #expect(difference == nil && traced.lines.count == notified.lines.count)
+      #expect(!notified.lines.contains { $0.contains("changed register") })
+      guard Self.isAvailable, notified.host.reproducibility?.isCertain == true else { return }
+      #expect(
+        notified.lines.last.flatMap { Int($0) } == (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
+    }
+
+    @Test(arguments: scenes, [RunQueue.Order.fair, .random, .priorities])
+    func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
+      // At the first call, or while other threads are held by ptrace.
+      let runs = [0, order == .priorities && scene != "input" ? 8 : 1].map { (calls: Int) -> ProgramRun in
+        let run = start(["turns", scene], order, after: calls)
+        run.runToEnd()
+        return run
+      }
+      try compare(runs[0], runs[1])
+    }
+
+    @Test func aProgramIsPausedKilledAndStartedAgainInTheSameWay() throws {
+      let runs = [0, 1].map { (calls: Int) -> ProgramRun in
+        let run = start(["turns", "timer"], .random, after: calls)
+        for (time, order) in [(5, NodeOrder.pause), (9, .resume), (15, .kill), (15, .start)] {
+          run.run(until: .milliseconds(time))
+          run.host.carryOut(order, on: 0, at: run.now)
+        }
+        run.runToEnd()
+        return run
+      }
+      try compare(runs[0], runs[1])
+    }
+
+    @Test(arguments: ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"])
+    func eachCallReturnsTheSame(_ probe: String) {
+      let runs = [0, 1].map { (calls: Int) -> ProgramRun in
+        let run = start([probe], .fair, after: calls)
+        run.runToEnd()
+        return run
+      }
+      #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
+    }
+  }
+}
