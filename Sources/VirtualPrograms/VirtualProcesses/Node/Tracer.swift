@@ -135,7 +135,7 @@ extension Tracer {
   ) throws(StartError) -> Int32 {
     let program = setup.program
     let streams = (ends.input.number, ends.output.number, ends.errors.number)
-    let calls = SystemCall.stopping(setup.order).map(\.rawValue)
+    let calls = SystemCall.stopping(setup.order, hasDisk: setup.disks != nil).map(\.rawValue)
     let output = SystemCall.output.map(\.rawValue)
     let result = withArgumentVector(command) { arguments in
       withArgumentVector(program.environment) { environment in
@@ -146,14 +146,16 @@ extension Tracer {
               standard_input: streams.0, standard_output: streams.1, standard_error: streams.2,
               calls: calls.baseAddress!, call_count: Int32(calls.count),
               file_calls: output.baseAddress!,
-              file_call_count: setup.order == .fair ? Int32(output.count) : 0)
+              file_call_count: setup.stopsAtOutput ? 0 : Int32(output.count),
+              watches_files: setup.disks != nil)
             return eddy_trace_spawn(&command)
           }
         }
       }
     }
     guard result < 0 else {
-      eddy_notifications_allow(result, setup.callsBeforeNotifications, true)
+      // A write to a disk is observed, which needs ptrace.
+      eddy_notifications_allow(result, setup.callsBeforeNotifications, setup.disks == nil)
       return result
     }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
@@ -53,7 +54,7 @@ final class NodeGroup {
   private func state(of node: TracedNode) -> NodeState {
     NodeState(
       node: node.number, nextDeadline: node.nextDeadline, unreadCount: node.unreadCount,
-      unfinishedLine: node.unfinishedLine)
+      unfinishedLine: node.unfinishedLine, disk: node.disk?.activity ?? DiskActivity())
   }
 }
 
@@ -71,4 +72,9 @@ struct NodeSetup {
   /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes as long as
   /// about a hundred of them save.
   var callsBeforeNotifications: Int32 = 256
+  /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
+  var disks: (conditions: DiskConditions, folder: String)?
+
+  /// Whether output into the standard streams stops from the start.
+  var stopsAtOutput: Bool { order != .fair || disks != nil }
 }
