@@ -116,6 +116,13 @@ int32_t eddy_trace_interrupt(int32_t thread) {
 
 // MARK: Waiting
 
+/// Whether a thread's call counts towards the threshold. The files that an interpreter reads at its start do not: the programs
+/// that it starts would inherit the filter, whatever they do.
+static bool would_gain(const eddy_tracee *tracee) {
+  if (tracee->listener != NULL || tracee->family->threshold == 0) return false;
+  return eddy_is_notified(tracee, &tracee->call) && (tracee->call.number != SYS_read || tracee->call.arguments[0] == 0);
+}
+
 /// Handles a stop before a call. Returns whether it is one for the caller.
 static bool note_call(eddy_tracee *tracee) {
   if (tracee->place == EDDY_PLACE_NOTIFIED) {
@@ -124,8 +131,7 @@ static bool note_call(eddy_tracee *tracee) {
     tracee->place = EDDY_PLACE_TRACED;
     if (eddy_exposes(&tracee->call)) return expose(tracee), false;
     eddy_family *family = tracee->family;
-    bool would_gain = tracee->listener == NULL && family->threshold > 0 && eddy_is_notified(tracee, &tracee->call);
-    if (would_gain && ++tracee->gain >= family->threshold && !eddy_listener_install(tracee)) family->threshold = 0;
+    if (would_gain(tracee) && ++tracee->gain >= family->threshold && !eddy_listener_install(tracee)) family->threshold = 0;
   }
   if (tracee->place != EDDY_PLACE_OTHER) last_stopped = tracee->id;
   return true;
