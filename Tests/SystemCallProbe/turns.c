@@ -11,6 +11,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -70,12 +71,12 @@ static void start_child(void) {
   if (is("killed") || is("stop")) nap(is("stop") ? 4 : 1), kill(child, is("stop") ? SIGCONT : SIGKILL);
 }
 
-static void install_filter(void) {
+static void install_filter(unsigned flags) {
   struct sock_filter filter[] = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_sched_yield, 0, 1),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EDOM), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
   struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
-  note("filter", syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &program));
+  note("filter", syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program));
 }
 
 /// Does what the scene is named for.
@@ -86,7 +87,7 @@ static void act(int round) {
   if (is("continue")) kill(getpid(), SIGCONT);
   if (is("timer")) ualarm(1500, 0);
   if (is("child") || is("crash") || is("killed") || is("stop")) start_child();
-  if (is("filter") && round == 10) install_filter();
+  if (is("filter") && round == 10) install_filter(SECCOMP_FILTER_FLAG_TSYNC);
   if (is("attempts")) note("send", send(pair[1], bytes, sizeof bytes, 0));
   if (is("exec") && round == 20) print_events(), execl("/proc/self/exe", "probe", "turns", "kill", NULL);
   if (is("input")) {
@@ -120,9 +121,9 @@ static void *work(void *number) {
 }
 
 /// The number of this process's filters; 0 if the kernel does not say.
-static int count_filters(void) {
+static int count_filters(int status) {
   char text[4096] = {0};
-  const char *line = pread(open("/proc/self/status", O_RDONLY), text, sizeof text - 1, 0) > 0 ? strstr(text, "_filters:") : NULL;
+  const char *line = pread(status, text, sizeof text - 1, 0) > 0 ? strstr(text, "_filters:") : NULL;
   return line == NULL ? 0 : atoi(line + strlen("_filters:"));
 }
 
@@ -141,11 +142,15 @@ void show_turns(const char *name) {
   for (size_t i = 0; i < sizeof signals / sizeof *signals; i++) {
     sigaction(signals[i], &(struct sigaction){.sa_handler = note_signal, .sa_flags = i % 2 == 0 ? 0 : SA_RESTART}, NULL);
   }
+  if (is("listener")) install_filter(SECCOMP_FILTER_FLAG_NEW_LISTENER);
+  // The kernel refuses a listener to a process that has no room for its descriptor.
+  int status = open("/proc/self/status", O_RDONLY);
+  if (is("full")) setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)status, (rlim_t)status});
   pthread_t receiver;
   pthread_create(&receiver, NULL, receive, NULL);
   for (intptr_t i = 0; i < WORKERS; i++) pthread_create(&workers[i], NULL, work, (void *)i);
   for (int i = WORKERS - 1; i >= 0; i--) pthread_join(workers[i], NULL);
   print_events();
-  printf("%d\n", count_filters());
+  printf("%d\n", count_filters(status));
   exit(0);
 }

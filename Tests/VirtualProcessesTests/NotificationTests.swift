@@ -28,6 +28,12 @@ extension ProgramTests {
       return run
     }
 
+    private func finished(_ arguments: [String], _ order: RunQueue.Order, after calls: Int) -> ProgramRun {
+      let run = start(arguments, order, after: calls)
+      run.runToEnd()
+      return run
+    }
+
     /// The last line of a scene is the number of its filters, of which the one that notifies is one.
     private func compare(_ traced: ProgramRun, _ notified: ProgramRun) throws {
       #expect(traced.failure == .ended && notified.failure == .ended)
@@ -43,12 +49,17 @@ extension ProgramTests {
     @Test(arguments: scenes, [RunQueue.Order.fair, .random, .priorities])
     func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
       // At the first call, or while other threads are held by ptrace.
-      let runs = [0, order == .priorities && scene != "input" ? 8 : 1].map { (calls: Int) -> ProgramRun in
-        let run = start(["turns", scene], order, after: calls)
-        run.runToEnd()
-        return run
+      let runs = [0, order == .priorities && scene != "input" ? 8 : 1].map {
+        finished(["turns", scene], order, after: $0)
       }
       try compare(runs[0], runs[1])
+    }
+
+    @Test(arguments: ["full", "listener"]) func aProgramThatCanHaveNoListenerStaysWithPtrace(_ scene: String)
+    {
+      let runs = [0, 1].map { finished(["turns", scene], .random, after: $0) }
+      #expect(runs[0].lines == runs[1].lines && runs[1].lines.count > 500)
+      #expect(!Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") })
     }
 
     @Test func aProgramIsPausedKilledAndStartedAgainInTheSameWay() throws {
@@ -66,11 +77,7 @@ extension ProgramTests {
 
     @Test(arguments: ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"])
     func eachCallReturnsTheSame(_ probe: String) {
-      let runs = [0, 1].map { (calls: Int) -> ProgramRun in
-        let run = start([probe], .fair, after: calls)
-        run.runToEnd()
-        return run
-      }
+      let runs = [0, 1].map { finished([probe], .fair, after: $0) }
       #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
     }
   }

@@ -69,8 +69,8 @@ struct NodeSetup {
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false
-  /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes as long as
-  /// about a hundred of them save.
+  /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes time, and
+  /// cannot be undone.
   var callsBeforeNotifications: Int32 = 256
   /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
   var disks: (conditions: DiskConditions, folder: String)?
