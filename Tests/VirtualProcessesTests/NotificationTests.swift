@@ -48,8 +48,9 @@ extension ProgramTests {
 
     @Test(arguments: scenes, [RunQueue.Order.fair, .random, .priorities])
     func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
-      // At the first call, or while other threads are held by ptrace.
-      let runs = [0, order == .priorities && scene != "input" ? 8 : 1].map {
+      // At the first call, or while other threads are held by ptrace. Two scenes soon rule notifications out.
+      let isLate = order == .priorities && !["input", "stop"].contains(scene)
+      let runs = [0, isLate ? 8 : 1].map {
         finished(["turns", scene], order, after: $0)
       }
       try compare(runs[0], runs[1])
@@ -57,7 +58,7 @@ extension ProgramTests {
 
     @Test(arguments: ["full", "listener"]) func aProgramThatCanHaveNoListenerStaysWithPtrace(_ scene: String)
     {
-      let runs = [0, 1].map { finished(["turns", scene], .random, after: $0) }
+      let runs = [0, 8].map { finished(["turns", scene], .random, after: $0) }
       #expect(runs[0].lines == runs[1].lines && runs[1].lines.count > 500)
       #expect(!Self.isAvailable || !runs[1].lines.contains { $0.hasPrefix("-1 filter -") })
     }
