@@ -153,7 +153,11 @@ extension Tracer {
         }
       }
     }
-    guard result < 0 else { return result }
+    guard result < 0 else {
+      // A write to a disk is observed, which needs ptrace.
+      eddy_notifications_allow(result, setup.callsBeforeNotifications, setup.disks == nil)
+      return result
+    }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }
     throw .notExecuted(path: command[0], Errno(code: -result))
   }
