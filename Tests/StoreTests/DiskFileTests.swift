@@ -33,7 +33,7 @@ import Testing
     let change = LostChange(
       .renaming, .directoryUnsynced, start: early, time: late, file: "a/\"b\"\n", formerName: "c",
       range: 3..<6,
-      bytes: [0, 255, 10], isTorn: true)
+      bytes: [0, 255, 10], isTorn: true, leavesZeros: true)
     run.disks.isStrict = hasEvents
     if hasEvents {
       run.record(DiskEvent(node: 1, time: late, .loss([change], omitted: 4)))

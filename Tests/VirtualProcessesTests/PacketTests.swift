@@ -26,7 +26,7 @@ import Testing
     let changes = [
       LostChange(
         .mappedWrite, .syncFailed, start: first, time: second, file: "é", range: 3..<5, bytes: [6],
-        isTorn: true),
+        isTorn: true, leavesZeros: true),
       LostChange(.renaming, .directoryUnsynced, time: first, file: "a/b", formerName: "c"),
     ]
     for kind in [

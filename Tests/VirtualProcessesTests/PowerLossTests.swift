@@ -114,6 +114,22 @@ extension ProgramTests {
       #expect((.microseconds(500) ... .microseconds(1500)).contains(run.events[0].time - start))
     }
 
+    @Test func aLossSaysWhereItLeavesZeros() throws {
+      let zeros = [
+        "put('t', b'new'); rename('t', 'a'); flush('.')": true,
+        "put('a', b'new'); put('b', b'', sync=True)": true,
+        "put('a', b'new')": false, "put('a', b'new', O_TRUNC)": false, "put('a', b'n', 0)": false,
+      ]
+      for (calls, expected) in zeros {
+        let run = try DiskRun(setup: Self.setup)
+        run.run(calls)
+        run.order(.cutPower)
+        #expect(
+          run.lost.contains(where: \.leavesZeros) == expected && run.tree.contains("_") == expected,
+          "\(calls)")
+      }
+    }
+
     /// Random calls, against the definition of POSIX: a file has what it had at its last sync, and so has a directory.
     private static let randomCalls = """
       import random

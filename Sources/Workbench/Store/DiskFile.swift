@@ -100,7 +100,7 @@ private struct Fields {
     return try LostChange(
       word("kind"), word("cause"), start: time("start"), time: time("time"), file: text("file"),
       formerName: json["former-name"]?.text, range: offset..<offset + count("length", below: .max - offset),
-      bytes: bytes, isTorn: json["torn"] == true)
+      bytes: bytes, isTorn: json["torn"] == true, leavesZeros: json["zeros"] == true)
   }
 }
 
@@ -141,6 +141,7 @@ extension DiskFile {
     ]
     object["former-name"] = change.formerName.map { .string($0) }
     if change.isTorn { object["torn"] = true }
+    if change.leavesZeros { object["zeros"] = true }
     object["bytes"] = .string(change.bytes.base64)
     return .object(object)
   }

@@ -34,6 +34,8 @@ struct FileData {
     /// Whether its sync has failed. Linux then takes its pages for clean: only another change makes it write them.
     var hasFailed = false
     var isTorn = false
+    /// Whether the write made the file longer.
+    var grows = false
   }
 
   /// In order. A change of which the disk has a part may be here in pieces.
@@ -73,12 +75,15 @@ struct FileData {
   }
 
   /// Takes a write into the last change, if that has this number, and ends where the write begins. Returns whether it did.
-  mutating func extend(_ number: Int, at time: Instant, by range: Range<Int>, old: [Attic.Bytes]) -> Bool {
+  mutating func extend(_ number: Int, at time: Instant, by range: Range<Int>, old: [Attic.Bytes], grows: Bool)
+    -> Bool
+  {
     guard let last = changes.indices.last, changes[last].number == number, changes[last].kind == .write,
       changes[last].time == time, changes[last].range.upperBound == range.lowerBound
     else { return false }
     changes[last].range = changes[last].range.lowerBound..<range.upperBound
     changes[last].old += old
+    if grows { changes[last].grows = true }
     reserve(range)
     return true
   }

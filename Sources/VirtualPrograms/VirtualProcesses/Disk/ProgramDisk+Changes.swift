@@ -29,10 +29,15 @@ extension ProgramDisk {
       let written = range.prefix(count)
       guard !written.isEmpty else { return }
       noticeMappedWrites(of: file, in: written, areKnown: true)
+      let grows = written.upperBound > size
       // Programs that write in small pieces make one change of them.
-      if journal.last > lastCovered, file.data.extend(journal.last, at: now, by: written, old: old) { return }
+      if journal.last > lastCovered,
+        file.data.extend(journal.last, at: now, by: written, old: old, grows: grows)
+      {
+        return
+      }
       let number = journal.add(.write, of: file, at: now)
-      file.data.add(.init(number: number, start: now, time: now, range: written, old: old))
+      file.data.add(.init(number: number, start: now, time: now, range: written, old: old, grows: grows))
     }
   }
 

@@ -57,6 +57,8 @@ extension ProgramDisk {
     defer { if !inode.data.changes.isEmpty { inode.data = FileData(size: inode.data.sizeOnDisk) } }
     guard let path = tree.path(ofFile: inode) else { return [] }
     var lost: [Lost] = []
+    let size = inode.data.sizeOnDisk
+    let firstResizing = inode.data.changes.first { $0.size != nil }?.number ?? .max
     attempt { () throws(Errno) in
       let file = try RealFile(path, writes: true)
       try inode.data.undo(in: file) { change in
@@ -69,7 +71,8 @@ extension ProgramDisk {
           start: change.start,
           time: change.time, file: inode.title,
           range: change.range.lowerBound..<(later?.range ?? change.range).upperBound,
-          bytes: Array((bytes + (later?.bytes ?? [])).prefix(length)), isTorn: change.isTorn)
+          bytes: Array((bytes + (later?.bytes ?? [])).prefix(length)), isTorn: change.isTorn,
+          leavesZeros: change.grows && change.number < firstResizing && change.range.lowerBound < size)
         lost.append((change.number, told))
       }
     }

@@ -112,6 +112,7 @@ extension Packet {
         packet.put(bytes: Array((change.formerName ?? "").utf8))
         packet.put(change.range, change.bytes)
         packet.put(change.isTorn)
+        packet.put(change.leavesZeros)
       }
       put(omitted)
     }
@@ -134,7 +135,7 @@ extension Packet {
     return LostChange(
       kind, cause, start: start, time: time, file: file, formerName: former.isEmpty ? nil : former,
       range: take(),
-      bytes: takeBytes(), isTorn: take())
+      bytes: takeBytes(), isTorn: take(), leavesZeros: take())
   }
 
   private mutating func takeText() -> String { String(decoding: takeBytes(), as: UTF8.self) }

@@ -62,12 +62,15 @@ package struct LostChange: Equatable, Sendable {
   package var bytes: [UInt8]
   /// Whether the disk kept a part of it.
   package var isTorn: Bool
+  /// Whether the disk has the size that the write gave the file, and so zeros in its place.
+  package var leavesZeros: Bool
 
   package init(
     _ kind: Kind, _ cause: Cause, start: Instant? = nil, time: Instant, file: String,
     formerName: String? = nil,
-    range: Range<Int> = 0..<0, bytes: [UInt8] = [], isTorn: Bool = false
+    range: Range<Int> = 0..<0, bytes: [UInt8] = [], isTorn: Bool = false, leavesZeros: Bool = false
   ) {
+    self.leavesZeros = leavesZeros
     (self.kind, self.cause, self.start, self.time) = (kind, cause, start ?? time, time)
     (self.file, self.formerName, self.range, self.bytes, self.isTorn) = (
       file, formerName, range, bytes, isTorn

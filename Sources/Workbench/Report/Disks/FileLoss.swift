@@ -7,18 +7,18 @@ struct FileLoss {
   let file: String
   let changes: [LostChange]
 
-  /// The files of a loss: those with a torn write or a failed sync first, text logs last, else those that lost most.
+  /// The files of a loss: those that may be damaged first, text logs last, else those that lost most.
   static func all(of loss: NodeDisk.Loss) -> [FileLoss] {
     let byFile = Dictionary(grouping: loss.changes, by: \.file)
     let files = loss.changes.map(\.file).uniqued().map { FileLoss(file: $0, changes: byFile[$0] ?? []) }
-    let ranks = files.map { ($0.isDamaged ? 0 : $0.isTextLog ? 2 : 1, -$0.changes.count) }
+    let ranks = files.map { ($0.isTextLog ? 2 : $0.isDamaged ? 0 : 1, -$0.changes.count) }
     return files.indices.sorted { (ranks[$0].0, ranks[$0].1, $0) < (ranks[$1].0, ranks[$1].1, $1) }.map {
       files[$0]
     }
   }
 
   /// Whether it may now have bytes that the program never wrote in this order.
-  var isDamaged: Bool { changes.contains { $0.isTorn || $0.cause == .syncFailed } }
+  var isDamaged: Bool { changes.contains { $0.isTorn || $0.leavesZeros || $0.cause == .syncFailed } }
 
   /// Whether it is a log for people.
   var isTextLog: Bool {
@@ -67,8 +67,11 @@ struct FileLoss {
       case .unsynced, .directoryUnsynced: "\(file.directoryInWords) was not synced"
       }
     }
-    return (causes.uniqued() + (changes.contains(where: \.isTorn) ? ["the disk kept a part"] : [])).joined(
-      separator: "; ")
+    let results = [
+      changes.contains(where: \.isTorn) ? "the disk kept a part" : nil,
+      changes.contains(where: \.leavesZeros) ? "the file has zeros in its place" : nil,
+    ]
+    return (causes.uniqued() + results.compactMap(\.self)).joined(separator: "; ")
   }
 
   /// All of it on a line.
