@@ -34,6 +34,10 @@ extension ProgramTests {
         "f = open('t', O_RDWR | O_CREAT); posix_fallocate(f, 0, 3); write(f, b'new'); rename('t', 'a')", 7,
         "a=___ d/", "a=old d/"
       ),
+      (
+        "f = open('a', O_RDWR); import ctypes; ctypes.CDLL(None).pwrite(f, 0, 9, 1); fsync(f); put('a', b'1')",
+        0, "a=old d/", "a=old d/"
+      ),
       ("put('a', b'new', O_TRUNC)", 7, "a=new d/", "a=old d/"),
       ("write(open('a', O_WRONLY | O_TRUNC), b'new')", 7, "a= d/", "a=old d/"),
       ("m = mmap.mmap(open('a', O_RDWR), 3); m[0] = 49; m.flush(); m[1] = 50", 0, "a=1ld d/", "a=1ld d/"),

@@ -33,7 +33,7 @@ typedef enum {
   ALWAYS,
   /// Its fifth argument is null. It ignores the sixth then.
   WITHOUT_FIFTH,
-  /// Its first argument is no standard stream, and the family includes writes.
+  /// Its first argument is no standard stream.
   AS_WRITE,
 } condition;
 
@@ -57,11 +57,11 @@ static const uint32_t MARK = 0xEDD75709;
 
 uint64_t eddy_marked(uint64_t argument) { return (uint64_t)MARK << 32 | (uint32_t)argument; }
 
-bool eddy_is_notified(const eddy_tracee *tracee, const eddy_call *call) {
+bool eddy_is_notified(const eddy_call *call) {
   for (int i = 0; i < CALLS; i++) {
     if (call->number != calls[i].number) continue;
     if (calls[i].condition == WITHOUT_FIFTH) return call->arguments[4] == 0;
-    return calls[i].condition == ALWAYS || (tracee->family->includes_writes && (uint32_t)call->arguments[0] > STDERR_FILENO);
+    return calls[i].condition == ALWAYS || (uint32_t)call->arguments[0] > STDERR_FILENO;
   }
   return false;
 }
@@ -73,7 +73,7 @@ static const uint64_t FILTER_PLACE = EDDY_CLOCK_PAGE + 2 * EDDY_PAGE_SIZE - 1024
 static bool write_filter(const eddy_tracee *tracee) {
   // The places of the instructions after the list, to which a call jumps by its condition.
   enum { WRITE = CALLS + 2, FIFTH = WRITE + 2, SIXTH = FIFTH + 4, ALLOW = SIXTH + 3 };
-  const int targets[] = {[ALWAYS] = SIXTH, [WITHOUT_FIFTH] = FIFTH, [AS_WRITE] = tracee->family->includes_writes ? WRITE : ALLOW};
+  const int targets[] = {[ALWAYS] = SIXTH, [WITHOUT_FIFTH] = FIFTH, [AS_WRITE] = WRITE};
   struct {
     struct sock_fprog program;
     struct sock_filter filter[ALLOW + 1];

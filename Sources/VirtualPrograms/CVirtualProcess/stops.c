@@ -15,17 +15,12 @@ enum { PRICE = 6 };
 /// The thread that has stopped last, if none has gone on since: it is still at the call of its record.
 static _Thread_local int32_t last_stopped;
 
-void eddy_notifications_allow(int32_t thread, int32_t threshold, bool includes_writes) {
+void eddy_notifications_allow(int32_t thread, int32_t threshold) {
   eddy_tracee *tracee = eddy_tracee_find(thread);
-  if (tracee == NULL) return;
-  tracee->family->threshold = threshold;
-  tracee->family->includes_writes = includes_writes;
+  if (tracee != NULL) tracee->family->threshold = threshold;
 }
 
-void eddy_notifications_forgo(int32_t thread) {
-  eddy_tracee *tracee = eddy_tracee_find(thread);
-  if (tracee != NULL) tracee->family->threshold = 0;
-}
+void eddy_notifications_forgo(int32_t thread) { eddy_notifications_allow(thread, 0); }
 
 // MARK: From a notification to ptrace
 
@@ -45,7 +40,7 @@ eddy_tracee *eddy_stop_by_ptrace(int32_t thread) {
 
 /// Notes that a thread needs a stop of ptrace at its call.
 static void charge(eddy_tracee *tracee) {
-  if (tracee->place != EDDY_PLACE_TRACED || !eddy_is_notified(tracee, &tracee->call)) return;
+  if (tracee->place != EDDY_PLACE_TRACED || !eddy_is_notified(&tracee->call)) return;
   tracee->gain = tracee->gain > PRICE ? tracee->gain - PRICE : 0;
 }
 
@@ -76,7 +71,7 @@ static bool sends_signal(uint64_t call) {
 /// Continues a thread that ptrace has stopped. The kernel asks the filters again then. So a call that would be notified is
 /// made with the mark, and stops at its end to lose it.
 static int32_t resume_traced(eddy_tracee *tracee, enum __ptrace_request request, int32_t signal) {
-  if (tracee->place == EDDY_PLACE_TRACED && tracee->listener != NULL && eddy_is_notified(tracee, &tracee->call)) {
+  if (tracee->place == EDDY_PLACE_TRACED && tracee->listener != NULL && eddy_is_notified(&tracee->call)) {
     eddy_set_last_argument(tracee->id, eddy_marked(tracee->call.arguments[5]));
     tracee->is_marked = true;
     tracee->is_stepping = request == PTRACE_SYSCALL;
@@ -120,7 +115,7 @@ int32_t eddy_trace_interrupt(int32_t thread) {
 /// that it starts would inherit the filter, whatever they do.
 static bool would_gain(const eddy_tracee *tracee) {
   if (tracee->listener != NULL || tracee->family->threshold == 0) return false;
-  return eddy_is_notified(tracee, &tracee->call) && (tracee->call.number != SYS_read || tracee->call.arguments[0] == 0);
+  return eddy_is_notified(&tracee->call) && (tracee->call.number != SYS_read || tracee->call.arguments[0] == 0);
 }
 
 /// Handles a stop before a call. Returns whether it is one for the caller.

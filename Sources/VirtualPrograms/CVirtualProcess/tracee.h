@@ -11,7 +11,6 @@ typedef struct {
   int32_t references;
   /// See `eddy_notifications_allow`.
   int32_t threshold;
-  bool includes_writes;
   /// Whether a signal may come that no stop announces. Then no thread waits in a notification.
   bool is_exposed;
 } eddy_family;
@@ -70,7 +69,7 @@ void eddy_tracee_remove(int32_t thread);
 // MARK: listener.c
 
 /// Whether a thread's filter, if it has a listener, notifies this call unless it has the mark.
-bool eddy_is_notified(const eddy_tracee *tracee, const eddy_call *call);
+bool eddy_is_notified(const eddy_call *call);
 
 /// The sixth argument with the mark, by which ptrace stops a call that would be notified. Such a call ignores the mark.
 uint64_t eddy_marked(uint64_t argument);

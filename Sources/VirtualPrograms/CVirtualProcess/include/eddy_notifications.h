@@ -15,8 +15,7 @@
 /// Lets each process of a thread's family change to notifications. Where the kernel refuses them, it stays with ptrace.
 ///
 /// - threshold: The number of calls that a thread makes before, more if signals are sent meanwhile; 0 for never.
-/// - includes_writes: Whether write and writev are notified too. Those to the standard streams never are.
-void eddy_notifications_allow(int32_t thread, int32_t threshold, bool includes_writes);
+void eddy_notifications_allow(int32_t thread, int32_t threshold);
 
 /// Keeps those processes of a thread's family with ptrace that have not changed yet.
 void eddy_notifications_forgo(int32_t thread);

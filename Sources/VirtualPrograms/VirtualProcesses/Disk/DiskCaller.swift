@@ -25,6 +25,7 @@ struct DiskCaller {
     guard let found = FileCall(call, words: { machine.words($0, at: $1, of: thread.process) }) else {
       return .none
     }
+    disk.concludeWrite()
     disk.noticeClosings()
     switch found {
     case .write(let write):
@@ -123,16 +124,29 @@ extension DiskCaller {
       }
       return (file, Int(status.size), eddy_disk_position(duplicate, &position) | write.flags)
     }
-    guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0 else { return .none }
+    guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0,
+      flags & FileCall.Flag.writing != 0
+    else { return .none }
     let start = flags & FileCall.Flag.append != 0 ? size : write.offset ?? Int(position)
     let room = disk.room(for: start..<start + write.count, in: file)
     if let room, room == 0 || !mayBeShort { return .answer(Self.noSpace) }
     let holder = holder(write.descriptor)
     let note = disk.willWrite(start..<start + write.count, of: file, at: holder.path, size: size)
+    let isSynced = flags & FileCall.Flag.dataSync != 0
+    // The usual write saves the stop for its result. If that is less than it asks for, the size of the file shows it, or the
+    // bytes that count as lost are those that were there.
+    if room == nil, !isSynced, !write.isCopy, file.mapping == nil, file.place != nil {
+      disk.unconcludedWrite = { [tree = disk.tree] in
+        let end = start + write.count
+        let newSize = end > size ? tree.path(ofFile: file).flatMap { FileStatus($0) }?.size : nil
+        note(max(0, min(end, newSize.map { Int($0) } ?? end) - start))
+      }
+      return .none
+    }
     return .observe(count: room) { count in
       guard count > 0 else { return nil }
       note(count)
-      guard flags & FileCall.Flag.dataSync != 0 else { return nil }
+      guard isSynced else { return nil }
       return disk.sync(
         file, pages: (start..<start + count).pages, isForData: flags & FileCall.Flag.fullSync == 0, by: holder
       )

@@ -18,10 +18,13 @@ enum FileCall {
     var offset: Int?
     /// The flags of open(2) that hold for this call alone.
     var flags: Int32 = 0
+    /// Whether its bytes come from another descriptor, which may have fewer.
+    var isCopy = false
   }
 
   /// Flags of open(2).
   enum Flag {
+    static let writing: Int32 = 0o3
     static let create: Int32 = 0o100
     static let truncate: Int32 = 0o1000
     static let append: Int32 = 0o2000
@@ -124,6 +127,7 @@ extension FileCall.Write {
     self.init(
       descriptor: Int32(truncatingIfNeeded: target), count: Int(min(length, Self.mostBytes)),
       offset: place.map { Int($0) })
+    isCopy = [.sendfile, .splice, .copy_file_range].contains(call.number)
     guard call.number == .pwritev2 else { return }
     // RWF_DSYNC, RWF_SYNC and RWF_APPEND.
     typealias Flag = FileCall.Flag

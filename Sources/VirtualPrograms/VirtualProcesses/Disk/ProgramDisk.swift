@@ -43,6 +43,8 @@ final class ProgramDisk {
   var nameless: [(file: Inode, handle: RealFile)] = []
   /// The end of the last full period that was reported.
   var reportedFullness: Instant?
+  /// Notes the last write, which the real kernel has been left to make.
+  var unconcludedWrite: (() -> Void)?
   /// Whether it has given an error to the program since its start.
   var hasErred = false
 
@@ -64,6 +66,9 @@ final class ProgramDisk {
   var activity: DiskActivity {
     DiskActivity(hasUnsynced: journal.hasUnsynced || !mapped.isEmpty, syncEnd: syncs.first?.end)
   }
+
+  /// To be called after a turn of a thread, and before its next call that concerns the disk.
+  func concludeWrite() { unconcludedWrite.take()?() }
 
   /// Moves on to a later time. The programs have done nothing since the last one.
   func advance(to time: Instant) {

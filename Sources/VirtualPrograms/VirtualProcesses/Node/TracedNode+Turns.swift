@@ -47,6 +47,7 @@ extension TracedNode {
 
   /// Takes what the program has written, and looks after the threads that wait for it.
   private func endTurn() {
+    disk?.concludeWrite()
     drain()
     kernel.carryData()
     if !hasFailed, execution.streams?.isOutputClosed == true, execution.process?.threads.isEmpty == false {

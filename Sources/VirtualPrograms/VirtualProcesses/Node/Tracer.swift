@@ -154,8 +154,7 @@ extension Tracer {
       }
     }
     guard result < 0 else {
-      // A write to a disk is observed, which needs ptrace.
-      eddy_notifications_allow(result, setup.callsBeforeNotifications, setup.disks == nil)
+      eddy_notifications_allow(result, setup.callsBeforeNotifications)
       return result
     }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }
