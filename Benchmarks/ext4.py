@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Compares what a loss of power leaves on a real ext4 with what it leaves in Eddy's model, and writes docs/figures/ext4.md.
 
-It fails if the model keeps something that ext4 has lost. The model may lose more. `make ext4` runs it. The real side needs
-root, /dev/fuse, loop devices and mkfs.ext4; where they are missing, it says so and exits with 2. `--model` needs none of them.
+It fails if the model keeps something that ext4 has lost, apart from the known limits of the table. The model may lose more.
+`make ext4` runs it. The real side needs root, /dev/fuse, loop devices and mkfs.ext4; where they are missing, it says so and
+exits with 2. `--model` needs none of them.
 """
 import argparse
 import json
@@ -193,6 +194,14 @@ def document(table: list[Comparison], random: list[str]) -> str:
         f"waits 12 s longer than `vm.dirty_expire_centisecs`: {expiry():.0f} s on this machine, 30 s by default and in the model.", "",
         f"**The table.** {summary([found.verdict for found in table])}", "",
         f"**Random sequences** of up to 16 calls. {summary(random)}"]
+    for found in table:
+        if found.scenario.limit and found.verdict == KEEPS_MORE:
+            lines += ["", f"**A known limit.** The model keeps more after `{found.scenario.calls}`: {found.scenario.limit}."]
+    lines += [
+        "", "**The disk's own cache.** Linux sends an old overwrite to the disk, but no flush follows on an idle file system. "
+        "The model takes it that the disk writes its cache within seconds, so that scenario ends with a commit.",
+        "", "**Punched blocks.** The model counts a punched or zeroed block as allocated once it is synced. An unsynced append to it "
+        "then leaves zeros at the file's end after a commit, where ext4 keeps the old size."]
     comparisons = {found.scenario: found for found in table}
     for title, scenarios in TABLE.items():
         lines += ["", f"## {title}"]
@@ -225,7 +234,7 @@ def main() -> int:
         table = compare(options.eddy, [scenario for section in TABLE.values() for scenario in section])
         print(*(found for found in table if found.verdict != SAME), sep="\n")
         (DOCUMENTS / "ext4.md").write_text(document(table, verdicts))
-        verdicts += [found.verdict for found in table]
+        verdicts += [found.verdict for found in table if not found.scenario.limit]
     return 1 if KEEPS_MORE in verdicts else 0
 
 

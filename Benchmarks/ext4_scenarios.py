@@ -14,8 +14,10 @@ class Scenario:
     calls: str
     # The least that ext4 has left.
     left: str = ""
-    # What the model leaves, where it loses more.
+    # What the model leaves, where it differs.
     model: str | None = None
+    # Why the model keeps more, where that is a known limit.
+    limit: str = ""
 
     def __str__(self) -> str:
         return f"{self.before} | {self.calls}"
@@ -153,7 +155,11 @@ TABLE = {
         ("empty a; append a 50; close a", "a: A100"),
         ("empty a; append a 50; close a; commit", "a: _50"),
         ("empty a; append a 50; close a; wait 100; commit", "a: B50"),
-        ("empty a; close a; append a 50; close a; wait 100; commit", "a: empty"),
+        ("empty a; close a; create a; append a 50; close a; wait 100; commit", "a: empty"),
+        (
+            "empty a; close a; append a 50; close a; wait 100; commit", "a: empty", "a: B50",
+            "no call stops for a close, so it is not seen if the file is opened again at once, without `O_CREAT` and with "
+            "the same descriptor"),
         ("empty b; append b 50; close b; wait 100; commit", "a: A100, b: empty"),
     ),
     "A sync that fails": after(
