@@ -88,6 +88,11 @@ extension ProgramTests {
       #expect(run.bytes("a")?.count == 50 * 4096 && run.events.count == 1)
     }
 
+    @Test func theMountsOfANodeWithADiskAreNotTheMachines() throws {
+      let lines = try DiskRun().run("system('cut -d\" \" -f1,5 /proc/self/mountinfo')")
+      #expect(lines == ["1 /", "2 /proc", "3 /dev/shm"])
+    }
+
     @Test func oldDataBeyondTheMemoryComesBackFromAFile() throws {
       let count = 3 * Attic.memoryLimit / 2
       let run = try DiskRun(setup: "put('a', bytes(range(1, 256)) * \(count / 255)); truncate('a', 1 << 40)")

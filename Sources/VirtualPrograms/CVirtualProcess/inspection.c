@@ -159,7 +159,7 @@ static eddy_descriptor_kind kind_of_empty_file(int32_t descriptor) {
   static const struct { const char *name; eddy_descriptor_kind kind; } special[] = {
       {"/stat", EDDY_KIND_STATISTICS}, {"/statm", EDDY_KIND_STATISTICS}, {"/net/tcp", EDDY_KIND_TCP},
       {"/net/tcp6", EDDY_KIND_TCP6},   {"/net/udp", EDDY_KIND_UDP},      {"/net/udp6", EDDY_KIND_UDP6},
-      {"/net/unix", EDDY_KIND_UNIX},
+      {"/net/unix", EDDY_KIND_UNIX},   {"/mountinfo", EDDY_KIND_MOUNTS},
   };
   char path[64];
   path_of(descriptor, path, sizeof path);

@@ -74,6 +74,8 @@ public struct OpenFile: Equatable, Sendable {
     case random
     /// The statistics of a process in /proc: its memory and processor time.
     case statistics
+    /// The list of a process's mounts in /proc.
+    case mounts
     /// A list of a host's sockets in /proc.
     case sockets(SocketList)
   }

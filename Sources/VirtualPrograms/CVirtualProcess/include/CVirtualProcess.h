@@ -345,14 +345,10 @@ typedef enum : int32_t {
   EDDY_KIND_TIMER,
   /// /dev/random or /dev/urandom.
   EDDY_KIND_RANDOM,
-  /// /proc/PID/stat or statm.
-  EDDY_KIND_STATISTICS,
+  /// /proc/PID/stat or statm, and mountinfo.
+  EDDY_KIND_STATISTICS, EDDY_KIND_MOUNTS,
   /// /proc/PID/net/tcp and its like.
-  EDDY_KIND_TCP,
-  EDDY_KIND_TCP6,
-  EDDY_KIND_UDP,
-  EDDY_KIND_UDP6,
-  EDDY_KIND_UNIX,
+  EDDY_KIND_TCP, EDDY_KIND_TCP6, EDDY_KIND_UDP, EDDY_KIND_UDP6, EDDY_KIND_UNIX,
 } eddy_descriptor_kind;
 
 /// A pipe, or the type of a socket that waits.

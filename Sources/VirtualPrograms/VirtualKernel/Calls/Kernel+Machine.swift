@@ -19,6 +19,16 @@ extension Kernel {
 // MARK: - The disk
 
 extension Kernel {
+  /// /proc/PID/mountinfo of a node with a simulated disk. The numbers in the real one depend on what else runs on the machine,
+  /// and runtimes read it to find their control groups.
+  static let mounts = Array(
+    """
+    1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw
+    2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw
+    3 1 0:3 / /dev/shm rw,nosuid,nodev - tmpfs tmpfs rw
+
+    """.utf8)
+
   /// Without a simulated disk nothing is written now: what a killed program has written is there anyway.
   func synchronize(_ call: Call, _ thread: VirtualThread) -> Decision {
     if hasDisk { return .make }

@@ -41,8 +41,13 @@ extension Kernel {
       case .unix:
         (unix ?? []).filter { $0.id.flatMap { sockets[$0] } == nil }.flatMap { Array($0.line.utf8) + [10] }
       }
+    return read(invented: list, call, thread)
+  }
+
+  /// Answers a read of a file in /proc from another text.
+  func read(invented text: [UInt8], _ call: Call, _ thread: VirtualThread) -> Decision {
     let place = machine.advance(call.int(0), by: 0, thread)
-    let part = list.dropFirst(place).prefix(Int(min(call.arguments[2], 1 << 20)))
+    let part = text.dropFirst(place).prefix(Int(min(call.arguments[2], 1 << 20)))
     guard part.withUnsafeBytes({ machine.write(thread.process, at: call.arguments[1], $0) }) else {
       return failure(.badAddress)
     }

@@ -211,6 +211,7 @@ extension OpenFile {
       case EDDY_KIND_TIMER: .timer
       case EDDY_KIND_RANDOM: .random
       case EDDY_KIND_STATISTICS: .statistics
+      case EDDY_KIND_MOUNTS: .mounts
       case EDDY_KIND_TCP: .sockets(.internet(isStream: true, isV6: false))
       case EDDY_KIND_TCP6: .sockets(.internet(isStream: true, isV6: true))
       case EDDY_KIND_UDP: .sockets(.internet(isStream: false, isV6: false))
