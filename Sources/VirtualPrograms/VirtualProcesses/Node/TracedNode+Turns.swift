@@ -47,6 +47,7 @@ extension TracedNode {
 
   /// Takes what the program has written, and looks after the threads that wait for it.
   private func endTurn() {
+    disk?.concludeWrite()
     drain()
     kernel.carryData()
     if !hasFailed, execution.streams?.isOutputClosed == true, execution.process?.threads.isEmpty == false {
@@ -290,6 +291,7 @@ extension TracedNode {
     let process = thread.process
     let isProcess = Tracer.call(of: thread.id)?.number == .exit_group || process.threads.count == 1
     if isProcess {
+      eddy_notifications_expect_signal(thread.id)
       _ = eddy_trace_continue(thread.id, 0)
       return processEnded(process, reap(process))
     }

@@ -23,6 +23,9 @@ final class NodeGroup {
     let shared = sharesWorld ? ProgramWorld(node: 0, hosts: setup.hosts) : nil
     nodes = seeds.enumerated().map { number, seed in
       let world = sharesWorld ? shared : ProgramWorld(node: number, hosts: setup.hosts)
+      var setup = setup
+      // Other nodes could send it a signal.
+      if sharesWorld || world == nil { setup.callsBeforeNotifications = 0 }
       return TracedNode(number, setup, seed: seed, world) { [unowned self] in
         reports.append(NodeReport(node: number, event: $0))
       }
@@ -66,6 +69,9 @@ struct NodeSetup {
   var limits = ResourceLimits()
   /// Whether printed lines are reported with the last calls of their thread.
   var recordsCalls = false
+  /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes time, and
+  /// cannot be undone.
+  var callsBeforeNotifications: Int32 = 256
   /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
   var disks: (conditions: DiskConditions, folder: String)?
 
