@@ -34,9 +34,9 @@ def code(cell: str) -> str:
 
 
 def server_flags(page: str, adapter: str, setting: str) -> list[str]:
-    """The flags of the adapter's last command on the page, up to the time limit, with this setting."""
+    """The flags of the adapter's first command on the page, up to the time limit, with this setting."""
     commands = re.findall(rf"^eddy simulate (.*/{re.escape(adapter)} .*?)--time-limit", page.replace("\\\n", ""), re.MULTILINE)
-    words = [str(HERE.parent / word) if word.endswith(adapter) else word for word in shlex.split(commands[-1])]
+    words = [str(HERE.parent / word) if word.endswith(adapter) else word for word in shlex.split(commands[0])]
     words = [word for word in words if word != "--env" and not word.startswith("OPTIONS=")]
     return words + (["--env", f"OPTIONS={setting}"] if setting else [])
 
