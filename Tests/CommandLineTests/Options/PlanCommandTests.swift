@@ -10,7 +10,7 @@ import Testing
   @Test func theCommandOfAPlanIsReadBackAsThePlan() throws {
     var generator = PlanGenerator(seed: 3)
     for _ in 0..<20 {
-      let plan = generator.plan()
+      let plan = generator.planOfOwnNodes()
       do {
         #expect(try PlanFlags.parse(plan.arguments).plan() == plan, "\(plan.command)")
       } catch {

@@ -43,6 +43,17 @@ struct PlanGenerator {
     return SimulationPlan(options, conditions: conditions(), nodeArguments: arguments())
   }
 
+  /// A plan without what Eddy's own nodes refuse: the rules of POSIX, and losses of power where they keep nothing.
+  mutating func planOfOwnNodes() -> SimulationPlan {
+    var plan = plan()
+    plan.conditions.disks?.isStrict = false
+    if !["lin-kv", "txn-list-append"].contains(plan.options.workload) {
+      plan.options.faults.removeAll { $0 == .powerLoss }
+    }
+    if plan.options.faults.contains(.powerLoss) { plan.giveDisks() }
+    return plan
+  }
+
   private mutating func conditions() -> Conditions {
     var conditions = Conditions()
     conditions.clockSkew = pick([0, random.below(10_000)])
