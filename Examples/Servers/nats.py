@@ -10,10 +10,13 @@ import json
 import socket
 import uuid
 
-from server import TIMEOUT, Adapter, Failure
+from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 
 class Nats(Adapter):
+    # Else the server reads /proc/self/mountinfo, which shows the real machine, and now and then a seed gives another run.
+    variables = {"GOMAXPROCS": "1"}
+
     def start(self) -> None:
         self.run("/usr/sbin/nats-server", "--config", self.file("nats.conf", f"""
             server_name: {self.name}
@@ -23,7 +26,7 @@ class Nats(Adapter):
               listen: "0.0.0.0:6222"
               routes: [{", ".join(f"nats://{name}:6222" for name in self.names)}]
             }}
-            """))
+            """), *OPTIONS)
 
     def check(self) -> None:
         replicas = min(len(self.names), 5)  # NATS takes no more.
