@@ -14,9 +14,6 @@ from server import OPTIONS, TIMEOUT, Adapter, Failure
 
 
 class Nats(Adapter):
-    # Else the server reads /proc/self/mountinfo, which shows the real machine, and now and then a seed gives another run.
-    variables = {"GOMAXPROCS": "1"}
-
     def start(self) -> None:
         self.run("/usr/sbin/nats-server", "--config", self.file("nats.conf", f"""
             server_name: {self.name}

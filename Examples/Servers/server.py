@@ -36,7 +36,6 @@ class Adapter:
 
     patience: float = max(INIT_TIMEOUT - 1, INIT_TIMEOUT * 0.9)  # The seconds from the node's start to its answer to `init`.
     restarts = False  # Whether a server that ends by itself is started again a second later, as a service manager does.
-    variables: dict[str, str] = {}  # Further variables of the server in virtual time.
     name: str  # The node's name, such as "n0". Its host has the same name.
     names: list[str]  # The names of all nodes.
     directory: str  # The node's own directory. What is there outlives the node's kills.
@@ -88,8 +87,7 @@ class Adapter:
             return dict(os.environ)
         given = {name: os.environ[name] for name in os.environ["EDDY_ENV"].split() if name in os.environ}
         path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-        return {"PATH": path, "HOME": self.directory, "LANG": "C.UTF-8", "TMPDIR": os.environ["TMPDIR"],
-                **self.variables, **given}
+        return {"PATH": path, "HOME": self.directory, "LANG": "C.UTF-8", "TMPDIR": os.environ["TMPDIR"], **given}
 
     def leave_root(self, name: str) -> None:
         """Goes on as this user of the server's package, if it is root: some servers refuse to run as root."""
