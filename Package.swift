@@ -129,6 +129,10 @@ let package = Package(
     library(
       "Simulation", in: "Workbench/",
       ["CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
+    // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
+    library("Services", in: "Services/"),
+    library("Compose", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory"]),
+    library("Images", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyWire"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
@@ -138,7 +142,7 @@ let package = Package(
       "VirtualProcesses", in: "VirtualPrograms/",
       [
         "CEddyVirtualProcess", "EddyEventLoop", "EddyHistory", "EddyWire", "EddyProcess", "EddyRun",
-        "EddySimulation", "EddyTiming", "EddyVirtualKernel",
+        "EddyServices", "EddySimulation", "EddyTiming", "EddyVirtualKernel",
       ]),
     // The scripts of its pages, as they are embedded: JavaScript in a C module.
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
@@ -181,6 +185,7 @@ let package = Package(
       [
         "CEddyTemplates", "EddyEventLoop", "EddyProcess", "EddyProcessCluster", "EddyStore", "EddyCheckers",
         "EddyHistory", "EddyNetwork", "EddyVirtualKernel", "EddyVirtualProcesses",
+        "EddyServices", "EddyCompose", "EddyImages",
         "EddyReport", "EddyRun", "EddySimulation", "EddyRegistry", "EddyNode",
         "EddyTiming", "EddyWire", argumentParser,
       ]),
@@ -266,7 +271,7 @@ let package = Package(
       [
         "EddyCheckers", "EddyEventLoop", "EddyHistory", "EddyNode", "EddyProcess", "EddyRun",
         "EddySimulation",
-        "EddyTiming", "EddyVirtualKernel", "EddyVirtualProcesses", "SystemCallProbe",
+        "EddyServices", "EddyTiming", "EddyVirtualKernel", "EddyVirtualProcesses", "SystemCallProbe",
       ]),
     tests(
       "StoreTests",

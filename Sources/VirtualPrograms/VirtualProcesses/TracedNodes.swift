@@ -4,6 +4,7 @@ package import EddyHistory
 package import EddyNetwork
 import EddyProcess
 package import EddyRun
+package import EddyServices
 package import EddySimulation
 package import EddyTiming
 package import EddyVirtualKernel
@@ -98,6 +99,11 @@ extension TracedNodes {
 
   /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
   package func giveDisks(_ conditions: DiskConditions, folder: String) { setup.disks = (conditions, folder) }
+
+  /// Makes each node a service. What they write is in this folder, by their names.
+  package func giveServices(_ services: [ServiceDefinition], folder: String) {
+    setup.services = (services, folder)
+  }
 
   /// The nodes' wall clocks at the start, in seconds since 1970; nil for the usual date.
   package var date: Int? {

@@ -42,6 +42,7 @@ struct RunContext {
   var serviceNetwork: ServiceNetwork
   var history = History()
   var disks = DiskRecord()
+  var testRecord = TestRecord()
   /// The network clients, open and closed.
   var clients = ClientTable()
   /// The replies that were not as they should be.

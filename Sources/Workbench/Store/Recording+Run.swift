@@ -44,6 +44,7 @@ extension Recording {
     skippedFaults = run.options.skippedFaults
     abortTime = run.abortTime
     disks = run.disks.since(run.origin)
+    testRecord = run.testRecord.since(run.origin)
   }
 }
 

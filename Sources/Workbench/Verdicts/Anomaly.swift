@@ -24,6 +24,8 @@ public struct Anomaly: Sendable {
     public var messages: [Int] = []
     /// A picture of what happened; nil if there is none.
     public var figure: Figure?
+    /// Where and when it was seen, if no operation shows it: a failed assertion, command or service.
+    package var sighting: Sighting?
     /// The steps of the proof. ``explanation`` contains them.
     private var steps: [String] = []
 
@@ -65,6 +67,13 @@ public struct Anomaly: Sendable {
       return [claim] + steps.enumerated().map { "  \($0.offset + 1). \($0.element)" }
         + (end.isEmpty ? [] : ["  \(end)"])
     }
+  }
+
+  /// The place of an example among the entries of a `TestRecord`.
+  package enum Sighting: Sendable, Equatable {
+    case observation(Int)
+    case command(Int)
+    case endedService(Int)
   }
 
   /// A short name, such as `lost` or `duplicated`.

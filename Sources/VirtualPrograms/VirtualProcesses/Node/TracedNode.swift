@@ -1,7 +1,9 @@
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
@@ -49,7 +51,7 @@ final class TracedNode {
   let setup: NodeSetup
   let kernel: Kernel
   let machine: TracedMachine
-  private let world: ProgramWorld?
+  let world: ProgramWorld?
   private(set) var disk: ProgramDisk?
   var queue: RunQueue
   var events = TimerQueue<Event>()
@@ -243,16 +245,11 @@ extension TracedNode {
     isPaused = false
     var random = random.split()
     do {
-      let path = setup.program.otherPaths[number] ?? setup.program.path
-      let command = [path] + (try setup.program.arguments(number))
+      let program = try setup.program(of: number)
       disk?.programStarts()
       var id: Int32 = -1
       execution.streams = try NodeStreams.open { ends in
-        if let world {
-          try world.enter { id = try Tracer.spawn(setup, command, ends) }
-        } else {
-          id = try Tracer.spawn(setup, command, ends)
-        }
+        id = try spawn(program, streams: (ends.input.number, ends.output.number, ends.errors.number))
       }
       let process = kernel.addProgram(id: id, innerID: eddy_inner_id(id), random: random.split())
       execution.process = process

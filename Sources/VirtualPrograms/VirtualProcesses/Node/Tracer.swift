@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyServices
 import EddyVirtualKernel
 
 /// The functions of ptrace, with errors as Swift's.
@@ -127,14 +128,14 @@ enum StartError: Error, CustomStringConvertible {
 }
 
 extension Tracer {
+  /// The descriptors of standard input, output and error.
+  typealias Streams = (Int32, Int32, Int32)
+
   /// Starts a program that is stopped at its exec. Returns its process id.
-  ///
-  /// - Parameter command: The path of the executable, and its arguments.
-  static func spawn(
-    _ setup: NodeSetup, _ command: [String], _ ends: borrowing NodeStreams.ProgramEnds
-  ) throws(StartError) -> Int32 {
-    let program = setup.program
-    let streams = (ends.input.number, ends.output.number, ends.errors.number)
+  static func spawn(_ setup: NodeSetup, _ program: ServiceProgram, _ streams: Streams) throws(StartError)
+    -> Int32
+  {
+    let command = program.arguments
     let calls = SystemCall.stopping(setup.order, hasDisk: setup.disks != nil).map(\.rawValue)
     let output = SystemCall.output.map(\.rawValue)
     let result = withArgumentVector(command) { arguments in

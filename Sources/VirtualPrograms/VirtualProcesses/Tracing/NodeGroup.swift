@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyHistory
 import EddyRun
+import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 import EddyWire
@@ -74,6 +75,8 @@ struct NodeSetup {
   var callsBeforeNotifications: Int32 = 256
   /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
   var disks: (conditions: DiskConditions, folder: String)?
+  /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
+  var services: (all: [ServiceDefinition], folder: String)?
 
   /// Whether output into the standard streams stops from the start.
   var stopsAtOutput: Bool { order != .fair || disks != nil }

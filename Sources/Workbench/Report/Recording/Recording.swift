@@ -23,6 +23,8 @@ public struct Recording: Sendable {
   public var states: [StateRecord] = []
   /// The syncs, the full periods and the losses of power of the nodes' disks, in the order of time.
   package var disks = DiskRecord()
+  /// What programs have asserted and said, and how commands have ended.
+  package var testRecord = TestRecord()
   /// Sentences about missing messages and states.
   public var notes: [String] = []
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.

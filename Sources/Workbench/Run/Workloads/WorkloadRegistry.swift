@@ -16,7 +16,7 @@ public enum WorkloadRegistry {
 
   /// Creates the workload named by the options; nil if there is none.
   public static func workload(_ options: TestOptions) -> (any Workload)? {
-    all.first { $0.name == options.workload }?.init(options)
+    options.isOwnTest ? OwnTestWorkload(options) : all.first { $0.name == options.workload }?.init(options)
   }
 
   /// The functions of a workload's operations, as Maelstrom and Jepsen name them; empty for an unknown

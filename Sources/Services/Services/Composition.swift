@@ -1,0 +1,48 @@
+/// The services of a test of one's own, and its commands.
+package struct Composition: Sendable, Equatable {
+  /// The project's name, which can be a file's.
+  package var name: String
+  /// In the order of the file.
+  package var services: [ServiceDefinition]
+  /// Sorted by name. A run uses one; without any the services are the whole test.
+  package var templates: [TestTemplate] = []
+  /// Sentences on what is passed over.
+  package var notes: [String] = []
+
+  package init(name: String, services: [ServiceDefinition]) { (self.name, self.services) = (name, services) }
+}
+
+/// Test commands that belong together. They may be spread over several services.
+package struct TestTemplate: Sendable, Equatable {
+  package var name: String
+  /// Sorted by service and path.
+  package var commands: [Command]
+
+  package init(name: String, commands: [Command]) { (self.name, self.commands) = (name, commands) }
+
+  package struct Command: Sendable, Equatable {
+    package var kind: CommandKind
+    /// The number of the service that it runs in.
+    package var service: Int
+    /// Its absolute path among the service's files.
+    package var path: String
+
+    package init(_ kind: CommandKind, service: Int, path: String) {
+      (self.kind, self.service, self.path) = (kind, service, path)
+    }
+
+    /// The name of its file.
+    package var name: String { path.split(separator: "/").last.map(String.init) ?? path }
+  }
+}
+
+/// When a test command runs. The raw value is the beginning of its file's name.
+package enum CommandKind: String, CaseIterable, Sendable {
+  case first = "first_"
+  case parallelDriver = "parallel_driver_"
+  case serialDriver = "serial_driver_"
+  case singletonDriver = "singleton_driver_"
+  case anytime = "anytime_"
+  case eventually = "eventually_"
+  case finally = "finally_"
+}

@@ -1,0 +1,16 @@
+/// A root file system, and what its makers say of the program in it.
+package struct Image: Sendable, Equatable {
+  /// The absolute path of the folder with its files.
+  package var root: String
+  package var entrypoint: [String] = []
+  package var command: [String] = []
+  /// Entries `NAME=VALUE`.
+  package var environment: [String] = []
+  package var workingDirectory: String?
+  package var user: String?
+  /// The folders that get a volume unless something else is mounted there, sorted.
+  package var volumes: [String] = []
+  package var healthCheck: HealthCheck?
+
+  package init(root: String) { self.root = root }
+}

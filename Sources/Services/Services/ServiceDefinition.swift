@@ -1,0 +1,83 @@
+/// A host of a test of one's own, and the program that it runs.
+package struct ServiceDefinition: Sendable, Equatable {
+  /// The name of its node.
+  package var name: String
+  package var host: HostNames
+  package var files = ServiceFiles()
+  package var program: ServiceProgram
+  package var healthCheck: HealthCheck?
+  /// What it waits for before its first start.
+  package var dependencies: [Dependency] = []
+  /// The faults that never hit it.
+  package var sparedFrom: FaultKinds = []
+
+  package init(name: String, program: ServiceProgram) {
+    (self.name, self.program) = (name, program)
+    host = HostNames(name: name)
+  }
+
+  package struct Dependency: Sendable, Equatable {
+    package enum Condition: Sendable { case started, healthy, completedSuccessfully }
+
+    package var service: String
+    package var condition: Condition
+
+    package init(on service: String, _ condition: Condition) {
+      (self.service, self.condition) = (service, condition)
+    }
+  }
+
+  package struct FaultKinds: OptionSet, Sendable {
+    package let rawValue: Int
+
+    package init(rawValue: Int) { self.rawValue = rawValue }
+
+    /// Partitions, and messages that are lost or doubled.
+    package static let network = Self(rawValue: 1)
+    /// Kills and losses of power.
+    package static let kill = Self(rawValue: 2)
+    package static let pause = Self(rawValue: 4)
+    package static let all: Self = [.network, .kill, .pause]
+  }
+}
+
+/// How a service is reached.
+package struct HostNames: Sendable, Equatable {
+  /// What `hostname` prints.
+  package var name: String
+  /// Other names beside this one and the service's. Several services may have the same.
+  package var aliases: [String] = []
+  /// Its address of IPv4; nil to leave the choice to Eddy.
+  package var address: UInt32?
+
+  package init(name: String) { self.name = name }
+}
+
+/// A program in a service, as `docker compose exec` runs it.
+package struct ServiceProgram: Sendable, Equatable {
+  /// The first is a path among the service's files, or a name that is searched for in the `PATH` of ``environment``.
+  package var arguments: [String]
+  /// Entries `NAME=VALUE`, sorted by name.
+  package var environment: [String] = []
+  package var workingDirectory = "/"
+  /// `NAME` or `NUMBER`, each with an optional `:GROUP`, by the service's own /etc/passwd; nil for root.
+  package var user: String?
+  /// Whether its standard input stays open. Otherwise it is at its end.
+  package var keepsInputOpen = false
+
+  package init(_ arguments: [String]) { self.arguments = arguments }
+}
+
+package struct HealthCheck: Sendable, Equatable {
+  /// A program and its arguments. Exit code 0 means healthy.
+  package var arguments: [String]
+  package var interval = Duration.seconds(30)
+  package var timeout = Duration.seconds(30)
+  /// The number of failures in a row that make the service unhealthy.
+  package var retries = 3
+  /// The time after the start in which failures do not count, and the interval in it.
+  package var startPeriod = Duration.zero
+  package var startInterval = Duration.seconds(5)
+
+  package init(_ arguments: [String]) { self.arguments = arguments }
+}

@@ -1,0 +1,29 @@
+/// The files that a service's programs see. What they write changes neither the image nor the machine.
+package struct ServiceFiles: Sendable, Equatable {
+  /// The absolute path of the folder that is its root; nil for the machine's own files.
+  package var image: String?
+  /// In the order in which they are mounted: a folder before what is in it.
+  package var mounts: [Mount] = []
+
+  package init() {}
+
+  package struct Mount: Sendable, Equatable {
+    package enum Source: Sendable, Equatable {
+      /// A file or a folder of the machine, by its absolute path.
+      case path(String)
+      /// A volume, by a name that can be a file's. It begins as a copy of the folder that it covers.
+      case volume(String)
+      /// An empty folder at each start.
+      case memory
+    }
+
+    package var source: Source
+    /// An absolute path without `.` and `..`.
+    package var target: String
+    package var isReadOnly: Bool
+
+    package init(_ source: Source, at target: String, isReadOnly: Bool = false) {
+      (self.source, self.target, self.isReadOnly) = (source, target, isReadOnly)
+    }
+  }
+}

@@ -1,0 +1,21 @@
+import EddyServices
+
+extension NodeSetup {
+  /// What a node runs at each start.
+  func program(of node: Int) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
+    if let services { return services.all[node].program }
+    var own = ServiceProgram([program.otherPaths[node] ?? program.path] + (try program.arguments(node)))
+    own.environment = program.environment
+    return own
+  }
+}
+
+extension TracedNode {
+  /// Starts a program on the node's host, stopped at its exec. Returns its process id.
+  func spawn(_ program: ServiceProgram, streams: Tracer.Streams) throws -> Int32 {
+    guard let world else { return try Tracer.spawn(setup, program, streams) }
+    var id: Int32 = -1
+    try world.enter { id = try Tracer.spawn(setup, program, streams) }
+    return id
+  }
+}

@@ -1,0 +1,120 @@
+package import EddyTiming
+package import EddyWire
+
+/// Who has written a line. The numbers only tell writers apart, and follow from the seed.
+package struct EventWriter: Hashable, Sendable {
+  package var node: Int
+  /// The index of its command in ``TestRecord/commands``; nil for a service's own program and its health check.
+  package var command: Int?
+  package var process: Int
+  package var thread: Int
+
+  package init(node: Int, command: Int? = nil, process: Int = 0, thread: Int = 0) {
+    (self.node, self.command, self.process, self.thread) = (node, command, process, thread)
+  }
+}
+
+/// What programs have asserted and said during a run, and how its commands and services have ended.
+package struct TestRecord: Sendable {
+  /// In the order of time.
+  package var observations: [Observation] = []
+  /// In the order of their starts.
+  package var commands: [CommandRun] = []
+  /// The services that have ended by themselves, in the order of time. The name is that of the program.
+  package var endedServices: [CommandRun] = []
+
+  package init() {}
+
+  package var isEmpty: Bool { observations.isEmpty && commands.isEmpty && endedServices.isEmpty }
+
+  /// The same with times that count from `origin`.
+  package func since(_ origin: Instant) -> TestRecord {
+    func moved(_ time: Instant) -> Instant { Instant(nanoseconds: time.nanoseconds - origin.nanoseconds) }
+    func moved(_ runs: inout [CommandRun]) {
+      for index in runs.indices {
+        (runs[index].start, runs[index].end) = (moved(runs[index].start), moved(runs[index].end))
+      }
+    }
+    var record = self
+    for index in observations.indices { record.observations[index].time = moved(observations[index].time) }
+    moved(&record.commands)
+    moved(&record.endedServices)
+    return record
+  }
+}
+
+/// One execution of a test command, or of a service's program.
+package struct CommandRun: Sendable, Equatable {
+  package enum Ending: Sendable, Equatable {
+    case exited(code: Int)
+    /// A signal has ended it, or it could not be started. The words say which, such as `SIGSEGV`.
+    case broken(String)
+    /// It was killed with its service or at the end of the run. That is no failure.
+    case killed
+    /// It had not ended when the run stopped waiting for it.
+    case overdue
+  }
+
+  package var node: Int
+  /// The name of its file.
+  package var name: String
+  package var start: Instant
+  package var end: Instant
+  package var ending = Ending.killed
+  /// The last lines of its output.
+  package var output: [String] = []
+
+  package init(node: Int, name: String, start: Instant) {
+    (self.node, self.name, self.start, end) = (node, name, start, start)
+  }
+}
+
+/// A line that a program has written for the test, at its instant.
+package struct Observation: Sendable {
+  package enum Kind: Sendable {
+    case assertion(Assertion)
+    /// Any other object, by its key: the end of the set-up, guidance, or an event of the program's own.
+    case event(name: String, RawJSON)
+  }
+
+  package var time: Instant
+  package var node: Int
+  /// The index of its command in ``TestRecord/commands``; nil for a service's own program.
+  package var command: Int?
+  package var kind: Kind
+
+  package init(_ kind: Kind, time: Instant, node: Int, command: Int? = nil) {
+    (self.kind, self.time, self.node, self.command) = (kind, time, node, command)
+  }
+}
+
+/// An evaluation of an assertion, or its entry in a program's catalogue.
+package struct Assertion: Sendable {
+  package enum Kind: String, Sendable {
+    case always, sometimes, reachable, unreachable
+    case alwaysOrUnreachable = "always-or-unreachable"
+  }
+
+  package var kind: Kind
+  package var id: String
+  package var message: String
+  /// Nil for an entry of the catalogue.
+  package var condition: Bool?
+  package var file = ""
+  package var line = 0
+  package var function = ""
+  package var details: RawJSON?
+
+  package init(_ kind: Kind, id: String, message: String, condition: Bool?) {
+    (self.kind, self.id, self.message, self.condition) = (kind, id, message, condition)
+  }
+
+  /// Whether this evaluation fails its run.
+  package var fails: Bool {
+    switch kind {
+    case .always, .alwaysOrUnreachable: condition == false
+    case .unreachable: condition != nil
+    case .sometimes, .reachable: false
+    }
+  }
+}
