@@ -56,5 +56,8 @@ extension Results {
       history: run.history, network: run.network.statistics, availability: run.options.availability,
       workload: checker, stats: stats)
     advice = run.adviceForMoreOperations
+    self = including(
+      run.testRecord.since(run.origin), nodes: run.options.nodes, isOwnTest: run.options.isOwnTest,
+      judge: checker)
   }
 }

@@ -43,6 +43,8 @@ struct RunContext {
   var history = History()
   var disks = DiskRecord()
   var testRecord = TestRecord()
+  var observationLines = ObservationLines()
+  var operationLines = OperationLines()
   /// The network clients, open and closed.
   var clients = ClientTable()
   /// The replies that were not as they should be.

@@ -10,7 +10,7 @@ extension TestRun {
   public var remarks: [String] {
     (oddLines.remarks(onRead: true) + mistakes + [
       context.replies.repeated, remarkOnForgotten, remarkOnWaiting,
-    ]).compactMap(\.self)
+    ]).compactMap(\.self) + remarksOnEvents
   }
 
   /// Those of ``remarks`` that say why replies did not reach their clients.

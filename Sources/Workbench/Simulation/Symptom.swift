@@ -62,11 +62,14 @@ extension SimulationOutcome {
       options.faults.isEmpty ? nil : options.faults.count.counted("kind") + " of fault",
       options.script.isEmpty ? nil : options.script.count.counted("scripted fault"),
     ].compactMap(\.self)
-    return [
-      options.nodes.count.counted("node"), options.concurrency.counted("client"),
-      run.progress.invoked.counted("operation"),
+    let work =
+      options.isOwnTest
+      ? [run.testRecord.commands.count.counted("command"), run.history.invocationCount.counted("operation")]
+      : [options.concurrency.counted("client"), run.progress.invoked.counted("operation")]
+    let rest = [
       faults.isEmpty ? "no faults" : faults.joined(separator: " and "),
       "\(PlanOption.timeLimit.text(plan) ?? "") s",
-    ].joined(separator: ", ")
+    ]
+    return ([options.nodes.count.counted("node")] + work + rest).joined(separator: ", ")
   }
 }

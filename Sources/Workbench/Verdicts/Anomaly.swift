@@ -162,6 +162,8 @@ extension Anomaly {
 
   /// The anomaly as lines for the console: the explanation, then the examples, indented.
   var lines: [String] {
+    // The explanation of a failed assertion or command says which it is.
+    let name = isSighted ? name.prefix { $0 != " " } : name[...]
     guard isOneCase else {
       let lines = zip(examples, [nil] + examples).flatMap { $0.lines(after: $1) }
       return ["\(name): \(explanation)"] + lines.map { "  \($0)" }
@@ -171,5 +173,10 @@ extension Anomaly {
   }
 
   /// The count and the name, such as "1,990 lost".
-  package var countedName: String { "\(count.grouped) \(name)" }
+  package var countedName: String {
+    isSighted ? "\(name) failed\(count == 1 ? "" : " \(count.grouped) times")" : "\(count.grouped) \(name)"
+  }
+
+  /// Whether it is the failure of an assertion, a command or a service.
+  package var isSighted: Bool { examples[0].sighting != nil }
 }

@@ -70,3 +70,10 @@ public protocol Checker: Sendable {
   /// Judges a whole history.
   func check(_ history: History) -> CheckResult
 }
+
+/// The checker of a test that has no judge.
+package struct NoJudge: Checker {
+  package init() {}
+
+  package func check(_ history: History) -> CheckResult { CheckResult(.valid) }
+}

@@ -13,7 +13,7 @@ extension Results {
   package func consoleText(notes: [String]) -> String {
     let lines =
       likelyCauses.map { "\(causeLabel): \($0.explanation)" } + notes.map { "Note: \($0)" }
-      + anomalies.flatMap(\.lines)
+      + CheckTally.lines(of: checks) + anomalies.flatMap(\.lines)
       + [remarkOnMalformedReplies, silentNodes, figures, conclusion].compactMap(\.self)
     return lines.joined(separator: "\n") + "\n"
   }
@@ -26,6 +26,9 @@ extension Results {
   /// The verdict on one line, such as "Invalid: 2 anomalies: 1,990 lost, 3 unexpected."
   package var conclusion: String {
     switch validity {
+    case .valid where isOwnTest && !isJudged && !checks.contains(where: \.isTried):
+      "Valid: nothing failed, but nothing was checked: no test command ran, no assertion was evaluated, and no "
+        + "judge saw an operation."
     case .valid: (["Valid: all checks passed."] + remarks).joined(separator: " ")
     case .unknown: "Unknown: \(reason ?? "")"
     case .invalid: "Invalid: \(anomalyCounts)"
@@ -40,13 +43,14 @@ extension Results {
 
   /// The main figures, such as "2013 operations, 2013 ok; 1.07 messages per operation between servers;
   /// stable after 392 ms (median), 512 ms (longest)."
-  private var figures: String {
+  private var figures: String? {
     let summary = summary
+    if isOwnTest, summary.operations == 0 { return nil }
     var facts: [String] = []
     if let count = summary.operations, let ok = summary.okOperations {
       facts.append("\(count) \(count == 1 ? "operation" : "operations"), \(ok) ok")
     }
-    if let perOperation = summary.messagesPerOperation {
+    if let perOperation = summary.messagesPerOperation, !isOwnTest {
       facts.append("\(perOperation.short(2)) messages per operation between servers")
     }
     if let median = summary.medianLatency?.short(3), let longest = summary.longestLatency?.short(3) {

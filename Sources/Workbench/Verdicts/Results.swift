@@ -13,14 +13,14 @@ public struct Results: Sendable {
   /// A sentence about malformed replies; nil if there were none.
   package let malformedReplies: String?
   /// Counts of outcomes.
-  public private(set) var stats: CheckResult
+  public internal(set) var stats: CheckResult
   /// Whether enough operations succeeded.
   public private(set) var availability: CheckResult
   /// Whether every node answered after all faults had healed; nil if the history does not demand it.
   public private(set) var liveness: CheckResult?
   /// The nodes that had stopped answering when the run ended; nil if there is none.
-  public private(set) var silence: CheckResult?
-  package let silent: SilentNodes?
+  public internal(set) var silence: CheckResult?
+  package internal(set) var silent: SilentNodes?
   /// Message counts of the network.
   public private(set) var net: CheckResult
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
@@ -30,6 +30,14 @@ public struct Results: Sendable {
   package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
   public internal(set) var workload: CheckResult
+  /// The verdict on assertions, commands and services; nil if the run has none.
+  package internal(set) var assertions: CheckResult?
+  /// How each assertion, command and service has fared.
+  package internal(set) var checks: [CheckTally] = []
+  /// Whether programs have decided what is done, and no clients of Eddy's.
+  package internal(set) var isOwnTest = false
+  /// Whether a checker has judged operations.
+  package internal(set) var isJudged = true
 
   /// Runs all checkers on a history.
   ///
@@ -65,7 +73,8 @@ public struct Results: Sendable {
   /// The members of `results.json`, in its order.
   private var parts: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] {
     let optional: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] =
-      (liveness == nil ? [] : [("liveness", \.demandedLiveness)])
+      (assertions == nil ? [] : [("assertions", \.foundAssertions)])
+      + (liveness == nil ? [] : [("liveness", \.demandedLiveness)])
       + (silence == nil ? [] : [("silence", \.foundSilence)])
     return [
       ("perf", \.perf), ("timeline", \.timeline), ("exceptions", \.exceptions), ("stats", \.stats),
@@ -77,6 +86,12 @@ public struct Results: Sendable {
   private var demandedLiveness: CheckResult {
     get { liveness! }
     set { liveness = newValue }
+  }
+
+  /// ``assertions`` of a run that has some.
+  private var foundAssertions: CheckResult {
+    get { assertions! }
+    set { assertions = newValue }
   }
 
   /// ``silence`` of a history with silent nodes.

@@ -22,6 +22,8 @@ package struct TestRecord: Sendable {
   package var commands: [CommandRun] = []
   /// The services that have ended by themselves, in the order of time. The name is that of the program.
   package var endedServices: [CommandRun] = []
+  /// The commands that could have run, by their nodes and names. A sweep lists those that never did.
+  package var knownCommands: [CommandRun] = []
 
   package init() {}
 
@@ -82,6 +84,8 @@ package struct Observation: Sendable {
   /// The index of its command in ``TestRecord/commands``; nil for a service's own program.
   package var command: Int?
   package var kind: Kind
+  /// The number of lines that it stands for: itself, and later ones of its sort that are not kept.
+  package var count = 1
 
   package init(_ kind: Kind, time: Instant, node: Int, command: Int? = nil) {
     (self.kind, self.time, self.node, self.command) = (kind, time, node, command)

@@ -1,5 +1,4 @@
 import EddyCheckers
-import EddyHistory
 import EddyWire
 
 /// The workload of a test of one's own: its programs are the clients, so Eddy has none.
@@ -14,10 +13,6 @@ struct OwnTestWorkload: Workload {
   func makeClient(process: Int, node: String) -> any Client { preconditionFailure("there are no clients") }
   func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation { Invocation(function) }
   func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator) -> Invocation? { nil }
-
-  private struct NoJudge: Checker {
-    func check(_ history: History) -> CheckResult { CheckResult(.valid) }
-  }
 }
 
 extension TestOptions {

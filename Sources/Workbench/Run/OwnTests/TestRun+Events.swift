@@ -1,3 +1,4 @@
+import EddyCheckers
 package import EddyHistory
 package import EddyTiming
 package import EddyWire
@@ -18,9 +19,36 @@ extension TestRun {
   package func observe(
     _ line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant
   ) -> [(name: String, value: RawJSON)] {
-    guard case .object(let object)? = try? JSONValue(parsing: String(decoding: line, as: UTF8.self)) else {
-      return []
+    move(to: now)
+    let members = context.observationLines.add(line, by: writer, at: now, to: &context.testRecord)
+    for member in members where member.name == ObservationLines.operation {
+      guard options.isOwnTest else {
+        context.observationLines.addUnjudgedOperation(by: writer, at: now, to: &context.testRecord)
+        continue
+      }
+      context.operationLines.add(
+        member.value, by: writer, on: options.nodes[writer.node], at: timeOfOperations, to: &context.history)
     }
-    return object.map { ($0.key, RawJSON(encoding: $0.value)) }
+    return members
+  }
+
+  /// Completes the open operations of writers that have ended, at the driver's last time: their outcome is unknown.
+  package func abandonOperations(where hasEnded: (EventWriter) -> Bool) {
+    // The closure may look at the run.
+    var (lines, history) = (OperationLines(), History())
+    swap(&lines, &context.operationLines)
+    swap(&history, &context.history)
+    lines.abandon(where: hasEnded, at: timeOfOperations, in: &history)
+    (context.operationLines, context.history) = (lines, history)
+  }
+
+  /// The time on the history's clock, which stands still during the set-up.
+  private var timeOfOperations: Instant {
+    phase == .initializing || phase == .setup ? .zero : context.relativeNow
+  }
+
+  /// Sentences on the lines for the test that were not used.
+  var remarksOnEvents: [String] {
+    testRecord.since(origin).remarks(nodes: options.nodes) + context.operationLines.problems
   }
 }

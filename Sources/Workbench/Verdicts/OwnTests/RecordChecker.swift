@@ -1,0 +1,131 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+/// Judges what programs have asserted, and how commands and services have ended.
+///
+/// Each assertion, command and service that has failed is an anomaly with a name of its own. What was never seen fails no
+/// single run.
+struct RecordChecker {
+  private struct Entry {
+    var tally: CheckTally
+    /// The anomaly's name, and its explanation if there are several failures, but for their number.
+    var name = ""
+    var diagnosis = ""
+    var examples: [Anomaly.Example] = []
+    /// The time of the first failure, in nanoseconds.
+    var time = 0
+  }
+
+  private let record: TestRecord
+  private let nodes: [String]
+  private var entries: [Entry] = []
+  private var indices: [CheckTally.Key: Int] = [:]
+
+  /// - Parameter hasServices: Whether each node is a service, which must not fail.
+  init(_ record: TestRecord, nodes: [String], hasServices: Bool) {
+    (self.record, self.nodes) = (record, nodes)
+    for (number, observation) in record.observations.enumerated() {
+      switch observation.kind {
+      case .assertion(let assertion): add(assertion, observation, number)
+      case .event(ObservationLines.guidance, let value): if let guidance = Guidance(value) { add(guidance) }
+      case .event: break
+      }
+    }
+    for command in record.knownCommands { _ = index(of: CheckTally(.command, id: name(of: command))) }
+    for (number, run) in record.commands.enumerated() {
+      add(run, to: CheckTally(.command, id: name(of: run)), .command(number))
+    }
+    for node in hasServices ? nodes : [] { _ = index(of: CheckTally(.service, id: node)) }
+    for (number, run) in record.endedServices.enumerated() {
+      add(run, to: CheckTally(.service, id: service(of: run)), .endedService(number))
+    }
+  }
+
+  var checks: [CheckTally] { entries.map(\.tally).sorted { $0.precedes($1) } }
+
+  /// Nil if there is nothing to say. The verdict is unknown if a line that was meant to be judged cannot be read.
+  var result: CheckResult? {
+    let remarks = record.remarks(nodes: nodes)
+    guard !entries.isEmpty || !remarks.isEmpty else { return nil }
+    let anomalies = entries.filter { !$0.examples.isEmpty }.sorted { $0.time < $1.time }.map { entry in
+      let (count, all) = (entry.tally.failures, entry.tally.count)
+      let often =
+        entry.tally.kind == .unreachable
+        ? "\(count.grouped) times" : "\(count.grouped) of \(all.grouped) times"
+      return Anomaly(
+        entry.name, count: count, count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
+        examples: entry.examples)
+    }
+    let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)
+    var details: JSONObject = ["checks": .array(checks.map(\.json))]
+    if !remarks.isEmpty { details["notes"] = JSONValue(strings: remarks) }
+    return CheckResult(
+      !anomalies.isEmpty ? .invalid : doubt == nil ? .valid : .unknown, details: details,
+      anomalies: anomalies,
+      reason: doubt)
+  }
+
+  private func service(of run: CommandRun) -> String {
+    nodes.indices.contains(run.node) ? nodes[run.node] : "node \(run.node)"
+  }
+
+  private func name(of command: CommandRun) -> String { "\(command.name) in \(service(of: command))" }
+
+  private mutating func index(of tally: CheckTally) -> Int {
+    if let index = indices[tally.key] { return index }
+    indices[tally.key] = entries.count
+    entries.append(Entry(tally: tally))
+    return entries.count - 1
+  }
+
+  private mutating func add(_ assertion: Assertion, _ observation: Observation, _ number: Int) {
+    let kind = CheckTally.Kind(rawValue: assertion.kind.rawValue) ?? .always
+    let index = index(of: CheckTally(kind, id: assertion.id, name: assertion.message))
+    let isFirstFailure = assertion.fails && entries[index].examples.isEmpty
+    // One message may stand in several places.
+    if !assertion.file.isEmpty, entries[index].tally.file.isEmpty || isFirstFailure {
+      (entries[index].tally.file, entries[index].tally.line) = (assertion.file, assertion.line)
+    }
+    guard let condition = assertion.condition else { return }
+    entries[index].tally.count += observation.count
+    guard assertion.fails else {
+      entries[index].tally.passes += condition ? observation.count : 0
+      return
+    }
+    if isFirstFailure {
+      (entries[index].name, entries[index].diagnosis) = ("assertion \(assertion.title)", assertion.verdict)
+      (entries[index].tally.details, entries[index].time) = (assertion.details, observation.time.nanoseconds)
+    }
+    let account = record.account(of: assertion, observation, nodes: nodes)
+    fail(index, times: max(1, observation.count), account, .observation(number))
+  }
+
+  private mutating func add(_ guidance: Guidance) {
+    let index = index(
+      of: CheckTally(guidance.maximizes ? .maximize : .minimize, id: guidance.id, name: guidance.message))
+    if entries[index].tally.isExceeded(by: guidance.value) { entries[index].tally.record = guidance.value }
+  }
+
+  private mutating func add(_ run: CommandRun, to tally: CheckTally, _ sighting: Anomaly.Sighting) {
+    let index = index(of: tally)
+    entries[index].tally.count += 1
+    if run.ending == .exited(code: 0) { entries[index].tally.passes += 1 }
+    guard run.failure != nil else { return }
+    let name = "\(tally.kind.rawValue) \(tally.name)"
+    if entries[index].examples.isEmpty {
+      (entries[index].name, entries[index].time) = (name, run.end.nanoseconds)
+      entries[index].diagnosis = "\(run.lastWords)The \(name) failed"
+    }
+    fail(index, times: 1, run.account(as: "the \(name)"), sighting)
+  }
+
+  private mutating func fail(_ index: Int, times: Int, _ account: String, _ sighting: Anomaly.Sighting) {
+    entries[index].tally.failures += times
+    if entries[index].examples.isEmpty { entries[index].tally.failure = account }
+    guard entries[index].examples.count < Anomaly.exampleLimit else { return }
+    var example = Anomaly.Example(account, operations: [])
+    example.sighting = sighting
+    entries[index].examples.append(example)
+  }
+}

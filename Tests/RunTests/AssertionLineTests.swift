@@ -1,0 +1,191 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddyTiming
+import Testing
+
+/// A run that is given lines as programs write them.
+private struct Observed {
+  let run: TestRun
+  var judge: any Checker = NoJudge()
+
+  init(workload: String = TestOptions.ownTest) throws {
+    let options = TestOptions(workload: workload, nodes: ["server", "client"])
+    run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+  }
+
+  var results: Results { Results(of: run, checker: judge) }
+
+  @discardableResult
+  func write(_ bytes: some Sequence<UInt8>, at milliseconds: Int = 0, command: Int? = nil) -> [String] {
+    let now = Instant.zero + .milliseconds(milliseconds)
+    return Array(bytes).withUnsafeBytes {
+      run.observe($0, by: EventWriter(node: 1, command: command), at: now)
+    }
+    .map(\.name)
+  }
+
+  func write(assertion members: String, at milliseconds: Int = 0, command: Int? = nil) {
+    write(#"{"antithesis_assert": {\#(members)}}"#.utf8, at: milliseconds, command: command)
+  }
+
+  func add(_ name: String, _ ending: CommandRun.Ending, output: [String] = []) {
+    var command = CommandRun(node: 1, name: name, start: .zero)
+    (command.end, command.ending, command.output) = (.zero + .seconds(2), ending, output)
+    run.testRecord.commands.append(command)
+  }
+}
+
+private func members(_ type: String, _ name: String, mustHit: Bool = true, _ condition: Bool?) -> String {
+  """
+  "assert_type": "\(type)", "display_type": "Sometimes", "id": "\(name)", "message": "\(name)", \
+  "must_hit": \(mustHit), "hit": \(condition != nil), "condition": \(condition ?? false)
+  """
+}
+
+@Suite struct AssertionLineTests {
+  @Test(arguments: [
+    ("always", true, [nil, true] as [Bool?], "passed"), ("always", true, [true, false, true], "failed"),
+    ("always", true, [nil], "never seen"), ("always", false, [nil], "passed"),
+    ("always", false, [false], "failed"),
+    ("sometimes", true, [nil, false], "never seen"), ("sometimes", true, [false, true], "passed"),
+    ("reachability", true, [nil], "never seen"), ("reachability", true, [false], "passed"),
+    ("reachability", false, [nil], "passed"), ("reachability", false, [true], "failed"),
+    ("reachability", false, [false], "failed"),
+  ])
+  func `an assertion is judged by its type and must_hit`(
+    type: String, mustHit: Bool, conditions: [Bool?], outcome: String
+  ) throws {
+    for workload in [TestOptions.ownTest, "echo"] {
+      let test = try Observed(workload: workload)
+      for condition in conditions { test.write(assertion: members(type, "a", mustHit: mustHit, condition)) }
+      #expect(test.results.checks.first?.outcome.rawValue == outcome)
+      #expect(test.results.assertions?.validity == (outcome == "failed" ? .invalid : .valid))
+      #expect((test.results.validity == .invalid) == (outcome == "failed"))
+    }
+  }
+
+  @Test func `a failure has its message, instant, writer, place and details`() throws {
+    let test = try Observed()
+    test.add("anytime_sum.py", .exited(code: 0))
+    let place =
+      #""location": {"file": "bank.py", "function": "check", "begin_line": 12}, "details": {"sum": 99}"#
+    test.write(assertion: members("always", "balance", false) + ", " + place, at: 1500, command: 0)
+    let anomaly = try #require(test.results.anomalies.first)
+    #expect(anomaly.examples[0].sighting == .observation(0))
+    #expect(
+      test.results.consoleText == """
+        outcome  kind     times  failures  name
+        failed   always   1      1         balance
+        passed   command  1      0         anytime_sum.py in client
+        assertion: "balance" must always hold, but is false at 1.500 s in client (anytime_sum.py). \
+        It stands in bank.py:12, in check. Details: {"sum": 99}
+        Invalid: 1 anomaly: assertion "balance" failed.
+
+        """)
+    #expect(test.results.json["assertions"]?["checks"]?[0]?["details"] == ["sum": 99])
+  }
+
+  @Test func `members that decide nothing may be missing, null or binary`() throws {
+    let test = try Observed()
+    test.write(assertion: #""assert_type": "always", "message": "a", "condition": false, "location": null"#)
+    let start =
+      #"{"antithesis_assert": {"assert_type": "always", "id": "b", "condition": false, "details": ""#
+    test.write([0, 0xEF, 0xBB, 0xBF] + start.utf8 + [0xFF] + "\"}}\r".utf8)
+    #expect(test.results.anomalies.map(\.name) == [#"assertion "a""#, #"assertion "b""#])
+  }
+
+  @Test(arguments: [
+    #""assert_type": "always", "id": "a""#, #""assert_type": "alwais", "id": "a", "condition": true"#,
+    #""assert_type": "always", "id": "a", "condition": "false""#,
+    #""assert_type": "always", "condition": true"#,
+    #""assert_type": "reachability", "id": "a""#, #""assert_type": "always", "id": "a", "condition": False"#,
+  ])
+  func `a malformed assertion makes the verdict unknown`(members: String) throws {
+    let test = try Observed()
+    for time in [100, 200] { test.write(assertion: members, at: time) }
+    #expect(test.results.validity == .unknown)
+    #expect(test.results.reason?.hasPrefix("2 lines of an assertion") == true)
+    #expect(test.results.reason?.contains("at 0.100 s in client") == true)
+  }
+
+  @Test func `other objects are events, and other lines get a remark`() throws {
+    let test = try Observed()
+    #expect(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8) == ["antithesis_setup"])
+    for line in ["", "hello", "[1]"] { #expect(test.write(line.utf8) == []) }
+    #expect(test.results.validity == .valid)
+    #expect(test.run.remarks.count == 1 && test.run.remarks[0].hasPrefix("2 lines for the test"))
+    #expect(test.run.remarks[0].hasSuffix("hello"))
+  }
+
+  @Test func `floods are counted and not kept, and hide no failure`() throws {
+    let test = try Observed()
+    for number in 0..<2_100 {
+      for condition in [nil, true] { test.write(assertion: members("always", "a", condition)) }
+      test.write(#"{"tick": \#(number)}"#.utf8)
+    }
+    for _ in 0..<50 { test.write(assertion: members("always", "a", false)) }
+    #expect(test.run.testRecord.observations.count == 1 + 3 + 2_000 + 1 + 10)
+    #expect(test.results.checks.first.map { [$0.count, $0.passes, $0.failures] } == [2_150, 2_100, 50])
+    #expect(test.results.anomalies.map(\.count) == [50])
+    #expect(test.run.remarks.first?.contains("100 lines left out") == true)
+  }
+
+  @Test func `guidance keeps its record in either direction`() throws {
+    let test = try Observed()
+    for left in [3, 4, 5, 6, 9, 1, 7] {
+      for maximize in [true, false] {
+        let members =
+          #""guidance_type": "numeric", "id": "\#(maximize)", "maximize": \#(maximize), "hit": true"#
+        test.write(
+          #"{"antithesis_guidance": {\#(members), "guidance_data": {"left": \#(left), "right": 2}}}"#.utf8)
+      }
+    }
+    #expect(test.results.checks.compactMap(\.record) == [7, -1])
+  }
+
+  @Test func `commands and services fail by their endings, each as an anomaly of its own`() throws {
+    let test = try Observed()
+    test.add("a", .exited(code: 0))
+    test.add("b", .killed)
+    #expect(test.results.validity == .valid)
+    test.add("c", .exited(code: 3), output: ["trying", "no answer", ""])
+    test.add("d", .broken("SIGSEGV"))
+    test.add("e", .overdue)
+    test.run.testRecord.endedServices = [test.run.testRecord.commands[0], test.run.testRecord.commands[3]]
+    let anomalies = test.results.anomalies
+    #expect(anomalies.map(\.name) == ["c", "d", "e"].map { "command \($0) in client" } + ["service client"])
+    #expect(
+      anomalies.map(\.examples[0].sighting) == [.command(2), .command(3), .command(4), .endedService(1)])
+    #expect(
+      anomalies[0].explanation.hasPrefix(
+        "no answer. That is the last output of the command c in client, which ended with exit code 3 at 2.000 s"
+      ))
+  }
+
+  @Test func `a run that checks nothing says so`() throws {
+    var test = try Observed()
+    #expect(test.results.consoleText.hasPrefix("Valid: nothing failed, but nothing was checked"))
+    test.judge = StatsChecker()
+    #expect(test.results.conclusion.hasPrefix("Unknown: the judge had nothing to check"))
+    test.add("a", .exited(code: 0))
+    #expect(test.results.conclusion.hasPrefix("Valid: all checks passed. The judge had nothing to check"))
+  }
+
+  @Test func `operations in a run of a workload get one remark`() throws {
+    let test = try Observed(workload: "echo")
+    #expect(test.results.json["assertions"] == nil)
+    for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
+    #expect(test.run.history.isEmpty)
+    #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
+  }
+
+  @Test func `a file of lines is judged without times`() {
+    let record = TestRecord(
+      lines: Array(#"{"antithesis_assert": {\#(members("always", "a", false))}}\#n"#.utf8))
+    let results = Results(history: History(), workload: NoJudge())
+      .including(record, nodes: [], isOwnTest: true, judge: NoJudge())
+    #expect(results.anomalies.map(\.explanation) == [#""a" must always hold, but is false."#])
+  }
+}
