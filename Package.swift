@@ -128,9 +128,12 @@ let package = Package(
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
     library(
       "Simulation", in: "Workbench/",
-      ["CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
+      [
+        "CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyServices",
+        "EddyTiming",
+      ]),
     // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
-    library("Services", in: "Services/"),
+    library("Services", in: "Services/", ["EddyTiming", "EddyWire"]),
     library("Compose", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory"]),
     library("Images", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyWire"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.

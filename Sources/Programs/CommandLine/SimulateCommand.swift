@@ -8,6 +8,7 @@ import EddyProcess
 import EddyProcessCluster
 import EddyRegistry
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyStore
 import EddyTiming
@@ -15,7 +16,7 @@ import EddyTiming
 struct SimulateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "simulate",
-    abstract: "Runs nodes in virtual time, from a seed: any program, or Eddy's own nodes.",
+    abstract: "Runs nodes in virtual time, from a seed: any program, a Compose file, or Eddy's own nodes.",
     discussion: """
       Network, clients, faults and checkers are those of 'eddy test', but the clock is virtual and everything follows \
       from the seed: the same flags give the same run, to the byte. For a program, the last line says whether the \
@@ -26,6 +27,8 @@ struct SimulateCommand: ParsableCommand {
         eddy simulate -w broadcast --node-count 25 --seed 7 -- --window 1550
         eddy simulate -w broadcast --swarm --seeds 1..1000
         eddy simulate -w broadcast --bin ./node.py --swarm --seeds 1..100 --shrink
+        eddy simulate compose.yaml --test client:./test/v1/main --swarm --seeds 1..100
+        eddy simulate --bin ./client.py --check lin-kv
       """)
 
   @OptionGroup var flags: PlanFlags
@@ -74,7 +77,8 @@ struct SimulateCommand: ParsableCommand {
   /// Refuses nodes that do not exist, and flags that they do not take.
   private func checkNodes() throws {
     let plan = try flags.plan()
-    guard let program = try flags.programs.nodes(arguments: flags.nodeArguments)?.program else {
+    guard flags.composePath == nil else { return }
+    guard let program = try flags.simulator()?.program else {
       _ = try factory(plan.options.workload)
       return
     }
@@ -99,9 +103,9 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     try checkNodes()
-    if flags.programs.bin == nil { guardian.prepare() }
+    if !flags.hasPrograms { guardian.prepare() }
     // The sweep or grade that has started a batch has made this check.
-    if flags.programs.bin != nil, !logs.batch { try ProgramSimulator.checkMachine() }
+    if flags.hasPrograms, !logs.batch { try ProgramSimulator.checkMachine() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }
@@ -116,7 +120,7 @@ struct SimulateCommand: ParsableCommand {
     _ plan: SimulationPlan, recordsStates: Bool = false, trap: NodeCalls.Trap? = nil
   ) throws -> SimulationOutcome {
     let outcome: SimulationOutcome?
-    if let nodes = try flags.programs.nodes(arguments: flags.nodeArguments) {
+    if let nodes = try flags.simulator() {
       outcome = nodes.carryOut(plan, on: recordsStates && !logs.quiet ? Console() : nil)
     } else {
       let makeHandler = try factory(plan.options.workload)
@@ -131,7 +135,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// Carries out as many runs as are asked for, up to the first that is not valid.
   private func runInTurn() throws {
-    if flags.programs.bin != nil { System.announceInterruptions() }
+    if flags.hasPrograms { System.announceInterruptions() }
     let first = try flags.plan()
     for run in 0..<UInt64(repetition.testCount) {
       do {
@@ -170,10 +174,11 @@ struct SimulateCommand: ParsableCommand {
       // Equal digests mean equal histories.
       console.report("digest: \(outcome.digest)")
     }
+    let name = try flags.readProject()?.test.composition.name ?? plan.options.workload
     let directory: RunDirectory
     do throws(StoreError) {
       directory = try RunDirectory(
-        store: store, workload: plan.options.workload, time: System.wallClockNow)
+        store: store, workload: name, time: System.wallClockNow)
     } catch {
       return concludeWithoutFiles(outcome, error, console)
     }
@@ -184,9 +189,9 @@ struct SimulateCommand: ParsableCommand {
     }
     return RunConclusion(
       simulated: outcome, directory: directory, store: store, console: console,
-      notes: notes(on: outcome.plan) + outcome.unusedChanges
+      notes: notes(on: outcome.plan) + outcome.notes + outcome.unusedChanges
         + [noteOnUnusedWithout(outcome)].compactMap(\.self),
-      isCheckedForDefault: flags.programs.bin != nil && flags.run.consistencyModels == nil,
+      isCheckedForDefault: flags.hasPrograms && flags.run.consistencyModels == nil,
       writesEDN: flags.run.edn,
       trials: trials(of: outcome, console)
     ).conclude(outcome)
@@ -194,7 +199,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// Repetitions without some of the faults. With programs they take as long as the run, so they are announced.
   private func trials(of outcome: SimulationOutcome, _ console: Console) -> FaultTrials {
-    var isAnnounced = flags.programs.bin == nil
+    var isAnnounced = !flags.hasPrograms
     return FaultTrials(of: outcome) { plan in
       if !isAnnounced {
         console.print(
@@ -224,14 +229,17 @@ struct SimulateCommand: ParsableCommand {
 
   /// Notes on what the run demands beyond the promises of Eddy's own nodes.
   private func notes(on plan: SimulationPlan) -> [String] {
-    guard flags.programs.bin == nil else { return [] }
+    if let project = try? flags.readProject() {
+      return project.notes(on: plan, isDrawn: flags.simulation.isDrawn)
+    }
+    guard !flags.hasPrograms else { return [] }
     let promise = flags.promise(of: plan.options.workload)
     return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
   }
 
   /// A note on the numbers given with --without that no operation of the run has; nil if there are none.
   private func noteOnUnusedWithout(_ outcome: SimulationOutcome) -> String? {
-    guard flags.simulation.without != nil else { return nil }
+    guard flags.simulation.without != nil, !outcome.plan.options.isOwnTest else { return nil }
     let invoked = outcome.run.progress.invoked
     var plan = outcome.plan
     // Of the operations before a number that was reached, all but those left out were invoked.
@@ -253,7 +261,7 @@ struct SimulateCommand: ParsableCommand {
     let reason = trap(of: outcome.plan)?.reason
     let session = ShrinkSession(of: outcome, console)
     // A run of programs takes tens of times as long.
-    var shrinker = Shrinker(attempts: flags.programs.bin == nil ? 2_000 : 400) { plan in
+    var shrinker = Shrinker(attempts: !flags.hasPrograms ? 2_000 : 400) { plan in
       session.fails { candidate(plan, session, trap: reason) }
     }
     let plan = shrinker.shrink(outcome.plan)
@@ -293,7 +301,7 @@ struct SimulateCommand: ParsableCommand {
 extension SimulateCommand {
   /// See ``TrapGuard/run(isQuiet:_:)``. Programs need no fork.
   func inFork(isQuiet: Bool = true, _ body: () throws -> Int32) rethrows -> TrapGuard.End? {
-    flags.programs.bin == nil ? try guardian.run(isQuiet: isQuiet, body) : nil
+    !flags.hasPrograms ? try guardian.run(isQuiet: isQuiet, body) : nil
   }
 
   /// The call of a run that traps; nil if none does.

@@ -50,6 +50,13 @@ int32_t eddy_disk_open(const char *path, bool writes) {
   return (int32_t)file;
 }
 
+int32_t eddy_disk_create(const char *path, uint32_t permissions) {
+  int64_t file;
+  EDDY_UNINTERRUPTED(file, open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, permissions));
+  if (file >= 0) (void)fchmod((int)file, permissions);
+  return (int32_t)file;
+}
+
 int32_t eddy_disk_open_nameless(const char *path) {
   int64_t file;
   EDDY_UNINTERRUPTED(file, open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));

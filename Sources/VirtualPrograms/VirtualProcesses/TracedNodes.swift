@@ -14,7 +14,7 @@ import EddyWire
 ///
 /// Each node is a ``TracedNode``, which knows nothing of the others. Behaviour that depends on more than the
 /// seed is reported: see ``reproducibility``.
-package final class TracedNodes: VirtualNodes {
+package final class TracedNodes: ServiceHosts {
   private struct Node {
     /// The commands for its next step.
     var commands: [NodeCommand] = []
@@ -39,6 +39,8 @@ package final class TracedNodes: VirtualNodes {
   /// Called when the nodes have come to an instant.
   package var advanced: ((Instant) -> Void)?
   package var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
+  package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
+  package var hostReported: (HostEvent, _ node: Int) -> Void = { _, _ in }
   private var hasFailed = false
   private var diskObserver: (events: (DiskEvent) -> Void, gaveUp: (Int) -> Void)?
   package var log: [LogLine] { logs.lines }
@@ -100,6 +102,12 @@ extension TracedNodes {
   /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
   package func giveDisks(_ conditions: DiskConditions, folder: String) { setup.disks = (conditions, folder) }
 
+  /// Whether the run is a test of one's own: then programs may print anything, and may end.
+  package var isOwnTest: Bool {
+    get { setup.isOwnTest }
+    set { setup.isOwnTest = newValue }
+  }
+
   /// Makes each node a service. What they write is in this folder, by their names.
   package func giveServices(_ services: [ServiceDefinition], folder: String) {
     setup.services = (services, folder)
@@ -132,6 +140,19 @@ extension TracedNodes {
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {
     nodes[node].segments.append(line)
   }
+}
+
+// MARK: - Tests of one's own
+
+extension TracedNodes {
+  package func start(_ program: SideProgram, on node: Int) {
+    var packet = Packet()
+    packet.put(list: program.arguments) { $0.put(bytes: Array($1.utf8)) }
+    tell(node, .startSide(program.purpose), packet.bytes)
+  }
+
+  package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
+  package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
 
 // MARK: - Disks
@@ -202,14 +223,10 @@ extension TracedNodes {
     let (time, node, event) = (now, report.node, report.event)
     switch event.kind {
     case .called(let call): calls.append(call)
-    case .printed:
-      defer { calls = [] }
-      event.forEachLine { line in
-        if recordsLines {
-          lines.append(PrintedLine(time: time, node: node, text: Array(line), calls: calls))
-        }
-        printed(line, node)
-      }
+    case .printed: pass(linesOf: report) { printed($0, node) }
+    case .wrote(let writer): pass(linesOf: report) { wrote($0, writer) }
+    case .started: hostReported(.started, node)
+    case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:
       event.forEachLine { line in
         logged?(line, node)
@@ -231,6 +248,26 @@ extension TracedNodes {
       guard !audit.executables.contains(where: { $0.path == path }) else { return }
       audit.executables.append((path, (try? FileSystem.length(of: path)) ?? 0))
     }
+  }
+
+  private func pass(linesOf report: NodeReport, to receiver: (UnsafeRawBufferPointer) -> Void) {
+    defer { calls = [] }
+    report.event.forEachLine { line in
+      if recordsLines {
+        lines.append(PrintedLine(time: now, node: report.node, text: Array(line), calls: calls))
+      }
+      receiver(line)
+    }
+  }
+
+  private func pass(endOf purpose: SideProgram.Purpose?, _ report: NodeReport) {
+    var packet = Packet(report.event.bytes)
+    let (ending, output) = packet.takeEnd()
+    if recordsLines {
+      let text = (["a program's end, \(ending)"] + output).joined(separator: ": ")
+      lines.append(PrintedLine(time: now, node: report.node, text: Array(text.utf8), calls: []))
+    }
+    hostReported(.ended(purpose, ending, output: output), report.node)
   }
 
   private func fail(_ cause: RunFailure.Cause, _ node: Int) {

@@ -19,6 +19,8 @@ public struct Network {
   public var duplication = 0.0
   /// The changes to the delivery of single messages.
   public var changes = MessageChanges()
+  /// The nodes whose messages, in both directions, are never lost or delivered twice.
+  package var spared: Set<Int> = []
 
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
@@ -120,10 +122,16 @@ public struct Network {
     first: Instant?, second: Instant?
   ) {
     if envelope.involvesClient { return (now, nil) }
-    if loss > 0, random.chance(loss), !changes.deliveries.contains(envelope.id) { return (nil, nil) }
+    if loss > 0, !isSpared(envelope), random.chance(loss), !changes.deliveries.contains(envelope.id) {
+      return (nil, nil)
+    }
     let first = now + drawLatency(envelope.source, envelope.destination)
-    let isDuplicated = duplication > 0 && random.chance(duplication)
+    let isDuplicated = duplication > 0 && !isSpared(envelope) && random.chance(duplication)
     return (first, isDuplicated ? now + drawLatency(envelope.source, envelope.destination) : nil)
+  }
+
+  private func isSpared(_ envelope: Envelope) -> Bool {
+    !spared.isEmpty && spared.contains { envelope.source == .node($0) || envelope.destination == .node($0) }
   }
 
   private mutating func carry(_ envelope: consuming Envelope, due: Instant, at now: Instant) {

@@ -71,6 +71,8 @@ public struct TestOptions: Sendable, Equatable {
   public var skippedFaults: Set<Int> = []
   /// Changes to the delivery of single messages.
   public var messageChanges = MessageChanges()
+  /// The nodes that random faults never hit. No flag names them: a Compose file does.
+  package var spared = SparedNodes()
 
   /// One operation per nanosecond. With more, operations would share an instant and virtual time would not
   /// advance.

@@ -51,6 +51,7 @@ extension TestRun {
   func enterNextPhase() {
     switch phase {
     case .initializing, .setup:
+      if options.isOwnTest { return }
       if setup.isComplete { beginOperations() } else if setup.isSettingUp { phase = .setup }
     case .draining where clients.isIdle:
       if let bound = options.livenessBound { beginLiveness(bound) } else { beginRecovery() }
@@ -71,14 +72,23 @@ extension TestRun {
   }
 
   private func beginOperations() {
-    phase = .running
-    context.origin = now
-    if diskProbe != nil { context.perform(.setDiskFaults(true)) }
+    beginRunning()
     clients.open(in: &context)
-    nemesis = FaultInjector(options, random: context.random.split(), start: now, disks: diskProbe)
+    makeNemesis()
     context.schedule(.endOfOperations, at: now + options.timeLimit)
     clients.beginOperations(in: &context)
     scheduleNemesis()
+  }
+
+  /// Times count from here, and disks may have faults.
+  func beginRunning() {
+    phase = .running
+    context.origin = now
+    if diskProbe != nil { context.perform(.setDiskFaults(true)) }
+  }
+
+  func makeNemesis() {
+    nemesis = FaultInjector(options, random: context.random.split(), start: now, disks: diskProbe)
   }
 
   /// Ends all faults and starts additional clients that ask every node for every function.
@@ -107,11 +117,11 @@ extension TestRun {
   }
 
   /// Ends all faults. No more faults start.
-  private func heal() {
+  func heal() {
     apply(nemesis?.stopAll(at: now) ?? [])
   }
 
-  private func scheduleNemesis() {
+  func scheduleNemesis() {
     if let next = nemesis?.nextDeadline { context.schedule(.nemesis, at: next) }
   }
 }

@@ -70,6 +70,8 @@ public final class TestRun {
       nodes: options.nodes.count, latency: options.latency, deliveryOrder: options.deliveryOrder,
       random: random.split())
     network.changes = options.messageChanges
+    network.spared = Set(
+      options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)
     setup = Setup(request: workload.setupRequest())
     clients = ClientPool(workload)
@@ -124,6 +126,10 @@ extension TestRun {
   public func begin(at now: Instant) {
     // Times of a run that fails before its operations count from here.
     (context.now, context.origin) = (now, now)
+    guard !options.isOwnTest else {
+      phase = .setup
+      return
+    }
     setup.begin(in: &context)
     pump()
   }

@@ -108,6 +108,10 @@ extension Shrinker {
   /// Tries the smallest number of nodes first. A run with fewer nodes draws other numbers from its seed, so a
   /// failure that needs a certain timing may need one of the next seeds.
   private mutating func shrinkNodes(_ plan: inout SimulationPlan) {
+    // A Compose file says which services there are.
+    if plan.hasServices {
+      return minimize(&plan, from: 1, to: plan.options.concurrency) { $0.options.concurrency = $1 }
+    }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
     search: for count in 1..<max(1, plan.options.nodes.count) {
       for step in 0..<Self.seedsTried {

@@ -91,8 +91,11 @@ public final class SimulatedRun {
   public var states: RecordedStates { nodes.states }
 
   /// Runs to the end.
-  public func runToEnd() {
-    let cluster = VirtualTime(nodes, carrier: self)
+  public func runToEnd() { runToEnd(by: self) }
+
+  /// - Parameter carrier: This object, or a driver that passes everything on to it.
+  func runToEnd(by carrier: any MessageCarrier) {
+    let cluster = VirtualTime(nodes, carrier: carrier)
     observeDisks(in: cluster)
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
@@ -150,6 +153,10 @@ extension SimulatedRun: MessageCarrier {
   }
 
   func take(_ transmission: SocketTransmission, at now: Instant) { run.transmit(transmission, at: now) }
+
+  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {
+    run.observe(line, by: writer, at: now)
+  }
 
   func advance(to now: Instant) {
     run.advance(to: now)

@@ -22,6 +22,10 @@ public struct SimulationOutcome {
   public var reproducibility: Reproducibility?
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
   public internal(set) var unfinishedLine: [UInt8] = []
+  /// Sentences on the course of a test of one's own.
+  package var notes: [String] = []
+  /// Whether one of its programs has said that the set-up is complete.
+  package var isSetupSaid = false
 
   init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
     self.plan = plan
@@ -37,12 +41,20 @@ public struct SimulationOutcome {
   }
 
   /// A digest of the history: FNV-1a of the bytes of its file. Two runs with the same digest almost certainly
-  /// have the same history.
+  /// have the same history. Of a test of one's own it covers the commands and the events too.
   public var digest: UInt64 {
     var digest: UInt64 = 0xCBF2_9CE4_8422_2325
-    HistoryFile.encode(run.history) { line in
-      for byte in line { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
+    func add(_ bytes: some Sequence<UInt8>) {
+      for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }
+    HistoryFile.encode(run.history) { add($0) }
+    guard plan.options.isOwnTest else { return digest }
+    let record = run.testRecord
+    for command in record.commands + record.endedServices {
+      add("\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending)".utf8)
+    }
+    for observation in record.observations { add("\(observation.node) \(observation.time.nanoseconds)".utf8) }
+    add("\(run.network.transmissionCount) \(run.now.nanoseconds)".utf8)
     return digest
   }
 }

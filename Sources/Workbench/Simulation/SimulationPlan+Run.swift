@@ -1,3 +1,4 @@
+import EddyCheckers
 public import EddyNode
 public import EddyRun
 import EddyTiming
@@ -60,7 +61,11 @@ extension SimulationPlan {
 
   private func run(_ workload: any Workload, _ run: TestRun, _ cluster: SimulatedRun) -> SimulationOutcome {
     cluster.runToEnd()
-    var outcome = SimulationOutcome(plan: self, run: run, log: cluster.log, checker: workload.checker)
+    return outcome(of: cluster, checker: workload.checker)
+  }
+
+  func outcome(of cluster: SimulatedRun, checker: any Checker) -> SimulationOutcome {
+    var outcome = SimulationOutcome(plan: self, run: cluster.run, log: cluster.log, checker: checker)
     outcome.reproducibility = cluster.reproducibility
     outcome.unfinishedLine = cluster.unfinishedLine
     outcome.states = cluster.states

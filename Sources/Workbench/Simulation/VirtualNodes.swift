@@ -10,6 +10,8 @@ package protocol VirtualNodes: AnyObject {
   var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void { get set }
   /// Called with what a node's host sends to another one's.
   var transmitted: (SocketTransmission) -> Void { get set }
+  /// Called with each line in which a node's program states an assertion, an operation or another event.
+  var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void { get set }
   /// Called with each line that a node logs, if anybody wants to know.
   var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)? { get set }
   /// Called when a node does something that ends the run.
@@ -67,6 +69,11 @@ extension VirtualNodes {
     set {}
   }
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {}
+  /// Objects of the simulator have no file of events.
+  package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void {
+    get { { _, _ in } }
+    set {}
+  }
   /// Objects of the simulator have no wall clock.
   package func setClockJumps(upTo largest: Duration) {}
   package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {}

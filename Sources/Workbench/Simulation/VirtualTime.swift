@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNetwork
 import EddyTiming
 
@@ -13,12 +14,16 @@ protocol MessageCarrier: AnyObject {
   /// Takes what a node's host sends to another one's.
   func take(_ transmission: SocketTransmission, at now: Instant)
 
+  /// Takes a line with an assertion, an operation or another event.
+  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant)
+
   /// Delivers everything that is due by `now`.
   func advance(to now: Instant)
 }
 
 extension MessageCarrier {
   func take(_ transmission: SocketTransmission, at now: Instant) {}
+  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {}
 }
 
 /// Nodes in virtual time, their network, and the clock, which jumps from one event to the next.
@@ -34,6 +39,7 @@ final class VirtualTime {
     self.carrier = carrier
     nodes.printed = { [unowned self] line, node in self.carrier.take(line, from: node, at: now) }
     nodes.transmitted = { [unowned self] in self.carrier.take($0, at: now) }
+    nodes.wrote = { [unowned self] in self.carrier.take(event: $0, by: $1, at: now) }
   }
 
   /// Advances to the next event, if it is not after `end`. Returns whether there was one.

@@ -11,7 +11,7 @@ extension PlanFlags {
   func drawPowerLoss(into plan: inout SimulationPlan, _ asked: SimulationPlan, _ promise: NodePromise) {
     let isNamed = asked.options.faults.contains(.powerLoss)
     guard run.nemesis == nil || isNamed, !simulation.noDisk else { return }
-    if programs.haveDirectories(nodeArguments) {
+    if haveDirectories {
       plan.drawPowerLoss(isCertain: isNamed || asked.disks?.isStrict == true && !asked.losesPower)
     } else if promise.isDurable, plan.conditions.disks != nil {
       plan.drawPowerLoss(isCertain: isNamed, syncsMayFail: true)
@@ -20,15 +20,17 @@ extension PlanFlags {
 
   /// Refuses flags of disks that would do nothing, and losses of power that would only be kills.
   func checkDisks(of plan: SimulationPlan, _ promise: NodePromise) throws(OptionError) {
-    let isOwn = programs.bin == nil
+    let isOwn = !hasPrograms
     let remedy =
-      "a program's own directory is {dir} among its arguments: add it, as in '-- {dir}', and keep the files there"
+      composePath != nil
+      ? "a disk lies below a service's volumes: give it one for its data"
+      : "a program's own directory is {dir} among its arguments: add it, as in '-- {dir}', and keep the files there"
     if plan.options.has(.powerLoss) {
       let refusal = "power-loss would only be a kill: "
       if simulation.noDisk {
         throw OptionError(refusal + "--no-disk takes the disks away; leave it out, or use kill")
       }
-      if !isOwn, !programs.haveDirectories(nodeArguments) {
+      if !isOwn, !haveDirectories {
         throw OptionError(refusal + "the program has no directory; \(remedy), or use kill")
       }
       // Of the nodes of a program with a workload of its own nothing is known.
@@ -39,7 +41,7 @@ extension PlanFlags {
       }
     }
     guard let disks = plan.disks else { return }
-    if !isOwn, !programs.haveDirectories(nodeArguments) {
+    if !isOwn, !haveDirectories {
       throw OptionError("the flags of disks need a directory, and the program has none; \(remedy)")
     }
     guard disks.isStrict else { return }

@@ -8,18 +8,28 @@ struct PlanFlags: ParsableArguments {
   @OptionGroup var run: RunFlags
   @OptionGroup var simulation: SimulationFlags
   @OptionGroup var programs: ProgramFlags
+  @OptionGroup var project: ProjectFlags
 
   @Argument(
     help: ArgumentHelp(
       """
-      The arguments of the program that --bin names, or the flags of Eddy's own nodes. Put -- before those that begin \
-      with a dash. {dir} stands for a directory of the program's own, as for 'eddy test'.
+      A Compose file; or the arguments of the program that --bin names, or the flags of Eddy's own nodes. Put -- before \
+      those that begin with a dash. {dir} stands for a directory of the program's own, as for 'eddy test'.
       """, valueName: "node-flags"))
   var nodeArguments: [String] = []
+
+  func validate() throws {
+    if composePath == nil, let flag = project.words.first {
+      throw ValidationError(
+        "\(flag) is for the services of a Compose file: eddy simulate compose.yaml \(flag) …")
+    }
+    if !hasPrograms { try programs.checkWithoutPrograms() }
+  }
 
   /// The promise of the nodes that the flags select; an empty promise if there are no such nodes, which is
   /// refused elsewhere. Of a program nothing is known, but that one with a directory of its own is durable.
   func promise(of workload: String) -> NodePromise {
+    if composePath != nil { return NodePromise() }
     if programs.bin != nil { return programs.promise(arguments: nodeArguments) }
     if workload == HandlerRegistry.own?.workload {
       return NodePromise(lossWhenKilled: "nodes may lose what they know, unless they have disks: --disk.")
@@ -29,7 +39,9 @@ struct PlanFlags: ParsableArguments {
 
   /// The texts of the options that are given, by their names.
   func texts() throws -> [String: String] {
-    try run.texts().merging(PlanArgument.texts(of: simulation)) { first, _ in first }
+    var texts = try run.texts().merging(PlanArgument.texts(of: simulation)) { first, _ in first }
+    try adaptToOwnTest(&texts)
+    return texts
   }
 
   /// Makes the plan for a seed, by default the one given by the flags. For many plans `given` is made once.
@@ -42,40 +54,54 @@ struct PlanFlags: ParsableArguments {
     let checked: SimulationPlan
     do throws(OptionError) {
       var plan = try SimulationPlan(texts)
-      let workload = plan.options.workload
-      let promise = promise(of: workload)
+      let promise = promise(of: plan.options.workload)
       if run.consistencyModels == nil, let models = promise.models { plan.options.consistencyModels = models }
       if simulation.drawTiming {
         plan.drawTiming()
         try plan.apply(texts)
       }
-      if simulation.isDrawn {
-        let (asked, models) = (plan, plan.options.consistencyModels)
-        func draw(_ seed: UInt64) -> SimulationPlan {
-          .swarm(
-            workload: workload, faults: promise.survivedFaults, models: models, isDurable: promise.isDurable,
-            isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
-        }
-        plan = simulation.search ? .richest(seed: plan.options.seed, draw) : draw(plan.options.seed)
-        let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
-        drawPowerLoss(into: &plan, asked, promise)
-        try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
-        // Only Eddy's own nodes are known to take any JSON as a value.
-        if programs.bin == nil, workload != HandlerRegistry.own?.workload { plan.drawLongValues() }
-      }
+      if simulation.isDrawn { plan = try draw(from: plan, texts, promise) }
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
       if promise.isDurable, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
-      plan.nodeArguments = nodeArguments
-      plan.programFlags = programs.words
-      try programs.check(plan)
+      plan.nodeArguments = composePath == nil ? nodeArguments : []
+      plan.programFlags = (composePath.map { [$0] } ?? []) + project.words + programs.words
+      if let project = try? readProject() { plan.options.spared = project.test.spared }
+      if !hasPrograms, plan.conditions.clockJump > 0 {
+        throw OptionError("--clock-jump is for programs: Eddy's own nodes read no wall clock")
+      }
       try checkDisks(of: plan, promise)
       checked = plan
     } catch {
       throw ValidationError("\(error)")
     }
     try RunFlags.check(checked)
-    if programs.bin != nil { try run.checkForPrograms() }
+    if hasPrograms { try run.checkForPrograms() }
     return checked
+  }
+
+  /// The plan of a swarm: what the flags do not give is drawn from the seed.
+  private func draw(from asked: SimulationPlan, _ texts: [String: String], _ promise: NodePromise)
+    throws(OptionError)
+    -> SimulationPlan
+  {
+    let options = asked.options
+    func draw(_ seed: UInt64) -> SimulationPlan {
+      if options.isOwnTest { return drawOwnTest(from: asked, seed: seed) }
+      return .swarm(
+        workload: options.workload, faults: promise.survivedFaults, models: options.consistencyModels,
+        isDurable: promise.isDurable, isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
+    }
+    var plan = simulation.search ? .richest(seed: options.seed, draw) : draw(options.seed)
+    let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
+    drawPowerLoss(into: &plan, asked, promise)
+    guard !options.isOwnTest else {
+      try plan.apply(texts.filter { $0.key != PlanOption.workload.name })
+      return plan
+    }
+    try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
+    // Only Eddy's own nodes are known to take any JSON as a value.
+    if programs.bin == nil, options.workload != HandlerRegistry.own?.workload { plan.drawLongValues() }
+    return plan
   }
 }

@@ -63,13 +63,15 @@ struct ProgramFlags: ParsableArguments {
   /// The processor that this process and the programs share.
   @Option(help: .hidden) var processor: Int32?
 
+  /// Refuses these flags where the nodes are Eddy's own.
+  func checkWithoutPrograms() throws {
+    for (flag, isGiven) in [
+      ("--env", !env.isEmpty), ("--date", date != nil), ("--random-schedule", randomSchedule),
+      ("--thread-priorities", threadPriorities), ("--verify", verify),
+    ] where isGiven { throw ValidationError("\(flag) is for programs: give one with --bin") }
+  }
+
   func validate() throws {
-    if bin == nil {
-      for (flag, isGiven) in [
-        ("--env", !env.isEmpty), ("--date", date != nil), ("--random-schedule", randomSchedule),
-        ("--thread-priorities", threadPriorities), ("--verify", verify),
-      ] where isGiven { throw ValidationError("\(flag) is for programs: give one with --bin") }
-    }
     if randomSchedule, threadPriorities {
       throw ValidationError("--random-schedule and --thread-priorities are two orders of threads: choose one")
     }
@@ -90,7 +92,6 @@ struct ProgramFlags: ParsableArguments {
 
   /// The words of the command line that repeat these flags.
   var words: [String] {
-    guard !bins.isEmpty else { return [] }
     var words = bins.flatMap { ["--bin", $0] }
     for entry in env { words += ["--env", entry] }
     if let date { words += ["--date", "\(date)"] }
@@ -110,24 +111,21 @@ struct ProgramFlags: ParsableArguments {
   func haveDirectories(_ arguments: [String]) -> Bool {
     bin != nil && arguments.contains { $0.contains(Program.directoryWord) }
   }
+}
 
-  /// Refuses options that only the other kind of nodes has.
-  func check(_ plan: SimulationPlan) throws(OptionError) {
-    if bin == nil, plan.conditions.clockJump > 0 {
-      throw OptionError("--clock-jump is for programs: Eddy's own nodes read no wall clock")
-    }
-  }
-
-  /// The program of the nodes; nil for Eddy's own nodes.
-  func nodes(arguments: [String]) throws -> ProgramSimulator? {
-    guard !bins.isEmpty else { return nil }
+extension PlanFlags {
+  /// What runs the nodes; nil for Eddy's own.
+  func simulator() throws -> ProgramSimulator? {
+    guard hasPrograms else { return nil }
     guard ProgramLaunch.isSupported else {
       throw ValidationError("virtual time of programs needs an x86-64 processor; 'eddy test' works without")
     }
+    if let project = try readProject() {
+      return ProgramSimulator(subject: .project(project), flags: programs)
+    }
     do throws(Program.Unusable) {
-      return ProgramSimulator(
-        program: try Program(ofNodes: bins, arguments: arguments),
-        environment: ProgramLaunch.environment(inherited: System.environment, given: env), flags: self)
+      let program = try Program(ofNodes: programs.bins, arguments: nodeArguments)
+      return ProgramSimulator(subject: .program(program), flags: programs)
     } catch {
       throw ValidationError("\(error)")
     }

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyProcess
 import EddyProcessCluster
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualKernel
@@ -10,9 +11,16 @@ import EddyVirtualProcesses
 
 /// Runs plans whose nodes are programs.
 struct ProgramSimulator {
-  let program: Program
-  let environment: [String]
+  enum Subject {
+    /// A program on each node.
+    case program(Program)
+    case project(Project)
+  }
+
+  let subject: Subject
   let flags: ProgramFlags
+
+  var program: Program? { if case .program(let program) = subject { program } else { nil } }
 
   /// Refuses to begin where no program can run in virtual time: each run would fail, and its program get the blame.
   ///
@@ -28,7 +36,8 @@ struct ProgramSimulator {
   /// - Parameter console: The console for the progress of a slow run; nil for none.
   func carryOut(_ plan: SimulationPlan, on console: Console? = nil) -> SimulationOutcome? {
     // Both runs use one directory, whose path is among the programs' arguments.
-    let directory = DataDirectory(isNeeded: program.needsDirectory)
+    let directory = DataDirectory(isNeeded: program?.needsDirectory ?? true)
+    if case .project(let project) = subject { learnSetup(of: project, plan, in: directory) }
     guard let (first, lines) = run(plan, in: directory, console) else { return nil }
     var outcome = first
     defer { if let console, outcome.symptom != nil { keep(directory, console) } }
@@ -37,6 +46,16 @@ struct ProgramSimulator {
       outcome.reproducibility?.add(reason: difference)
     }
     return outcome
+  }
+
+  /// Finds out whether a program of a project says when the set-up is complete, by a run that ends there. It is the same for
+  /// all plans.
+  private func learnSetup(of project: Project, _ plan: SimulationPlan, in directory: DataDirectory) {
+    guard !project.isSetupKnown else { return }
+    project.test.isOnlySetup = true
+    let outcome = run(plan.withoutSeed, in: directory, nil)?.0
+    (project.isSetupKnown, project.test.isOnlySetup) = (true, false)
+    project.test.awaitsSetup = outcome?.isSetupSaid ?? false
   }
 
   /// Keeps what the nodes of a run that fails have left, such as the files of a database.
@@ -60,19 +79,33 @@ struct ProgramSimulator {
     directory.empty()
     var host: TracedNodes?
     defer { host?.end() }
-    let outcome = plan.run { run, seed in
+    func makeNodes(_ run: TestRun, seed: UInt64) -> TracedNodes {
       let made = TracedNodes(
         launch(run.options, directory.path), names: run.options.nodes, seed: seed,
         order: flags.order, processor: flags.processor)
       made.limits = run.limits
       made.recordsLines = flags.verify
       made.date = flags.date
+      made.isOwnTest = plan.options.isOwnTest
+      if case .project(let project) = subject {
+        made.giveServices(project.test.composition.services, folder: directory.path)
+      }
       if let disks = plan.disks { made.giveDisks(disks, folder: directory.path) }
       made.advanced = console.map(Self.reportProgress)
       host = made
       return made
     }
+    let outcome =
+      plan.options.isOwnTest ? plan.run(test(of: plan), makeHosts: makeNodes) : plan.run(makeNodes: makeNodes)
     return outcome.map { ($0, host?.lines ?? []) }
+  }
+
+  private func test(of plan: SimulationPlan) -> OwnTest {
+    switch subject {
+    case .project(let project): project.test
+    case .program(let program):
+      OwnTest(programs: plan.options.nodes.map { ($0, (program.program(of: $0) ?? program).path) })
+    }
   }
 
   /// The callback for each instant of a slow run. It prints the progress now and then.
@@ -95,7 +128,11 @@ struct ProgramSimulator {
 
   private func launch(_ options: TestOptions, _ directory: String) -> ProgramLaunch {
     let names = options.nodes
-    let environment = environment + (options.initTimeoutVariable.map { ["\($0.name)=\($0.value)"] } ?? [])
+    // Services have programs of their own.
+    guard let program else { return ProgramLaunch(path: "", environment: []) { _ in [] } }
+    let environment =
+      ProgramLaunch.environment(inherited: System.environment, given: flags.env)
+      + (options.initTimeoutVariable.map { ["\($0.name)=\($0.value)"] } ?? [])
     var launch = ProgramLaunch(path: program.path, environment: environment) {
       [program] node throws(ProgramLaunch.CannotStart) in
       let program = program.program(of: names[node]) ?? program

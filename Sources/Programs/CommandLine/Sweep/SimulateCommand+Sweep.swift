@@ -21,7 +21,7 @@ extension SimulateCommand {
     let recorder = try recorder(of: part, seeds)
     let sweep = SeedSweep(
       ThisProgram.arguments, seeds: part,
-      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
+      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.hasPrograms,
       console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.command = { try? flags.plan(seed: $0).command }

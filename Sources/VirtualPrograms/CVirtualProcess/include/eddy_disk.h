@@ -24,6 +24,9 @@ int32_t eddy_disk_position(int32_t file, int64_t *position);
 /// Opens a file for reading, or for writing too, also if its owner has taken these rights away.
 int32_t eddy_disk_open(const char *path, bool writes);
 
+/// Makes a file with exactly these permissions, and opens it for writing.
+int32_t eddy_disk_create(const char *path, uint32_t permissions);
+
 /// Makes a file and removes its name.
 int32_t eddy_disk_open_nameless(const char *path);
 

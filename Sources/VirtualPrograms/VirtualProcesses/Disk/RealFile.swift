@@ -39,6 +39,11 @@ final class RealFile {
     descriptor = Descriptor(owning: try Errno.check(eddy_disk_open_nameless(path)))
   }
 
+  /// A new file with exactly these permissions.
+  init(creating path: String, permissions: UInt32) throws(Errno) {
+    descriptor = Descriptor(owning: try Errno.check(eddy_disk_create(path, permissions)))
+  }
+
   var size: Int { Int(FileStatus(of: descriptor.number)?.size ?? 0) }
 
   func read(_ range: Range<Int>) -> [UInt8] {

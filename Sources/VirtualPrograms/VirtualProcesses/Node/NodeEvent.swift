@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddySimulation
 import EddyVirtualKernel
 
 /// Something that a program does and that the run, or its reader, learns of.
@@ -20,6 +21,12 @@ struct NodeEvent {
     case disk
     /// The program has ended after an error of its disk. The node is down.
     case gaveUp
+    /// The bytes are lines with assertions, operations or other events.
+    case wrote(EventWriter)
+    /// In a test of one's own: the node's program has started.
+    case started
+    /// There too: that program or another has ended. The bytes are a packet with its ending and its last output.
+    case ended(SideProgram.Purpose?)
     case failed(Failure, amount: Int = 0, limit: Int = 0)
   }
 
@@ -73,7 +80,8 @@ struct PrintedLines {
   /// Each line ends with a newline.
   private(set) var bytes: [UInt8] = []
 
-  mutating func add(_ line: UnsafeRawBufferPointer) {
+  mutating func add(_ line: UnsafeRawBufferPointer, after label: String? = nil) {
+    if let label { bytes += label.utf8 }
     bytes += line
     bytes.append(UInt8(ascii: "\n"))
   }

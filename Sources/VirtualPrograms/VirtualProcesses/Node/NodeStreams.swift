@@ -27,14 +27,22 @@ final class NodeStreams {
   private init(
     _ input: consuming Descriptor, _ output: consuming Descriptor, _ errors: consuming Descriptor
   ) throws(Errno) {
-    for number in [input.number, output.number, errors.number] { _ = eddy_pipe_enlarge(number) }
-    try input.makeNonBlocking()
-    try output.makeNonBlocking()
-    try errors.makeNonBlocking()
+    try Self.prepare(&input)
+    try Self.prepare(&output)
+    try Self.prepare(&errors)
     self.input = input
     self.output = output
     self.errors = errors
   }
+
+  /// Makes this process's end of a pipe ready for use.
+  static func prepare(_ pipe: inout Descriptor) throws(Errno) {
+    _ = eddy_pipe_enlarge(pipe.number)
+    try pipe.makeNonBlocking()
+  }
+
+  /// What a log has in place of a line that is too long.
+  static func note(onLineOf length: Int) -> String { "… a line of \(length) bytes is left out here." }
 
   /// Opens the pipes, and calls `start` with the program's ends, which are closed afterwards.
   static func open(_ start: (borrowing ProgramEnds) throws -> Void) throws -> NodeStreams {
@@ -46,10 +54,11 @@ final class NodeStreams {
     return streams
   }
 
-  /// Whether a descriptor is open on a pipe or a socket that is not the node's output or log.
-  func isOtherChannel(_ descriptor: Int32) -> Bool {
+  /// Whether a descriptor is open on a pipe or a socket that is not the node's output or log, nor the output of `side`.
+  func isOtherChannel(_ descriptor: Int32, side: SideExecution?) -> Bool {
     let id = eddy_channel_id(descriptor)
-    return id >= 0 && id != eddy_channel_id(output.number) && id != eddy_channel_id(errors.number)
+    let own = [output.number, errors.number] + (side.map { [$0.output.number] } ?? [])
+    return id >= 0 && !own.contains { eddy_channel_id($0) == id }
   }
 
   /// The number of bytes that the program's pipe has no room for.
@@ -97,11 +106,17 @@ final class NodeStreams {
     return hasLogged || result.count > 0
   }
 
+  /// Takes the last lines of output and log, which have no newline.
+  func finish(_ line: (UnsafeRawBufferPointer) -> Void) {
+    if case .complete(let bytes)? = outputLines.finish() { line(bytes) }
+    if case .complete(let bytes)? = errorLines.finish() { line(bytes) }
+  }
+
   /// More than a pipe has room for: a program that runs on may fill it as fast as it is read.
   private static let mostAtOnce = 4 << 20
 
   /// Reads a pipe of which a poll has found something.
-  private static func read(
+  static func read(
     _ pipe: borrowing Descriptor, _ found: Int16, _ splitter: inout LineSplitter,
     _ line: (UnsafeRawBufferPointer) -> Void, _ overlong: (Int) -> Void, awaitsEnd: Bool
   ) -> (count: Int, hasEnded: Bool) {

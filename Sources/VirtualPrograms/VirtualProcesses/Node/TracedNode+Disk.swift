@@ -51,7 +51,10 @@ extension TracedNode {
   func end(losingPower losesPower: Bool) {
     // Files that the end closes do not count as closed if the power is lost.
     disk?.noticeClosings()
+    let (sides, ending) = (runningSides, execution.process == nil ? nil : execution.ending ?? .killed)
+    for side in sides { conclude(side, .killed) }
     kill()
+    if let ending { reportEnd(of: nil, ending) }
     if losesPower { disk?.losePower() } else { disk?.programsHaveEnded() }
   }
 }

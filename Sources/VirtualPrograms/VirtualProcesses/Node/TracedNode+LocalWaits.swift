@@ -78,7 +78,8 @@ extension TracedNode {
   /// Makes a thread stop at its output, if a descriptor is another's to read. Returns whether it did.
   private func trace(_ descriptor: Int32, of process: VirtualProcess, thread: Int32) -> Bool {
     guard !setup.stopsAtOutput, process.hasClockPage, let streams = execution.streams,
-      machine.with(descriptor, of: process, streams.isOtherChannel) == true,
+      machine.with(descriptor, of: process, { streams.isOtherChannel($0, side: execution.sides[process.id]) })
+        == true,
       eddy_trace_stop_at_output(thread) == 0
     else { return false }
     execution.waits.redirected.insert(process.id)

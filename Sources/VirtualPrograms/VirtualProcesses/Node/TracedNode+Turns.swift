@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyHistory
 import EddyProcess
 import EddyRun
 import EddySimulation
@@ -49,8 +50,11 @@ extension TracedNode {
   private func endTurn() {
     disk?.concludeWrite()
     drain()
+    drainEvents()
     kernel.carryData()
-    if !hasFailed, execution.streams?.isOutputClosed == true, execution.process?.threads.isEmpty == false {
+    if !hasFailed, !setup.isOwnTest, execution.streams?.isOutputClosed == true,
+      execution.process?.threads.isEmpty == false
+    {
       fail(.closed(stream: "standard output"))
     }
     execution.turns += 1
@@ -220,6 +224,7 @@ extension TracedNode {
     child.synchronized = thread.process.synchronized
     execution.processes.append(child)
     if execution.waits.redirected.contains(thread.process.id) { execution.waits.redirected.insert(id) }
+    execution.sides[id] = execution.sides[thread.process.id]
     threads[id] = child.threads[0]
     enqueue(child.threads[0])
     let zombies = execution.processes.reduce(0) { $0 + kernel.forgetChildren(of: $1) }
@@ -322,14 +327,27 @@ extension TracedNode {
 
   /// Handles the end of a process, which is forgotten already.
   private func processEnded(_ process: VirtualProcess, _ exit: ChildProcess.Exit?) -> Step {
-    execution.processes.removeAll { $0 === process }
-    execution.waits.redirected.remove(process.id)
+    let side = execution.sides[process.id]
+    drainEvents(hasEnded: true)
+    if let side { drain(side, isLast: false) }
+    remove(process)
     if execution.process === process {
-      drain()
-      fail(exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation))
+      drain(isLast: setup.isOwnTest)
+      let cause: RunFailure.Cause =
+        exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation)
+      if setup.isOwnTest { noteEnd(exit) } else { fail(cause) }
+    } else if let side, side.process === process {
+      conclude(side, CommandRun.Ending(exit))
     } else if let parent = process.parent {
       kernel.deliverSignals(to: parent)
     }
     return .rests
+  }
+
+  /// Takes a process that has ended out of the execution.
+  func remove(_ process: VirtualProcess) {
+    execution.processes.removeAll { $0 === process }
+    execution.waits.redirected.remove(process.id)
+    execution.sides[process.id] = nil
   }
 }

@@ -34,6 +34,13 @@ final class TracedNode {
     var waits = LocalWaits()
     /// Whether it has ended after an error of its disk, as it may.
     var hasGivenUp = false
+    /// How it has ended by itself in a test of one's own; nil if it has not.
+    var ending: CommandRun.Ending?
+    /// The programs beside the node's own, by the ids of all their processes.
+    var sides: [Int32: SideExecution] = [:]
+    var isPaused = false
+    /// Threads whose turn came while the node was paused.
+    var parked: [VirtualThread] = []
   }
 
   enum Event {
@@ -67,9 +74,8 @@ final class TracedNode {
   var execution = Execution()
   /// The number of starts. Lines for one incarnation do not reach the next.
   var incarnation = 0
-  private var isPaused = false
-  /// Threads whose turn came while the node was paused.
-  private var parked: [VirtualThread] = []
+  /// Nil if the node has no folder of its own for it.
+  let eventFile: EventFile?
   var conditions = Conditions()
   var output = Output()
 
@@ -79,6 +85,8 @@ final class TracedNode {
     var processingDelay = Duration.zero
     /// The largest jump of the wall clock; zero for none.
     var clockJump = Duration.zero
+    /// Whether its program has done its work in a test of one's own, and is not started again.
+    var hasCompleted = false
   }
 
   /// The amounts of output and log at the present instant, which are limited.
@@ -106,6 +114,7 @@ final class TracedNode {
     self.world = world
     self.setup = setup
     self.report = report
+    eventFile = world?.outputFolder.flatMap { try? EventFile(in: $0) }
     machine = TracedMachine(world)
     kernel = Kernel(machine: machine, node: number, hosts: setup.hosts)
     random = SeededGenerator(seed: seed)
@@ -159,6 +168,9 @@ final class TracedNode {
         end(losingPower: false)
         hasFailed = false
         report(NodeEvent(.gaveUp))
+      } else if execution.ending != nil {
+        end(losingPower: false)
+        hasFailed = false
       } else if execution.turns == 0 {
         guard wakeOpeners() || wakeOverdueThreads() else { return }
       } else {
@@ -198,7 +210,7 @@ final class TracedNode {
   /// Adds a thread that may go on to the end of the queue.
   func enqueue(_ thread: VirtualThread) {
     thread.isQueued = true
-    if isPaused { parked.append(thread) } else { queue.add(thread) }
+    if execution.isPaused { execution.parked.append(thread) } else { queue.add(thread) }
   }
 
   func fail(_ cause: RunFailure.Cause) {
@@ -218,13 +230,13 @@ extension TracedNode {
   func carryOut(_ command: NodeCommand, at now: Instant) {
     move(to: now)
     switch command.kind {
-    case .order(.start): start()
+    case .order(.start): if !conditions.hasCompleted { start() }
     case .order(.kill):
       end(losingPower: execution.process != nil && setup.disks?.conditions.killsLosePower == true)
     case .order(.cutPower): end(losingPower: true)
     case .order(.pause):
-      isPaused = true
-      parked += queue.removeAll()
+      execution.isPaused = true
+      execution.parked += queue.removeAll()
       for process in execution.processes { kernel.interruptByStop(process) }
     case .order(.resume): resume()
     case .line: deliver(command.bytes)
@@ -237,31 +249,52 @@ extension TracedNode {
       scheduleJump()
     case .processingDelay(let delay): conditions.processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.faults.end() }
+    case .startSide(let purpose):
+      var packet = Packet(command.bytes)
+      start(SideProgram(purpose, packet.takeList { $0.takeText() }))
+    case .killSide(let purpose): kill(purpose)
     }
   }
 
   private func start() {
     incarnation += 1
-    isPaused = false
-    var random = random.split()
+    execution.isPaused = false
     do {
-      let program = try setup.program(of: number)
+      let program = try programOfNode()
       disk?.programStarts()
+      // Only other nodes say when they have started, by their answer to `init`.
+      if setup.isOwnTest { disk?.faults.isStarting = false }
+      let null = try Descriptor.null()
       var id: Int32 = -1
       execution.streams = try NodeStreams.open { ends in
-        id = try spawn(program, streams: (ends.input.number, ends.output.number, ends.errors.number))
+        let input = setup.services == nil || program.keepsInputOpen ? ends.input.number : null.number
+        id = try spawn(program, streams: (input, ends.output.number, ends.errors.number))
       }
-      let process = kernel.addProgram(id: id, innerID: eddy_inner_id(id), random: random.split())
-      execution.process = process
-      execution.processes = [process]
-      threads[id] = process.threads[0]
-      prepare(process)
-      enqueue(process.threads[0])
+      execution.process = addProgram(id: id)
+      if setup.isOwnTest { report(NodeEvent(.started)) }
     } catch let error as ProgramLaunch.CannotStart {
       fail(.notStarted(reason: error.reason))
     } catch {
       fail(.notStarted(reason: "\(error)"))
     }
+  }
+
+  /// The node's own program, with the variables that lead to the file of events.
+  func programOfNode() throws(ProgramLaunch.CannotStart) -> ServiceProgram {
+    var program = try setup.program(of: number)
+    if eventFile != nil { program.environment = EventFile.environment(added: program.environment) }
+    return program
+  }
+
+  /// Adds the first process of a program that has just been started.
+  func addProgram(id: Int32) -> VirtualProcess {
+    var random = random.split()
+    let process = kernel.addProgram(id: id, innerID: eddy_inner_id(id), random: random.split())
+    execution.processes.append(process)
+    threads[id] = process.threads[0]
+    prepare(process)
+    enqueue(process.threads[0])
+    return process
   }
 
   /// Gives a process that executes a program its clock page and its random bytes.
@@ -284,16 +317,18 @@ extension TracedNode {
     }
   }
 
-  /// Ends the program at once.
+  /// Ends all programs at once.
   func kill() {
-    let processes = execution.processes
+    kill(execution.processes)
+    eventFile?.forgetUnfinishedLines()
+    execution = Execution()
+  }
+
+  func kill(_ processes: [VirtualProcess]) {
     for process in processes where !process.threads.isEmpty { _ = eddy_trace_kill(process.id) }
     for process in processes where !process.threads.isEmpty { reap(process) }
     // The host stays up: others learn that the sockets are closed.
     kernel.carryData()
-    execution = Execution()
-    parked = []
-    isPaused = false
   }
 
   /// Waits for the end of a process's threads, the first one last. Returns how it ended.
@@ -321,14 +356,14 @@ extension TracedNode {
   /// Takes the threads of a process out of the queue.
   func dequeue(_ process: VirtualProcess) {
     queue.remove(process)
-    parked.removeAll { $0.process === process }
+    execution.parked.removeAll { $0.process === process }
   }
 
   private func resume() {
-    guard isPaused else { return }
-    isPaused = false
-    let parked = parked
-    self.parked = []
+    guard execution.isPaused else { return }
+    execution.isPaused = false
+    let parked = execution.parked
+    execution.parked = []
     for thread in parked { enqueue(thread) }
   }
 

@@ -77,6 +77,8 @@ struct NodeSetup {
   var disks: (conditions: DiskConditions, folder: String)?
   /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
   var services: (all: [ServiceDefinition], folder: String)?
+  /// Whether the run is a test of one's own, whose programs may print anything, and may end.
+  var isOwnTest = false
 
   /// Whether output into the standard streams stops from the start.
   var stopsAtOutput: Bool { order != .fair || disks != nil }

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddySimulation
 import EddyTiming
 
 /// The next steps of several nodes, all at one instant.
@@ -29,6 +30,9 @@ struct NodeCommand {
     case processingDelay(Duration)
     /// Its disk may have faults from now on, or works.
     case diskFaults(Bool)
+    /// The bytes are a packet with the arguments of a program to start beside the node's own.
+    case startSide(SideProgram.Purpose)
+    case killSide(SideProgram.Purpose)
   }
 
   var kind: Kind

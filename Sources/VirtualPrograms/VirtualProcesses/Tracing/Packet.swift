@@ -31,6 +31,8 @@ struct Packet {
     return Array(bytes[position..<position + count])
   }
 
+  mutating func takeText() -> String { String(decoding: takeBytes(), as: UTF8.self) }
+
   mutating func put<Element>(list: [Element], _ write: (inout Packet, Element) -> Void) {
     put(list.count)
     for element in list { write(&self, element) }
@@ -138,5 +140,4 @@ extension Packet {
       bytes: takeBytes(), isTorn: take(), leavesZeros: take())
   }
 
-  private mutating func takeText() -> String { String(decoding: takeBytes(), as: UTF8.self) }
 }

@@ -74,11 +74,14 @@ struct FaultInjector {
   private var ended: [(fault: StartedFault, restart: Instant)] = []
   /// The scripted faults that had no effect, because no node led when they were to begin.
   private(set) var withoutAim: [ScriptedFault] = []
+  /// The instant before which no fault begins.
+  private var quietEnd = Instant.zero
 
   /// - Parameter start: When operations begin.
   init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
+    cluster.spared = options.spared
     interval = options.nemesisInterval
     (origin, end, self.disks) = (start, start + options.timeLimit, disks)
     remaining = options.faultLimit
@@ -86,7 +89,9 @@ struct FaultInjector {
     self.random = random
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
-    schedules = faults.map { Schedule($0, options, start: start) }
+    schedules = faults.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
+      Schedule($0, options, start: start)
+    }
     script = options.script.map { scripted in
       ScriptedSchedule(
         fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
@@ -135,10 +140,22 @@ struct FaultInjector {
     return allStarted.flatMap { stop($0, at: now) }
   }
 
+  /// Ends the faults in force. Drawn ones that would begin before `end` have no effect, and scripted ones begin then.
+  mutating func suspend(at now: Instant, until end: Instant) -> [FaultDirective] {
+    quietEnd = max(quietEnd, end)
+    let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started)
+    for index in schedules.indices { schedules[index].started?.isInForce = false }
+    for index in script.indices {
+      script[index].started = nil
+      script[index].start = script[index].start.map { max($0, quietEnd) }
+    }
+    return allStarted.flatMap { stop($0, at: now) }
+  }
+
   /// Starts a fault that was drawn for a schedule.
   private mutating func start(_ fault: FaultRecord, of index: Int, at now: Instant) -> [FaultDirective] {
     remaining -= 1
-    if script.contains(where: { $0.started?.fault.excludes(fault) == true }) {
+    if now < quietEnd || script.contains(where: { $0.started?.fault.excludes(fault) == true }) {
       schedules[index].started = StartedFault(fault: fault, isInForce: false)
       return []
     }
@@ -245,11 +262,13 @@ extension FaultInjector {
     case .partition(let partition): record = partition
     case .loss(let aim):
       let latest = latestStart(of: draw, index)
-      if let look = aim.nextLook(at: now, since: draw.start, latest: latest, disks, target: cluster.aim) {
+      if let look = aim.nextLook(
+        at: now, since: draw.start, latest: latest, disks, target: cluster.aim(of: .powerLoss))
+      {
         schedules[index].next = look
         return []
       }
-      let victims = aim.victims(disks, target: cluster.aim)
+      let victims = aim.victims(disks, target: cluster.aim(of: .powerLoss))
       record = FaultRecord(.powerLoss, victims: victims.map { cluster.nodes[$0] })
     }
     schedules[index].next = draw.end

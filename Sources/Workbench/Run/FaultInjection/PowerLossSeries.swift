@@ -31,6 +31,8 @@ struct PowerLossSeries {
 
   private let fault: Fault
   private let nodes: [String]
+  /// The numbers of the nodes that may lose their power. Scenes are played among them.
+  private let targets: [Int]
   private let interval: Duration
   /// The unit of a scene's times, of a loss's length and of the time before the first: short enough for a whole scene within the run.
   private let pace: Duration
@@ -47,7 +49,8 @@ struct PowerLossSeries {
   init?(of fault: Fault, _ options: TestOptions, start: Instant) {
     guard options.faults.contains(.powerLoss) else { return nil }
     random = SeededGenerator(seed: options.seed ^ 0x90_3E_12_05)
-    sceneKind = random.chance(0.5) ? Self.kindOfScenes(options) : nil
+    targets = options.spared.targets(of: .powerLoss, among: options.nodes)
+    sceneKind = random.chance(0.5) ? Self.kindOfScenes(options, among: targets) : nil
     guard fault == .powerLoss || fault == .partition && sceneKind != nil else { return nil }
     (self.fault, nodes, interval, time) = (fault, options.nodes, options.nemesisInterval, start)
     pace = min(interval, max(options.timeLimit / 5, TestOptions.shortestNemesisInterval))
@@ -55,11 +58,13 @@ struct PowerLossSeries {
   }
 
   /// The kind of partition that leaves a bare majority; nil if the options allow no scenes.
-  private static func kindOfScenes(_ options: TestOptions) -> Partition.Kind? {
-    guard options.faults.contains(.partition), options.nodes.count >= 3, options.nemesisTarget == .any else {
+  private static func kindOfScenes(_ options: TestOptions, among targets: [Int]) -> Partition.Kind? {
+    guard options.faults.contains(.partition), targets.count >= 3, options.nemesisTarget == .any,
+      targets == options.spared.targets(of: .partition, among: options.nodes)
+    else {
       return nil
     }
-    let kinds: [Partition.Kind] = options.nodes.count <= 4 ? [.one, .majority] : [.majority]
+    let kinds: [Partition.Kind] = targets.count <= 4 ? [.one, .majority] : [.majority]
     return kinds.first(where: options.partitions.contains)
   }
 
@@ -73,18 +78,19 @@ struct PowerLossSeries {
   private mutating func drawIndependentLoss() -> Draw {
     let (start, end) = (time, time + duration(0...2, of: pace))
     time = end + duration(0...2, of: interval)
-    let (order, count) = RandomFaults.drawVictims(among: nodes.count, &random)
-    return Draw(start: start, end: end, subject: .loss(PowerLossAim(count, of: order, &random)))
+    let (order, count) = RandomFaults.drawVictims(among: targets.count, &random)
+    return Draw(
+      start: start, end: end, subject: .loss(PowerLossAim(count, of: order.map { targets[$0] }, &random)))
   }
 
   /// The faults of this series in the next scene. The second partition is long, because the nodes may have to elect a
   /// leader.
   private mutating func drawScene(_ kind: Partition.Kind) -> [Draw] {
-    let order = random.shuffle(Array(nodes.indices))
-    let minority = (nodes.count - 1) / 2
+    let order = random.shuffle(Array(targets.indices))
+    let minority = (targets.count - 1) / 2
     // In a cluster of an even size two nodes must forget.
-    let forgetting = min(minority, nodes.count - 2 * minority)
-    let victims = Array(order[minority..<minority + forgetting])
+    let forgetting = min(minority, targets.count - 2 * minority)
+    let victims = order[minority..<minority + forgetting].map { targets[$0] }
     let start = time + duration(0.25...1, of: pace)
     let loss = start + duration(0.5...1.5, of: pace)
     let change = loss + duration(0.1...0.4, of: pace)
@@ -99,8 +105,9 @@ struct PowerLossSeries {
   }
 
   private func cutting(_ side: ArraySlice<Int>, _ kind: Partition.Kind) -> Subject {
-    let partition = Partition(components: [Array(side)], nodes: nodes.count)
-    return .partition(FaultRecord(.partition, links: CutLinks(kind.rawValue, partition, of: nodes)))
+    let partition = Partition(components: [Array(side)], nodes: targets.count)
+    return .partition(
+      FaultRecord(.partition, links: CutLinks(kind.rawValue, partition, of: targets.map { nodes[$0] })))
   }
 
   private mutating func duration(_ factors: ClosedRange<Double>, of unit: Duration) -> Duration {

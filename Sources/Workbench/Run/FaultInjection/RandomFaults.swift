@@ -17,6 +17,7 @@ package struct RandomFaults {
   package let partitions: [Partition.Kind]
   /// The node that leads; nil if none is known to.
   package var leader: Int?
+  package var spared = SparedNodes()
   private let target: NemesisTarget
 
   package init(
@@ -28,24 +29,26 @@ package struct RandomFaults {
   }
 
   /// The node that faults are aimed at; nil if they hit any.
-  var aim: Int? { target == .leader ? leader : nil }
+  func aim(of fault: Fault) -> Int? {
+    target == .leader
+      ? leader.flatMap { spared.targets(of: fault, among: nodes).contains($0) ? $0 : nil } : nil
+  }
 
   /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
   package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
+    let targets = spared.targets(of: fault, among: nodes)
+    let (names, aim) = (targets.map { nodes[$0] }, aim(of: fault).flatMap(targets.firstIndex))
     switch fault.effect {
     case .links:
       let kind = random.pick(partitions) ?? .majority
-      let partition = Partition.random(kind, nodes: nodes.count, first: aim, &random)
-      return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: nodes))
-    case .nodes: return FaultRecord(fault, victims: drawVictims(&random).map { nodes[$0] })
+      let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
+      return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
+    case .nodes:
+      // The draws are the same with and without an aim.
+      let (order, count) = Self.drawVictims(among: names.count, &random)
+      return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
     }
-  }
-
-  /// The node that faults are aimed at; else random ones, in ascending order. The draws are the same.
-  private func drawVictims(_ random: inout SeededGenerator) -> [Int] {
-    let (order, count) = Self.drawVictims(among: nodes.count, &random)
-    return aim.map { [$0] } ?? order.prefix(count).sorted()
   }
 
   /// All nodes in a random order, and how many of them are hit: one, a minority, a majority or all, with equal

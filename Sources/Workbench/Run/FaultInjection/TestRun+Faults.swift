@@ -26,7 +26,11 @@ extension TestRun {
     case .start:
       context.network.start(node)
       oddLines.resumeReading(node)
-      setup.initialize(node, isRestart: true, in: &context)
+      if options.isOwnTest {
+        context.network.admit(node)
+      } else {
+        setup.initialize(node, isRestart: true, in: &context)
+      }
     case .pause, .resume: break
     }
   }

@@ -111,6 +111,11 @@ extension SimulationPlan {
   ///
   /// - Parameter texts: The texts by the options' names.
   public init(_ texts: [String: String]) throws(OptionError) {
+    guard texts[PlanOption.workload.name] != TestOptions.ownTest else {
+      self = .ownStandard
+      try apply(texts.filter { $0.key != PlanOption.workload.name })
+      return
+    }
     self = .standard
     // The default concurrency follows the number of nodes.
     try apply(texts.merging([PlanOption.concurrency.name: "1n"]) { given, _ in given })
@@ -135,6 +140,8 @@ extension SimulationPlan {
     case PlanOption.partitions.name: options.faults.contains(.partition)
     case PlanOption.processingDelay.name: conditions.slowNodes > 0
     case PlanOption.longestStall.name: programFlags.isEmpty
+    case PlanOption.workload.name: !options.isOwnTest
+    case PlanOption.nodes.name, PlanOption.nodeCount.name: !hasServices
     // A program's own workload may read any option.
     default: option.matters(to: self) || WorkloadRegistry.functions(of: options.workload).isEmpty
     }
@@ -148,13 +155,15 @@ extension SimulationPlan {
     let abbreviated = Set(written.compactMap(\.abbreviated))
     var words: [String] = []
     for option in written where !abbreviated.contains(option.name) {
+      let standard =
+        self.options.isOwnTest && option.standard != nil ? option.text(.ownStandard) : option.standard
       guard let text = option.text(self),
-        text != option.standard || (option.isAlwaysTyped && option.matters(to: self))
+        text != standard || (option.isAlwaysTyped && option.matters(to: self))
       else { continue }
       words.append(option.short.map { "-\($0)" } ?? "--\(option.name)")
       if !option.isSwitch { words.append(text) }
     }
-    words += programFlags
+    words = hasServices ? programFlags + words : words + programFlags
     return nodeArguments.isEmpty ? words : words + ["--"] + nodeArguments
   }
 

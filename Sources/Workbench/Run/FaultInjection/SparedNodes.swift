@@ -1,0 +1,18 @@
+import EddyHistory
+
+/// The nodes that random faults never hit, by their names.
+package struct SparedNodes: Sendable, Equatable {
+  /// Their messages are never dropped, lost or doubled.
+  package var byNetwork: Set<String> = []
+  /// They are not killed, and keep their power.
+  package var byKills: Set<String> = []
+  package var byPauses: Set<String> = []
+
+  package init() {}
+
+  /// The numbers of the nodes that a fault may hit.
+  func targets(of fault: Fault, among nodes: [String]) -> [Int] {
+    let spared = fault.endsNodes ? byKills : fault == .pause ? byPauses : byNetwork
+    return nodes.indices.filter { !spared.contains(nodes[$0]) }
+  }
+}

@@ -1,0 +1,51 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyWire
+
+extension SimulationPlan {
+  /// The plan of a test of one's own without any option.
+  ///
+  /// Each command starts programs, so there are fewer than a workload has operations. Messages take time, or no two commands
+  /// would overlap.
+  static let ownStandard: SimulationPlan = {
+    var plan = standard
+    plan.options.workload = TestOptions.ownTest
+    (plan.options.timeLimit, plan.options.rate, plan.options.concurrency) = (.seconds(20), 1, 4)
+    (plan.options.latency, plan.options.nemesisInterval) = (Latency(mean: 1), .seconds(3))
+    plan.options.initTimeout = .seconds(30)
+    return plan
+  }()
+
+  /// Whether the nodes are the services of a Compose file, which names them.
+  package var hasServices: Bool { options.isOwnTest && !programFlags.contains("--bin") }
+
+  /// The plan of the same nodes without anything that a seed, a swarm or a shrink changes.
+  package var withoutSeed: SimulationPlan {
+    var plan = Self.ownStandard
+    (plan.options.nodes, plan.options.initTimeout) = (options.nodes, options.initTimeout)
+    return plan
+  }
+
+  /// Draws from the plan's seed the faults and the timing of a test of one's own. Nearly every plan has a fault: a run costs
+  /// seconds.
+  ///
+  /// - Parameter kills: Whether the nodes are meant to survive kills.
+  package mutating func drawOwnTest(kills: Bool) {
+    var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
+    let all: [Fault] = [.partition, .pause, .loss] + (kills ? [.kill] : [])
+    let certain = random.chance(0.9) ? random.pick(all) : nil
+    options.faults = all.filter { random.chance(0.3) || $0 == certain }
+    options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
+    // Other kinds separate nothing in a small cluster.
+    if !options.partitions.contains(.majority) {
+      options.partitions = ([.one] + options.partitions).uniqued()
+    }
+    options.nemesisInterval = .milliseconds(random.pick([500, 1000, 2000, 4000])!)
+    options.latency = Latency(
+      mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
+    options.concurrency = random.pick([2, 4, 4, 8])!
+    if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
+    if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
+  }
+}

@@ -1,0 +1,72 @@
+import EddyHistory
+import EddyNetwork
+package import EddyRun
+package import EddyServices
+import EddyTiming
+import EddyWire
+
+/// What a test of one's own runs, beside its plan.
+package struct OwnTest {
+  package var composition: Composition
+  /// The service whose end is the end of the test.
+  package var until: Int?
+  /// Whether the nodes are programs of `--bin`: they are sent `init`, and may send messages by their standard streams.
+  private(set) var usesMessages = false
+  /// Whether a program may say that the set-up is complete, so that the run waits for that.
+  package var awaitsSetup = true
+  /// Whether the run ends with its set-up.
+  package var isOnlySetup = false
+  /// Programs that list assertions, by the numbers of their services. They run with the services' first start.
+  package var catalogues: [Int: [String]] = [:]
+
+  package init(_ composition: Composition) { self.composition = composition }
+
+  /// Programs that are their own clients, one on each node.
+  package init(programs: [(node: String, path: String)]) {
+    let services = programs.map { ServiceDefinition(name: $0.node, program: ServiceProgram([$0.path])) }
+    composition = Composition(name: TestOptions.ownTest, services: services)
+    (usesMessages, awaitsSetup) = (true, false)
+  }
+
+  /// The template that a seed draws, with its commands.
+  func schedule(_ options: TestOptions) -> CommandSchedule? {
+    var random = SeededGenerator(seed: options.seed ^ 0xC0_33A2D)
+    guard let template = random.pick(composition.templates) else { return nil }
+    var settings = CommandSchedule.Settings(rate: options.rate, concurrency: options.concurrency)
+    settings.latency = .nanoseconds(Int(options.latency.mean * 1e6))
+    (settings.limit, settings.skipped) = (options.operationLimit, options.skippedOperations)
+    return CommandSchedule(template, settings, seed: random.next())
+  }
+
+  package var spared: SparedNodes {
+    func names(_ kinds: ServiceDefinition.FaultKinds) -> Set<String> {
+      Set(composition.services.filter { $0.sparedFrom.contains(kinds) }.map(\.name))
+    }
+    // A service that others wait for to end is over when faults begin.
+    let over = composition.services.flatMap(\.dependencies).filter { $0.condition == .completedSuccessfully }
+      .map(\.service)
+    var spared = SparedNodes()
+    spared.byNetwork = names(.network).union(over)
+    (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
+    return spared
+  }
+}
+
+extension SimulationPlan {
+  /// Runs a test of one's own.
+  ///
+  /// - Parameter makeHosts: Makes the nodes of the run from a seed; called once.
+  package func run(_ test: OwnTest, makeHosts: (TestRun, _ seed: UInt64) -> any ServiceHosts)
+    -> SimulationOutcome?
+  {
+    guard let workload = WorkloadRegistry.workload(options) else { return nil }
+    let run = TestRun(options, workload: workload)
+    let hosts = makeHosts(run, SimulatedRun.seed(of: run))
+    let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
+    let driver = ServiceRun(test, cluster, hosts)
+    cluster.runToEnd(by: driver)
+    var outcome = self.outcome(of: cluster, checker: workload.checker)
+    (outcome.notes, outcome.isSetupSaid) = (driver.notes, driver.isSetupSaid)
+    return outcome
+  }
+}
