@@ -265,6 +265,7 @@ let package = Package(
         "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyReport", "EddyRun", "EddySimulation",
         "EddyStore", "EddyTiming", "EddyWorkloads", "HistoryScripts",
       ]),
+    tests("ServicesTests", ["EddyServices", "EddyTiming", "EddyWire"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time. One of them makes each system call in every way; no product.

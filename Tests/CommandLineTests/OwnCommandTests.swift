@@ -1,0 +1,114 @@
+import Foundation
+import Testing
+
+/// `eddy simulate compose.yaml`: when test commands run, and what becomes of their ends and their lines.
+@Suite struct OwnCommandTests {
+  private let client = "client: {command: sleep infinity}"
+
+  @Test func commandsRunInTheOrderOfTheirPrefixesAndShareTheirServicesFiles() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, environment: {WORD: hello}, working_dir: /srv/place}",
+      commands: [
+        "first_a": "echo $WORD $PWD $(hostname); : > count", "parallel_driver_b": "sleep 0.5; echo x >> count",
+        "finally_c": "printf 'drivers: %s' $(wc -l < count)",
+      ])
+    let (code, text) = try project.simulate("--operations 7 --time-limit 1000")
+    #expect(code == 0, "\(text)")
+    #expect(try project.log() == ["[first_a] hello /srv/place client", "[finally_c] drivers: 7"])
+  }
+
+  @Test(arguments: [("echo the reason; exit 3", "the reason"), ("kill -SEGV $$", "SIGSEGV")])
+  func aCommandThatFailsFailsTheRun(script: String, words: String) throws {
+    let project = try ProjectFolder(services: client, commands: ["serial_driver_a": script])
+    let (code, text) = try project.simulate("--time-limit 3")
+    #expect(code == 1 && text.contains(words) && text.contains("serial_driver_a"), "\(text)")
+  }
+
+  @Test func whatIsKilledByAFaultOrByTheEndIsExcused() throws {
+    let project = try ProjectFolder(
+      services: client,
+      commands: [
+        "parallel_driver_a": "echo begun; (sleep 30; echo child) & sleep 30; exit 1",
+        "eventually_b": "sleep 100; echo end",
+      ])
+    let (code, text) = try project.simulate("--time-limit 10 --fault 'kill client 4..5'")
+    #expect(code == 0, "\(text)")
+    #expect(Set(try project.log()) == ["[parallel_driver_a] begun", "[eventually_b] end"])
+  }
+
+  @Test func finallyDoesNotRunBesideADriverThatNeverEnds() throws {
+    let project = try ProjectFolder(
+      services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])
+    let (code, text) = try project.simulate()
+    #expect(code == 0 && text.contains("it was killed, and finally_b did not run"), "\(text)")
+  }
+
+  @Test(arguments: ["first_b", "eventually_b"]) func aCommandThatTheRunWaitsForMustEnd(name: String) throws {
+    let project = try ProjectFolder(services: client, commands: ["anytime_a": "true", name: "sleep infinity"])
+    let (code, text) = try project.simulate("--time-limit 2")
+    #expect(code == 1 && text.contains(name), "\(text)")
+  }
+
+  /// The SDKs for Go and Rust empty the file when they start, and write at their own positions.
+  @Test func linesOfProgramsThatEmptyTheFileAreAllTaken() throws {
+    let project = try ProjectFolder(
+      services: client,
+      commands: [
+        "parallel_driver_a": #"""
+          exec 3> "$ANTITHESIS_SDK_LOCAL_OUTPUT"
+          printf '{"eddy_operation": {"type": "invoke", "f": "read", ' >&3; sleep 1; echo '"value": [1, null]}}' >&3
+          sleep 1; printf '{"eddy_operation": {"type": "ok", "f": "read", "value": [1, null]}}' >&3
+          """#, "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
+      ])
+    let (code, text) = try project.simulate("--check lin-kv --rate 20 --operations 4")
+    #expect(code == 0, "\(text)")
+    let history = try project.lines("history.jsonl")
+    #expect(history.count { $0.contains("\"invoke\"") } == 5 && history.count { $0.contains("\"ok\"") } == 5)
+  }
+
+  @Test func aStaleReadOfScriptsIsFoundAndTheReplayFindsItAgain() throws {
+    let project = try ProjectFolder(
+      services: client,
+      commands: [
+        "serial_driver_a": "operation invoke write '[1, 5]'; sleep 0.1; operation ok write '[1, 5]'",
+        "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
+      ])
+    let (code, text) = try project.simulate("--check lin-kv --time-limit 60 --rate 5 --operations 3 --seed 4")
+    #expect(code == 1, "\(text)")
+    let replay = try #require(text.firstMatch(of: /replay: eddy (.*)/)).1
+    let again = try project.eddy(String(replay))
+    #expect(again.text.firstMatch(of: /digest: \d+/)?.0 == text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
+    #expect(try project.eddy("check store/latest").code == 1)
+  }
+
+  @Test func aCommandCanStopFaults() throws {
+    let project = try ProjectFolder(
+      services: "\(client)\nserver: {command: sh -c 'echo [start; sleep infinity'}",
+      commands: ["singleton_driver_a": "sleep 2; $ANTITHESIS_STOP_FAULTS 5; sleep 1"])
+    let (code, text) = try project.simulate("--fault 'kill server 1..19'")
+    #expect(code == 0, "\(text)")
+    #expect(try project.lines("history.jsonl").last?.contains(/"time":20\d{8},.*"start"/) == true)
+    #expect(try project.log("server").count == 2)
+  }
+
+  @Test func shrinkingLeavesOutCommandsAndFaults() throws {
+    let project = try ProjectFolder(
+      services: client,
+      commands: [
+        "serial_driver_a": "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
+      ])
+    let (code, text) = try project.simulate("--nemesis pause --time-limit 10 --seed 1 --shrink")
+    let replay = try #require(text.firstMatch(of: /replay: .*/)).0
+    #expect(code == 1 && replay.contains("--operations 3") && !replay.contains("--nemesis "), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("compose.yaml -w echo", "leave --workload out"), ("compose.yaml --node-count 2", "the nodes are the services"),
+    ("compose.yaml --until nobody", "there is no service nobody"), ("--test client:test", "is for the services of"),
+    ("compose.yaml --topology line", "is for Eddy's clients"), ("--check lin-kv", "name them with --bin"),
+    ("compose.yaml --nemesis power-loss", "give it one for its data"), ("missing.yaml", "missing.yaml"),
+  ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
+    let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")
+    #expect(code == 254 && text.contains(words), "\(text)")
+  }
+}

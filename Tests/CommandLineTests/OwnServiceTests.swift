@@ -1,0 +1,94 @@
+import Foundation
+import Testing
+
+/// `eddy simulate compose.yaml` and `--bin … --check`: how services start and end.
+@Suite struct OwnServiceTests {
+  @Test func aServiceWaitsForHealthAndForTheEndOfAnother() throws {
+    let project = try ProjectFolder(
+      services: """
+        slow:
+          command: sh -c 'sleep 6.5; touch /tmp/up; sleep infinity'
+          healthcheck: {test: test -e /tmp/up, interval: 1s, retries: 10}
+        job: {command: sleep 2, depends_on: {slow: {condition: service_healthy}}}
+        client: {command: "date +[%S", depends_on: {job: {condition: service_completed_successfully}}}
+        """)
+    let (code, text) = try project.eddy("simulate compose.yaml --until client")
+    #expect(code == 0, "\(text)")
+    #expect(try project.log() == ["[09"])
+  }
+
+  @Test(arguments: [
+    ("{command: sh -c 'echo no config; exit 4'}", "no config"), ("{command: no-such-program}", "no-such-program"),
+    ("{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}", "3 times in a row"),
+    ("{command: 'true'}", "its test commands cannot run"),
+  ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws {
+    let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"]).simulate()
+    #expect(code != 0 && text.contains(words), "\(text)")
+  }
+
+  @Test func commandsAndFaultsWaitUntilAProgramSaysThatTheSetUpIsComplete() throws {
+    let project = try ProjectFolder(services: "client: {command: /start, volumes: [./start:/start]}", commands: ["first_a": "date +%S", "anytime_b": "true"])
+    try project.write(
+      "start",
+      #"""
+      #!/bin/sh
+      sleep 12
+      echo '{"antithesis_setup": {"status": "complete"}}' >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
+      sleep infinity
+      """#)
+    let (code, text) = try project.simulate("--time-limit 1")
+    #expect(code == 0 && !text.contains("No program said"), "\(text)")
+    #expect(try project.log() == ["[first_a] 12"])
+  }
+
+  /// It would be over before faults began, if the run waited for a word on the set-up.
+  @Test func aServiceThatIsTheTestMeetsFaults() throws {
+    let project = try ProjectFolder(services: "client: {command: sh -c 'echo [start; sleep 5'}")
+    let (code, text) = try project.eddy("simulate . --until client --fault 'kill client 1..2'")
+    #expect(code == 0, "\(text)")
+    #expect(try project.log() == ["[start", "[start"])
+  }
+
+  @Test(arguments: ["sh -c 'sleep 5; echo broken; exit 2'", "sleep infinity"])
+  func aServiceThatFailsOrDoesNotEndFailsTheRun(command: String) throws {
+    let (code, text) = try ProjectFolder(services: "client: {command: \(command)}")
+      .eddy("simulate compose.yaml --until client")
+    #expect(code == 1 && text.contains("service client"), "\(text)")
+  }
+
+  @Test func aLossOfPowerTakesWhatAVolumeHasNotSynced() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: [data:/data]}",
+      commands: [
+        "serial_driver_a": "echo kept > /data/synced; sync /data/synced /data; echo lost > /data/unsynced",
+        "finally_b": "cat /data/*",
+      ])
+    for (fault, lines) in [("kill", ["kept", "lost"]), ("power-loss", ["kept"])] {
+      let (code, text) = try project.simulate("--operations 1 --time-limit 5 --fault '\(fault) client 3..4'")
+      #expect(code == 0, "\(text)")
+      #expect(try project.log() == lines.map { "[finally_b] \($0)" })
+    }
+  }
+
+  @Test(arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])
+  func programsOfBinAreTheirOwnClients(file: String, error: Int, expected: Int32) throws {
+    let project = try ProjectFolder(services: "")
+    try project.write(
+      "node.py",
+      """
+      #!/usr/bin/python3
+      import json, os, sys
+      def say(type, f, value): print(json.dumps({"eddy_operation": dict(type=type, f=f, value=value)}), file=\(file), flush=True)
+      print("no message")
+      if json.loads(input())["body"]["node_id"] == "n0":
+          say("invoke", "write", [1, 5]); say("ok", "write", [1, 5])
+          print(json.dumps({"src": "n0", "dest": "n1", "body": {"type": "written", "value": 5}}))
+      else:
+          value = json.loads(input())["body"]["value"]
+          say("invoke", "read", [1, None]); say("ok", "read", [1, value + \(error)])
+      """)
+    let (code, text) = try project.eddy("simulate --bin ./node.py --node-count 2 --check lin-kv --verify")
+    #expect(code == expected && text.contains("reproducible: yes"), "\(text)")
+    #expect(try project.lines("history.jsonl").count == 4)
+  }
+}

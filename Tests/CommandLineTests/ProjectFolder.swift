@@ -1,0 +1,55 @@
+import Foundation
+import Testing
+
+/// A test of one's own in a folder that is removed with this object.
+final class ProjectFolder {
+  let url = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  /// - Parameters:
+  ///   - services: The lines of compose.yaml below `services:`.
+  ///   - commands: The lines of shell scripts in the folder `test`, by their names.
+  init(services: String, commands: [String: String] = [:]) throws {
+    let indented = services.split(separator: "\n").map { "  \($0)\n" }.joined()
+    try write("compose.yaml", "name: sample\nservices:\n\(indented)volumes: {data: }\n")
+    for (name, lines) in commands { try write("test/\(name)", "#!/bin/bash\n\(Self.functions)\n\(lines)\n") }
+  }
+
+  deinit { try? FileManager.default.removeItem(at: url) }
+
+  /// What each script can call.
+  private static let functions = #"""
+    say() { echo "$1" >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"; }
+    operation() { say "{\"eddy_operation\": {\"type\": \"$1\", \"f\": \"$2\", \"value\": $3}}"; }
+    always() {
+      say "{\"antithesis_assert\": {\"assert_type\": \"always\", \"id\": \"$1\", \"message\": \"$1\", \"condition\": $2, \"hit\": true, \"must_hit\": true}}"
+    }
+    """#
+
+  /// Writes a file that can be executed.
+  func write(_ path: String, _ text: String) throws {
+    let file = url.appending(path: path)
+    try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+    try Data(text.utf8).write(to: file)
+    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file.path)
+  }
+
+  /// Runs `eddy` here, with the words of a shell's command line.
+  func eddy(_ words: String) throws -> (code: Int32, text: String) {
+    try output(of: "/bin/sh", ["-c", "'\(Files.executable("eddy"))' \(words)"], in: url)
+  }
+
+  /// Runs the project with its commands in the service `client`.
+  func simulate(_ flags: String = "") throws -> (code: Int32, text: String) {
+    try eddy("simulate compose.yaml --test client:test \(flags)")
+  }
+
+  /// The lines of a file of the last run.
+  func lines(_ path: String) throws -> [String] {
+    try String(contentsOf: url.appending(path: "store/latest/\(path)"), encoding: .utf8).split(separator: "\n").map(String.init)
+  }
+
+  /// The lines of a service's log in the last run, each without its time.
+  func log(_ service: String = "client") throws -> [String] {
+    try lines("node-logs/\(service).log").map { String($0.drop { $0 != "[" }) }
+  }
+}

@@ -1,0 +1,75 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyWire
+import Testing
+
+@testable import EddyRun
+
+/// Faults in tests of one's own: services that they spare, and times without any.
+@Suite struct SparedNodeTests {
+  private func options(_ faults: [Fault], seed: UInt64) -> TestOptions {
+    TestOptions(
+      workload: "echo", nodes: TestOptions.nodeNames(5), faults: faults, partitions: Partition.Kind.allCases,
+      nemesisInterval: .seconds(1), seed: seed)
+  }
+
+  private func directives(_ injector: inout FaultInjector, until end: Int) -> [(Instant, FaultDirective)] {
+    var all: [(Instant, FaultDirective)] = []
+    while let now = injector.nextDeadline, now < .zero + .seconds(end) {
+      all += injector.act(at: now, leader: 0).map { (now, $0) }
+    }
+    return all
+  }
+
+  @Test(arguments: NemesisTarget.allCases) func randomFaultsHitAllOtherNodes(target: NemesisTarget) {
+    var (ended, paused, cut): (Set<Int>, Set<Int>, Set<Int>) = ([], [], [])
+    for seed in UInt64(1)...20 {
+      var options = options([.partition, .kill, .pause, .powerLoss], seed: seed)
+      options.nemesisTarget = target
+      (options.spared.byKills, options.spared.byPauses) = (["n0", "n3"], ["n0", "n1"])
+      options.spared.byNetwork = ["n0", "n3"]
+      var injector = FaultInjector(options, random: SeededGenerator(seed: seed), start: .zero)
+      for (_, directive) in directives(&injector, until: 30) {
+        switch directive {
+        case .order(.kill, let node), .order(.cutPower, let node): ended.insert(node)
+        case .order(.pause, let node): paused.insert(node)
+        case .setPartition(let partition):
+          for pair in 0..<25 where partition.drops(from: pair / 5, to: pair % 5) { cut.formUnion([pair / 5, pair % 5]) }
+        default: break
+        }
+      }
+    }
+    #expect(ended == [1, 2, 4] && paused == [2, 3, 4] && cut == [1, 2, 4])
+  }
+
+  @Test func aFaultWithoutAnyTargetNeverBegins() {
+    var options = options([.kill, .powerLoss], seed: 1)
+    options.spared.byKills = Set(options.nodes)
+    #expect(FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline == nil)
+  }
+
+  @Test func messagesOfASparedNodeAreNotLost() {
+    var network = Network(nodes: 3, latency: Latency(mean: 0), random: SeededGenerator(seed: 1))
+    (network.loss, network.spared) = (1, [0])
+    let line = Array(#"{"src":"a","dest":"b","body":{"type":"x"}}"#.utf8)
+    let arrivals = [(0, 1), (1, 0), (1, 2)].map { sender, receiver in
+      network.send(line, from: .node(sender), to: .node(receiver), at: .zero)
+      return network.deliver(at: .zero) != nil
+    }
+    #expect(arrivals == [true, true, false])
+  }
+
+  @Test func noFaultIsInForceWhileFaultsAreSuspended() throws {
+    var options = options([.partition, .kill], seed: 1)
+    options.script = [try ScriptedFault(parsing: "pause n1 3..15")]
+    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    _ = injector.act(at: .zero)
+    #expect(injector.activeFaults == [.partition, .kill])
+    #expect(!injector.suspend(at: .zero, until: .zero + .seconds(10)).isEmpty)
+    #expect(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
+    _ = injector.act(at: .zero + .seconds(10))
+    #expect(injector.activeFaults.contains(.pause))
+    #expect(directives(&injector, until: 30).contains { if case .order(.kill, _) = $0.1 { true } else { false } })
+  }
+}
