@@ -76,6 +76,7 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
+    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
   ],
   targets: [
     // What a node is, without IO.
@@ -131,7 +132,13 @@ let package = Package(
       ["CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
     // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
     library("Services", in: "Services/"),
-    library("Compose", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory"]),
+    // Of Yams it imports only the parser, the module CYaml, which is no product: see `program` in the Makefile.
+    library(
+      "Compose", in: "Services/",
+      [
+        "EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork",
+        .product(name: "Yams", package: "Yams"),
+      ]),
     library("Images", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyWire"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
@@ -262,6 +269,7 @@ let package = Package(
         "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyReport", "EddyRun", "EddySimulation",
         "EddyStore", "EddyTiming", "EddyWorkloads", "HistoryScripts",
       ]),
+    tests("ComposeTests", ["EddyCompose", "EddyServices"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time. One of them makes each system call in every way; no product.

@@ -9,6 +9,7 @@ package struct ComposeFile {
     package init(_ description: String) { self.description = description }
   }
 
+  /// The file, or a folder with a file of one of the usual names.
   package var path: String
   /// The values of `--test`: `SERVICE:DIR`.
   package var tests: [String] = []
@@ -25,6 +26,20 @@ package struct ComposeFile {
   package func read(findImage: (_ name: String, _ folder: String) throws -> Image) throws(Problem)
     -> Composition
   {
-    throw Problem("\(path): not read")
+    do {
+      let notes = Notes()
+      let project = try Project(
+        path: path, variables: Variables(values: variables, budget: Budget(), notes: notes))
+      let cluster = try Cluster(
+        project, targets: tests.map { $0.cut(at: ":").head }, machineEnvironment: machineEnvironment,
+        findImage: findImage)
+      let search = try TemplateSearch(project, cluster, tests: tests)
+      var composition = Composition(name: project.name, services: search.services)
+      composition.templates = try search.templates(choice: template)
+      composition.notes = notes.sentences
+      return composition
+    } catch {
+      throw error as? Problem ?? Problem("\(path): \(error)")
+    }
   }
 }

@@ -1,0 +1,164 @@
+import EddyServices
+
+/// Reads `volumes`, `tmpfs`, `configs` and `secrets` of the services of a project.
+struct MountReader {
+  typealias Mount = ServiceFiles.Mount
+
+  private static let options = [
+    "ro", "rw", "z", "Z", "U", "cached", "delegated", "consistent", "nocopy", "shared", "slave", "private",
+    "rshared", "rslave", "rprivate",
+  ]
+  private static let mountLimit = 1000
+
+  private let project: Project
+  /// The names of the volumes that the file does not name, by what they stand for.
+  private var names: [String: String] = [:]
+  private var taken: Set<String> = []
+  /// The sources that do not exist, as they are written.
+  private(set) var missing: [String] = []
+
+  init(_ project: Project) { self.project = project }
+
+  /// - Parameter node: The name of the service, or of one of its replicas.
+  mutating func files(of service: Project.Service, node: String, image: Image?) throws -> ServiceFiles {
+    var mounts: [String: Mount] = [:]
+    func add(_ mount: Mount, _ entry: Value) throws {
+      guard mount.target != "/" else { throw entry.problem("nothing can be mounted at /") }
+      mounts[mount.target] = mount
+      guard mounts.count <= Self.mountLimit else {
+        throw entry.problem("a service has at most \(Self.mountLimit) mounts")
+      }
+    }
+    for entry in try service.value["volumes"]?.items() ?? [] {
+      try add(volume(entry.scalar == nil ? entry : Self.longForm(of: entry), of: service, node: node), entry)
+    }
+    for entry in try service.value["tmpfs"]?.oneOrMore() ?? [] {
+      let (target, options) = try entry.text().cut(at: ":")
+      let isReadOnly = options?.split(separator: ",").contains("ro") ?? false
+      try add(Mount(.memory, at: entry.with(.text(target)).absolutePath(), isReadOnly: isReadOnly), entry)
+    }
+    for (section, folder) in [("configs", "/"), ("secrets", "/run/secrets")] {
+      for entry in try service.value[section]?.items() ?? [] {
+        try add(file(entry, of: section, in: folder, variables: service.variables), entry)
+      }
+    }
+    for target in (image?.volumes ?? []).map({ Paths.join("/", $0) })
+    where mounts[target] == nil && target != "/" {
+      mounts[target] = Mount(unnamed(node, target), at: target)
+    }
+    var files = ServiceFiles()
+    files.image = image?.root
+    files.mounts = mounts.values.sorted { $0.target < $1.target }
+    return files
+  }
+
+  /// A volume for a path. No declared volume has an `@` in its name.
+  private mutating func unnamed(_ owner: String, _ path: String) -> Mount.Source {
+    if let name = names[owner + path] { return .volume(name) }
+    let plain = path.utf8.dropFirst().suffix(40).map { $0.isInName ? $0 : UInt8(ascii: "-") }
+    var name = "\(owner)@\(String(decoding: plain, as: UTF8.self))"
+    if !taken.insert(name).inserted { name += ".\(names.count)" }
+    names[owner + path] = name
+    return .volume(name)
+  }
+
+  /// The map that `[SOURCE:]TARGET[:OPTIONS]` stands for.
+  private static func longForm(of entry: Value) throws -> Value {
+    var parts = try entry.text().split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    guard parts.count <= 3, !parts.contains("") else { throw entry.mismatch("[SOURCE:]TARGET[:OPTIONS]") }
+    let given = parts.count == 3 ? parts.removeLast().split(separator: ",").map(String.init) : []
+    if let unknown = given.first(where: { !options.contains($0) }) {
+      throw entry.problem("\(unknown.quoted) is no option of a volume, as ro and rw are")
+    }
+    func text(_ key: String, _ text: String) -> Value { entry.with(.text(text)).named(key) }
+    let isPath = parts.count == 2 && "./~".utf8.contains(parts[0].utf8.first ?? 0)
+    var entries = [
+      text("type", isPath ? "bind" : "volume"), text("target", parts[parts.count - 1]),
+      text("read_only", "\(given.contains("ro"))"),
+      entry.with(.map([text("create_host_path", "true")])).named("bind"),
+      entry.with(.map([text("nocopy", "\(given.contains("nocopy"))")])).named("volume"),
+    ]
+    if parts.count == 2 { entries.append(text("source", parts[0])) }
+    return entry.with(.map(entries))
+  }
+
+  private mutating func volume(_ entry: Value, of service: Project.Service, node: String) throws -> Mount {
+    try entry.allow([
+      "type", "source", "target", "read_only", "consistency", "bind", "volume", "tmpfs", "image",
+    ])
+    try entry["bind"]?.allow(["propagation", "create_host_path", "recursive", "selinux"])
+    try entry["volume"]?.allow(["nocopy", "subpath", "labels"])
+    try entry["tmpfs"]?.allow(["size", "mode"])
+    if let part = entry["volume"]?["subpath"] { throw part.unsupported("declare a volume for that folder") }
+    if let flag = entry["volume"]?["nocopy"], try flag.flag() {
+      throw flag.unsupported("a volume begins as a copy of the folder that it covers")
+    }
+    let target = try entry.required("target").absolutePath()
+    let type = try entry.required("type")
+    let source: Mount.Source
+    switch try type.text() {
+    case "tmpfs": source = .memory
+    case "volume":
+      source = try entry["source"].map { try named($0, service.variables) } ?? unnamed(node, target)
+    case "bind":
+      let mayMiss = try entry["bind"]?["create_host_path"]?.flag() ?? false
+      source = try bound(entry.required("source"), service.variables, mayMiss: mayMiss)
+    default: throw type.mismatch("bind, volume or tmpfs")
+    }
+    return Mount(source, at: target, isReadOnly: try entry["read_only"]?.flag() ?? false)
+  }
+
+  /// For a source that is missing Docker makes a folder. A volume takes its place, and the machine stays as it is.
+  private mutating func bound(_ source: Value, _ variables: Variables, mayMiss: Bool) throws -> Mount.Source {
+    let path = try source.path(variables)
+    if ["docker.sock", "podman.sock"].contains(Paths.parts(path).last) {
+      throw source.problem("\(path) is not supported: there is no container engine")
+    }
+    if let real = Paths.real(path) { return .path(real) }
+    guard mayMiss else { throw source.problem("there is no file or folder \(path)") }
+    missing.append("\(try source.text()) (\(source.place))")
+    return unnamed("", Paths.join("/", path))
+  }
+
+  private mutating func named(_ source: Value, _ variables: Variables) throws -> Mount.Source {
+    let name = try source.text()
+    guard name.isPlainName else {
+      throw source.problem("\(name.quoted) is no name of a volume; a path begins with ./ or /")
+    }
+    let volume = try project.declaration(of: name, in: "volumes", usedAt: source.place)
+    try volume.allow(["name", "driver", "driver_opts", "external", "labels"])
+    if let external = volume["external"], try external.isMap || external.flag() {
+      throw external.unsupported("each run begins with new volumes; mount a folder that has the files")
+    }
+    if let driver = volume["driver"], driver.scalar != "local" { throw driver.mismatch("local") }
+    if let options = volume["driver_opts"], try !options.entries().isEmpty {
+      if let device = options["device"], options["o"]?.scalar?.contains("bind") == true {
+        return try bound(device, variables, mayMiss: false)
+      }
+      guard options["type"]?.scalar == "tmpfs" else {
+        throw options.unsupported("a volume is a local folder")
+      }
+      variables.notes.passOver("driver_opts")
+    }
+    return .volume(try volume["name"]?.hostName() ?? name)
+  }
+
+  /// A config or a secret.
+  private mutating func file(_ entry: Value, of section: String, in folder: String, variables: Variables)
+    throws
+    -> Mount
+  {
+    if entry.scalar == nil { try entry.allow(["source", "target", "uid", "gid", "mode"]) }
+    for key in ["uid", "gid", "mode"] where entry[key] != nil { variables.notes.passOver(key) }
+    let name = try (entry.scalar == nil ? entry.required("source") : entry).text()
+    let declared = try project.declaration(of: name, in: section, usedAt: entry.place)
+    let others = ["content", "environment", "external", "driver", "driver_opts", "template_driver"]
+    try declared.allow(["file", "name", "labels"] + others)
+    if let other = others.compactMap({ declared[$0] }).first(where: { $0.scalar != "false" }) {
+      throw other.unsupported("\(section) come from files; name one by the key file")
+    }
+    return Mount(
+      try bound(declared.required("file"), variables, mayMiss: false),
+      at: Paths.join(folder, try entry["target"]?.text() ?? name), isReadOnly: true)
+  }
+}

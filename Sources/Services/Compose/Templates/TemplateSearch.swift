@@ -1,0 +1,113 @@
+import EddyServices
+
+/// Finds the test templates of a cluster: those that `--test` names, or else those that its services have.
+struct TemplateSearch {
+  private let project: Project
+  private let numbers: [String: Range<Int>]
+  /// With the mounts of `--test`.
+  private(set) var services: [ServiceDefinition]
+  /// The folders that `--test` names and that hold commands.
+  private var named: [TemplateFolder] = []
+  /// The folders that were found in a folder of templates.
+  private var found: [TemplateFolder] = []
+  private var mounted: [Int: [ServiceFiles.Mount]] = [:]
+
+  /// - Parameter tests: The values of `--test`.
+  init(_ project: Project, _ cluster: Cluster, tests: [String]) throws {
+    (self.project, numbers, services) = (project, cluster.numbers, cluster.definitions)
+    for test in tests.distinct { try add(test) }
+    for number in services.indices where tests.isEmpty {
+      found += try TemplateFolder.all(
+        in: TemplateFolder.root, of: number, view: FileView(services[number].files))
+    }
+  }
+
+  private mutating func add(_ test: String) throws {
+    func problem(_ sentence: String) -> Problem { Problem("--test \(test): \(sentence)") }
+    guard case (let name, let folder?) = test.cut(at: ":"), !folder.isEmpty else {
+      throw problem("must be SERVICE:DIR, with one of the services \(services.map(\.name).listed)")
+    }
+    guard let targets = numbers[name] ?? services.firstIndex(where: { $0.name == name }).map({ $0..<$0 + 1 })
+    else {
+      throw problem("there is no service \(name.quoted); there are \(services.map(\.name).listed)")
+    }
+    // No shell expands a `~` behind the colon.
+    let beside = try Value(.text(folder), at: project.start).path(project.variables)
+    let source = [folder, beside].first(where: Paths.isFolder).flatMap(Paths.real)
+    for number in targets {
+      var view = FileView(source == nil ? services[number].files : ServiceFiles())
+      var path = source ?? Paths.join("/", folder)
+      guard source != nil || Paths.isAbsolute(folder),
+        let entries = try TemplateFolder.entries(of: path, in: view)
+      else {
+        let other = Paths.isAbsolute(folder) ? "in \(name)" : "beside \(project.start.file)"
+        throw problem("there is no folder \(folder), neither here nor \(other)")
+      }
+      guard !entries.isEmpty else { throw problem("the folder has no test commands") }
+      let holdsTemplates =
+        try !entries.contains { TemplateFolder.kind(of: $0) != nil }
+        && entries.contains { try view.entries(of: Paths.join(path, $0)) != nil }
+      let own = Paths.parts(path).last ?? "main"
+      if let source {
+        path = holdsTemplates ? TemplateFolder.root : Paths.join(TemplateFolder.root, own)
+        guard mount(ServiceFiles.Mount(.path(source), at: path, isReadOnly: true), in: number) else {
+          throw problem("another --test is mounted at \(path) in \(name)")
+        }
+        view = FileView(services[number].files)
+      }
+      if holdsTemplates {
+        found += try TemplateFolder.all(in: path, of: number, view: view)
+      } else {
+        named.append(TemplateFolder(name: own, service: number, path: path))
+      }
+    }
+  }
+
+  /// Mounts a folder over whatever the file mounts there. False if another folder of `--test` is there.
+  private mutating func mount(_ mount: ServiceFiles.Mount, in number: Int) -> Bool {
+    let own = mounted[number, default: []]
+    if let other = own.first(where: { $0.target == mount.target }) { return other == mount }
+    mounted[number] = own + [mount]
+    let kept = services[number].files.mounts.filter {
+      own.contains($0) || !Paths.isWithin($0.target, mount.target)
+    }
+    services[number].files.mounts = (kept + [mount]).sorted { $0.target < $1.target }
+    return true
+  }
+
+  /// - Parameter choice: The value of `--template`. Without it, the folders of commands that `--test` names are one template.
+  func templates(choice: String?) throws -> [TestTemplate] {
+    let folders =
+      found
+      + named.map {
+        TemplateFolder(name: choice == nil ? named[0].name : $0.name, service: $0.service, path: $0.path)
+      }
+    let names = folders.map(\.name).distinct.sorted()
+    if let choice, !names.contains(choice) {
+      let others =
+        names.isEmpty ? "no service has one in \(TemplateFolder.root)" : "there are \(names.listed)"
+      throw Problem("--template \(choice): there is no such template; \(others)")
+    }
+    let views = services.map { FileView($0.files) }
+    let parts = Dictionary(grouping: folders, by: \.name)
+    return try names.filter { $0 == choice ?? $0 }.compactMap { name in
+      var seen: Set<String> = []
+      let commands = try parts[name, default: []].filter { seen.insert("\($0.service)\($0.path)").inserted }
+        .flatMap {
+          try $0.commands(in: views[$0.service], serviceName: services[$0.service].name)
+        }
+      guard !commands.isEmpty else {
+        guard choice == nil else { throw Problem("--template \(name): it has no test commands") }
+        project.variables.notes.add("the template \(name) has no test commands, and is passed over")
+        return nil
+      }
+      if commands.allSatisfy({ [.first, .eventually, .finally].contains($0.kind) }) {
+        project.variables.notes.add(
+          "the template \(name) has no driver and no anytime_ command, so none of its commands runs under faults"
+        )
+      }
+      return TestTemplate(
+        name: name, commands: commands.sorted { ($0.service, $0.path) < ($1.service, $1.path) })
+    }
+  }
+}

@@ -1,0 +1,87 @@
+extension Value {
+  /// A list of arguments, or a text that is split as a shell does it: at blanks, with `'`, `"` and `\`.
+  func words() throws -> [String] {
+    guard let scalar else { return try items().map { try $0.text() } }
+    var words: [[UInt8]] = []
+    var (quote, isInWord) = (UInt8?.none, false)
+    var rest = Array(scalar.utf8)[...]
+    while let byte = rest.popFirst() {
+      let isEscape = byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")
+      if isEscape, rest.first == 10 {
+        rest.removeFirst()
+        continue
+      }
+      if quote == nil, byte.isBlank || byte == 10 || byte == 13 {
+        isInWord = false
+        continue
+      }
+      if !isInWord { words.append([]) }
+      isInWord = true
+      if isEscape, let next = rest.first, quote == nil || "\"\\$`".utf8.contains(next) {
+        words[words.count - 1].append(rest.removeFirst())
+      } else if byte == quote || quote == nil && "\"'".utf8.contains(byte) {
+        quote = quote == nil ? byte : nil
+      } else if quote == nil, ";&|<>".utf8.contains(byte) {
+        throw problem(
+          "\(key) has a \(Unicode.Scalar(byte)) outside of quotes, but no shell runs it; write sh -c '…'")
+      } else {
+        words[words.count - 1].append(byte)
+      }
+    }
+    guard quote == nil else { throw problem("\(key) has a quote that is not closed") }
+    return words.map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  private static let nanoseconds: [Substring: Double] = [
+    "ns": 1, "us": 1e3, "µs": 1e3, "ms": 1e6, "s": 1e9, "m": 60e9, "h": 3600e9, "d": 86400e9, "w": 604800e9,
+  ]
+
+  /// Numbers with units, such as `1m30s` and `0.5s`.
+  func duration() throws -> Duration {
+    if scalar == "0" { return .zero }
+    var rest = (scalar ?? "")[...]
+    var total = 0.0
+    repeat {
+      let number = rest.prefix { $0.isNumber || $0 == "." }
+      let unit = rest[number.endIndex...].prefix { $0.isLetter }
+      guard let count = Double(number), let factor = Self.nanoseconds[unit] else {
+        throw mismatch("a time with a unit, such as 500ms, 10s or 1m30s")
+      }
+      total += count * factor
+      rest = rest[unit.endIndex...]
+    } while !rest.isEmpty
+    guard total <= 365 * 86400e9 else { throw mismatch("at most a year") }
+    return .nanoseconds(Int64(total.rounded()))
+  }
+
+  /// An address of IPv4 that a host can have.
+  func address() throws -> UInt32 {
+    let parts = try text().split(separator: ".", omittingEmptySubsequences: false)
+    let bytes = parts.compactMap { part in UInt8(part).flatMap { String($0) == part ? $0 : nil } }
+    guard parts.count == 4, bytes.count == 4, (1..<224).contains(bytes[0]), bytes[0] != 127 else {
+      throw mismatch("the address of a host, such as 10.20.20.1")
+    }
+    return bytes.reduce(0) { $0 << 8 | UInt32($1) }
+  }
+
+  func hostName() throws -> String {
+    guard try text().isPlainName else { throw mismatch("a name of letters, digits, _ . and -") }
+    return try text()
+  }
+
+  /// A path among a service's files.
+  func absolutePath() throws -> String {
+    guard Paths.isAbsolute(try text()) else { throw mismatch("an absolute path") }
+    return Paths.join("/", try text())
+  }
+
+  /// A path of the machine, which begins at the folder of its file or at `~`.
+  func path(_ variables: Variables) throws -> String {
+    let (first, rest) = try text().cut(at: "/")
+    guard first == "~" else { return Paths.join(place.folder, try text()) }
+    guard let home = variables.values["HOME"], !home.isEmpty else {
+      throw problem("~ needs the variable HOME")
+    }
+    return Paths.join(home, "./" + (rest ?? ""))
+  }
+}

@@ -1,0 +1,151 @@
+import CYaml
+
+/// Builds ``Value``s from the events of Yams' parser. Aliases and `<<` are resolved.
+///
+/// Yams' own tree needs Foundation and its 40 MB of Unicode data, and has no limit on aliases.
+struct YAMLReader {
+  private struct Event {
+    var type: yaml_event_type_t
+    var place: Place
+    var anchor: String?
+    var tag: String?
+    var text = ""
+    var isPlain = false
+  }
+
+  /// A value with its cost for the ``Budget`` and its levels of lists and maps.
+  private struct Measured {
+    var value: Value
+    var bytes = Budget.valueBytes
+    var height = 0
+  }
+
+  private let parser: UnsafeMutablePointer<yaml_parser_t>
+  private let text: UnsafeBufferPointer<UInt8>
+  private let start: Place
+  private let budget: Budget
+  private var anchors: [String: Measured] = [:]
+
+  /// The documents of a text that are not empty.
+  static func documents(_ text: [UInt8], at start: Place, budget: Budget) throws -> [Value] {
+    guard !text.isEmpty else { return [] }
+    let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
+    defer { parser.deallocate() }
+    guard yaml_parser_initialize(parser) == 1 else { throw start.problem("there is no memory to read it") }
+    defer { yaml_parser_delete(parser) }
+    return try text.withUnsafeBufferPointer { text in
+      yaml_parser_set_input_string(parser, text.baseAddress, text.count)
+      var reader = YAMLReader(parser: parser, text: text, start: start, budget: budget)
+      var documents: [Value] = []
+      while case let event = try reader.next(), event.type != YAML_STREAM_END_EVENT {
+        guard event.type == YAML_DOCUMENT_START_EVENT else { continue }
+        documents.append(try reader.value(from: reader.next(), depth: 0).value)
+      }
+      return documents.filter { !$0.isNull }
+    }
+  }
+
+  private func next() throws -> Event {
+    var raw = yaml_event_t()
+    guard yaml_parser_parse(parser, &raw) == 1 else { throw syntaxProblem() }
+    defer { yaml_event_delete(&raw) }
+    func string(_ text: UnsafeMutablePointer<UInt8>?) -> String? { text.map { String(cString: $0) } }
+    var event = Event(type: raw.type, place: start.at(line: raw.start_mark.line + 1))
+    switch raw.type {
+    case YAML_ALIAS_EVENT: event.anchor = string(raw.data.alias.anchor)
+    case YAML_SEQUENCE_START_EVENT:
+      (event.anchor, event.tag) = (
+        string(raw.data.sequence_start.anchor), string(raw.data.sequence_start.tag)
+      )
+    case YAML_MAPPING_START_EVENT:
+      (event.anchor, event.tag) = (string(raw.data.mapping_start.anchor), string(raw.data.mapping_start.tag))
+    case YAML_SCALAR_EVENT:
+      let scalar = raw.data.scalar
+      (event.anchor, event.tag) = (string(scalar.anchor), string(scalar.tag))
+      event.text = String(
+        decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
+      event.isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE && event.tag != "tag:yaml.org,2002:str"
+      guard !event.text.utf8.contains(0) else { throw event.place.problem("a value has a zero byte") }
+    default: break
+    }
+    return event
+  }
+
+  private func syntaxProblem() -> Problem {
+    let state = parser.pointee
+    let line =
+      state.error == YAML_READER_ERROR
+      ? text.prefix(state.problem_offset).count { $0 == 10 } : state.problem_mark.line
+    var sentence = "this is not YAML: " + (state.problem.map { String(cString: $0) } ?? "it cannot be read")
+    if let context = state.context, state.context_mark.line != line {
+      sentence += " (\(String(cString: context)) from line \(state.context_mark.line + 1))"
+    }
+    let written = text.split(separator: 10, omittingEmptySubsequences: false).dropFirst(line).first
+    if written?.prefix(while: \.isBlank).contains(9) == true { sentence += "; indent with spaces, not tabs" }
+    return start.at(line: line + 1).problem(sentence)
+  }
+
+  private mutating func value(from event: Event, depth: Int) throws -> Measured {
+    var result = Measured(value: Value(.null, at: event.place))
+    if event.type == YAML_ALIAS_EVENT {
+      guard let known = anchors[event.anchor ?? ""] else {
+        throw event.place.problem("no anchor &\(event.anchor ?? "") is complete before this alias")
+      }
+      result = known
+      result.value.keyPlace = event.place
+    }
+    guard depth + result.height <= Budget.depth else {
+      throw event.place.problem("lists and maps are nested more than \(Budget.depth) deep")
+    }
+    result.bytes += event.text.utf8.count
+    try budget.spend(result.bytes, at: event.place)
+    switch event.type {
+    case YAML_ALIAS_EVENT: return result
+    case YAML_SCALAR_EVENT:
+      let isNull = event.isPlain && ["", "~", "null", "Null", "NULL"].contains(event.text)
+      if !isNull { result.value.content = .text(event.text) }
+    default:
+      var children: [Value] = []
+      while case let inner = try next(), inner.type != YAML_SEQUENCE_END_EVENT,
+        inner.type != YAML_MAPPING_END_EVENT
+      {
+        let child = try value(from: inner, depth: depth + 1)
+        children.append(child.value)
+        result.bytes += child.bytes
+        result.height = max(result.height, child.height + 1)
+      }
+      result.value.content =
+        event.type == YAML_SEQUENCE_START_EVENT ? .list(children) : .map(try Self.entries(of: children))
+    }
+    if let tag = event.tag, tag != "!", !tag.hasPrefix("tag:yaml.org,2002:") {
+      guard tag == "!reset" || tag == "!override" else {
+        throw event.place.problem("the tag \(tag.quoted) is unknown; put a text that begins with ! in quotes")
+      }
+      result.value.replaces = true
+      if tag == "!reset" { result.value.content = .null }
+    }
+    if let anchor = event.anchor { anchors[anchor] = result }
+    return result
+  }
+
+  /// The entries of a map, from its keys and values in turn. Its own keys count before merged ones, and of those the first.
+  private static func entries(of children: [Value]) throws -> [Value] {
+    var (own, merged) = ([Value](), [Value]())
+    var lines: [String: Int] = [:]
+    for index in stride(from: 0, to: children.count - 1, by: 2) {
+      let key = children[index]
+      var entry = children[index + 1].named(try key.named("a key").text())
+      entry.keyPlace = key.keyPlace
+      if entry.key == "<<" {
+        for source in entry.isMap ? [entry] : (try? entry.items()) ?? [entry] {
+          merged += try source.entries()
+        }
+      } else if let line = lines.updateValue(entry.keyPlace.line, forKey: entry.key) {
+        throw entry.keyPlace.problem("the key \(entry.key.quoted) is in line \(line) already")
+      } else {
+        own.append(entry)
+      }
+    }
+    return merged.filter { lines.updateValue(0, forKey: $0.key) == nil } + own
+  }
+}

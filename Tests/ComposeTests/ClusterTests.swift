@@ -1,0 +1,113 @@
+import EddyCompose
+import EddyServices
+import Foundation
+import Testing
+
+@Suite struct ClusterTests {
+  /// A project of services, one a line from line 2 on, each with a command.
+  private func project(_ services: KeyValuePairs<String, String>, then rest: String = "") throws
+    -> ProjectFolder
+  {
+    try ProjectFolder(
+      "services:\n" + services.map { "  \($0): {command: run, \($1)}\n" }.joined() + "name: shop\n" + rest)
+  }
+
+  @Test func aServiceHasAllItsNames() throws {
+    let project = try project(
+      [
+        "b": "links: ['a:linked']",
+        "a":
+          "hostname: h, domainname: d, container_name: box, networks: {n: {aliases: [x], ipv4_address: 10.1.2.3}}",
+      ], then: "networks: {n: }")
+    let services = try project.read().services
+    #expect(services.map(\.host.name) == ["b", "h"])
+    #expect(services.map(\.host.aliases) == [["shop-b-1"], ["box", "h.d", "x", "linked"]])
+    #expect(services.map(\.host.address) == [nil, 0x0A01_0203])
+    #expect(services[0].dependencies == [.init(on: "a", .started)])
+    #expect(try project.notes().map { $0.hasPrefix("all services are in one network: b and a") } == [true])
+  }
+
+  @Test func aServiceWaitsForEachReplicaAndNotForWhatIsLeftOut() throws {
+    let project = try project([
+      "a": "depends_on: {b: {condition: service_healthy}, c: {condition: service_completed_successfully}, "
+        + "d: {required: false}}",
+      "b": "deploy: {replicas: 2}, healthcheck: {test: x}", "c": "", "d": "profiles: [debug]",
+      "e": "scale: 0",
+    ])
+    #expect(try project.read().services.map(\.name) == ["a", "b-1", "b-2", "c"])
+    #expect(try project.service("b-2").host.aliases == ["b", "shop-b-2"])
+    #expect(
+      try project.service().dependencies == [
+        .init(on: "b-1", .healthy), .init(on: "b-2", .healthy), .init(on: "c", .completedSuccessfully),
+      ])
+    project.file.variables["COMPOSE_PROFILES"] = "other,debug"
+    #expect(try project.service().dependencies.last == .init(on: "d", .started))
+  }
+
+  @Test func servicesThatCannotRunTogetherAreRefused() throws {
+    let address = "networks: {default: {ipv4_address: 10.0.0.1}}"
+    let cases: [(KeyValuePairs<String, String>, String)] = [
+      (["a": "depends_on: [b]", "b": "links: [a]"], "3: the services wait for each other: a → b → a"),
+      (
+        ["a": "depends_on: {b: {condition: service_healthy}}", "b": ""],
+        "2: a waits for b to be healthy, which"
+      ),
+      (["a": "depends_on: {b: {condition: healthy}}", "b": ""], "2: condition must be one of"),
+      (["a": "depends_on: [b]", "b": "profiles: [p]"], "2: b is not started"),
+      (["a": address, "b": address], "3: a has the address 10.0.0.1 already"),
+      (["c1": ""], "2: c1 is the name of one of Eddy's own clients"),
+      (["lin-kv": ""], "2: lin-kv is the name of one of Eddy's own services"),
+      (["a/b": ""], "2: \"a/b\" cannot be a service's name"),
+      (["a": "scale: 2", "a-1": ""], "3: a-1 is also the name of a replica of a"),
+    ]
+    for (services, start) in cases {
+      #expect(try project(services).refusal.hasPrefix("compose.yaml:" + start))
+    }
+  }
+
+  @Test func aServiceExtendsOneOfAnotherFileWithPathsFromThere() throws {
+    let base = """
+      services:
+        root: {command: [old, x], environment: [A=1, B=1], user: u, healthcheck: {test: [CMD, a], retries: 9}}
+        base: {extends: root, env_file: b.env, volumes: ['.:/x', '.:/y'], tmpfs: /t}
+      """
+    let project = try ProjectFolder(
+      service: """
+        extends: {file: sub/base.yaml, service: base}
+        environment: {B: 2}
+        volumes: ['.:/y']
+        healthcheck: {test: [CMD, b]}
+        tmpfs: !reset []
+        """, ["sub/base.yaml": base, "sub/b.env": "C=3"])
+    let service = try project.service()
+    #expect(try project.environment() == ["A=1", "B=2", "C=3"])
+    #expect(service.program.arguments == ["run"] && service.program.user == "u")
+    #expect(service.healthCheck?.arguments == ["b"] && service.healthCheck?.retries == 9)
+    #expect(service.files.mounts.map(\.source) == [.path(project.path + "/sub"), .path(project.path)])
+  }
+
+  @Test func anIncludedFileHasItsOwnVariables() throws {
+    let project = try ProjectFolder(
+      "include: [sub/c.yaml]\nservices: {a: {command: run$V, depends_on: [b], volumes: ['v:/v']}}",
+      ["sub/c.yaml": "services: {b: {command: run$V}}\nvolumes: {v: }", "sub/.env": "V=1"])
+    #expect(try project.read().services.map(\.program.arguments) == [["run1"], ["run"]])
+    try project.write("sub/c.yaml", "include: [../compose.yaml]")
+    #expect(project.refusal == "sub/c.yaml:1: compose.yaml includes itself")
+  }
+
+  @Test func aFolderStandsForItsFileAndTheOneThatOverridesIt() throws {
+    let project = try ProjectFolder(
+      "",
+      [
+        "My App/docker-compose.yml": "services: {a: {command: [old], environment: [A=1]}}",
+        "My App/docker-compose.override.yml": "services: {a: {command: [new], environment: [B=2]}}",
+        "empty/x": "",
+      ])
+    project.file.path = project.path + "/My App/"
+    #expect(try project.read().name == "myapp")
+    #expect(try project.service().program.arguments == ["new"])
+    #expect(try project.environment() == ["A=1", "B=2"])
+    project.file.path = project.path + "/empty"
+    #expect(project.refusal.hasPrefix("empty has none of compose.yaml"))
+  }
+}

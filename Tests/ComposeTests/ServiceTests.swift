@@ -1,0 +1,143 @@
+import EddyCompose
+import EddyServices
+import Foundation
+import Testing
+
+@Suite struct ServiceTests {
+  private func withImage(_ keys: String) throws -> ProjectFolder {
+    let project = try ProjectFolder("services: {a: {image: db, \(keys)}}", ["a.env": "B=file\nC=file"])
+    var image = Image(root: project.path + "/root")
+    (image.entrypoint, image.command, image.user, image.workingDirectory) = (
+      ["enter"], ["serve"], "db", "/srv"
+    )
+    image.environment = ["A=image", "B=image", "C=image", "D=image"]
+    image.volumes = ["/data/", "/logs"]
+    image.healthCheck = HealthCheck(["ready"])
+    image.healthCheck?.retries = 7
+    project.images["db"] = image
+    return project
+  }
+
+  @Test(arguments: [
+    ("", ["enter", "serve"]), ("command: null, entrypoint: null", ["enter", "serve"]),
+    ("command: ''", ["enter"]),
+    ("command: [x, 1]", ["enter", "x", "1"]), ("entrypoint: e f", ["e", "f"]),
+    ("entrypoint: [], command: x", ["x"]),
+    ("entrypoint: [''], command: x", ["x"]),
+    (#"command: 'a\ b "c \"d\" \e;" ''\f''g ""'"#, ["enter", "a b", #"c "d" \e;"#, #"\fg"#, ""]),
+  ])
+  func theCommandIsMergedWithThatOfTheImage(keys: String, arguments: [String]) throws {
+    #expect(try withImage(keys).service().program.arguments == arguments)
+  }
+
+  @Test func theEnvironmentIsThatOfTheImageThenOfFilesThenOfTheService() throws {
+    let project = try withImage("env_file: a.env, environment: [C=own=1, D], hostname: h")
+    project.file.machineEnvironment = ["M=1"]
+    let program = try project.service().program
+    let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    #expect(program.environment == ["A=image", "B=file", "C=own=1", "HOSTNAME=h", path])
+    #expect(program.user == "db" && program.workingDirectory == "/srv" && !program.keepsInputOpen)
+  }
+
+  @Test func aServiceMayTakeTheMachinesFilesInPlaceOfItsImage() throws {
+    let project = try withImage(
+      "x-eddy: {image: host}, command: x, user: '1:2', working_dir: /a/../b/, tty: true")
+    project.file.machineEnvironment = ["PATH=/opt"]
+    let service = try project.service()
+    #expect(service.files == ServiceFiles() && service.program.environment == ["HOSTNAME=a", "PATH=/opt"])
+    #expect(service.program.user == "1:2" && service.program.workingDirectory == "/b")
+    #expect(service.program.keepsInputOpen)
+  }
+
+  @Test func aHealthCheckTakesFromTheImageWhatItDoesNotSay() throws {
+    func check(_ keys: String) throws -> HealthCheck? {
+      try withImage("healthcheck: {\(keys)}").service().healthCheck
+    }
+    var expected = HealthCheck(["ready"])
+    (expected.retries, expected.interval, expected.startPeriod) = (
+      7, .milliseconds(90_500), .milliseconds(20)
+    )
+    #expect(try check("interval: 1m30.5s, start_period: 20ms, timeout: 0s") == expected)
+    #expect(try check("test: a || b")?.arguments == ["/bin/sh", "-c", "a || b"])
+    #expect(try check("test: [CMD-SHELL, a b]")?.arguments == ["/bin/sh", "-c", "a b"])
+    #expect(try check("test: [CMD, a, b], retries: 2")?.retries == 2)
+    #expect(try check("test: [NONE]") == nil)
+    #expect(try check("disable: true") == nil)
+  }
+
+  @Test func mountsAreSortedAndTheVolumesOfTheImageAreAdded() throws {
+    let project = try withImage(
+      """
+      tmpfs: '/run:size=1m', secrets: [key], configs: [{source: key, target: /etc/key}],
+       volumes: ['~/a.env:/logs/a:ro,z', 'kept:/logs', /a/b, /a-b, './none:/none',
+       {type: bind, source: ., target: /b, read_only: true}, {type: tmpfs, target: /t}]
+      """)
+    let text = try String(contentsOfFile: project.file.path, encoding: .utf8)
+    let declared = "volumes: {kept: }\nsecrets: {key: {file: a.env}}\nconfigs: {key: {file: a.env}}\n"
+    try project.write("compose.yaml", declared + text)
+    project.file.variables["HOME"] = project.path
+    let file = ServiceFiles.Mount.Source.path(project.path + "/a.env")
+    let mounts = try project.service().files.mounts
+    #expect(
+      mounts.filter { $0.target != "/none" } == [
+        .init(.volume("a@a-b.1"), at: "/a-b"), .init(.volume("a@a-b"), at: "/a/b"),
+        .init(.path(project.path), at: "/b", isReadOnly: true), .init(.volume("a@data"), at: "/data"),
+        .init(file, at: "/etc/key", isReadOnly: true), .init(.volume("kept"), at: "/logs"),
+        .init(file, at: "/logs/a", isReadOnly: true), .init(.memory, at: "/run"),
+        .init(file, at: "/run/secrets/key", isReadOnly: true), .init(.memory, at: "/t"),
+      ])
+    #expect(mounts.contains { $0.target == "/none" })
+    #expect(try project.notes() == ["not there, so a new volume takes its place: ./none (compose.yaml:5)"])
+  }
+
+  static let labels: [(String, ServiceDefinition.FaultKinds)] = [
+    (
+      "labels: {com.antithesis.exclude_from_faults: 'network,kill,pause,stop'}",
+      .all
+    ),
+    ("labels: ['com.antithesis.exclude_from_faults=Kill, pause']", [.kill, .pause]),
+    ("annotations: {com.antithesis.exclude.faults: all}", .all), ("labels: {other: all}", []),
+    ("labels: {com.antithesis.exclude_from_faults: ''}", []),
+  ]
+
+  @Test(arguments: labels)
+  func labelsKeepFaultsAway(keys: String, kinds: ServiceDefinition.FaultKinds) throws {
+    #expect(try ProjectFolder(service: keys).service().sparedFrom == kinds)
+  }
+
+  @Test func keysThatArePassedOverGiveOneNote() throws {
+    let project = try withImage("ports: ['1:1'], build: ., init: true, privileged: false, x-own: 1")
+    #expect(try project.notes() == ["passed over: build, init, ports"])
+  }
+
+  @Test(arguments: [
+    ("enviroment: {}", "the service a has the unknown key \"enviroment\"; did you mean environment?"),
+    ("network_mode: host", "network_mode is not supported: "),
+    ("privileged: true", "privileged is not supported: "),
+    ("build: ./app", "build is not supported: build the image once (docker build -t a ./app;"),
+    ("image: none", "there is no image none"), ("command: a && b", "command has a & outside of quotes"),
+    ("command: a 'b", "command has a quote that is not closed"),
+    ("command: ${A/b/c}", "\"${A/b/c}\" is no form of a variable"), ("command: ${A:-b", "a ${ has no }"),
+    ("environment: [A: b]", "an entry of environment must be text"),
+    ("env_file: none.env", "cannot read none.env: "),
+    ("working_dir: a", "working_dir must be an absolute path"),
+    ("healthcheck: {test: a, interval: 5}", "interval must be a time with a unit"),
+    ("healthcheck: {test: [a]}", "test must be a text, [CMD"), ("hostname: a b", "hostname must be a name"),
+    ("volumes: ['data:/data']", "\"data\" is not declared under volumes"),
+    ("volumes: ['a/b:/data']", "\"a/b\" is no name of a volume"),
+    ("volumes: ['.:/']", "nothing can be mounted at /"),
+    ("volumes: ['.:/a:readonly']", "\"readonly\" is no option"),
+    ("volumes: [{type: bind, source: none, target: /a}]", "there is no file or folder none"),
+    ("volumes: ['./docker.sock:/a']", "docker.sock is not supported"),
+    ("networks: {default: {ipv4_address: 10.0.0.256}}", "ipv4_address must be the address of a host"),
+    (
+      "labels: {com.antithesis.exclude_from_faults: kil}",
+      "com.antithesis.exclude_from_faults must be some of"
+    ),
+    ("depends_on: [b]", "there is no service \"b\""), ("extends: a", "extends leads in a circle"),
+    ("scale: 999", "there are more than 250 services"),
+  ])
+  func whatCannotBeRunIsRefusedWithItsLine(keys: String, start: String) throws {
+    #expect(try ProjectFolder(service: keys).refusal.hasPrefix("compose.yaml:3: " + start))
+  }
+}

@@ -1,0 +1,127 @@
+import EddyCompose
+import EddyServices
+import Foundation
+import Testing
+
+@Suite struct TextTests {
+  @Test func scalarsAreTakenAsWritten() throws {
+    let project = try ProjectFolder(
+      service: "environment: {A: 0, B: yes, C: 1.10, D: 0755, E: 22:22, F: 'null', G: 1e3, H: '', I: null}")
+    #expect(
+      try project.environment() == ["A=0", "B=yes", "C=1.10", "D=0755", "E=22:22", "F=null", "G=1e3", "H="])
+  }
+
+  @Test func ownKeysCountBeforeMergedOnesAndOfThoseTheFirst() throws {
+    let project = try ProjectFolder(
+      """
+      x-one: &one {A: 1, B: 1}
+      x-two: &two {A: 2, B: 2, C: 2}
+      services:
+        a: {command: run, environment: {A: 0, <<: [*one, *two]}}
+      """)
+    #expect(try project.environment() == ["A=0", "B=1", "C=2"])
+  }
+
+  @Test(arguments: [
+    ("$S/${S}x", "s/sx"), ("${E:-d}${U:-d}${S:-d}", "dds"), ("${E-d}|${U-d}", "|d"),
+    ("${S:+p}${E:+q}${U:+r}", "p"),
+    ("${S+p}${E+q}${U+r}", "pq"), ("${S:?no}${E?no}", "s"), ("${U:-${E:-${S}}!}", "s!"),
+    ("$$S $${S} $$$S", "$S ${S} $s"),
+    ("$ $1 $(x) 5$", "$ $1 $(x) 5$"), ("${S:-${U:?no}}", "s"), ("${U:-{a}}}", "{a}}"), ("$D", "$S"),
+    ("é$Sé", "ésé"),
+  ])
+  func variablesAreSubstituted(written: String, meant: String) throws {
+    let project = try ProjectFolder(service: "environment: ['V=\(written)']")
+    project.file.variables = ["S": "s", "E": "", "D": "$S"]
+    #expect(try project.environment() == ["V=" + meant])
+    #expect(try project.notes().isEmpty)
+  }
+
+  @Test func theProcessCountsBeforeDotEnvAndAMissingVariableIsNoted() throws {
+    let project = try ProjectFolder(
+      service: "environment: [X=$A$B$C, B, NONE, P=$COMPOSE_PROJECT_NAME]",
+      [".env": "A=file\nB=<$A>\nCOMPOSE_PROJECT_NAME=My.Shop"])
+    project.file.variables = ["A": "own"]
+    #expect(try project.environment() == ["B=<own>", "P=myshop", "X=own<own>"])
+    #expect(try project.notes() == ["not set, and so empty: C (compose.yaml:3)"])
+  }
+
+  @Test func anEnvironmentFileHasQuotesCommentsAndVariables() throws {
+    let text = #"""
+      # comment
+      export A = one # comment
+      B=x#y
+      C="$A\t\"q\" \$A # kept" # comment
+      D='$A\t\'
+      two'
+      E=
+      F
+      G: ${NONE:-g}
+      UNSET
+      """#
+    let project = try ProjectFolder(
+      service: "env_file: [a.env, {path: none.env, required: false}, {path: raw.env, format: raw}]",
+      ["a.env": text, "raw.env": "R=\"$A\" # r\n"])
+    project.file.variables = ["F": "f"]
+    #expect(
+      try project.environment() == [
+        "A=one", "B=x#y", "C=one\t\"q\" $A # kept", "D=$A\\t'\ntwo", "E=", "F=f", "G=g", "R=\"$A\" # r",
+      ])
+  }
+
+  @Test(arguments: [
+    ("A='x\ny'\nB C=1", "a.env:3: a line must be NAME=VALUE"),
+    ("\nA=\"x\n", "a.env:2: the quote is not closed"),
+    ("\n\nA=${U:?set it}", "a.env:3: the variable U is not set: set it"),
+  ])
+  func aMistakeInAnEnvironmentFileHasItsLine(text: String, start: String) throws {
+    #expect(try ProjectFolder(service: "env_file: a.env", ["a.env": text]).refusal.hasPrefix(start))
+  }
+
+  @Test(arguments: [String.Encoding.utf8, .utf16LittleEndian, .utf16BigEndian])
+  func filesFromWindowsMeanTheSame(encoding: String.Encoding) throws {
+    let files = [
+      "compose.yaml": "services:\n  a:\n    command:\n    - |\n      é\n      $B\n    env_file: .env\n",
+      ".env": "B=b\nC=\"c\nd\"\n",
+    ]
+    let project = try ProjectFolder("", files)
+    let clean = try project.read()
+    for (name, text) in files {
+      let saved = "\u{FEFF}" + text.replacingOccurrences(of: "\n", with: "\r\n")
+      try project.write(name, bytes: #require(saved.data(using: encoding)))
+    }
+    #expect(try project.read() == clean)
+    try project.write(".env", bytes: Data("A=1\nB=".utf8) + [0xE9])
+    #expect(project.refusal.hasPrefix(".env:2: this line is not text in UTF-8"))
+  }
+
+  @Test(arguments: [
+    ("", "1: the file has no services"), ("- a", "1: the file must be a map"),
+    (
+      "services:\n\ta: {}",
+      "2: this is not YAML: found character that cannot start any token; indent with spaces"
+    ),
+    ("services:\n  a: {}\n  a: {}", "3: the key \"a\" is in line 2 already"),
+    ("x-a: &a [*a]", "1: no anchor &a is complete"),
+    ("\nServices: {}", "2: the file has the unknown key \"Services\"; did you mean services?"),
+    ("web:\n  image: a", "1: the service \"web\" must stand under"),
+    ("x-a: &a\n  tty: maybe\nservices:\n  a:\n    <<: *a\n    command: run", "2: tty must be true or false"),
+    ("x-a: " + String(repeating: "[", count: 100_000), "1: lists and maps are nested more than 32 deep"),
+    ("x-a: " + String(repeating: "${A:-", count: 10_000), "1: ${…} is nested more than 32 deep"),
+  ])
+  func aFileThatCannotBeReadIsRefusedWithItsLine(text: String, start: String) throws {
+    #expect(try ProjectFolder(text).refusal.hasPrefix("compose.yaml:" + start))
+  }
+
+  @Test func whatMultipliesItselfIsRefused() throws {
+    func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
+    let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
+    #expect(try ProjectFolder(aliases).refusal.contains("more than 16 MiB"))
+    let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
+    #expect(try ProjectFolder(chain).refusal.contains("more than 32 deep"))
+    #expect(
+      try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("more than 16 MiB"))
+    let large = try ProjectFolder(String(repeating: "#", count: 1 << 20 + 1))
+    #expect(large.refusal == "cannot read compose.yaml: it has more than 1 MiB")
+  }
+}
