@@ -67,8 +67,20 @@ static int remove_entry(const char *path, const struct stat *file, int kind, str
   return remove(path);
 }
 
+enum { MAXIMUM_DESCRIPTORS = 16 };
+
+/// Gives the owner of a directory the rights that it takes to empty it.
+static int unlock_entry(const char *path, const struct stat *file, int kind, struct FTW *position) {
+  (void)position;
+  bool is_locked = (kind == FTW_D || kind == FTW_DNR) && (file->st_mode & S_IRWXU) != S_IRWXU;
+  if (is_locked && chmod(path, S_IRWXU) == 0 && kind == FTW_DNR) nftw(path, unlock_entry, MAXIMUM_DESCRIPTORS, FTW_PHYS);
+  return 0;
+}
+
 int32_t eddy_remove_tree(const char *path) {
-  enum { MAXIMUM_DESCRIPTORS = 16 };
+  if (nftw(path, remove_entry, MAXIMUM_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0) return 0;
+  if (errno != EACCES && errno != ENOTEMPTY) return -errno;
+  nftw(path, unlock_entry, MAXIMUM_DESCRIPTORS, FTW_PHYS);
   return (int32_t)eddy_result_of(nftw(path, remove_entry, MAXIMUM_DESCRIPTORS, FTW_DEPTH | FTW_PHYS));
 }
 

@@ -2,6 +2,7 @@
 #include "CEventLoop.h"
 #include "CVirtualProcess.h"
 #include "eddy_result.h"
+#include "tracee.h"
 #include "tracing.h"
 
 #include <elf.h>
@@ -132,13 +133,15 @@ __asm__(
 
     // Path of the clocks' memory: the first process of the namespace has it open as descriptor 0.
     "page_memory: .asciz \"/proc/1/fd/0\"\n"
+    // The same for a service, whose users may not look into that process.
+    "page_service_memory: .asciz \"" EDDY_SERVICE_CLOCKS "\"\n"
     ".globl eddy_page_code_end\n"
     "eddy_page_code_end:\n"
     ".popsection\n");
 
 extern const uint8_t eddy_page_code[], eddy_page_code_end[];
 extern const uint8_t page_clock_gettime[], page_gettimeofday[], page_time[], page_clock_getres[], page_getcpu[],
-    page_other[], page_memory[], page_instruction[];
+    page_other[], page_memory[], page_service_memory[], page_instruction[];
 
 /// Address in a traced program of a place in the code.
 static uint64_t address_of(const uint8_t *code) { return CODE + (uint64_t)(code - eddy_page_code); }
@@ -284,7 +287,9 @@ static bool write_clock(int32_t process, const eddy_clock_page *page) {
 /// program has its own as before.
 static bool share_clock(int32_t process, const eddy_clock_page *page, int32_t place) {
   const uint64_t instruction = address_of(page_instruction);
-  const uint64_t name[6] = {(uint64_t)AT_FDCWD, address_of(page_memory), O_RDWR | O_CLOEXEC | O_NOCTTY};
+  const eddy_tracee *tracee = eddy_tracee_find(process);
+  const uint8_t *path = tracee != NULL && tracee->family->is_service ? page_service_memory : page_memory;
+  const uint64_t name[6] = {(uint64_t)AT_FDCWD, address_of(path), O_RDWR | O_CLOEXEC | O_NOCTTY};
   int64_t memory = make_call(process, instruction, SYS_openat, name);
   if (memory < 0) return false;
   uint64_t mapping[6] = {
@@ -363,6 +368,8 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
   uint64_t bytes = value_of(&vector, AT_RANDOM), base = value_of(&vector, AT_SYSINFO_EHDR);
   if (bytes != 0) eddy_memory_write(process, bytes, random, 16);
   eddy_clock_kind kind = map_clock(process, page, place);
+  eddy_tracee *tracee = eddy_tracee_find(process);
+  if (kind != EDDY_CLOCK_MISSING && tracee != NULL && tracee->family->pretends_users) eddy_show_user(tracee);
   if (base == 0) return kind;
   if (kind != EDDY_CLOCK_MISSING && replace_functions(process, base)) return kind;
   result = hide_functions(process);

@@ -11,8 +11,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
-/// A call, and the value of one of its arguments; -1 for any.
-static const struct { uint32_t number; int32_t argument; uint32_t value; } rules[] = {
+static const eddy_rule exposing[] = {
     // Signals of descriptors.
     {SYS_fcntl, 1, F_SETOWN},
     {SYS_fcntl, 1, F_SETOWN_EX},
@@ -28,11 +27,15 @@ static const struct { uint32_t number; int32_t argument; uint32_t value; } rules
     {SYS_seccomp, -1, 0},
 };
 
-enum { RULES = sizeof rules / sizeof *rules };
+enum { EXPOSING = sizeof exposing / sizeof *exposing };
 
-int eddy_install_exposure_filter(void) {
-  struct sock_filter filter[5 * RULES + 1], *next = filter;
-  for (int i = 0; i < RULES; i++) {
+int eddy_install_exposure_filter(void) { return eddy_install_rules(exposing, EXPOSING); }
+
+bool eddy_exposes(const eddy_call *call) { return eddy_rules_have(exposing, EXPOSING, call); }
+
+int eddy_install_rules(const eddy_rule *rules, int count) {
+  struct sock_filter filter[5 * count + 1], *next = filter;
+  for (int i = 0; i < count; i++) {
     bool is_any = rules[i].argument < 0;
     *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
     *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, rules[i].number, 0, is_any ? 1 : 3);
@@ -48,8 +51,8 @@ int eddy_install_exposure_filter(void) {
   return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
 }
 
-bool eddy_exposes(const eddy_call *call) {
-  for (int i = 0; i < RULES; i++) {
+bool eddy_rules_have(const eddy_rule *rules, int count, const eddy_call *call) {
+  for (int i = 0; i < count; i++) {
     if (call->number != rules[i].number) continue;
     if (rules[i].argument < 0 || (uint32_t)call->arguments[rules[i].argument] == rules[i].value) return true;
   }

@@ -67,6 +67,7 @@ void eddy_make_own_files(const char *hosts) {
   (void)mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
   if (java_statistics[0] != '\0') replace_directory(java_statistics, "mode=755,size=16m");
   replace_directory(WORKING_DIRECTORY, "mode=1777");
+  replace_directory(EDDY_OUTPUT_FOLDER, "mode=1777");
   eddy_make_own_shared_memory();
 }
 

@@ -87,7 +87,7 @@ static void set_hardware_address(int control, const char *name, uint8_t first, u
 
 /// Gives the host its addresses: programs ask which ones there are. Where the kernel has no other interface, they belong to the
 /// loopback one.
-static void set_addresses(uint32_t number) {
+static void set_addresses(uint32_t number, uint32_t end_of_v6) {
   // No duplicate address detection, which takes a second of real time, and no link-local addresses.
   (void)eddy_write_file("/proc/sys/net/ipv6/conf/default/accept_dad", "0");
   (void)eddy_write_file("/proc/sys/net/ipv6/conf/default/addr_gen_mode", "1");
@@ -109,7 +109,7 @@ static void set_addresses(uint32_t number) {
   if (socket_v6 < 0) return;
   v6_request host = {.prefix_length = 64, .interface = index};
   host.address.s6_addr[0] = 0xFD;
-  uint32_t last = htonl(number & 0xFFFFFF);
+  uint32_t last = htonl(end_of_v6);
   memcpy(host.address.s6_addr + 12, &last, sizeof last);
   ioctl(socket_v6, SIOCSIFADDR, &host);
   close(socket_v6);
@@ -118,7 +118,7 @@ static void set_addresses(uint32_t number) {
 void eddy_make_network(const eddy_host *host) {
   if (unshare(CLONE_NEWNET | CLONE_NEWUTS) < 0) return;
   (void)sethostname(host->name, strlen(host->name));
-  set_addresses(host->address);
+  set_addresses(host->address, host->number);
   // Datagrams that a program has not read. Ten is the usual number.
   (void)eddy_write_file("/proc/sys/net/unix/max_dgram_qlen", "1000");
 }

@@ -27,7 +27,9 @@
 #include <unistd.h>
 
 /// The steps of a start that can fail.
-typedef enum : int32_t { STEP_EXEC, STEP_PTRACE, STEP_SECCOMP, STEP_PRCTL, STEP_DESCRIPTORS, STEP_MEMORY } step;
+typedef enum : int32_t {
+  STEP_EXEC, STEP_DIRECTORY, STEP_USER, STEP_PTRACE, STEP_SECCOMP, STEP_PRCTL, STEP_DESCRIPTORS, STEP_MEMORY
+} step;
 
 /// The report of a child that could not execute the program.
 typedef struct {
@@ -38,7 +40,8 @@ typedef struct {
 static step failed_step;
 
 const char *eddy_trace_failed_step(void) {
-  static const char *const names[] = {"exec", "ptrace", "seccomp", "prctl", "pidfd_getfd", "process_vm_readv"};
+  static const char *const names[] = {
+      "exec", "directory", "user", "ptrace", "seccomp", "prctl", "pidfd_getfd", "process_vm_readv"};
   return names[failed_step];
 }
 
@@ -135,19 +138,24 @@ static void limit_stack(void) {
 /// Prepares the child and executes the program. Returns the step that failed, with errno set.
 static step execute(const eddy_traced_command *command) {
   if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0) return STEP_PRCTL;
-  if (setpgid(0, 0) < 0) return STEP_EXEC;
+  const eddy_service_user *user = command->user;
+  // A service has no terminal.
+  if ((user != NULL ? setsid() : setpgid(0, 0)) < 0) return STEP_EXEC;
   eddy_reset_signals();
   eddy_world_join();
   if (eddy_assign_standard_streams(command->standard_input, command->standard_output, command->standard_error) < 0) {
     return STEP_EXEC;
   }
   if (eddy_close_others_on_exec() < 0) return STEP_EXEC;
-  if (eddy_enter_working_directory() < 0) return STEP_EXEC;
+  if (user == NULL && eddy_enter_working_directory() < 0) return STEP_EXEC;
+  if (user != NULL && chdir(user->working_directory) < 0) return STEP_DIRECTORY;
+  if (user != NULL && eddy_become_user(user) < 0) return STEP_USER;
   limit_stack();
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
   (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;
   if (install_filter(command) < 0 || eddy_install_exposure_filter() < 0) return STEP_SECCOMP;
+  if (user != NULL && user->is_pretended && eddy_install_user_filter() < 0) return STEP_SECCOMP;
   execve(command->path, (char *const *)command->arguments, (char *const *)command->environment);
   return STEP_EXEC;
 }
@@ -256,6 +264,7 @@ int32_t eddy_trace_spawn(const eddy_traced_command *command) {
     }
   }
   if (result >= 0) eddy_tracee_add(pid, NULL);
+  if (result >= 0 && command->user != NULL) eddy_note_user(eddy_tracee_find(pid), command->user);
   if (go[1] >= 0) eddy_close(go[1]);
   eddy_close(reports[0]);
   return result < 0 ? result : pid;

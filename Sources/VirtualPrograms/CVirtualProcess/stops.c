@@ -126,10 +126,18 @@ static bool note_call(eddy_tracee *tracee) {
     tracee->place = EDDY_PLACE_TRACED;
     if (eddy_exposes(&tracee->call)) return expose(tracee), false;
     eddy_family *family = tracee->family;
+    if (family->pretends_users && eddy_pretend_user(tracee)) return false;
     if (would_gain(tracee) && ++tracee->gain >= family->threshold && !eddy_listener_install(tracee)) family->threshold = 0;
   }
   if (tracee->place != EDDY_PLACE_OTHER) last_stopped = tracee->id;
   return true;
+}
+
+/// Another thread than the first has called exec, and has the first one's id now.
+static void take_over(eddy_tracee *first, int32_t thread) {
+  const eddy_tracee *caller = eddy_tracee_find(thread);
+  if (caller != NULL) first->users = caller->users, first->groups = caller->groups;
+  eddy_tracee_remove(thread);
 }
 
 /// Brings a record up to date with a stop that is not the thread's end. Returns whether the stop is one for the caller.
@@ -145,8 +153,7 @@ static bool note_stop(eddy_tracee *tracee, const eddy_stop *stop) {
     case EDDY_STOP_FORK:
     case EDDY_STOP_VFORK: eddy_tracee_add(stop->detail, tracee); break;
     case EDDY_STOP_EXEC:
-      // Another thread may have called, and has this one's id now.
-      if (stop->detail != tracee->id) eddy_tracee_remove(stop->detail);
+      if (stop->detail != tracee->id) take_over(tracee, stop->detail);
       tracee->place = EDDY_PLACE_OTHER;
       tracee->refuses_cpuid = false;
       tracee->gain = 0;

@@ -13,7 +13,14 @@ typedef struct {
   int32_t threshold;
   /// Whether a signal may come that no stop announces. Then no thread waits in a notification.
   bool is_exposed;
+  /// Whether it runs in the root of a service, and whether the tracer keeps the ids of its users.
+  bool is_service, pretends_users;
 } eddy_family;
+
+/// The users or the groups that a thread is told it has, and the one that its user namespace has.
+typedef struct {
+  uint32_t real, effective, saved, mapped;
+} eddy_ids;
 
 /// The descriptor from which the notifications of a filter are received.
 typedef struct {
@@ -51,6 +58,8 @@ typedef struct eddy_tracee {
   bool refuses_cpuid;
   /// Its calls that notifications would have made cheaper, less those that they would have made dearer.
   int32_t gain;
+  /// Only where its family pretends users.
+  eddy_ids users, groups;
 } eddy_tracee;
 
 // MARK: tracees.c
@@ -99,6 +108,36 @@ int eddy_install_exposure_filter(void);
 
 /// Whether signals may come unannounced after this call, or the program has a filter of its own then.
 bool eddy_exposes(const eddy_call *call);
+
+/// A call, and the value of one of its arguments; -1 for any.
+typedef struct {
+  uint32_t number;
+  int32_t argument;
+  uint32_t value;
+} eddy_rule;
+
+/// Installs a filter that stops at these calls. Returns -1 with errno set if that is not possible.
+int eddy_install_rules(const eddy_rule *rules, int count);
+
+bool eddy_rules_have(const eddy_rule *rules, int count, const eddy_call *call);
+
+// MARK: users.c
+
+/// Gives this process, a child before its exec, the user and the rights of a service's program. Returns -1 with errno set if
+/// that is not possible.
+int eddy_become_user(const eddy_service_user *user);
+
+/// Installs a filter that stops at the calls which `eddy_pretend_user` answers.
+int eddy_install_user_filter(void);
+
+/// Notes the user of a service's program that has just started.
+void eddy_note_user(eddy_tracee *tracee, const eddy_service_user *user);
+
+/// Answers the call that ptrace has stopped a thread at, if it concerns users. Returns whether it does.
+bool eddy_pretend_user(eddy_tracee *tracee);
+
+/// Moves a process to a user namespace that has its pretended ids. It is stopped after its exec, and has its clock page.
+void eddy_show_user(eddy_tracee *tracee);
 
 // MARK: stops.c
 

@@ -32,6 +32,7 @@ void eddy_tracee_add(int32_t thread, const eddy_tracee *parent) {
   if (tracee == NULL || family == NULL) abort();
   *tracee = (eddy_tracee){.id = thread, .family = family};
   if (parent != NULL) tracee->listener = parent->listener, tracee->refuses_cpuid = parent->refuses_cpuid;
+  if (parent != NULL) tracee->users = parent->users, tracee->groups = parent->groups;
   family->references++;
   if (tracee->listener != NULL) tracee->listener->references++;
   *link_to(thread) = tracee;

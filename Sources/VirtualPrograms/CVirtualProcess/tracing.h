@@ -3,6 +3,7 @@
 #define EDDY_TRACING_H
 
 #include "CVirtualProcess.h"
+#include "eddy_world.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -31,9 +32,12 @@ void eddy_find_own_files(void);
 /// process that enters another mount namespace then leaves its root directory.
 bool eddy_may_own_files(void);
 
-/// Gives this process files of its own: in /proc the ids of its namespace, the names of its network, and an empty working
-/// directory. Without the right to do so, they stay the machine's.
+/// Gives this process files of its own: in /proc the ids of its namespace, the names of its network, an empty working
+/// directory and EDDY_OUTPUT_FOLDER. Without the right to do so, they stay the machine's.
 void eddy_make_own_files(const char *hosts);
+
+/// Moves this process, the first of its namespace, to the root of a service, and mounts /proc and /sys there.
+int32_t eddy_enter_root(const eddy_root *root);
 
 /// Enters the working directory of programs. Returns -1 with errno set if that is not possible.
 int32_t eddy_enter_working_directory(void);

@@ -164,9 +164,9 @@ static int32_t unshare_next_child(void) {
 bool eddy_world_is_permitted(void) { return unshare_next_child() == 0 && eddy_world_enter(NULL) == 0; }
 
 /// Makes the memory of clocks. Returns its descriptor, or -1.
-static int make_clocks(eddy_world *world) {
+static int make_clocks(eddy_world *world, const eddy_root *root) {
   size_t size = (size_t)world->clock_count * EDDY_PAGE_SIZE;
-  int memory = memfd_create("eddy-clocks", MFD_CLOEXEC);
+  int memory = root != NULL ? fcntl(root->clocks, F_DUPFD_CLOEXEC, 0) : memfd_create("eddy-clocks", MFD_CLOEXEC);
   if (memory < 0) return -1;
   void *address = ftruncate(memory, (off_t)size) < 0
                       ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
@@ -194,10 +194,11 @@ static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) 
   setsid();
   eddy_reset_signals();
   eddy_make_network(host);
-  eddy_make_own_files(host->hosts);
+  if (host->root == NULL) eddy_make_own_files(host->hosts);
   if (last_id > 0) skip_ids(last_id);
+  int32_t result = host->root == NULL ? 0 : eddy_enter_root(host->root);
   signal(SIGCHLD, SIG_IGN);
-  eddy_write(ready, "r", 1);
+  eddy_write(ready, &result, sizeof result);
   // Closes inherited pipes, so that readers see their end.
   bool has_clocks = clocks >= 0 && dup2(clocks, STDIN_FILENO) == STDIN_FILENO;
   eddy_close_from(has_clocks ? 1 : 0, false);
@@ -211,16 +212,18 @@ static int32_t open_namespace(const eddy_world *world, const char *kind) {
   return open(path, O_RDONLY | O_CLOEXEC);
 }
 
+static const eddy_world NO_WORLD = {
+    .first_process = -1, .name_space = -1, .network = -1, .host = -1, .files = -1, .memory = -1};
+
 int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *host, eddy_world *world) {
-  *world = (eddy_world){
-      .first_process = -1, .name_space = -1, .network = -1, .host = -1, .files = -1, .memory = -1,
-      .clock_count = clock_count};
+  *world = NO_WORLD;
+  world->clock_count = clock_count;
   int32_t wait_end, ready;
   int32_t result = eddy_pipe(&wait_end, &ready);
   if (result < 0) return result;
   result = unshare_next_child();
   if (result == 0) {
-    int memory = make_clocks(world);
+    int memory = make_clocks(world, host->root);
     eddy_find_own_files();
     pid_t first = eddy_fork_undisturbed();
     result = (int32_t)eddy_result_of(first);
@@ -229,9 +232,8 @@ int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *
     world->first_process = result;
   }
   eddy_close(ready);
-  if (result > 0) {
-    char byte;
-    eddy_read(wait_end, &byte, 1);
+  if (result > 0) eddy_read(wait_end, &result, sizeof result);
+  if (result >= 0) {
     world->name_space = open("/proc/thread-self/ns/pid_for_children", O_RDONLY | O_CLOEXEC);
     world->network = open_namespace(world, "net");
     world->host = open_namespace(world, "uts");
@@ -242,6 +244,7 @@ int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *
   eddy_world_enter(NULL);
   if (world->name_space >= 0) return 0;
   eddy_world_end(world);
+  *world = NO_WORLD;
   return result < 0 ? result : -ENOENT;
 }
 

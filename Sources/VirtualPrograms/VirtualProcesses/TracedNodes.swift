@@ -103,6 +103,10 @@ extension TracedNodes {
   /// Makes each node a service. What they write is in this folder, by their names.
   package func giveServices(_ services: [ServiceDefinition], folder: String) {
     setup.services = (services, folder)
+    let hosts = services.map(\.host).map {
+      Hosts.Service(name: $0.name, aliases: $0.aliases, address: $0.address)
+    }
+    setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
   }
 
   /// The nodes' wall clocks at the start, in seconds since 1970; nil for the usual date.

@@ -47,69 +47,17 @@ int32_t eddy_tick(int32_t milliseconds);
 /// The size of a page of memory.
 enum { EDDY_PAGE_SIZE = 4096 };
 
-/// Namespaces for the programs of one node: one of process ids, so that their ids follow from the order of their starts, and
-/// a network of one host, from which nothing leaves.
-typedef struct {
-  /// Reaps orphans. When it is killed, so is all that is in the namespaces.
-  int32_t first_process;
-  int32_t name_space;
-  /// The network, the names of the host, the mounted files, and the objects of System V; -1 if these are the machine's.
-  int32_t network, host, files, memory;
-  int32_t clock_count;
-  /// Memory for clock pages, which programs of the namespace can have in common with this process; null if there is none.
-  void *_Nullable clocks;
-} eddy_world;
-
-/// The number of ids that each of several namespaces has for itself.
-enum { EDDY_IDS_PER_WORLD = 1000 };
-
-/// A node's host: its name, its IPv4 address as a number, and the content of its /etc/hosts.
-typedef struct {
-  const char *name;
-  uint32_t address;
-  const char *hosts;
-} eddy_host;
-
-/// Begins namespaces in which process ids go on after `last_id`, a multiple of EDDY_IDS_PER_WORLD.
-int32_t eddy_world_begin(int32_t clock_count, int32_t last_id, const eddy_host *host, eddy_world *world);
-
-/// Puts programs that are started from now on into the namespaces of `world`; null for those of this process.
-int32_t eddy_world_enter(const eddy_world *_Nullable world);
-
-/// Whether the world's network is another than this process's.
-bool eddy_world_has_network(const eddy_world *world);
-
-/// Kills everything in the namespace, and unmaps its clocks.
-void eddy_world_end(eddy_world *world);
-
-// MARK: Processes with more rights
-
-typedef enum : int32_t {
-  /// It has the rights of its parent.
-  EDDY_RIGHTS_OF_PARENT,
-  /// It enters namespaces of its own, in which it may make others.
-  EDDY_RIGHTS_OVER_NAMESPACES,
-  /// It enters a user namespace, in which it may make one other and not leave it. Many containers permit no more: a
-  /// process in a namespace of process ids needs a /proc that shows them.
-  EDDY_RIGHTS_OVER_ONE_NAMESPACE,
-} eddy_group_rights;
-
-/// The first of these rights with which process id namespaces can be made here; those of the parent if none is enough.
-eddy_group_rights eddy_group_needed_rights(void);
-
-/// Forks this process, which has no other threads. Returns the child's id, 0 in the child, which ends when this process
-/// does.
-///
-/// - rights: The way in which the child gets the right to make process id namespaces.
-int32_t eddy_group_fork(eddy_group_rights rights);
-
-/// Waits for the child's end.
-int32_t eddy_group_wait(int32_t process);
-
-/// Ends the child at once: buffers that it has in common with its parent are not written.
-_Noreturn void eddy_group_exit(void);
-
 // MARK: Starting a program
+
+/// The user of a service's program, and its working directory.
+typedef struct {
+  const char *working_directory;
+  uint32_t user, group;
+  const uint32_t *groups;
+  int32_t group_count;
+  /// Whether there is one real user, who appears as this one.
+  bool is_pretended;
+} eddy_service_user;
 
 /// A traced program. The environment is given whole.
 typedef struct {
@@ -126,6 +74,8 @@ typedef struct {
   int32_t file_call_count;
   /// Whether calls stop that make or empty a file, or map one for writing.
   bool watches_files;
+  /// Null unless the program is a service's.
+  const eddy_service_user *_Nullable user;
 } eddy_traced_command;
 
 /// Starts a program, stopped at the end of its exec. Its addresses are not randomized, and its reads of the time
@@ -142,7 +92,8 @@ bool eddy_trace_fixes_addresses(void);
 /// Whether this processor is one that programs can be traced on: x86-64.
 bool eddy_trace_is_supported(void);
 
-/// The step that failed when `eddy_trace_spawn` returned an error: "exec", or what is forbidden, such as "ptrace".
+/// The step that failed when `eddy_trace_spawn` returned an error: "exec", "directory", "user", or what is forbidden,
+/// such as "ptrace".
 const char *eddy_trace_failed_step(void);
 
 // MARK: Stops
@@ -276,6 +227,9 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
 
 /// Address of the clock page in every traced process. The code of the clock functions is in the next page.
 static const uint64_t EDDY_CLOCK_PAGE = 0x6FFF00000000;
+
+/// The file among a service's that has the clocks of its processes.
+#define EDDY_SERVICE_CLOCKS "/dev/.eddy-clocks"
 
 /// The clock of a process, at the start of its page. A clock read within the process returns `now`, advances it by
 /// `step`, and needs no stop while `now` is below `limit`.

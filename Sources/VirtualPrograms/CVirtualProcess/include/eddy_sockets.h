@@ -3,7 +3,7 @@
 #ifndef EDDY_SOCKETS_H
 #define EDDY_SOCKETS_H
 
-#include "CVirtualProcess.h"
+#include "eddy_world.h"
 
 #pragma clang assume_nonnull begin
 

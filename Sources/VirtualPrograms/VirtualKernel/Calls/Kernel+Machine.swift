@@ -19,8 +19,8 @@ extension Kernel {
 // MARK: - The disk
 
 extension Kernel {
-  /// /proc/PID/mountinfo of a node with a simulated disk. The numbers in the real one depend on what else runs on the machine,
-  /// and runtimes read it to find their control groups.
+  /// /proc/PID/mountinfo of a service, or of a node with a simulated disk. The numbers in the real one depend on what else runs
+  /// on the machine, and runtimes read it to find their control groups.
   static let mounts = Array(
     """
     1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw

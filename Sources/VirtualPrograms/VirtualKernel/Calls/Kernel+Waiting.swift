@@ -13,7 +13,8 @@ extension Kernel {
       return .observe
     case .sockets(let list): return call.number == .read ? read(list, call, thread) : .make
     case .mounts:
-      return hasDisk && call.number == .read ? read(invented: Self.mounts, call, thread) : .readFile
+      let isInvented = hasDisk || sockets.hosts.areServices
+      return isInvented && call.number == .read ? read(invented: Self.mounts, call, thread) : .readFile
     case .random:
       // readv from the random device is rare enough to be left to the kernel.
       guard call.number == .read else { return .make }

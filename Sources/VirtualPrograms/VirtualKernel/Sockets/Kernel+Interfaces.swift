@@ -15,11 +15,12 @@ extension Kernel {
     case "eth0", "lo:1": isLoopback = false
     default: return failure(.noDevice)
     }
-    let host = isLoopback ? InternetAddress.loopback : Hosts.address(of: sockets.node)
+    let host = isLoopback ? InternetAddress.loopback : sockets.hosts.address(of: sockets.node)
+    let mask = isLoopback ? 0xFF00_0000 : sockets.hosts.mask(of: sockets.node)
     let address: InternetAddress =
       switch call.int(1) {
-      case 0x8919: isLoopback ? .any : InternetAddress(10 << 24 | 0xFF_FFFF)  // SIOCGIFBRDADDR
-      case 0x891B: InternetAddress(0xFF00_0000)  // SIOCGIFNETMASK
+      case 0x8919: isLoopback ? .any : InternetAddress((host.v4 ?? 0) | ~mask)  // SIOCGIFBRDADDR
+      case 0x891B: InternetAddress(mask)  // SIOCGIFNETMASK
       default: host
       }
     let answer = SocketAddress(host: address, port: 0).bytes(isV6: false)

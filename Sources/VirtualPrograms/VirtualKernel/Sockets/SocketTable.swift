@@ -83,7 +83,7 @@ struct SocketTable {
   /// The address by which this node is known where another address leads.
   func source(toward address: InternetAddress) -> InternetAddress {
     if address.isLoopback { return address.v4 == nil ? address : .loopback }
-    return address.v4 == nil ? Hosts.addressOfV6(of: node) : Hosts.address(of: node)
+    return address.v4 == nil ? Hosts.addressOfV6(of: node) : hosts.address(of: node)
   }
 }
 

@@ -30,7 +30,8 @@ struct DiskCaller {
     switch found {
     case .write(let write):
       return self.write(write, mayBeShort: call.number == .write || call.number == .pwrite64)
-    case .truncate(let path, let size): return resize(self.path(path), to: size) { _ in nil }
+    case .truncate(let path, let size):
+      return resize(self.path(path, followsLast: true), to: size) { _ in nil }
     case .resize(let descriptor, let size):
       return resize(holder(descriptor).path, to: size) { _ in holder(descriptor) }
     case .allocate(let descriptor, let mode, let range):
@@ -38,12 +39,12 @@ struct DiskCaller {
     case .map(let descriptor):
       if let (file, _) = file(at: holder(descriptor).path) { disk.map(file, at: holder(descriptor).path) }
       return .none
-    case .open(let path, let flags): return open(self.path(path), flags: flags)
+    case .open(let path, let flags): return open(self.path(path, followsLast: true), flags: flags)
     case .makeDirectory(let path):
       let path = self.path(path)
       let isNew = place(of: path) != nil && path.flatMap { FileStatus($0) } == nil
       return isNew && disk.room(for: 0..<1, in: nil) != nil ? .answer(Self.noSpace) : change([path], .create)
-    case .names(let paths, let kind): return change(paths.map(path), kind)
+    case .names(let paths, let kind): return change(paths.map { path($0) }, kind)
     case .sync(let descriptor, let number): return sync(descriptor, number)
     case .syncMap(let address, let count):
       // A file system that lies on others shows another device among the maps.
@@ -80,7 +81,7 @@ extension DiskCaller {
   }
 
   /// The path by which this process reaches what the program names.
-  private func path(_ path: FileCall.Path) -> String? {
+  private func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
     var bytes: [UInt8] = []
     // A read ends with the page, as the next one may not be there.
     while !bytes.contains(0) {
@@ -98,7 +99,9 @@ extension DiskCaller {
     let directory = Int32(truncatingIfNeeded: path.directory)
     let isWorking = directory == Int32(truncatingIfNeeded: FileCall.Path.workingDirectory)
     let start = text.utf8.first == UInt8(ascii: "/") ? "root" : isWorking ? "cwd" : "fd/\(directory)"
-    return "/proc/\(thread.id)/\(start)/\(text)"
+    let process = "/proc/\(thread.id)/"
+    guard disk.tree.service != nil else { return "\(process)\(start)/\(text)" }
+    return RootFolder(process + "root").locate(text, from: process + start, followsLast: followsLast)
   }
 
   /// The directory of the disk in which a path ends, and its last name.
@@ -219,7 +222,15 @@ extension DiskCaller {
       status.isRegular || status.isDirectory
     else { return .none }
     guard let inode = disk.tree[status.id] else {
-      return number == .syncfs ? .wait(disk.sync(nil)) : .answer(0)
+      guard number != .syncfs else { return .wait(disk.sync(nil)) }
+      if let service = disk.tree.service, status.isRegular, status.links > 0, !disk.hasSyncedElsewhere {
+        disk.hasSyncedElsewhere = true
+        let file = (try? FileSystem.targetOfLink(holder(descriptor).path)) ?? "a file"
+        disk.host.remark(
+          "\(service) syncs \(file), which is in no volume of its own: faults of its disk leave such files alone"
+        )
+      }
+      return .answer(0)
     }
     return .wait(
       disk.sync(number == .syncfs ? nil : inode, isForData: number == .fdatasync, by: holder(descriptor)))

@@ -6,13 +6,17 @@ import EddyProcess
 /// through symbolic links.
 final class DiskTree {
   let attic: Attic
+  /// The name of the service whose volumes are in the directory, each at the path that it has there; nil for other nodes.
+  let service: String?
   private let path: String
   private var root: Inode?
   /// The attic as the parent of directories that are there while names are restored.
   private let aside = Inode(FileStatus(), at: nil)
   private var inodes: [FileID: Inode] = [:]
 
-  init(folder: String, name: String) {
+  /// - Parameter folder: The folder that has the directory by its name.
+  init(folder: String, name: String, ofService service: String? = nil) {
+    self.service = service
     path = "\(folder)/\(name)"
     attic = Attic("\(folder)/.attic-\(name)")
   }
@@ -38,6 +42,7 @@ final class DiskTree {
     guard let status = FileStatus(path, followsLink: true) else { return }
     let known = inodes
     let root = root ?? Inode(status, at: nil)
+    root.isRootOfService = service != nil
     (self.root, inodes) = (root, [status.id: root])
     adopt(below: root, known)
   }

@@ -61,6 +61,8 @@ final class Inode {
   /// Whether it has no name left, and the path in the attic of such a file.
   var isRemoved = false
   var keptPath: String?
+  /// Whether the paths below it are told as absolute ones.
+  var isRootOfService = false
 
   /// - Parameter birth: The number of the change that makes it; 0 if the disk has it.
   init(_ status: FileStatus, at place: Place?, birth: Int = 0) {
@@ -75,7 +77,9 @@ final class Inode {
 }
 
 extension Inode.Place {
-  var title: String { directory.place == nil ? name : "\(directory.title)/\(name)" }
+  var title: String {
+    directory.place == nil && !directory.isRootOfService ? name : "\(directory.title)/\(name)"
+  }
 }
 
 /// Inodes in the order in which they were added, each once.

@@ -47,11 +47,12 @@ final class ProgramDisk {
   var unconcludedWrite: (() -> Void)?
   /// Whether it has given an error to the program since its start.
   var hasErred = false
+  /// Whether a service has synced a file that is not on the disk.
+  var hasSyncedElsewhere = false
 
-  /// - Parameter folder: The folder that has the node's directory, by the node's name.
-  init(_ conditions: DiskConditions, folder: String, name: String, seed: UInt64, host: Host) {
+  init(_ conditions: DiskConditions, below tree: DiskTree, seed: UInt64, host: Host) {
     var random = SeededGenerator(seed: seed)
-    tree = DiskTree(folder: folder, name: name)
+    self.tree = tree
     journal = Journal(tree, isStrict: conditions.isStrict)
     (faults, losses) = (DiskFaults(conditions, random.split()), random.split())
     self.host = host

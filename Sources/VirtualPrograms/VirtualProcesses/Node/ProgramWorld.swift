@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyVirtualKernel
 
 /// The namespaces that a node's programs run in, with memory for their clocks.
@@ -10,23 +11,52 @@ final class ProgramWorld {
   private var world: eddy_world
   private var used: Int32 = 0
   private var free: [Int32] = []
+  private let isShared: Bool
+  /// The files of its service, or why it has none; nil if it is no service's.
+  private(set) var root: Result<ServiceRoot, StartError>?
 
   /// Nil if no namespace may be made here.
   ///
   /// - Parameters:
   ///   - node: The node's number. Nodes have other process ids than each other, as programs name files by them.
   ///   - hosts: The hosts of the cluster.
-  init?(node: Int, hosts: Hosts) {
-    number = node
+  ///   - isShared: Whether other nodes run in it too.
+  init?(node: Int, hosts: Hosts, roots: ServiceRoots? = nil, isShared: Bool = false) {
+    (number, self.isShared, root) = (node, isShared, roots?.all[node])
     world = eddy_world()
-    let lastID = Int32(clamping: node * Int(EDDY_IDS_PER_WORLD))
-    let result = hosts.names[node].withCString { name in
+    if let roots, case .success(let own) = root {
+      let result = own.path.withCString { path in
+        withUnsafePointer(to: eddy_root(stage: roots.stage, path: path, clocks: own.clocks.number)) {
+          begin(among: hosts, root: $0)
+        }
+      }
+      guard result < 0 else { return }
+      root = .failure(.forbidden("a root and a /proc of their own", Errno(code: -result)))
+    }
+    if begin(among: hosts, root: nil) < 0 { return nil }
+  }
+
+  private func begin(among hosts: Hosts, root: UnsafePointer<eddy_root>?) -> Int32 {
+    let lastID = Int32(clamping: number * Int(EDDY_IDS_PER_WORLD))
+    return hosts.hostName(of: number).withCString { name in
       hosts.file.withCString { file in
-        var host = eddy_host(name: name, address: Hosts.number(of: node), hosts: file)
+        var host = eddy_host(
+          name: name, address: hosts.number(of: number), number: UInt32(number + 1), hosts: file, root: root)
         return eddy_world_begin(Self.clockCount, lastID, &host, &world)
       }
     }
-    if result < 0 { return nil }
+  }
+
+  /// The files that its programs see.
+  var files: RootFolder { RootFolder("/proc/\(world.first_process)/root") }
+
+  /// The path by which this process reaches the node's /tmp/eddy-output; nil if it has none of its own.
+  var outputFolder: String? {
+    if let root { return (try? root.get()).map { files.path + $0.output } }
+    guard !isShared, let path = files.locate(EDDY_OUTPUT_FOLDER), let own = FileStatus(path) else {
+      return nil
+    }
+    return own.device == FileStatus(path + "/..")?.device ? nil : path
   }
 
   /// Whether its network is another than the machine's.

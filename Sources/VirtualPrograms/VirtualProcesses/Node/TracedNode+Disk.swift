@@ -1,12 +1,13 @@
 import CEddyVirtualProcess
 import EddyHistory
+import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 
 extension TracedNode {
   private static let inputOutputError = -5
 
-  /// The disk below the node's directory; nil if the run has no disks.
+  /// The disk below the node's directory, or below a service's own volumes; nil if the run has no disks.
   func makeDisk(seed: UInt64) -> ProgramDisk? {
     guard let (conditions, folder) = setup.disks else { return nil }
     let host = ProgramDisk.Host(
@@ -15,7 +16,13 @@ extension TracedNode {
         report(NodeEvent(.disk, bytes: Packet(DiskEvent(node: number, time: $0, $1)).bytes))
       },
       remark: { [report] in report(NodeEvent(.refused, $0)) })
-    return ProgramDisk(conditions, folder: folder, name: setup.hosts.names[number], seed: seed, host: host)
+    let name = setup.hosts.names[number]
+    let tree =
+      setup.services.map {
+        DiskTree(folder: "\($0.folder)/\($0.all[number].name)", name: "volumes", ofService: name)
+      }
+      ?? DiskTree(folder: folder, name: name)
+    return ProgramDisk(conditions, below: tree, seed: seed, host: host)
   }
 
   /// Lets the real kernel make a thread's own call, unless the node's disk has a say in it.

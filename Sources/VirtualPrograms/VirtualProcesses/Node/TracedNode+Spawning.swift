@@ -1,4 +1,6 @@
+import EddyEventLoop
 import EddyServices
+import EddyVirtualKernel
 
 extension NodeSetup {
   /// What a node runs at each start.
@@ -13,9 +15,17 @@ extension NodeSetup {
 extension TracedNode {
   /// Starts a program on the node's host, stopped at its exec. Returns its process id.
   func spawn(_ program: ServiceProgram, streams: Tracer.Streams) throws -> Int32 {
-    guard let world else { return try Tracer.spawn(setup, program, streams) }
+    let service = setup.services == nil ? nil : try launch(program)
+    guard let world else { return try Tracer.spawn(setup, program, streams, as: service) }
     var id: Int32 = -1
-    try world.enter { id = try Tracer.spawn(setup, program, streams) }
+    try world.enter { id = try Tracer.spawn(setup, program, streams, as: service) }
     return id
+  }
+
+  private func launch(_ program: ServiceProgram) throws(StartError) -> ServiceLaunch {
+    guard let world, let root = try world.root?.get() else { throw .forbidden("namespaces", .notPermitted) }
+    root.begin(incarnation: incarnation, in: world.files)
+    return try ServiceLaunch(
+      program, in: world.files, host: setup.hosts.hostName(of: number), isPretended: root.hasOneUser)
   }
 }

@@ -118,12 +118,29 @@ extension eddy_call {
 enum StartError: Error, CustomStringConvertible {
   case notPermitted(ProgramLaunch.Obstacle)
   case notExecuted(path: String, Errno)
+  /// A sentence on what is wrong with a service.
+  case service(String)
+  /// What services need, and this machine does not give.
+  case forbidden(String, Errno)
 
   var description: String {
     switch self {
     case .notPermitted(let obstacle): "\(obstacle)"
     case .notExecuted(let path, let error): error.explanation(ofStarting: path)
+    case .service(let sentence): sentence
+    case .forbidden(let what, let error):
+      """
+      services need \(what), which this machine refuses: \(error). In a container, allow it (docker run --privileged). \
+      Without root, it takes Linux 5.11 and user namespaces (on Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0)
+      """
     }
+  }
+
+  /// Does a part of a service's set-up. Its error comes after a sentence.
+  static func when<Result>(_ sentence: @autoclosure () -> String, _ work: () throws(Errno) -> Result)
+    throws(StartError) -> Result
+  {
+    do { return try work() } catch { throw .service("\(sentence()): \(error)") }
   }
 }
 
@@ -132,23 +149,26 @@ extension Tracer {
   typealias Streams = (Int32, Int32, Int32)
 
   /// Starts a program that is stopped at its exec. Returns its process id.
-  static func spawn(_ setup: NodeSetup, _ program: ServiceProgram, _ streams: Streams) throws(StartError)
-    -> Int32
+  ///
+  /// - Parameter service: Nil unless the program is a service's.
+  static func spawn(
+    _ setup: NodeSetup, _ program: ServiceProgram, _ streams: Streams, as service: ServiceLaunch?
+  )
+    throws(StartError) -> Int32
   {
-    let command = program.arguments
+    let path = service?.path ?? program.arguments[0]
     let calls = SystemCall.stopping(setup.order, hasDisk: setup.disks != nil).map(\.rawValue)
-    let output = SystemCall.output.map(\.rawValue)
-    let result = withArgumentVector(command) { arguments in
-      withArgumentVector(program.environment) { environment in
-        calls.withUnsafeBufferPointer { calls in
-          output.withUnsafeBufferPointer { output in
+    let output = setup.stopsAtOutput ? [] : SystemCall.output.map(\.rawValue)
+    let result = withArgumentVector([path] + program.arguments) { arguments in
+      withArgumentVector(service?.environment ?? program.environment) { environment in
+        (calls + output).withUnsafeBufferPointer { all in
+          withUser(of: service) { user in
             var command = eddy_traced_command(
-              path: arguments[0]!, arguments: arguments, environment: environment,
+              path: arguments[0]!, arguments: arguments + 1, environment: environment,
               standard_input: streams.0, standard_output: streams.1, standard_error: streams.2,
-              calls: calls.baseAddress!, call_count: Int32(calls.count),
-              file_calls: output.baseAddress!,
-              file_call_count: setup.stopsAtOutput ? 0 : Int32(output.count),
-              watches_files: setup.disks != nil)
+              calls: all.baseAddress!, call_count: Int32(calls.count),
+              file_calls: all.baseAddress! + calls.count, file_call_count: Int32(output.count),
+              watches_files: setup.disks != nil, user: user)
             return eddy_trace_spawn(&command)
           }
         }
@@ -158,7 +178,27 @@ extension Tracer {
       eddy_notifications_allow(result, setup.callsBeforeNotifications)
       return result
     }
+    let error = Errno(code: -result)
+    if let sentence = service?.explain(error, at: String(cString: eddy_trace_failed_step())) {
+      throw .service(sentence)
+    }
     if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw .notPermitted(obstacle) }
-    throw .notExecuted(path: command[0], Errno(code: -result))
+    throw .notExecuted(path: path, error)
+  }
+
+  private static func withUser(
+    of service: ServiceLaunch?, _ body: (UnsafePointer<eddy_service_user>?) -> Int32
+  )
+    -> Int32
+  {
+    guard let service else { return body(nil) }
+    return service.program.workingDirectory.withCString { directory in
+      service.groups.withUnsafeBufferPointer { groups in
+        let user = eddy_service_user(
+          working_directory: directory, user: service.user, group: service.group, groups: groups.baseAddress!,
+          group_count: Int32(groups.count), is_pretended: service.isPretended)
+        return withUnsafePointer(to: user, body)
+      }
+    }
   }
 }

@@ -21,9 +21,10 @@ final class NodeGroup {
   init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesWorld: Bool) {
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
-    let shared = sharesWorld ? ProgramWorld(node: 0, hosts: setup.hosts) : nil
+    let shared = sharesWorld ? ProgramWorld(node: 0, hosts: setup.hosts, isShared: true) : nil
+    let roots = sharesWorld ? nil : setup.services.map { ServiceRoots($0, hosts: setup.hosts, folder: $1) }
     nodes = seeds.enumerated().map { number, seed in
-      let world = sharesWorld ? shared : ProgramWorld(node: number, hosts: setup.hosts)
+      let world = sharesWorld ? shared : ProgramWorld(node: number, hosts: setup.hosts, roots: roots)
       var setup = setup
       // Other nodes could send it a signal.
       if sharesWorld || world == nil { setup.callsBeforeNotifications = 0 }
@@ -62,7 +63,7 @@ final class NodeGroup {
 /// Settings that all nodes of a run share.
 struct NodeSetup {
   let program: ProgramLaunch
-  let hosts: Hosts
+  var hosts: Hosts
   /// The order in which threads run.
   let order: RunQueue.Order
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.

@@ -1,0 +1,173 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+import EddyProcess
+import EddyServices
+
+/// Puts the root of one service together on the stage.
+struct RootBuilder {
+  private static let devices = ["null", "zero", "full", "random", "urandom", "tty"].map { "/dev/" + $0 }
+  private static let deviceLinks = [
+    ("fd", "/proc/self/fd"), ("stdin", "/proc/self/fd/0"), ("stdout", "/proc/self/fd/1"),
+    ("stderr", "/proc/self/fd/2"), ("ptmx", "pts/ptmx"),
+  ]
+  /// The folders that are writable without root too, and those whose folders are.
+  private static let usualFolders = [
+    "/etc", "/home", "/mnt", "/opt", "/root", "/srv", "/tmp", "/usr/local", "/var/spool", "/var/tmp",
+  ]
+  private static let stateFolders = ["/run", "/var/cache", "/var/lib", "/var/log"]
+
+  private let service: ServiceDefinition
+  private let stage: Stage
+  private let shared: SharedFiles
+  private let files: LayeredFolder
+  private let root: RootFolder
+  private var memory: [ServiceRoot.Memory] = []
+  /// The places of all mounts, and of the read-only folders among them.
+  private var targets: [String] = []
+  private var readOnly: [String] = []
+
+  init(_ service: ServiceDefinition, sharing shared: SharedFiles, on stage: Stage) throws(StartError) {
+    (self.service, self.shared, self.stage) = (service, shared, stage)
+    let image = service.files.image ?? "/"
+    files = try StartError.when("the folder of its image, \(image), cannot be used") { () throws(Errno) in
+      try LayeredFolder(
+        FileSystem.realPath(image + "/"), layer: "\(stage.layers)/\(service.name)/files", on: stage)
+    }
+    root = RootFolder(files.path)
+  }
+
+  /// - Parameter hosts: The text of its /etc/hosts.
+  mutating func build(hosts: String) throws(StartError) -> ServiceRoot {
+    try StartError.when("its root cannot be made of \(files.source.path)/") { () throws(Errno) in
+      try writePreface(hosts: hosts)
+      try files.mount()
+      try makeDevices()
+    }
+    for mount in service.files.mounts { try add(mount) }
+    let output = try StartError.when("\(EDDY_OUTPUT_FOLDER) cannot be made") { () throws(Errno) in
+      try mountNew(at: EDDY_OUTPUT_FOLDER)
+    }
+    let directory = service.program.workingDirectory
+    try StartError.when("its working directory \(directory) cannot be made") { () throws(Errno) in
+      targets.append(try makeFolder(directory))
+    }
+    return try StartError.when("its root cannot be completed") { () throws(Errno) in
+      for target in readOnly { try Errno.check(eddy_mount_protect(root.path + target)) }
+      let clocks = Descriptor(owning: try Errno.check(eddy_disk_open(root.path + EDDY_SERVICE_CLOCKS, true)))
+      return ServiceRoot(
+        path: root.path, clocks: clocks, hasOneUser: stage.hasOneUser, output: output, memory: memory,
+        kept: targets)
+    }
+  }
+
+  private func writePreface(hosts: String) throws(Errno) {
+    let settings = [
+      ("hosts", hosts), ("hostname", service.host.name + "\n"), ("host.conf", "multi on\n"),
+      ("resolv.conf", "# All names are in /etc/hosts.\n"),
+      ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
+    ]
+    for (name, text) in settings { try files.add("/etc/" + name, text) }
+    for folder in LayeredFolder.kernelFolders { try files.add(folder: folder) }
+    if files.source.status(of: "/tmp") == nil, let folder = files.source.resolve("/tmp") {
+      try files.adopt(folder)
+      try files.add(folder: folder, mode: 0o1777)
+    }
+    guard stage.hasOneUser else { return }
+    var folders = Self.usualFolders + [service.program.workingDirectory]
+    folders += service.files.mounts.compactMap { files.source.resolve($0.target)?.parentPath }
+    for folder in Self.stateFolders {
+      let names = files.source.locate(folder).flatMap { try? FileSystem.entries(of: $0) } ?? []
+      folders += [folder] + names.map { "\(folder)/\($0)" }
+    }
+    for folder in folders.compactMap({ files.source.resolve($0) }) { try files.adopt(folder) }
+  }
+
+  private mutating func makeDevices() throws(Errno) {
+    _ = try mountNew(at: "/dev", options: "mode=755")
+    for device in Self.devices where FileStatus(device) != nil {
+      try FileSystem.make(root.path + device)
+      // Reads and writes of a device work all the same. A change of its mode would be one of the machine's.
+      try Errno.check(eddy_mount_bind_read_only(device, root.path + device))
+    }
+    for (name, target) in Self.deviceLinks { try FileSystem.link("\(root.path)/dev/\(name)", to: target) }
+    _ = try? mountNew("devpts", at: "/dev/pts", options: "newinstance,ptmxmode=0666,mode=0620")
+    try mountMemory(at: "/dev/shm")
+    try FileSystem.make(root.path + EDDY_SERVICE_CLOCKS)
+    try Errno.check(eddy_file_set_mode(root.path + EDDY_SERVICE_CLOCKS, 0o666))
+  }
+}
+
+// MARK: - Mounts
+
+extension RootBuilder {
+  private mutating func add(_ mount: ServiceFiles.Mount) throws(StartError) {
+    guard let target = root.resolve(mount.target), !target.isEmpty else {
+      throw .service(
+        "nothing can be mounted at \(mount.target): it leads to the root, or its links form a circle")
+    }
+    switch mount.source {
+    case .memory:
+      try StartError.when("a tmpfs cannot be mounted at \(mount.target)") { () throws(Errno) in
+        try mountMemory(at: target)
+      }
+    case .volume(let name):
+      try StartError.when("the volume \(name) cannot be mounted at \(mount.target)") { () throws(Errno) in
+        let volume = try shared.volume(name, over: root.path + target, of: service, at: target)
+        try Errno.check(eddy_mount_bind(volume, root.path + makeFolder(target)))
+      }
+    case .path(let path):
+      try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
+    }
+    targets.append(target)
+    if mount.isReadOnly { readOnly.append(target) }
+  }
+
+  private func add(_ path: String, at target: String, named failure: String) throws(StartError) {
+    let real = try StartError.when(failure) { () throws(Errno) in try FileSystem.realPath(path) }
+    let isDevice = Self.devices.contains(real)
+    guard let status = FileStatus(real), status.isDirectory || status.isRegular || isDevice else {
+      throw .service(
+        "\(failure): it is a socket, a pipe or a device, by which the service would reach the machine")
+    }
+    let place = root.path + target
+    if let covered = FileStatus(place), covered.isDirectory != status.isDirectory {
+      throw .service("\(failure): the service has a \(covered.isDirectory ? "folder" : "file") there")
+    }
+    try StartError.when(failure) { () throws(Errno) in
+      let copy = isDevice ? nil : try shared.copy(of: real)
+      if status.isDirectory {
+        try FileSystem.makeDirectories(place)
+      } else if FileStatus(place) == nil {
+        try FileSystem.make(place)
+      }
+      try Errno.check(copy.map { eddy_mount_bind($0, place) } ?? eddy_mount_bind_read_only(real, place))
+    }
+  }
+
+  /// Returns its path in the root without links.
+  private func makeFolder(_ path: String) throws(Errno) -> String {
+    guard let folder = root.resolve(path) else { throw .tooManyLinks }
+    try FileSystem.makeDirectories(root.path + folder)
+    return folder
+  }
+
+  /// Returns its path in the root without links.
+  private mutating func mountNew(_ type: String = "tmpfs", at path: String, options: String = "mode=1777")
+    throws(Errno) -> String
+  {
+    let target = try makeFolder(path)
+    try Errno.check(eddy_mount_new(type, root.path + target, options))
+    targets.append(target)
+    return target
+  }
+
+  private mutating func mountMemory(at path: String) throws(Errno) {
+    let target = try mountNew(at: path)
+    if let status = FileStatus(root.path + target) { memory.append((target, status.device)) }
+  }
+}
+
+extension Errno {
+  /// ELOOP
+  fileprivate static let tooManyLinks = Errno(code: 40)
+}

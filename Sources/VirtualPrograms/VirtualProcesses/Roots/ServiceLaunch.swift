@@ -1,0 +1,126 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+import EddyServices
+
+/// A program of a service, with all that is looked up among the service's files: its file, its user and its home.
+struct ServiceLaunch {
+  private static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+  let program: ServiceProgram
+  /// Whether there is one real user, who appears as this one.
+  let isPretended: Bool
+  private let root: RootFolder
+  private(set) var path = ""
+  private(set) var environment: [String]
+  private(set) var user: UInt32 = 0
+  private(set) var group: UInt32 = 0
+  private(set) var groups: [UInt32] = []
+
+  init(_ program: ServiceProgram, in root: RootFolder, host: String, isPretended: Bool) throws(StartError) {
+    (self.program, self.root, self.isPretended, environment) = (
+      program, root, isPretended, program.environment
+    )
+    let home = try findUser()
+    for (name, value) in [("HOME", home), ("HOSTNAME", host), ("PATH", Self.usualPath)]
+    where self[name] == nil {
+      environment.append("\(name)=\(value)")
+    }
+    path = try findProgram()
+  }
+
+  private subscript(variable: String) -> String? {
+    environment.first { $0.utf8.starts(with: (variable + "=").utf8) }
+      .map { String(decoding: $0.utf8.dropFirst(variable.utf8.count + 1), as: UTF8.self) }
+  }
+
+  /// Sets the user and the groups. Returns the home. A number needs no entry.
+  private mutating func findUser() throws(StartError) -> String {
+    let parts = (program.user ?? "").split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+    let name = parts[0].isEmpty ? "0" : String(parts[0])
+    let groupName = parts.count == 2 && !parts[1].isEmpty ? String(parts[1]) : nil
+    func find(_ name: String, in table: [[String]]) -> (id: UInt32, entry: [String]?)? {
+      let number = UInt32(name) ?? (name == "root" ? 0 : nil)
+      let entry = table.first { number == nil ? $0[0] == name : UInt32($0[2]) == number }
+      guard let id = number ?? entry.flatMap({ UInt32($0[2]) }), id != .max else { return nil }
+      return (id, entry)
+    }
+    guard let (id, entry) = find(name, in: root.table("/etc/passwd").filter { $0.count >= 6 }) else {
+      throw .service("its /etc/passwd has no user \(name)")
+    }
+    (user, group) = (id, entry.flatMap { UInt32($0[3]) } ?? 0)
+    let table = root.table("/etc/group").filter { $0.count >= 3 }
+    if let groupName {
+      guard let found = find(groupName, in: table) else {
+        throw .service("its /etc/group has no group \(groupName)")
+      }
+      group = found.id
+    } else if let entry {
+      groups = table.filter { $0.count > 3 && $0[3].split(separator: ",").contains(entry[0][...]) }
+        .compactMap { UInt32($0[2]) }
+    }
+    groups = [group] + groups.filter { $0 != group }
+    return entry.flatMap { $0[5].isEmpty ? nil : $0[5] } ?? "/"
+  }
+
+  private func absolute(_ path: String) -> String {
+    path.isAbsolute ? path : "\(program.workingDirectory)/\(path)"
+  }
+
+  private func findProgram() throws(StartError) -> String {
+    guard let name = program.arguments.first, !name.isEmpty else { throw .service("it has no command") }
+    guard !name.utf8.contains(UInt8(ascii: "/")) else { return name }
+    let search = self["PATH"] ?? ""
+    let found = search.split(separator: ":", omittingEmptySubsequences: false).lazy
+      .map { "\($0.isEmpty ? "." : $0)/\(name)" }
+      .compactMap { path in root.status(of: absolute(path)).map { (path: path, status: $0) } }
+      .filter(\.status.isRegular)
+    guard let file = found.first(where: { $0.status.permissions & 0o111 != 0 }) ?? found.first else {
+      throw .service("it has no program \(name) in its PATH, \(search)")
+    }
+    return file.path
+  }
+}
+
+// MARK: - Failures
+
+extension ServiceLaunch {
+  /// Says why it has not started; nil if the cause is not the service's.
+  ///
+  /// - Parameter step: The step that has failed.
+  func explain(_ error: Errno, at step: String) -> String? {
+    switch step {
+    case "directory": "its working directory \(program.workingDirectory) cannot be entered: \(error)"
+    case "user": "it cannot run as user \(user) and group \(group) on this machine: \(error)"
+    case "exec": explain(error)
+    default: nil
+    }
+  }
+
+  private func explain(_ error: Errno) -> String {
+    guard let file = root.locate(absolute(path)), let status = FileStatus(file) else {
+      return "it has no file \(path)"
+    }
+    guard status.isRegular else {
+      return "\(path) is \(status.isDirectory ? "a folder" : "no file"), not a program"
+    }
+    guard status.permissions & 0o111 != 0 else { return "\(path) is not executable (chmod +x)" }
+    let start = (try? RealFile(file))?.read(0..<256) ?? []
+    let line = start.dropFirst(2).prefix { $0 != UInt8(ascii: "\n") && $0 != 0 }
+    let interpreter = line.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }.first ?? []
+    switch error {
+    case .noSuchFile where !start.starts(with: "#!".utf8):
+      return "it lacks the dynamic loader of \(path), which was built for another system or C library"
+    case .noSuchFile where interpreter.last == UInt8(ascii: "\r"):
+      return "the lines of \(path) end with CRLF, so its first one names no interpreter: save it with LF"
+    case .noSuchFile:
+      return "it lacks \(String(decoding: interpreter, as: UTF8.self)), the interpreter of \(path)"
+    case .executableFormat where start.starts(with: [0xEF, 0xBB, 0xBF]) || start.starts(with: [0xFF, 0xFE]):
+      return "\(path) begins with a byte-order mark, before its #!: save it as UTF-8 without one"
+    case .executableFormat where start.starts(with: [0x7F] + "ELF".utf8):
+      return "\(path) was built for another processor than x86-64"
+    case .executableFormat: return "\(path) is no program: a script begins with #! and its interpreter"
+    case .permissionDenied: return "user \(user) may not execute \(path), or its interpreter"
+    default: return "\(path) cannot be executed: \(error)"
+    }
+  }
+}
