@@ -23,17 +23,26 @@ struct CheckCommand: ParsableCommand {
       A run of Maelstrom's is judged by the options in its jepsen.log. A history that another program recorded is \
       judged by the workload's checker alone: a function that never succeeded is only remarked on.
 
+      Files with eddy_operation lines, from whatever ran the test, are judged by the judge that --check names. Several \
+      files, or a folder of *.jsonl, make one history if their lines have a time.
+
       The page is written into the run's own directory if Eddy wrote that, or else into a new directory of the store.
 
         eddy check latest           the latest run
         eddy check broadcast        the latest run of a workload
         eddy check history.edn -w broadcast
+        eddy check sdk.jsonl --check lin-kv --initial-value 0
       """)
 
   @Argument(
     help: "The run: its directory, its name in the store, or a workload; or a history file.",
     transform: FlagValue.path)
   var path: String
+
+  @Argument(
+    help: ArgumentHelp("Further files with eddy_operation lines.", valueName: "file"),
+    transform: FlagValue.path)
+  var others: [String] = []
 
   /// The following flags override the run's own options.
   @Option(.workload, without: "the one that the run's options or the path name")
@@ -44,6 +53,8 @@ struct CheckCommand: ParsableCommand {
 
   @Option(.availability, without: "the run's")
   var availability: PlanArgument?
+
+  @OptionGroup var judge: JudgeFlags
 
   @Option(
     help: ArgumentHelp("Where the page and the results go.", valueName: "directory"),
@@ -62,7 +73,7 @@ struct CheckCommand: ParsableCommand {
   mutating func run() throws {
     let console = Console()
     path = try location()
-    let stored = try StoredRun(path: path)
+    let stored = try StoredRun(path: path, and: others)
     for warning in stored.warnings { console.print("Warning: \(warning).") }
     let options = try options(stored)
     guard let workload = WorkloadRegistry.workload(options) else {
@@ -72,7 +83,7 @@ struct CheckCommand: ParsableCommand {
     }
     let history = stored.recording.history
     try refuseOtherWorkloads(options.workload, history)
-    guard history.clientEntries.contains(where: { _ in true }) else {
+    guard options.isOwnTest || history.clientEntries.contains(where: { _ in true }) else {
       let reason = stored.interruption.map { "The run broke off: \($0)" } ?? ""
       console.report(
         "Unknown: \(path) has no operations of clients, so that there is nothing to check. \(reason)")
@@ -80,7 +91,8 @@ struct CheckCommand: ParsableCommand {
     }
     let results = results(of: stored, options, workload.checker)
     // The verdict does not depend on files: the run may be another user's, or the disk full.
-    console.report(String(results.consoleText.dropLast()))
+    let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
+    console.report(String(results.consoleText(notes: notes).dropLast()))
     if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
       console.report("Note: Maelstrom's own verdict on this run is \(verdict).")
     }
@@ -108,7 +120,10 @@ struct CheckCommand: ParsableCommand {
     stats.latency = options.latency.mean
     let results = Results(
       history: stored.recording.history, network: stored.network, availability: options.availability,
-      workload: checker, stats: stats)
+      workload: checker, stats: stats
+    ).including(
+      stored.recording.testRecord, nodes: stored.isOfLines ? [] : stored.recording.nodes,
+      isOwnTest: options.isOwnTest, judge: checker)
     let history = stored.recording.history
     // A run that was judged has come to its end, but its history may have been cut since.
     let isWhole =
@@ -121,6 +136,7 @@ struct CheckCommand: ParsableCommand {
   /// Whether the flags ask for other files than the run has.
   private var changesFiles: Bool {
     output != nil || edn || workload != nil || consistencyModels != nil || availability != nil
+      || !judge.texts.isEmpty
   }
 
   /// Whether the stored results say the same, and the page is there.
@@ -177,18 +193,25 @@ struct CheckCommand: ParsableCommand {
 
   /// The options that affect the verdict: those given by flags, or else the run's.
   private func options(_ stored: StoredRun) throws -> TestOptions {
-    guard let workload = workload?.text ?? stored.workload else {
-      throw ValidationError("--workload is required: nothing in \(path) names the workload")
+    let judgeName = try judgeName(stored)
+    let isOwnTest = judgeName != nil || stored.isOfLines
+    guard let workload = isOwnTest ? TestOptions.ownTest : workload?.text ?? stored.workload else {
+      throw ValidationError(
+        "--workload is required, or --check: nothing in \(path) names the workload" + fitting(stored))
     }
+    try judge.refuseOthers(than: judgeName)
     let nodes = stored.recording.nodes
     do throws(OptionError) {
       // Only the options that affect the verdict are read; the others may be Maelstrom's.
-      let deciding = [
-        PlanOption.consistencyModels.name, PlanOption.availability.name, PlanOption.latency.name,
-      ]
+      let deciding =
+        [
+          PlanOption.consistencyModels, .availability, .latency,
+        ].map(\.name) + PlanOption.ofJudges.map(\.name)
       var plan = try SimulationPlan(
         json: JSONObject(stored.options.filter { deciding.contains($0.key) }.map { ($0.key, $0.value) }))
       try plan.apply(PlanArgument.texts(of: self))
+      try plan.apply(
+        judge.texts.merging(judgeName.map { [PlanOption.judge.name: $0] } ?? [:]) { _, name in name })
       plan.options.workload = workload
       plan.options.nodes = nodes.isEmpty ? ["n0"] : nodes
       plan.options.concurrency = stored.recording.concurrency
@@ -196,6 +219,29 @@ struct CheckCommand: ParsableCommand {
     } catch {
       throw ValidationError("\(path): \(error)")
     }
+  }
+
+  /// The judge that flags or the run name; nil if the history is a workload's, or if no operation is judged.
+  private func judgeName(_ stored: StoredRun) throws -> String? {
+    if let check = judge.check {
+      guard workload == nil else {
+        throw ValidationError("--check and --workload both name the judge: leave one out")
+      }
+      return check.text
+    }
+    guard stored.isOfLines || stored.workload == TestOptions.ownTest else {
+      return judge.texts.isEmpty ? nil : workload?.text ?? stored.workload
+    }
+    if let name = workload?.text ?? stored.options[PlanOption.judge.name]?.text { return name }
+    guard stored.isOfLines, !stored.recording.history.isEmpty else { return nil }
+    throw ValidationError("--check is required: nothing in \(path) names the judge" + fitting(stored))
+  }
+
+  /// A sentence on the judges that know the history's functions, after a full stop; empty if there are none.
+  private func fitting(_ stored: StoredRun) -> String {
+    let functions = stored.recording.history.clientFunctions
+    let names = functions.isEmpty ? [] : JudgeRegistry.names(knowing: functions)
+    return names.isEmpty ? "" : ". Its functions are those of \(names.enumerated(limit: 8))"
   }
 
   /// Refuses a history with operations of another workload. A checker would ignore them or misread their
@@ -236,6 +282,7 @@ struct CheckCommand: ParsableCommand {
     var described = stored.options
     described["workload"] = .string(options.workload)
     described["checked"] = .string(path)
+    for option in PlanOption.ofJudges { described[option.name] = option.json(SimulationPlan(options)) }
     described["consistency-models"] = .array(options.consistencyModels.map { .string($0.rawValue) })
     return described
   }

@@ -1,4 +1,5 @@
 import EddyTiming
+import EddyWire
 
 /// Makes a history from the entries of a file, which may be damaged, truncated or from another tool.
 ///
@@ -19,6 +20,8 @@ package struct HistoryImporter {
   private var namesProcesses: Bool?
   /// The number of processes that were made up.
   private var unnamedCount = 0
+  /// By process: the key that stands beside the value of its open invocation.
+  private var keys: [Operation.Process: RawJSON] = [:]
 
   package init() {}
 
@@ -32,6 +35,7 @@ package struct HistoryImporter {
     {
       fields.function = "txn"
     }
+    if fields.key != nil || !keys.isEmpty { joinKey(to: &fields) }
     if let time = fields.time, !history.isEmpty, time < history.outline(of: history.count - 1).time {
       backwardsCount += 1
     }
@@ -55,6 +59,16 @@ package struct HistoryImporter {
     }
     if let index, index != history.count { renumberedCount += 1 }
     _ = history.add(operation)
+  }
+
+  /// Makes `[key, value]` of a key that stands beside the value of an operation on a register or a string.
+  private mutating func joinKey(to fields: inout UncheckedOperation) {
+    guard let process = fields.process, let function = fields.function,
+      ["get", "put", "append", "read", "write", "cas"].contains(function),
+      let key = fields.key ?? keys[process]
+    else { return }
+    keys[process] = fields.kind == .invoke ? key : nil
+    fields.value = .keyed(fields.value, by: key, function: function)
   }
 
   /// The process of a client's entry. In a history without processes each operation has its own, so that no order of

@@ -17,6 +17,8 @@ package struct UncheckedOperation {
   package var kind: Operation.Kind?
   package var function: String?
   package var value: RawJSON?
+  /// The key, if it stands beside the value.
+  var key: RawJSON?
   package var error: OperationError?
   package var isFinal = false
   package var node: String?
@@ -82,6 +84,7 @@ package struct UncheckedOperation {
       self.kind = kind
     case "f": function = isNull ? nil : try reader.readString()
     case "value": self.value = value
+    case "key": key = isNull ? nil : value
     case "error": error = isNull ? nil : try OperationError(parsing: value)
     // The second is Jepsen's name in an `assign` that starts at the beginning of each log.
     case "final?", "seek-to-beginning?": isFinal = isFinal || value.decoded() == true
@@ -153,7 +156,7 @@ extension Operation.Process {
 extension OperationError {
   /// Reads an error as Jepsen's clients write it: a name, an array of a name and texts, or a text that may
   /// begin with a name and a colon.
-  fileprivate init(parsing value: RawJSON) throws {
+  init(parsing value: RawJSON) throws {
     var reader = value.reader
     switch reader.peek() {
     case .string:

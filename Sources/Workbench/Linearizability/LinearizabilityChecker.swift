@@ -14,6 +14,8 @@ import EddyWire
 public struct LinearizabilityChecker: Checker {
   /// The number of configurations of one register after which the search gives up.
   public var configurationLimit: Int
+  /// What registers hold at the beginning, where that is not `null`.
+  package var initialValues = InitialValues()
 
   /// A checker that gives up on a register after this number of configurations, by default about a gigabyte.
   public init(configurationLimit: Int? = nil) {
@@ -21,7 +23,7 @@ public struct LinearizabilityChecker: Checker {
   }
 
   public func check(_ history: History) -> CheckResult {
-    let histories = RegisterHistories(history)
+    let histories = RegisterHistories(history, initial: initialValues)
     var failures: [(register: RegisterHistories.Register, offender: Int)] = []
     var undecided: [RegisterHistories.Register] = []
     for register in histories.registers where histories.areWritesKnown(register) {

@@ -13,7 +13,8 @@ struct LinearizabilityExplainer {
   }
 
   func name(of register: RegisterHistories.Register) -> String {
-    histories.arguments.isKeyed ? "key \(histories.text(register.key))" : "the register"
+    let key = histories.text(register.key)
+    return histories.arguments.isKeyed && key != "null" ? "key \(key)" : "the register"
   }
 
   /// Acknowledged operations whose value has another form than the protocol's.

@@ -95,19 +95,8 @@ extension RegisterAccount {
   /// A member in a sentence, with its relation in time to those before it.
   private func step(_ place: Int) -> String {
     let operation = whole(proof.members[place])
-    let earlier = proof.members[..<place].filter { whole($0).isDefinite }
-    let running = earlier.filter { whole($0).completion > operation.invocation }
-    let relation =
-      !running.isEmpty
-      ? "During \(running.map(number).enumerated(limit: .max)), a" : earlier.isEmpty ? "A" : "Then a"
     let start = history[Int(operation.invocation)]
     let end = operation.isDefinite ? history[Int(operation.completion)] : nil
-    let time =
-      end.map {
-        $0.time.seconds == start.time.seconds
-          ? "at \($0.time.seconds)" : "from \(start.time.seconds) to \($0.time.seconds)"
-      }
-      ?? "from \(start.time.seconds) on"
     let (expected, written) = (
       operation.observes ? text(operation.expected) : "",
       operation.function == .read ? "" : text(operation.written)
@@ -121,8 +110,8 @@ extension RegisterAccount {
       case (.cas, true): "compare-and-set\(node) changed it from \(expected) to \(written)"
       case (.cas, false): "compare-and-set from \(expected) to \(written)\(node) had an unknown outcome"
       }
-    let chance = operation.isDefinite ? "" : " It may take effect at any later time, but only once."
-    return "\(relation) \(deed) (\(number(proof.members[place])), \(time)).\(chance)"
+    let earlier = proof.members[..<place].map { (whole($0).invocation, whole($0).completion) }
+    return history.step(deed, (operation.invocation, operation.completion), after: earlier)
   }
 
   /// Why these operations are enough.

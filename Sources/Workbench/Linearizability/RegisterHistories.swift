@@ -19,9 +19,11 @@ struct RegisterHistories {
   private var hasUnreadKey = false
   private(set) var arguments: RegisterArguments
   private var indices: [Int32: Int] = [:]
+  private let initial: InitialValues
 
   /// - Complexity: O(length of the history).
-  init(_ history: History) {
+  init(_ history: History, initial: InitialValues = InitialValues()) {
+    self.initial = initial
     arguments = RegisterArguments(history)
     // By entry of the history: the register and the operation that it completes.
     var completes = Array(
@@ -45,7 +47,10 @@ struct RegisterHistories {
   private mutating func index(of key: Int32) -> Int {
     if let index = indices[key] { return index }
     indices[key] = registers.count
-    registers.append(Register(key: key, trace: RegisterTrace(initial: arguments.null())))
+    let given =
+      initial.isEmpty ? nil : initial.value(of: arguments.isKeyed ? arguments.values.value(key) : nil)
+    let first = given.map { arguments.values.id(of: $0) } ?? arguments.null()
+    registers.append(Register(key: key, trace: RegisterTrace(initial: first)))
     return registers.count - 1
   }
 

@@ -71,6 +71,8 @@ public struct TestOptions: Sendable, Equatable {
   public var skippedFaults: Set<Int> = []
   /// Changes to the delivery of single messages.
   public var messageChanges = MessageChanges()
+  /// The judge of the operations that programs write themselves.
+  package var judge = JudgeOptions()
 
   /// One operation per nanosecond. With more, operations would share an instant and virtual time would not
   /// advance.

@@ -1,8 +1,10 @@
 import EddyEventLoop
 public import EddyHistory
+import EddyProcess
 import EddyWire
 
-/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, or either compressed by gzip.
+/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, or `eddy_operation` lines, each
+/// compressed by gzip or not.
 ///
 /// The format of each operation is detected by its first bytes, not by the file's name. The file is read as a
 /// stream, so that only the history is in memory.
@@ -11,6 +13,8 @@ public struct HistoryReader {
   public let history: History
   /// Sentences on what the file lacks; empty for a complete file.
   public private(set) var warnings: [String] = []
+  /// The assertions and events among `eddy_operation` lines; nil for other formats.
+  private(set) var record: TestRecord?
 
   /// Reads a file.
   ///
@@ -19,6 +23,63 @@ public struct HistoryReader {
   ///
   /// - Complexity: O(length of the file).
   public init(path: String) throws(StoredRunError) {
+    if !Self.files(in: path).isEmpty {
+      try self.init(lines: [path])
+      return
+    }
+    do throws(StoredRunError) {
+      try self.init(entries: path)
+    } catch {
+      guard let files = try? Self.read([path]), files.isRecognized else { throw error }
+      try self.init(files)
+    }
+  }
+
+  /// Reads files of `eddy_operation` lines, and folders of such files.
+  init(lines paths: [String]) throws(StoredRunError) {
+    let files = try Self.read(
+      paths.flatMap { path in Self.files(in: path).isEmpty ? [path] : Self.files(in: path) })
+    guard files.isRecognized else {
+      throw StoredRunError(
+        "no line of \(paths.enumerated(limit: 4)) is an eddy_operation; a history in another format is one file"
+      )
+    }
+    try self.init(files)
+  }
+
+  private init(_ files: consuming OperationFiles) throws(StoredRunError) {
+    do { history = try files.history() } catch { throw StoredRunError("\(error)") }
+    (warnings, record) = (files.warnings, files.record)
+  }
+
+  /// The paths of the files of JSON lines in a folder, sorted; none for anything else.
+  static func files(in folder: String) -> [String] {
+    let names = ((try? FileSystem.entries(of: folder)) ?? []).sorted()
+    return names.filter {
+      $0.hasSuffix(".jsonl") || $0.hasSuffix(".jsonl.gz") && !names.contains(String($0.dropLast(3)))
+    }
+    .map { folder.hasSuffix("/") ? folder + $0 : "\(folder)/\($0)" }
+  }
+
+  private static func read(_ paths: [String]) throws(StoredRunError) -> OperationFiles {
+    var files = OperationFiles()
+    var seen: Set<String> = []
+    for path in paths where seen.insert((try? FileSystem.realPath(path)) ?? path).inserted {
+      files.begin(path)
+      let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
+        do throws(HistoryFileError) {
+          try files.feed(bytes)
+        } catch {
+          throw StoredRunError("\(path), line \(error.line): \(error.reason)")
+        }
+      }
+      guard isWhole else { throw StoredRunError("\(path) is cut off or damaged") }
+      files.end()
+    }
+    return files
+  }
+
+  private init(entries path: String) throws(StoredRunError) {
     var parser = HistoryParser()
     let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
       do throws(HistoryFileError) {

@@ -15,7 +15,9 @@ extension StoredRun {
     init(_ path: String) throws(StoredRunError) {
       if let found = StoredFile.history(in: path) {
         (directory, history) = (path, found.path)
-      } else if Self.exists("\(path)/.") {
+      } else if Self.exists("\(path)/."),
+        HistoryReader.files(in: path).isEmpty || Self.exists("\(path)/options.json")
+      {
         throw StoredRunError(
           "\(path) has no history: neither history.jsonl nor history.edn, nor either in gzip")
       } else {

@@ -32,14 +32,25 @@ public struct StoredRun: Sendable {
   public let verdict: JSONValue?
   /// Why the run ended before its end, in a sentence; nil if it did not.
   public let interruption: String?
+  /// Whether the history was made of `eddy_operation` lines in files.
+  package let isOfLines: Bool
 
   /// Reads the directory of a run.
   public init(directory: String) throws(StoredRunError) { try self.init(path: directory) }
 
   /// Reads the directory of a run, or a history file.
-  public init(path: String) throws(StoredRunError) {
+  public init(path: String) throws(StoredRunError) { try self.init(path: path, and: []) }
+
+  /// The same, with further files of `eddy_operation` lines.
+  package init(path: String, and others: [String]) throws(StoredRunError) {
     let location = try Location(path)
-    let reader = try HistoryReader(path: location.history)
+    var reader =
+      try others.isEmpty ? HistoryReader(path: location.history) : HistoryReader(lines: [path] + others)
+    // One of a folder's files of lines may be named as a history is.
+    if reader.record != nil, others.isEmpty, location.directory != nil {
+      reader = try HistoryReader(lines: [path])
+    }
+    isOfLines = reader.record != nil
     var warnings = reader.warnings
     let history = reader.history
     let options = try location.options()
@@ -65,6 +76,7 @@ public struct StoredRun: Sendable {
 
     var recording = try Self.recording(of: history, options, at: location, path)
     recording.abortReason = interruption
+    if let record = reader.record { (recording.testRecord, recording.concurrency) = (record, 1) }
     self.recording = recording
     self.warnings = warnings
   }

@@ -235,6 +235,9 @@ extension TransactionChecker {
 }
 
 extension ConsistencyModel {
+  /// Whether it demands the order of each process's transactions, and not that of time, which includes it.
+  package var ordersProcesses: Bool { order == .process }
+
   /// The models that forbid more than every weaker model.
   fileprivate static let distinguishable = allCases.filter { model in
     !allCases.contains {

@@ -41,12 +41,6 @@ extension RawJSON {
     }
     return steps.isEmpty ? nil : steps
   }
-
-  /// The elements of an array; nil for other values.
-  fileprivate var arrayElements: [RawJSON]? {
-    var reader = self.reader
-    return try? reader.readArray { (reader) throws(JSONError) in try reader.readRaw() }
-  }
 }
 
 extension [RawJSON] {

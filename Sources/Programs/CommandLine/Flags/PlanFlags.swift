@@ -8,6 +8,7 @@ struct PlanFlags: ParsableArguments {
   @OptionGroup var run: RunFlags
   @OptionGroup var simulation: SimulationFlags
   @OptionGroup var programs: ProgramFlags
+  @OptionGroup var judge: JudgeFlags
 
   @Argument(
     help: ArgumentHelp(
@@ -30,6 +31,7 @@ struct PlanFlags: ParsableArguments {
   /// The texts of the options that are given, by their names.
   func texts() throws -> [String: String] {
     try run.texts().merging(PlanArgument.texts(of: simulation)) { first, _ in first }
+      .merging(judge.texts) { first, _ in first }
   }
 
   /// Makes the plan for a seed, by default the one given by the flags. For many plans `given` is made once.
@@ -75,6 +77,7 @@ struct PlanFlags: ParsableArguments {
       throw ValidationError("\(error)")
     }
     try RunFlags.check(checked)
+    try judge.refuseOthers(than: checked.options.judge.name)
     if programs.bin != nil { try run.checkForPrograms() }
     return checked
   }

@@ -4,7 +4,7 @@ extension UnsafeRawBufferPointer {
   /// The number of first bytes that are the same in both.
   ///
   /// - Complexity: O(length), 32 bytes at a time.
-  func commonPrefixCount(with other: UnsafeRawBufferPointer) -> Int {
+  package func commonPrefixCount(with other: UnsafeRawBufferPointer) -> Int {
     let length = Swift.min(count, other.count)
     var index = 0
     while index + 32 <= length, block(at: index) == other.block(at: index) { index += 32 }

@@ -113,6 +113,28 @@ extension Trace {
       laneOfName[name] = lane
       if label.client != nil { laneOfLabel[outline.label] = lane }
     }
+    if laneOfName.contains(where: { $0.key.hasPrefix("process ") }) { packThreads() }
+  }
+
+  /// Gives clients that are not numbered by threads, as the processes of scripts are not, the first thread that is free.
+  private mutating func packThreads() {
+    var lives: [Int: Range<Int>] = [:]
+    for index in recording.history.indices {
+      guard let lane = lane(ofEntry: index), lanes[lane].role == .client else { continue }
+      lives[lane] = (lives[lane]?.lowerBound ?? index)..<index + 1
+    }
+    let ordered = lives.sorted { $0.value.lowerBound < $1.value.lowerBound }
+    var ends: [Int?: Int] = [:]
+    let areApart = ordered.allSatisfy { lane, life in
+      ends.updateValue(life.upperBound, forKey: lanes[lane].thread) ?? 0 <= life.lowerBound
+    }
+    guard !areApart else { return }
+    var threads: [Int] = []
+    for (lane, life) in ordered {
+      let thread = threads.firstIndex { $0 <= life.lowerBound } ?? threads.count
+      if thread == threads.count { threads.append(0) }
+      (threads[thread], lanes[lane].thread) = (life.upperBound, thread)
+    }
   }
 
   /// The name of a client that the history does not name.

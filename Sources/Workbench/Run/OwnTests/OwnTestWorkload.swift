@@ -8,7 +8,7 @@ struct OwnTestWorkload: Workload {
   let checker: any Checker
   let probedFunctions: [[String]] = []
 
-  init(_ options: TestOptions) { checker = NoJudge() }
+  init(_ options: TestOptions) { checker = JudgeRegistry.checker(options) }
 
   func makeClient(process: Int, node: String) -> any Client { preconditionFailure("there are no clients") }
   func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation { Invocation(function) }

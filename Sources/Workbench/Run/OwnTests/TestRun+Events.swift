@@ -27,7 +27,14 @@ extension TestRun {
         continue
       }
       context.operationLines.add(
-        member.value, by: writer, on: options.nodes[writer.node], at: timeOfOperations, to: &context.history)
+        member.value, by: writer, on: options.nodes[writer.node], at: timeOfOperations, to: &context.history,
+        isFinal: isOfLastCommand(writer))
+    }
+    if members.isEmpty, options.isOwnTest, line.firstRange(of: ObservationLines.operation.utf8) != nil {
+      context.operationLines.refuse(
+        String(decoding: line.prefix(400), as: UTF8.self),
+        of: "\(options.nodes[writer.node]) at \(timeOfOperations.clock)",
+        because: "it is not one JSON object on one line", at: timeOfOperations, in: &context.history)
     }
     return members
   }
@@ -42,6 +49,12 @@ extension TestRun {
     (context.operationLines, context.history) = (lines, history)
   }
 
+  /// Whether a writer belongs to the command that ends the run.
+  private func isOfLastCommand(_ writer: EventWriter) -> Bool {
+    guard let command = writer.command, testRecord.commands.indices.contains(command) else { return false }
+    return ["eventually_", "finally_"].contains(where: testRecord.commands[command].name.hasPrefix)
+  }
+
   /// The time on the history's clock, which stands still during the set-up.
   private var timeOfOperations: Instant {
     phase == .initializing || phase == .setup ? .zero : context.relativeNow
@@ -49,6 +62,8 @@ extension TestRun {
 
   /// Sentences on the lines for the test that were not used.
   var remarksOnEvents: [String] {
-    testRecord.since(origin).remarks(nodes: options.nodes) + context.operationLines.problems
+    // A judge names the lines that were not used in its verdict.
+    testRecord.since(origin).remarks(nodes: options.nodes)
+      + (options.judge.name == nil ? context.operationLines.problems : [])
   }
 }

@@ -4,17 +4,19 @@ import EddyNetwork
 extension PlanOption {
   /// Every option of a run, in the order of reading and writing: ``nodeCount`` overrides ``nodes``, and
   /// ``concurrency`` may depend on the number of nodes.
-  public static let all: [PlanOption] = [
-    workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
-    deliveryOrder,
-    topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, availability, liveness, kafkaStart,
-    keyCount, valueSize, maxLine,
-    uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
-    withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
-    longestStall,
-    linkSpread, disk, noDisk, diskLatency,
-    diskFaults, seed,
-  ]
+  public static let all: [PlanOption] =
+    [
+      workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
+      deliveryOrder,
+      topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, availability, liveness,
+      kafkaStart,
+      keyCount, valueSize, maxLine,
+      uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
+      withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
+      longestStall,
+      linkSpread, disk, noDisk, diskLatency,
+      diskFaults,
+    ] + ofJudges + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
   /// The value of a switch.

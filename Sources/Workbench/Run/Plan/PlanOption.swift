@@ -79,6 +79,9 @@ public struct PlanOption: Sendable {
 
   /// Checks a text. Throws the reason if it is refused.
   public func check(_ text: String) throws(OptionError) {
+    guard name != Self.workload.name || text != TestOptions.ownTest else {
+      throw OptionError("must be one of \(choices.joined(separator: ", "))")
+    }
     var plan = SimulationPlan.standard
     try reader(text, &plan)
   }

@@ -35,6 +35,8 @@ extension Results {
       stats.remark = remarkOnFunctions
       return
     }
+    // A judge of one's own histories says itself what it lacks.
+    guard workload.validity != .unknown || workload.needsMore else { return }
     let reason =
       count == 0
       ? "no program wrote an `eddy_operation` line." : "none of \(count.counted("operation")) succeeded."

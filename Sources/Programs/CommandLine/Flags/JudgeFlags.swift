@@ -1,0 +1,22 @@
+import ArgumentParser
+import EddyRun
+
+/// The flags that name the judge of a history of one's own, and its parameters.
+struct JudgeFlags: ParsableArguments {
+  @Option(.judge) var check: PlanArgument?
+  @Option(.initialValue, without: "null, or the empty string") var initialValue: PlanArgument?
+  @Option(.initialValues) var initialValues: PlanArgument?
+  @Option(.total) var total: PlanArgument?
+  @Option(.initialBalances) var initialBalances: PlanArgument?
+  @Flag(help: ArgumentHelp(PlanOption.negativeBalances.help)) var negativeBalances = false
+  @Flag(help: ArgumentHelp(PlanOption.freshReads.help)) var freshReads = false
+  @Option(.leaseDuration) var leaseDuration: PlanArgument?
+
+  /// The texts of the given flags by the options' names.
+  var texts: [String: String] { PlanArgument.texts(of: self) }
+
+  /// Refuses parameters that a judge does not have.
+  func refuseOthers(than judge: String?) throws {
+    if let conflict = JudgeRegistry.conflict(of: texts.keys, with: judge) { throw ValidationError(conflict) }
+  }
+}

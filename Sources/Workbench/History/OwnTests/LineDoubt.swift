@@ -1,0 +1,24 @@
+import EddyTiming
+import EddyWire
+
+/// Why a history that was made of lines may differ from what has happened.
+///
+/// Each is an entry of the nemesis with a sentence as its value, so that a stored run is judged as the run was.
+package enum LineDoubt: String, Sendable {
+  /// A line is missing in the history, or may be paired with another one than its own. No verdict is certain.
+  case unusable = "unusable-line"
+  /// Operations are paired rightly, but one client's may have several process numbers, or several clients' one.
+  case mixedClients = "mixed-clients"
+  /// The order of the entries at this time is not known.
+  case sameTime = "same-time"
+
+  func entry(_ sentence: String, at time: Instant) -> Operation {
+    Operation(
+      time: time, process: .nemesis, kind: .info, function: rawValue, value: RawJSON(string: sentence))
+  }
+
+  /// Its entries in a history. O(length of the history).
+  package func entries(in history: History) -> [Operation] {
+    history.entries { !$0.isClient }.filter { $0.function == rawValue }
+  }
+}

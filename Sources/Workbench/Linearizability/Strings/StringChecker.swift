@@ -1,0 +1,102 @@
+package import EddyHistory
+package import EddyVerdicts
+import EddyWire
+
+/// Demands that the operations on each string are linearizable: `put` and `append` of `[key, text]`, and `get`, which
+/// returns `[key, text]`.
+///
+/// A missing key is the empty string, or `null`. An operation that failed did not happen. One of unknown outcome took
+/// effect at any time after its invocation, or never. Operations of another form are ignored.
+package struct StringChecker: Checker {
+  /// What strings hold at the beginning, where they are not empty.
+  package var initialValues: InitialValues
+  /// The work after which the search on one string gives up.
+  var workLimit = StringVerdict.workLimit
+
+  package init(initialValues: InitialValues = InitialValues()) { self.initialValues = initialValues }
+
+  package func check(_ history: History) -> CheckResult {
+    var keys = JSONInterner()
+    // By key: the invocations. Texts are read for one key at a time.
+    var spans: [[OperationSpan]] = []
+    for span in history.spans {
+      guard
+        let key = Self.parts(history[span.invocation])?.key
+          ?? span.completion.flatMap({ Self.parts(history[$0])?.key })
+      else { continue }
+      let number = keys.id(of: key)
+      if number == spans.count { spans.append([]) }
+      spans[number].append(span)
+    }
+    var (failures, undecided) = ([Int](), [Int]())
+    var examples: [Int: Anomaly.Example] = [:]
+    for (number, key) in keys.values.enumerated() {
+      guard let initial = Self.bytes(initialValues.value(of: key) ?? .null) else {
+        return CheckResult(.unknown, reason: "the initial value of key \(key.excerpt) is no string.")
+      }
+      let trace = StringTrace(spans[number].compactMap { Self.operation($0, in: history) }, initial: initial)
+      // Many hard keys take no longer than a few.
+      let limit = workLimit >> min(undecided.count, 10)
+      switch StringVerdict(trace, limit: limit) {
+      case .linearizable: break
+      case .undecided: undecided.append(number)
+      case .impossible:
+        failures.append(number)
+        guard examples.count < Anomaly.exampleLimit else { break }
+        let failed = spans[number].filter { $0.outcome == .fail }.compactMap { Self.write($0, in: history) }
+        examples[number] =
+          StringAccount(StringVerdict.proof(of: trace, limit: limit), of: trace, key: key, failed, history)
+          .example
+      }
+    }
+    let anomalies = Anomaly.group(
+      "nonlinearizable", failures,
+      "\(failures.count.grouped) of \(keys.count.counted("key")) are not linearizable."
+    ) { examples[$0]! }
+    let names = { (numbers: [Int]) in JSONValue.array(numbers.map { keys.values[$0].decoded() }) }
+    var details: JSONObject = ["key-count": JSONValue(keys.count), "failures": names(failures)]
+    if !undecided.isEmpty { details["undecided"] = names(undecided) }
+    return CheckResult(
+      !anomalies.isEmpty ? .invalid : undecided.isEmpty && keys.count > 0 ? .valid : .unknown,
+      details: details,
+      anomalies: anomalies, reason: Self.reason(undecided: undecided.map { keys.values[$0] }))
+  }
+
+  private static func reason(undecided: [RawJSON]) -> String {
+    guard !undecided.isEmpty else { return "no operation took effect." }
+    return
+      "there are too many orders to try for \(undecided.map { "key \($0.excerpt)" }.enumerated(limit: 3)). "
+      + "Write each text only once and give it an end, as in \"x 3 17 y\": then results show the order, and nothing is searched."
+  }
+
+  private static func parts(_ entry: Operation) -> (key: RawJSON, text: RawJSON)? {
+    entry.value?.arrayElements.flatMap { $0.count == 2 ? ($0[0], $0[1]) : nil }
+  }
+
+  private static func bytes(_ text: RawJSON) -> [UInt8]? {
+    text == .null ? [] : text.decoded().text.map { Array($0.utf8) }
+  }
+
+  /// The operation; nil if it did not happen, or claims nothing.
+  private static func operation(_ span: OperationSpan, in history: History) -> StringOperation? {
+    guard history.entryLabels[span.label].function == "get" else {
+      return span.outcome == .fail ? nil : write(span, in: history)
+    }
+    guard let end = span.completion.map({ history[$0] }),
+      let text = end.foundNoKey ? [] : end.kind == .ok ? parts(end).flatMap({ bytes($0.text) }) : nil
+    else { return nil }
+    return StringOperation(
+      function: .get, text: text, invocation: Int32(span.invocation), completion: Int32(end.index))
+  }
+
+  private static func write(_ span: OperationSpan, in history: History) -> StringOperation? {
+    let invocation = history[span.invocation]
+    guard let function = StringOperation.Function(rawValue: invocation.function), function != .get,
+      let text = parts(invocation).flatMap({ bytes($0.text) })
+    else { return nil }
+    let completion = span.outcome == .info ? nil : span.completion
+    return StringOperation(
+      function: function, text: text, invocation: Int32(span.invocation),
+      completion: completion.map(Int32.init) ?? RegisterOperation.never)
+  }
+}

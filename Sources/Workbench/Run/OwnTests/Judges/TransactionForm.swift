@@ -1,0 +1,63 @@
+import EddyHistory
+import EddyWire
+
+/// Transactions over registers or lists.
+///
+/// The checker knows `null` as the first value of a register. So a read of a given initial value becomes one of `null`.
+struct TransactionForm: HistoryForm {
+  /// The name of the micro-operation that writes: `w` or `append`.
+  let write: String
+
+  /// What a read of `null` becomes where the initial value is another.
+  private static let missing = RawJSON(string: "no such key")
+
+  var names: KeyValuePairs<String, String> { ["txn": "txn", "transaction": "txn"] }
+  var expected: String {
+    #"`txn` of a list of ["r", key, null] and ["\#(write)", key, value], whose `ok` has the same list with what was read"#
+  }
+
+  func remark(initial: InitialValues) -> String? {
+    initial.isEmpty ? nil : "Here null stands for the initial value."
+  }
+
+  func rewritten(_ history: History, initial: InitialValues) throws(Misfit) -> History {
+    try map(history) { (invocation, ok, _) throws(Misfit) in
+      // A client may learn what its transaction does only as it goes.
+      let source = invocation.givenValue == nil ? ok ?? invocation : invocation
+      if source.givenValue == nil, history.span(at: invocation.index).outcome == .fail {
+        invocation.value = RawJSON(encoding: [RawJSON]())
+        return
+      }
+      invocation.value = try steps(of: source, hasResults: false, initial)
+      if let completion = ok { ok?.value = try steps(of: completion, hasResults: true, initial) }
+    }
+  }
+
+  private func steps(of entry: Operation, hasResults: Bool, _ initial: InitialValues) throws(Misfit)
+    -> RawJSON
+  {
+    guard let steps = entry.value?.arrayElements else { throw Misfit(entry) }
+    var rewritten: [[RawJSON]] = []
+    for step in steps {
+      guard let parts = step.arrayElements, (2...3).contains(parts.count), let name = parts[0].decoded().text
+      else { throw Misfit(entry) }
+      let first = initial.value(of: parts[1]).flatMap { $0 == .null ? nil : $0 }
+      if ["r", "read"].contains(name), parts.count == 3 || !hasResults {
+        var value = hasResults ? parts[2] : .null
+        if hasResults, let first {
+          value = value.means(first) ? .null : value == .null ? Self.missing : value
+        }
+        if write == "append", value != .null, value.bytes.first != UInt8(ascii: "[") { throw Misfit(entry) }
+        rewritten.append([RawJSON(string: "r"), parts[1], value])
+      } else if name == write || name == "write" && write == "w", parts.count == 3 {
+        if let first, first.means(parts[2]) {
+          throw Misfit(entry, "it writes the initial value, and each value of a key may be written only once")
+        }
+        rewritten.append([RawJSON(string: write), parts[1], parts[2]])
+      } else {
+        throw Misfit(entry)
+      }
+    }
+    return RawJSON(encoding: rewritten)
+  }
+}
