@@ -84,7 +84,7 @@ forget_plan = rm -f .build/release.yaml .build/workspace-state.json .build/*/rel
 
 ## docs: builds the reference of the libraries, into .build/plugins/Swift-DocC; a warning is an error
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
-  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyHistory EddyNetwork EddyProcessCluster EddyReport EddyStore
+  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyReport EddyStore
 .PHONY: docs
 docs:
 	EDDY_DOCS=1 swift package generate-documentation $(addprefix --target ,$(DOCUMENTED)) \

@@ -118,9 +118,14 @@ let package = Package(
     library("Verdicts", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library("Linearizability", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
     library("Transactions", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+    // The checkers of histories that no workload of Eddy's makes.
+    library("Judges", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Checkers", in: "Workbench/",
-      ["EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+      [
+        "EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire",
+        "EddyTiming",
+      ]),
     library("Network", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Run", in: "Workbench/", ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
@@ -241,6 +246,7 @@ let package = Package(
         "EddyLinearizability", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun",
         "EddyStore", "EddyTiming", "HistoryScripts",
       ]),
+    tests("JudgesTests", ["EddyJudges", "EddyHistory", "EddyTiming", "EddyVerdicts", "EddyWire"]),
     tests("NetworkTests", ["EddyHistory", "EddyNetwork", "EddyNode", "EddyTiming"]),
     tests(
       "RunTests",

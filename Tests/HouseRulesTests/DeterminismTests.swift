@@ -6,7 +6,7 @@ import Testing
   /// The modules that must be deterministic: those that run in simulations or process their results.
   private static let deterministic = [
     "Timing", "Node", "Workloads", "Programs/Registry", "Workbench/History", "Workbench/Checkers",
-    "Workbench/Verdicts", "Workbench/Linearizability", "Workbench/Transactions",
+    "Workbench/Verdicts", "Workbench/Linearizability", "Workbench/Transactions", "Workbench/Judges",
     "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Workbench/Report",
   ].map {
     "Sources/\($0)"

@@ -1,5 +1,5 @@
 import EddyHistory
-import EddyWire
+package import EddyWire
 
 /// A set of integers as disjoint closed ranges, ascending, with a gap between any two.
 ///
@@ -7,13 +7,21 @@ import EddyWire
 ///
 /// The sums of n numbers can be 2ⁿ ranges. So there is a limit: beyond it the set also has the integers of the narrowest
 /// gaps.
-struct IntegerRanges: Hashable, CustomStringConvertible {
+package struct IntegerRanges: Hashable, CustomStringConvertible {
   /// The maximum number of ranges.
-  static let limit = 512
+  private let limit: Int
 
   private(set) var ranges: [ClosedRange<Int128>]
 
-  init(_ integer: Int128) { ranges = [integer...integer] }
+  package init(_ integer: Int128, limit: Int = 512) { self.init(integer...integer, limit: limit) }
+
+  package init(_ range: ClosedRange<Int128>, limit: Int) {
+    ranges = [range]
+    self.limit = limit
+  }
+
+  /// From the least integer to the greatest.
+  package var bounds: ClosedRange<Int128> { ranges[0].lowerBound...ranges[ranges.count - 1].upperBound }
 
   /// Whether the set contains the integer. O(log n).
   package func contains(_ integer: Int) -> Bool {
@@ -23,15 +31,24 @@ struct IntegerRanges: Hashable, CustomStringConvertible {
   }
 
   /// Forms the union with a copy of the set in which every integer is greater by `delta`. O(n log n).
-  mutating func formUnion(shiftedBy delta: Int) {
-    guard delta != 0 else { return }
-    let delta = Int128(delta)
-    let shifted = ranges.map { $0.lowerBound + delta...$0.upperBound + delta }
-    let sorted = (ranges + shifted).sorted { $0.lowerBound < $1.lowerBound }
+  package mutating func formUnion(shiftedBy delta: Int) {
+    if delta != 0 { formUnion(shifted(by: Int128(delta))) }
+  }
+
+  /// The set in which every integer is greater by `delta`. O(n).
+  package func shifted(by delta: Int128) -> IntegerRanges {
+    var shifted = self
+    shifted.ranges = ranges.map { $0.lowerBound + delta...$0.upperBound + delta }
+    return shifted
+  }
+
+  /// Adds the integers of another set. O(n log n).
+  package mutating func formUnion(_ other: IntegerRanges) {
+    let sorted = (ranges + other.ranges).sorted { $0.lowerBound < $1.lowerBound }
     ranges = Self.joined(sorted, acrossGapsUpTo: 0)
-    guard ranges.count > Self.limit else { return }
+    guard ranges.count > limit else { return }
     let gaps = zip(ranges, ranges.dropFirst()).map { $1.lowerBound - $0.upperBound - 1 }.sorted()
-    ranges = Self.joined(ranges, acrossGapsUpTo: gaps[gaps.count - Self.limit / 2])
+    ranges = Self.joined(ranges, acrossGapsUpTo: gaps[gaps.count - limit / 2])
   }
 
   /// Joins ranges that overlap or have at most `width` integers between them. They are ordered by their lower bounds.
@@ -59,7 +76,7 @@ struct IntegerRanges: Hashable, CustomStringConvertible {
   }
 
   /// The ranges in words, such as "5, 7 or from 9 to 12".
-  var description: String {
+  package var description: String {
     let runs = ranges.map {
       $0.lowerBound == $0.upperBound ? "\($0.lowerBound)" : "from \($0.lowerBound) to \($0.upperBound)"
     }

@@ -1,0 +1,138 @@
+import EddyHistory
+import EddyVerdicts
+
+/// The messages that a queue accepted and did not deliver.
+struct MissingDeliveries {
+  private struct Finding {
+    let message: Int
+    let enqueue: Int
+  }
+
+  private let queue: QueueHistory
+  /// The operation that saw the queue drained; nil if none did.
+  private var drain: Call?
+  /// A delivery which shows that the queue was not empty when it last seemed so.
+  private var refutation: Call?
+  /// Enqueued before the queue was drained.
+  private var missing: [Finding] = []
+  /// They may still be in the queue.
+  private var waiting: [Finding] = []
+  /// The operations of unknown outcome that may have taken missing messages, and how many they can have taken.
+  private var takers: [Int] = []
+  private var allowance = 0
+
+  var undeliveredCount: Int { missing.count + waiting.count }
+
+  init(_ queue: QueueHistory) {
+    self.queue = queue
+    refutation = queue.lastEmpty.flatMap(refutation)
+    drain = refutation == nil ? queue.lastEmpty : nil
+    // At the end of a test the queue has had the time to take back what consumers took and did not acknowledge.
+    let isSettled = drain.map(Self.isLast) ?? false
+    if let drain {
+      let takesForGood = { (start: Int) in
+        start < drain.end && (!queue.hasAcks || !isSettled || Self.isLast(queue.calls[start]))
+      }
+      let drains = queue.unknownDrains.filter(takesForGood)
+      takers = drains + queue.unknownDequeues.filter(takesForGood)
+      allowance = drains.isEmpty ? takers.count : .max
+    }
+    for (number, message) in queue.messages.enumerated() {
+      let enqueues = message.enqueues.map { queue.calls[$0] }.filter { $0.outcome == .ok }.sorted {
+        $0.end < $1.end
+      }
+      let taken = message.deliveries.count
+      let done =
+        queue.hasAcks ? min(taken, message.acks.count + message.deliveries.count(where: isKept)) : taken
+      for (place, enqueue) in enqueues.enumerated().dropFirst(done) {
+        let isDrained = drain.map { enqueue.end < $0.start } ?? false
+        let finding = Finding(message: number, enqueue: enqueue.start)
+        if isDrained, isSettled || place >= taken { missing.append(finding) } else { waiting.append(finding) }
+      }
+    }
+    missing.sort { $0.enqueue < $1.enqueue }
+    waiting.sort { $0.enqueue < $1.enqueue }
+  }
+
+  /// Whether the operation belongs to the end of a test.
+  private static func isLast(_ call: Call) -> Bool { call.isFinal || call.function == "drain" }
+
+  /// Whether a delivery needs no ack: it belongs to the end of the test, or had not ended when the queue was drained.
+  private func isKept(_ delivery: Int) -> Bool {
+    let call = queue.calls[delivery]
+    return Self.isLast(call) || drain.map { Self.isLast($0) && call.end > $0.start } ?? false
+  }
+
+  /// The first delivery of a message that was in the queue during all of an operation that found it empty.
+  private func refutation(of empty: Call) -> Call? {
+    queue.messages.first { message in
+      let enqueues = message.enqueues.map { queue.calls[$0] }.filter { $0.outcome != .fail }
+      return message.deliveries.first ?? -1 > empty.end && !enqueues.isEmpty
+        && enqueues.allSatisfy { $0.end < empty.start }
+    }.map { queue.calls[$0.deliveries[0]] }
+  }
+
+  var anomaly: [Anomaly] {
+    guard let drain, missing.count > allowance else { return [] }
+    let excuse =
+      "\(missing.count.counted("message")) \(missing.count == 1 ? "is" : "are") missing, and "
+      + "\(takers.count.counted("dequeue")) of unknown outcome can have taken only \(allowance.grouped)."
+    let count = missing.count - allowance
+    // If it is not known which are lost, the proof is one more message than can have been taken.
+    let examples = missing.prefix(min(count, Anomaly.exampleLimit)).map { finding in
+      var example = explain(finding, drain)
+      guard allowance > 0 else { return example }
+      let others = missing.prefix(allowance + 1).map(\.enqueue).filter { $0 != finding.enqueue }
+      example.operations += (others + takers).prefix(Anomaly.operationLimit - 3).map { queue.calls[$0].entry }
+      if count == 1 { example.explanation += " " + excuse }
+      example.concernsWholeRun = true
+      return example
+    }
+    let diagnosis =
+      allowance > 0
+      ? "At least \(count.grouped) messages are lost: \(excuse)"
+      : "\(count.grouped) messages were enqueued and never \(queue.hasAcks ? "acknowledged" : "delivered"), though "
+        + "the queue was drained."
+    return [
+      Anomaly("lost", count: count, count == 1 ? examples[0].explanation : diagnosis, examples: examples)
+    ]
+  }
+
+  private func explain(_ finding: Finding, _ drain: Call) -> Anomaly.Example {
+    let (message, enqueue) = (queue.messages[finding.message], queue.calls[finding.enqueue])
+    let copies = message.enqueues.count { queue.calls[$0].outcome == .ok }
+    let taker = copies == 1 ? message.deliveries.last.map { queue.calls[$0] } : nil
+    let fate =
+      copies > 1
+      ? "It was enqueued \(copies.grouped) times, and \(queue.hasAcks ? "acknowledged" : "delivered") less often."
+      : taker.map { "The \($0.sentence) took it, but nobody acknowledged it, and it did not come again." }
+        ?? "Nobody received it."
+    return Anomaly.Example(
+      "The \(drain.sentence) \(drain.function == "drain" ? "left" : "found") the queue empty, after "
+        + "\(queue.names[finding.message]) had been enqueued \(enqueue.place). \(fate)",
+      operations: [drain.entry, enqueue.entry] + (taker.map { [$0.entry] } ?? []), value: enqueue.argument)
+  }
+
+  /// Why it is not known whether messages are lost; nil if it is known.
+  var doubt: String? {
+    guard let first = waiting.first else { return nil }
+    let cause =
+      if let refutation, let empty = queue.lastEmpty {
+        "The \(empty.sentence) found it empty, but the \(refutation.sentence) got an older message."
+      } else if let drain, queue.calls[first.enqueue].end < drain.start {
+        "It was taken and not acknowledged, and the last empty dequeue is not final."
+      } else {
+        "Nobody found the queue empty afterwards."
+      }
+    return
+      "\(waiting.count.counted("message")) may still be in the queue, such as \(queue.names[first.message]), "
+      + "enqueued \(queue.calls[first.enqueue].place). \(cause) End the test with a `drain`, or with final dequeues "
+      + "until one returns null."
+  }
+
+  var remark: String? {
+    guard !missing.isEmpty, missing.count <= allowance else { return nil }
+    return
+      "Nobody received \(missing.count.counted("message")), which operations of unknown outcome may have taken."
+  }
+}

@@ -1,0 +1,186 @@
+import EddyHistory
+import EddyJudges
+import EddyTiming
+import EddyVerdicts
+import EddyWire
+import Testing
+
+struct Bank: System {
+  enum Mistake: CaseIterable { case losesTransfer, doublesTransfer, commitsFailure, tornRead, overdraws }
+
+  var mistake: Mistake?
+  var isStale = false
+  var largestAmount = 30
+  var states = [[50, 50, 50, 50]]
+  /// The operation that went wrong.
+  var victim: Op?
+
+  func request(of client: Int, _ random: inout SeededGenerator) -> (String, String?) {
+    let from = random.below(4)
+    let (to, amount) = ((from + 1 + random.below(3)) % 4, 1 + random.below(largestAmount))
+    return random.chance(0.4)
+      ? ("read", nil) : ("transfer", #"{"from":\#(from),"to":\#(to),"amount":\#(amount)}"#)
+  }
+
+  mutating func apply(_ op: Op, at now: Int, _ random: inout SeededGenerator) -> String? {
+    var state = states[states.count - 1]
+    func strikes(_ kind: Mistake) -> Bool {
+      guard mistake == kind, victim == nil, states.count > 10 else { return false }
+      victim = op
+      return true
+    }
+    guard let value = op.argument.map({ json($0).decoded() }) else {
+      if isStale, !op.isFinal { state = states[max(0, states.count - 1 - random.below(20))] }
+      if strikes(.tornRead) { state[0] += 1 }
+      return "{" + state.enumerated().map { #""\#($0)":\#($1)"# }.joined(separator: ",") + "}"
+    }
+    let (from, to, amount) = (value["from"]!.integer!, value["to"]!.integer!, value["amount"]!.integer!)
+    guard state[from] >= amount || mistake == .overdraws else { return nil }
+    let times = strikes(.losesTransfer) ? 0 : state[from] >= 2 * amount && strikes(.doublesTransfer) ? 2 : 1
+    state[from] -= times * amount
+    state[to] += times * amount
+    let fails = strikes(.commitsFailure)
+    states.append(state)
+    return fails ? nil : op.argument
+  }
+}
+
+@Suite struct BankTests {
+  private let fifty = BankChecker(initialBalances: json("50"))
+
+  @Test func freshAndFinalReadsAreJudgedAsByTryingEverySetOfTransfers() {
+    var random = SeededGenerator(seed: 1)
+    var invalid = 0
+    for round in 0..<2_000 {
+      var ops = random.spans(2 + random.below(6))
+      let moves = ops.map { _ in (from: random.below(3), to: random.below(3), amount: random.below(5) - 1) }
+      let reader = ops.count - 1 - random.below(2)
+      let transfers = ops.indices.filter { $0 != reader }
+      func balances(_ set: [Int]) -> [Int] {
+        set.reduce(into: [9, 9, 9]) {
+          $0[moves[$1].from] -= moves[$1].amount
+          $0[moves[$1].to] += moves[$1].amount
+        }
+      }
+      for place in transfers {
+        (ops[place].function, ops[place].argument) =
+          ("transfer", "[\(moves[place].from),\(moves[place].to),\(moves[place].amount)]")
+      }
+      let seen = balances(transfers.filter { random.chance(ops[$0].outcome == .ok ? 0.8 : 0.4) })
+      (ops[reader].function, ops[reader].outcome) = ("read", .ok)
+      ops[reader].result = "[[0,\(seen[0])],[1,\(seen[1])],[2,\(seen[2])]]"
+      func isPossible(from start: Int, to end: Int) -> Bool {
+        let must = transfers.filter { ops[$0].outcome == .ok && ops[$0].end < start }
+        let may = transfers.filter { ops[$0].outcome != .fail && ops[$0].start < end && !must.contains($0) }
+        return subsets(may).contains { balances(must + $0) == seen }
+      }
+      var checker = BankChecker(initialBalances: json("9"), allowsNegativeBalances: true)
+      let isSnapshot = (0...ops[reader].end).contains { isPossible(from: $0, to: $0) }
+      let isLast = transfers.allSatisfy { ops[$0].outcome != .ok || ops[$0].end < ops[reader].start }
+      let isAccepted = checker.check(ops: ops).validity != .invalid
+      #expect(isLast ? isAccepted == isSnapshot : isAccepted || !isSnapshot, "\(ops)")
+      if round % 2 == 0 { ops[reader].isFinal = true } else { checker.demandsFreshReads = true }
+      let isFresh = isPossible(from: ops[reader].start, to: ops[reader].end)
+      #expect((checker.check(ops: ops).validity != .invalid) == isFresh, "\(ops)")
+      if !isFresh { invalid += 1 }
+    }
+    #expect(400..<1_600 ~= invalid)
+  }
+
+  @Test func aRightBankIsValidWithTimeoutsAndStaleReads() {
+    for seed in 0..<30 {
+      var bank = Bank(isStale: seed % 2 == 0)
+      var ops = bank.run(seed: seed, count: 120, clients: seed < 4 ? 40 : 4)
+      var checker = fifty
+      checker.demandsFreshReads = !bank.isStale
+      #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+      bank.finish(&ops, with: "read")
+      #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+    }
+  }
+
+  @Test(arguments: Bank.Mistake.allCases) func aMistakeIsFoundAndItsOperationIsNamed(_ mistake: Bank.Mistake)
+    throws
+  {
+    for seed in 0..<5 {
+      var bank = Bank(mistake: mistake)
+      var ops = bank.run(seed: seed, count: 150, timeouts: 0)
+      bank.finish(&ops, with: "read")
+      let history = History(ops: ops)
+      let result = fifty.check(history)
+      let name =
+        mistake == .tornRead ? "wrong-total" : mistake == .overdraws ? "negative-balance" : "wrong-balance"
+      #expect(result.names.first == name, "seed \(seed)")
+      guard let victim = bank.victim else { continue }
+      let cited = history[try #require(result.cited.last)]
+      if mistake == .tornRead {
+        #expect(history.invocation(of: cited)?.time.nanoseconds == victim.start * 1_000_000)
+      } else if !result.account.contains("Other transfers") {
+        #expect(cited.value == victim.argument.map(json), "seed \(seed): \(result.account)")
+      }
+    }
+  }
+
+  @Test func aLostTransferIsExplained() {
+    let result = BankChecker().check { op in
+      op(0, "read", returns: #"{"a":50,"b":50}"#)
+      op(0, "transfer", #"{"from":"a","to":"b","amount":7}"#)
+      op(0, "transfer", #"{"from":"b","to":"a","amount":2}"#)
+      op(1, "transfer", #"{"from":"b","to":"a","amount":20}"#, .info)
+      op(0, "read", returns: #"{"a":52,"b":48}"#, isFinal: true)
+    }
+    #expect(
+      result.account == """
+        The final read by process 0 from 0.050 s to 0.051 s (operation 9) returned {"a":52,"b":48}. Before it began, \
+        2 transfers had been acknowledged; 1 more may have happened. Account a has 52. It began with 50, so it must \
+        have 45 or 65. The balances are right if the transfer of 7 from a to b by process 0 from 0.020 s to 0.021 s \
+        (operation 3) is left out. The initial balances are those of the read by process 0 from 0.010 s to 0.011 s \
+        (operation 1).
+        """)
+    #expect(result.cited == [9, 3, 1] && result.anomalies.first?.examples[0].figure != nil)
+  }
+
+  @Test(
+    arguments: [
+      (#"{"1":45,"2":55}"#, nil), ("[45,55]", nil), (#"[[2,"55"],["1",45.0]]"#, nil), ("[50,50]", nil),
+      (#"[{"id":1,"balance":45},{"account":2,"balance":55}]"#, nil), ("[45,50]", "wrong-total"),
+      (#"{"1":45}"#, "missing-account"), ("{}", "missing-account"),
+      (#"{"1":45,"2":55,"3":0}"#, "unexpected-account"),
+      ("[[1,45],[1,55]]", "unexpected-account"), (#"{"1":null,"2":55}"#, "null-balance"),
+      ("[-1,101]", "negative-balance"), ("[40,60]", "impossible-balance"),
+      ("[9223372036854775807,9223372036854775807]", "wrong-total"),
+    ] as [(String, String?)])
+  func aReadIsJudgedInEachForm(_ read: String, _ anomaly: String?) {
+    let result = BankChecker().check { op in
+      op(0, "read", returns: "[50,50]")
+      op(0, "transfer", #"{"from":1,"to":"2","amount":5}"#)
+      op(0, "read", returns: read)
+    }
+    #expect(result.names.first == anomaly && result.validity == (anomaly == nil ? .valid : .invalid))
+    #expect(anomaly == nil || result.cited.first == 5)
+  }
+
+  @Test func aProcessMayReadUntilAReplicaHasCaughtUp() {
+    let result = fifty.check { op in
+      op(0, "transfer", "[0,1,5]")
+      op(1, "read", returns: "[50,50]", isFinal: true)
+      op(1, "read", returns: "[45,55]", isFinal: true)
+    }
+    #expect(result.validity == .valid)
+  }
+
+  @Test func withoutParametersTheTotalIsThatOfTheFirstRead() {
+    let ops = Script { op in
+      op(0, "transfer", "[0,1,5]")
+      op(0, "read", returns: "[40,59]")
+    }.ops
+    let result = BankChecker().check(ops: ops)
+    #expect(
+      result.validity == .valid
+        && result.remark?.hasPrefix("The total of 99 is that of the first read") == true)
+    #expect(result.remark?.contains("may go unnoticed") == true)
+    #expect(BankChecker(total: 100).check(ops: ops).names == ["wrong-total"])
+    #expect(BankChecker(initialBalances: json(#""x""#)).check(ops: ops).validity == .unknown)
+    #expect(BankChecker(total: 7, initialBalances: json("[1,2]")).check(ops: ops).validity == .unknown)
+  }
+}

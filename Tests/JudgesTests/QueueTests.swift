@@ -1,0 +1,182 @@
+import EddyHistory
+import EddyJudges
+import EddyVerdicts
+import EddyWire
+import Testing
+
+struct Broker: System {
+  enum Mistake: String, CaseIterable { case lost, duplicated, unexpected }
+
+  var mistake: Mistake?
+  /// Whether a message comes again unless it is acknowledged.
+  var hasAcks = false
+  var ready: [String] = []
+  var taken: [(message: String, client: Int)] = []
+  var working: [Int: String] = [:]
+  var count = 0
+  /// The message that the mistake hits.
+  static let victim = "10"
+
+  mutating func request(of client: Int, _ random: inout SeededGenerator) -> (String, String?) {
+    if let message = working.removeValue(forKey: client), random.chance(0.8) { return ("ack", message) }
+    guard random.chance(0.45) else { return ("dequeue", nil) }
+    count += 1
+    return ("enqueue", "\(count)")
+  }
+
+  mutating func apply(_ op: Op, at now: Int, _ random: inout SeededGenerator) -> String? {
+    if !taken.isEmpty, random.chance(0.15) { ready.append(taken.removeFirst().message) }
+    switch op.function {
+    case "enqueue":
+      let slip = op.argument == Self.victim ? mistake : nil
+      ready += Array(repeating: op.argument!, count: slip == .lost ? 0 : slip == .duplicated ? 2 : 1)
+      return slip == .unexpected ? nil : op.argument
+    case "ack":
+      let place = taken.firstIndex { $0 == (op.argument!, op.process) }
+      return place.map { taken.remove(at: $0).message }
+    case "drain": return "[" + (ready + taken.map(\.message)).joined(separator: ",") + "]"
+    default:
+      guard !ready.isEmpty else { return random.chance(0.5) ? "null" : nil }
+      if hasAcks { taken.append((ready[0], op.process)) }
+      return ready.removeFirst()
+    }
+  }
+
+  mutating func ended(_ op: Op) {
+    if hasAcks, op.function == "dequeue", op.outcome == .ok, op.result != "null" {
+      working[op.process] = op.result
+    }
+  }
+}
+
+/// The definition: in some order, with any of the operations of unknown outcome, a bag behaves so.
+private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], mayLose: Bool, mayRepeat: Bool)
+  -> Bool
+{
+  let now = rest.map(\.deadline).min() ?? .max
+  return now == .max
+    || rest.indices.contains { place in
+      var (others, op) = (rest, rest[place])
+      op = others.remove(at: place)
+      func goesOn(_ bag: [String], _ gone: [String]) -> Bool {
+        canHappen(others, bag: bag, gone: gone, mayLose: mayLose, mayRepeat: mayRepeat)
+      }
+      func takes(_ message: String) -> Bool {
+        var less = bag
+        return bag.firstIndex(of: message).map { less.remove(at: $0) }.map { goesOn(less, gone + [$0]) }
+          ?? false
+      }
+      guard op.start < now else { return false }
+      if let message = op.argument { return goesOn(bag + [message], gone) }
+      if op.isUnknown { return bag.contains(where: takes) }
+      // Only the final dequeue must be right that the queue is empty.
+      guard let message = op.result else {
+        return (bag.isEmpty || mayLose || !op.isFinal) && goesOn(bag, gone)
+      }
+      return takes(message) || mayRepeat && gone.contains(message) && goesOn(bag, gone)
+    }
+}
+
+@Suite struct QueueTests {
+  @Test(arguments: [QueueChecker.Guarantee.atLeastOnce, .atMostOnce, .exactlyOnce])
+  func theVerdictIsThatOfTryingEveryOrder(_ guarantee: QueueChecker.Guarantee) {
+    var random = SeededGenerator(seed: 3)
+    var invalid = 0
+    for round in 0..<2_000 {
+      var ops = random.spans(1 + random.below(6))
+      var sent: [String] = []
+      for place in ops.indices {
+        if place == 0 || random.chance(0.4) {
+          sent.append("\(round % 2 == 0 ? place : random.below(2))")
+          (ops[place].function, ops[place].argument) = ("enqueue", sent.last)
+        } else {
+          (ops[place].function, ops[place].result) = ("dequeue", random.chance(0.1) ? "3" : random.pick(sent))
+          if ops[place].outcome == .fail { ops[place].error = "refused" }
+        }
+      }
+      ops.append(Op(process: 99, function: "dequeue", start: 98, end: 99, isFinal: true))
+      let isAllowed = canHappen(
+        ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
+        mayRepeat: guarantee == .atLeastOnce)
+      let isAccepted = QueueChecker(guarantee).check(ops: ops).validity != .invalid
+      // Of equal messages only the numbers are compared, so a loss may hide behind another's delivery.
+      let isExact = round % 2 == 0 || guarantee == .atMostOnce
+      #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
+      if !isAccepted { invalid += 1 }
+    }
+    #expect(400..<1_700 ~= invalid)
+  }
+
+  @Test(arguments: [false, true]) func aRightBrokerIsValidWithTimeouts(hasAcks: Bool) {
+    for seed in 0..<30 {
+      var broker = Broker(hasAcks: hasAcks)
+      var ops = broker.run(seed: seed, count: 150)
+      #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity != .invalid, "seed \(seed)")
+      broker.finish(&ops, with: "drain")
+      #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity == .valid, "seed \(seed)")
+    }
+  }
+
+  @Test(arguments: Broker.Mistake.allCases) func aMistakeIsFoundIfTheGuaranteeForbidsIt(
+    _ mistake: Broker.Mistake
+  ) {
+    var broker = Broker(mistake: mistake)
+    var ops = broker.run(seed: 1, count: 100, timeouts: 0)
+    broker.finish(&ops, with: "drain")
+    let history = History(ops: ops)
+    let result = QueueChecker(.exactlyOnce).check(history)
+    #expect(result.names == [mistake.rawValue])
+    #expect(result.cited.last.map { history[$0].value } == json(Broker.victim))
+    #expect(
+      QueueChecker(.atLeastOnce).check(history).validity == (mistake == .duplicated ? .valid : .invalid))
+    #expect(QueueChecker(.atMostOnce).check(history).validity == (mistake == .lost ? .valid : .invalid))
+  }
+
+  @Test(
+    arguments: [(nil, .invalid), ("empty", .invalid), ("connection-refused", .unknown)]
+      as [(String?, Validity)])
+  func aMessageIsLostOnlyIfTheQueueWasSeenEmpty(_ error: String?, _ validity: Validity) {
+    let result = QueueChecker(.atLeastOnce).check { op in
+      op(0, "enqueue", "1")
+      op(0, "enqueue", #"{"b":1,"a":2}"#)
+      op(1, "dequeue", returns: #"{"a": 2, "b": 1}"#)
+      op(1, "dequeue", nil, .fail, error: error)
+    }
+    #expect(result.validity == validity && result.cited == (validity == .invalid ? [7, 1] : []))
+  }
+
+  @Test func anEmptyDequeueBeforeAnOlderMessageProvesNothing() {
+    let result = QueueChecker(.atLeastOnce).check { op in
+      op(0, "enqueue", "1")
+      op(0, "enqueue", "2")
+      op(1, "dequeue")
+      op(1, "dequeue", returns: #""1""#)
+    }
+    #expect(result.validity == .unknown && result.account.contains("got an older message"))
+  }
+
+  @Test func aJobThatIsTakenAndNotAcknowledgedMustComeAgain() {
+    func result(_ rest: (inout Script) -> Void) -> CheckResult {
+      QueueChecker(.exactlyOnce).check { op in
+        for job in ["1", "2"] {
+          op(0, "enqueue", job)
+          op(1, "dequeue", returns: job)
+        }
+        op(1, "ack", "1")
+        rest(&op)
+      }
+    }
+    #expect(result { $0(2, "drain", returns: "[2]") }.validity == .valid)
+    #expect(result { $0(2, "dequeue") }.validity == .unknown)
+    let lost = result { $0(2, "dequeue", isFinal: true) }
+    #expect(lost.names == ["lost"] && lost.cited == [11, 5, 7])
+    let again = result { $0(2, "drain", returns: "[2,1]") }
+    #expect(again.names == ["duplicated"] && again.cited == [11, 9, 1])
+    let twice = result { op in
+      op(2, "dequeue", returns: "2")
+      op(1, "ack", "2")
+      op(2, "ack", "2")
+    }
+    #expect(twice.names == ["duplicated"] && twice.cited == [15, 13, 7, 11, 5])
+  }
+}
