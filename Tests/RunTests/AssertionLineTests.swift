@@ -54,7 +54,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     ("reachability", false, [nil], "passed"), ("reachability", false, [true], "failed"),
     ("reachability", false, [false], "failed"),
   ])
-  func `an assertion is judged by its type and must_hit`(
+  func anAssertionIsJudgedByItsTypeAndMustHit(
     type: String, mustHit: Bool, conditions: [Bool?], outcome: String
   ) throws {
     for workload in [TestOptions.ownTest, "echo"] {
@@ -66,7 +66,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     }
   }
 
-  @Test func `a failure has its message, instant, writer, place and details`() throws {
+  @Test func aFailureHasItsMessageInstantWriterPlaceAndDetails() throws {
     let test = try Observed()
     test.add("anytime_sum.py", .exited(code: 0))
     let place =
@@ -87,7 +87,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.results.json["assertions"]?["checks"]?[0]?["details"] == ["sum": 99])
   }
 
-  @Test func `members that decide nothing may be missing, null or binary`() throws {
+  @Test func membersThatDecideNothingMayBeMissingNullOrBinary() throws {
     let test = try Observed()
     test.write(assertion: #""assert_type": "always", "message": "a", "condition": false, "location": null"#)
     let start =
@@ -102,7 +102,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #""assert_type": "always", "condition": true"#,
     #""assert_type": "reachability", "id": "a""#, #""assert_type": "always", "id": "a", "condition": False"#,
   ])
-  func `a malformed assertion makes the verdict unknown`(members: String) throws {
+  func aMalformedAssertionMakesTheVerdictUnknown(members: String) throws {
     let test = try Observed()
     for time in [100, 200] { test.write(assertion: members, at: time) }
     #expect(test.results.validity == .unknown)
@@ -110,7 +110,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.results.reason?.contains("at 0.100 s in client") == true)
   }
 
-  @Test func `other objects are events, and other lines get a remark`() throws {
+  @Test func otherObjectsAreEventsAndOtherLinesGetARemark() throws {
     let test = try Observed()
     #expect(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8) == ["antithesis_setup"])
     for line in ["", "hello", "[1]"] { #expect(test.write(line.utf8) == []) }
@@ -119,7 +119,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.run.remarks[0].hasSuffix("hello"))
   }
 
-  @Test func `floods are counted and not kept, and hide no failure`() throws {
+  @Test func floodsAreCountedAndNotKeptAndHideNoFailure() throws {
     let test = try Observed()
     for number in 0..<2_100 {
       for condition in [nil, true] { test.write(assertion: members("always", "a", condition)) }
@@ -132,7 +132,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.run.remarks.first?.contains("100 lines left out") == true)
   }
 
-  @Test func `guidance keeps its record in either direction`() throws {
+  @Test func guidanceKeepsItsRecordInEitherDirection() throws {
     let test = try Observed()
     for left in [3, 4, 5, 6, 9, 1, 7] {
       for maximize in [true, false] {
@@ -145,7 +145,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.results.checks.compactMap(\.record) == [7, -1])
   }
 
-  @Test func `commands and services fail by their endings, each as an anomaly of its own`() throws {
+  @Test func commandsAndServicesFailByTheirEndingsEachAsAnAnomalyOfItsOwn() throws {
     let test = try Observed()
     test.add("a", .exited(code: 0))
     test.add("b", .killed)
@@ -164,7 +164,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       ))
   }
 
-  @Test func `a run that checks nothing says so`() throws {
+  @Test func aRunThatChecksNothingSaysSo() throws {
     var test = try Observed()
     #expect(test.results.consoleText.hasPrefix("Valid: nothing failed, but nothing was checked"))
     test.judge = StatsChecker()
@@ -173,7 +173,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.results.conclusion.hasPrefix("Valid: all checks passed. The judge had nothing to check"))
   }
 
-  @Test func `operations in a run of a workload get one remark`() throws {
+  @Test func operationsInARunOfAWorkloadGetOneRemark() throws {
     let test = try Observed(workload: "echo")
     #expect(test.results.json["assertions"] == nil)
     for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
@@ -181,7 +181,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
   }
 
-  @Test func `a file of lines is judged without times`() {
+  @Test func aFileOfLinesIsJudgedWithoutTimes() {
     let record = TestRecord(
       lines: Array(#"{"antithesis_assert": {\#(members("always", "a", false))}}\#n"#.utf8))
     let results = Results(history: History(), workload: NoJudge())

@@ -53,6 +53,13 @@ struct SimulateCommand: ParsableCommand {
     transform: FlagValue.positive)
   var stepTimeout = 10
 
+  @OptionGroup var reports: ReportFlags
+
+  @OptionGroup var coverage: CoverageFlags
+
+  /// The seeds whose plans the seeds of a batch may take; see ``SweepGuide``.
+  @Option(help: .hidden) var keptPlan: [UInt64] = []
+
   var guardian: TrapGuard { .shared }
 
   func validate() throws {
@@ -64,6 +71,9 @@ struct SimulateCommand: ParsableCommand {
     }
     if flags.simulation.seeds == nil, flags.simulation.part != nil || flags.simulation.findings != nil {
       throw ValidationError("--part and --findings are for a range of seeds: --seeds")
+    }
+    if flags.simulation.seeds == nil, coverage.requireSeen {
+      throw ValidationError("--require-seen is for a range of seeds: --seeds")
     }
     // The value of a flag that does not exist is taken for an argument of the nodes. The parser names the flag after
     // this, so that the nodes' own complaint has to wait.
@@ -104,6 +114,7 @@ struct SimulateCommand: ParsableCommand {
     if flags.programs.bin != nil, !logs.batch { try ProgramSimulator.checkMachine() }
     let console = Console()
     if let remark = ignored.remark { console.print(remark) }
+    try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     if let seeds = flags.simulation.seeds { try runSweep(seeds, console) } else { try runInTurn() }
   }
 
@@ -162,6 +173,7 @@ struct SimulateCommand: ParsableCommand {
       outcome = try logs.timing { try shrinking.shrink(outcome, console) }
     }
     logs.show(outcome, on: console)
+    if flags.simulation.seeds == nil { reports.write(outcome, console) }
     if flags.simulation.transcript {
       console.report(outcome.run.network.journal.transcript(log: outcome.log))
     }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyCheckers
 import EddyHistory
+import EddyReport
 
 struct SummaryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -18,6 +19,10 @@ struct SummaryCommand: ParsableCommand {
   @Argument(help: "The files.")
   var files: [String]
 
+  @OptionGroup var reports: ReportFlags
+
+  @OptionGroup var coverage: CoverageFlags
+
   func run() throws {
     var sweeps: [(command: String, files: [SweepFile])] = []
     for path in files {
@@ -32,15 +37,23 @@ struct SummaryCommand: ParsableCommand {
         sweeps.append((name, [file]))
       }
     }
+    try reports.prepare(sparing: files)
     let console = Console()
-    var (verdicts, isComplete) = ([Validity](), true)
+    var (verdicts, tables, isComplete) = ([Validity](), [CheckTable](), true)
     for (command, files) in sweeps {
       let summary = SweepSummary(files)
       console.report(command)
       for line in summary.lines { console.report("  " + line) }
-      verdicts.append(summary.verdict)
+      var table = summary.table
+      (table.title, table.requiresSeen) = (command, coverage.requireSeen && summary.isComplete)
+      for line in table.hasChecks ? table.lines(rest: "the file of --junit") : [] {
+        console.report("  " + line)
+      }
+      tables.append(table)
+      verdicts.append(table.missesRequired ? .invalid : summary.verdict)
       isComplete = isComplete && summary.isComplete
     }
+    reports.write(tables, console)
     let verdict = Validity.merge(verdicts)
     throw verdict == .valid && !isComplete ? ExitCode.notCarriedOut : ExitCode(verdict)
   }
@@ -52,6 +65,7 @@ struct SweepSummary {
   private let all: SeedRanges
   private let findings: [SweepFinding]
   private let counts: SweepCounts
+  private var checks = SweepChecks()
   /// Whether each seed has a plan of its own.
   private let areDrawn: Bool
 
@@ -67,7 +81,11 @@ struct SweepSummary {
     areDrawn = files.contains { file in
       file.title.command.split(separator: " ").contains { $0 == "--swarm" || $0 == "--search" }
     }
+    for finding in findings { checks.add(finding) }
+    for file in files { for run in file.runs { checks.add(run) } }
   }
+
+  var table: CheckTable { checks.table(of: done.count, verdict: verdict, isComplete: isComplete) }
 
   var verdict: Validity { counts.verdict(on: done.count, areDrawn: areDrawn) }
 

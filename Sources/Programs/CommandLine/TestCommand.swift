@@ -63,6 +63,8 @@ struct TestCommand: ParsableCommand {
 
   @OptionGroup var repetition: RepetitionFlags
 
+  @OptionGroup var reports: ReportFlags
+
   @Argument(
     help: """
       The program's arguments. Put -- before arguments that begin with a dash. {dir} stands for a directory of the \
@@ -108,6 +110,7 @@ struct TestCommand: ParsableCommand {
     }
     // 32 bits, so that the seed is short to type.
     if flags.seed == nil { options.seed = try System.entropy() >> 32 }
+    try reports.prepare()
     for _ in 0..<repetition.testCount {
       let exitCode = try run(program, options, on: console)
       options.seed &+= 1
@@ -137,7 +140,7 @@ struct TestCommand: ParsableCommand {
       command: command(seed: options.seed), notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
-      history: directory.makeHistoryWriter())
+      history: directory.makeHistoryWriter(), reports: reports)
     defer {
       if logs.batch { console.pass(RunReceipt(directory: directory.path, command: conclusion.command).json) }
     }

@@ -18,6 +18,8 @@ struct JSONFields {
 
   func text(_ name: String) -> String? { try? members[name]?.decoded(as: String.self) }
 
+  func value(_ name: String) -> JSONValue? { members[name]?.decoded() }
+
   /// A seed: a number of up to 64 bits.
   func number(_ name: String) -> UInt64? { members[name].flatMap { UInt64($0.description) } }
 

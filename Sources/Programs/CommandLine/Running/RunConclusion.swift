@@ -39,6 +39,8 @@ struct RunConclusion {
   var results: Results?
   /// Finds out which faults matter; nil if the run cannot be repeated.
   var trials: FaultTrials?
+  /// The files for other tools; nil if they are written elsewhere.
+  var reports: ReportFlags?
 
   /// Checks a finished run and writes its files.
   ///
@@ -63,6 +65,7 @@ struct RunConclusion {
     console.report(String(results.consoleText(notes: notes).dropLast()))
     if let missing = run.history.missingFaults(among: run.options.faults) { console.report(missing) }
     files.write(results, of: recording, notes: notes, edn: writesEDN)
+    reports?.write(results, seed: run.options.seed, command: command, console)
     if let dependencies = reproducibility?.dependencies { console.report("depends on: \(dependencies)") }
     console.report(lastLine(files))
     if let reproducibility { console.report("reproducible: \(reproducibility)") }
@@ -76,6 +79,7 @@ struct RunConclusion {
       separator: "\n")
     console.print(reason)
     files.write(failure: reason, of: recording)
+    reports?.write(nil, failure: reason, seed: run.options.seed, command: command, console)
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyEventLoop
 import EddyProcess
+import EddyReport
 
 /// Runs a range of seeds in batches, and prints what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -26,46 +27,50 @@ final class SeedSweep {
   private let recorder: SweepRecorder?
   private let jobs: Int
   private let console: Console
-  /// Small enough that each job gets several batches, so that the last batch does not delay the end for long.
-  private let batchSize: UInt64
   /// Whether each job and its programs keep to one processor.
   private let isPinned: Bool
   private var finished = 0
   private var findings: SweepFindings
+  private var checks = SweepChecks()
+  /// Nil unless the guidance of programs chooses plans.
+  private(set) var guide: SweepGuide?
   /// The signal that interrupted the sweep; nil if none did.
   private(set) var interruption: Signal?
 
   /// Whether no more seeds are begun once one has failed.
   var endsAtFailure = false
-  /// The command that repeats the run of a seed; nil if there is none.
-  var command: (_ seed: UInt64) -> String? = { _ in nil }
+  /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
+  var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
 
   /// - Parameters:
   ///   - arguments: The arguments of this program.
   ///   - isPinned: Whether each job keeps to one processor, as it does with programs.
+  ///   - isGuided: Whether later seeds take the plans that hold records.
   ///   - recorder: Writes the findings to a file, and knows those of an earlier sweep that was interrupted.
   init(
-    _ arguments: [String], seeds: ClosedRange<UInt64>, jobs: Int, isPinned: Bool, console: Console,
+    _ arguments: [String], seeds: ClosedRange<UInt64>, jobs: Int, isPinned: Bool, isGuided: Bool = false,
+    console: Console,
     recorder: SweepRecorder? = nil
   ) {
     let jobs = min(jobs, seeds.count)
     self.arguments = Self.withoutSweep(arguments)
     self.seeds = seeds
     self.isPinned = isPinned
-    let largest = isPinned ? Self.largestBatchOfPrograms : Self.largestBatch
-    batchSize = max(1, min(largest, UInt64(seeds.count / jobs / 4)))
     self.jobs = jobs
     self.console = console
     findings = SweepFindings(from: seeds.lowerBound)
     self.recorder = recorder
+    guide = isGuided ? SweepGuide(seeds: seeds) : nil
     let done = recorder?.earlier?.done ?? SeedRanges()
     waiting = done.missing(from: seeds)
     finished = done.count
     for finding in recorder?.earlier?.findings ?? [] {
       if let range = done.ranges.first(where: { $0.contains(finding.seed) }) {
         findings.add(finding, of: range)
+        checks.add(finding)
       }
     }
+    for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) { take(run) }
     for range in done.ranges { findings.end(range) }
   }
 
@@ -76,6 +81,11 @@ final class SeedSweep {
   ///
   /// - Parameter areDrawn: Whether each seed has a plan of its own.
   func verdict(areDrawn: Bool) -> Validity { findings.counts.verdict(on: seeds.count, areDrawn: areDrawn) }
+
+  /// How the assertions, commands and services have fared.
+  func table(areDrawn: Bool) -> CheckTable {
+    checks.table(of: finished, verdict: verdict(areDrawn: areDrawn), isComplete: isComplete)
+  }
 
   /// The seed to look at first; nil if there is none.
   var first: UInt64? { findings.first }
@@ -94,34 +104,59 @@ final class SeedSweep {
       console.clear()
       for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
     }
-    do { interruption = try JobQueue(atOnce: jobs, next: nextBatch).run() } catch let error
-      as JobQueue.NotStarted
-    {
+    do {
+      if guide == nil { try run((seeds, [])) }
+      while interruption == nil, let round = guide?.nextRound() { try run(round) }
+    } catch let error as JobQueue.NotStarted {
       console.print("\(error)")
     }
+  }
+
+  private func run(_ round: SweepGuide.Round) throws {
+    interruption = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }.run()
   }
 
   /// The line with which a batch says that it has run a seed, and printed its findings.
   static func receipt(for seed: UInt64) -> String { "{\"ran\":\(seed)}" }
 
-  private func nextBatch(in slot: Int) -> Job? {
+  /// Removes and returns the seeds of a round for the next process; nil if none is left.
+  private func takeSeeds(of round: ClosedRange<UInt64>) -> Rest? {
+    if let rest = rests.popLast() { return rest }
+    guard let first = waiting.ranges.first?.lowerBound, first <= round.upperBound else { return nil }
     // A batch runs all its seeds, and those of programs take long.
-    let size = endsAtFailure && isPinned ? 1 : batchSize
-    guard let rest = rests.popLast() ?? waiting.takeFirst(size).map({ Rest($0, $0) }) else { return nil }
+    let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : Self.largestBatchOfPrograms
+    // Each job gets several batches, so that the last one does not delay the end for long.
+    let size = max(1, min(largest, UInt64(round.count / jobs / 4)))
+    return waiting.takeFirst(min(size - 1, round.upperBound - first) + 1).map { Rest($0, $0) }
+  }
+
+  private func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
+    guard let rest = takeSeeds(of: round.seeds) else { return nil }
     let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
+    let plans = round.plans.map { "--kept-plan=\($0)" }
     var last: UInt64?
     return Job(
-      arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin
+      arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin + plans
         + arguments.dropFirst(),
       reported: { fields in
         if let seed = fields.number("ran"), rest.seeds.contains(seed) { last = seed }
         if let finding = SweepFinding(fields) { self.take(finding, of: rest.batch) }
+        if let run = SeedChecks(fields) {
+          self.take(run)
+          self.recorder?.append(run)
+        }
       },
       ended: { self.end(rest, after: last, $0) })
   }
 
+  private func take(_ run: SeedChecks) {
+    checks.add(run)
+    guide?.add(run)
+  }
+
   private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
     findings.add(finding, of: batch)
+    checks.add(finding)
     if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
     recorder?.append(finding)
     showProgress()
@@ -138,7 +173,8 @@ final class SeedSweep {
       if rest.seeds == rest.batch { recorder?.append(done: rest.batch) }
     } else if !end.wasStopped {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
-      let text = ["seed \(seed)", "its process ended early (\(end.exit))", command(seed)].compactMap(\.self)
+      let replay = command(seed, guide?.plans(for: seed) ?? [])
+      let text = ["seed \(seed)", "its process ended early (\(end.exit))", replay].compactMap(\.self)
       take(SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": ")), of: rest.batch)
       finished += 1
       if seed < rest.seeds.upperBound {
@@ -154,7 +190,7 @@ final class SeedSweep {
     console.show("\(finished) of \(seeds.count) seeds, \(findings.counts.summary)")
   }
 
-  /// The arguments without the flags that say which seeds are run, and how; those after `--` belong to the nodes.
+  /// The arguments without the flags that say which seeds are run, how, and where reports go; those after `--` belong to the nodes.
   ///
   /// - Parameter others: More flags with a value to leave out.
   static func withoutSweep(_ arguments: [String], or others: [String] = []) -> [String] {
@@ -163,10 +199,10 @@ final class SeedSweep {
     while index < arguments.count {
       let argument = arguments[index]
       if argument == "--" { return result + arguments[index...] }
-      let isSweep = (["--seeds", "--jobs", "--part", "--findings"] + others).contains {
+      let isSweep = (["--seeds", "--jobs", "--part", "--findings"] + ReportFlags.names + others).contains {
         argument == $0 || argument.hasPrefix($0 + "=")
       }
-      if !isSweep { result.append(argument) }
+      if !isSweep, argument != CoverageFlags.name { result.append(argument) }
       index += isSweep && !argument.contains("=") ? 2 : 1
     }
     return result

@@ -7,6 +7,7 @@ import EddyProcessCluster
 import EddyReport
 import EddyRun
 import EddySimulation
+import EddyStore
 
 /// A range of seeds: `--seeds`.
 extension SimulateCommand {
@@ -22,12 +23,17 @@ extension SimulateCommand {
     let sweep = SeedSweep(
       ThisProgram.arguments, seeds: part,
       jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
-      console: console, recorder: recorder)
+      isGuided: flags.simulation.search && flags.programs.bin != nil, console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
-    sweep.command = { try? flags.plan(seed: $0).command }
+    sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
     console.report(sweep.summary)
+    var table = sweep.table(areDrawn: flags.simulation.isDrawn)
+    (table.title, table.summary) = (ThisProgram.command(ThisProgram.arguments), sweep.summary)
+    table.requiresSeen = coverage.requireSeen && sweep.isComplete
+    reports.write([table], console)
+    defer { show(table, of: part, console) }
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
       throw ExitCode(interruptedBy: signal)
@@ -36,21 +42,49 @@ extension SimulateCommand {
     guard verdict != .valid else {
       if let note = noteOnFailingRun { console.report(note) }
       if !sweep.isComplete { throw ExitCode.notCarriedOut }
+      if table.missesRequired { throw ExitCode(.invalid) }
       return
     }
-    if let seed = sweep.first { try repeatRun(seed, console) }
-    throw ExitCode(verdict)
+    if let seed = sweep.first {
+      try repeatRun(plan(of: seed, among: sweep.guide?.plans(for: seed) ?? []), console)
+    }
+    throw ExitCode(table.missesRequired ? .invalid : verdict)
+  }
+
+  /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
+  private func plan(of seed: UInt64, among plans: [UInt64], _ texts: [String: String]? = nil) throws
+    -> SimulationPlan
+  {
+    var plan = try flags.plan(seed: SweepGuide.planSeed(of: seed, among: plans), texts)
+    plan.options.seed = seed
+    return plan
+  }
+
+  /// Prints the table and writes its page, if the sweep has assertions, commands or services.
+  private func show(_ table: CheckTable, of seeds: ClosedRange<UInt64>, _ console: Console) {
+    guard table.hasChecks else { return }
+    console.report("\nThe sweep: \(table.summary)")
+    for line in table.lines(rest: "the page") { console.report(line) }
+    let path =
+      "\(store)/sweeps/\(CalendarTime(System.wallClockNow))-\(seeds.lowerBound)-\(seeds.upperBound).html"
+    do throws(Errno) {
+      try FileSystem.makeDirectories("\(store)/sweeps")
+      try FileSystem.replace(path, with: table.html, isSynchronized: false)
+      console.report("Page of the sweep: \(path)")
+    } catch {
+      console.report("The sweep has no page: \(path): \(error)")
+    }
   }
 
   /// Repeats the run of a seed that was not valid, and keeps its files. Throws the exit code of a run that broke off.
-  private func repeatRun(_ seed: UInt64, _ console: Console) throws {
+  private func repeatRun(_ plan: SimulationPlan, _ console: Console) throws {
     do {
-      try runOnce(flags.plan(seed: seed))
+      try runOnce(plan)
     } catch let code as ExitCode where code == .success {
       console.report(
         """
-        Seed \(seed) failed in the sweep, but not when it was repeated. So the run depends on more than its seed, such as \
-        files that several runs at the same time have in common. Try --jobs 1 or --verify.
+        Seed \(plan.options.seed) failed in the sweep, but not when it was repeated. So the run depends on more than its \
+        seed, such as files that several runs at the same time have in common. Try --jobs 1 or --verify.
         """)
     } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode {}
   }
@@ -115,7 +149,7 @@ extension SimulateCommand {
     for seed in seeds {
       guardian.seed = seed
       do {
-        if try report(on: carryOut(flags.plan(seed: seed, texts)), console) { code = ExitCode(1) }
+        if try report(on: carryOut(plan(of: seed, among: keptPlan, texts)), console) { code = ExitCode(1) }
       } catch let error as ValidationError {
         // The flags may not fit the plan that this seed draws.
         console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
@@ -130,6 +164,13 @@ extension SimulateCommand {
     func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "") {
       console.pass(
         SweepFinding(seed: outcome.plan.options.seed, kind: kind, text: text, command: command).json)
+    }
+    if !outcome.results.checks.isEmpty {
+      let seed = outcome.plan.options.seed
+      let checks = CheckTally.all(of: outcome.results, failure: outcome.failure.map { "\($0)" })
+      let planSeed = SweepGuide.planSeed(of: seed, among: keptPlan)
+      console.pass(
+        SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)
     }
     if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
     if let doubt = outcome.doubt { pass(.undecided, doubt, outcome.plan.command) }

@@ -8,6 +8,7 @@ import EddyWire
 ///
 ///     {"sweep":"eddy simulate -w broadcast --swarm","version":"0.2.0","seeds":[1,1000],"part":[1,500]}
 ///     {"seed":17,"kind":"failing","text":"workload: 3 lost","command":"eddy simulate …"}
+///     {"seed":17,"command":"eddy simulate …","checks":[{"kind":"always","name":"balance","count":2,"passes":2}]}
 ///     {"done":[1,50]}
 ///
 /// A sweep that was interrupted, whatever ended it, goes on with the seeds that are not done. So these may be found twice.
@@ -31,6 +32,8 @@ struct SweepFile {
   private(set) var done = SeedRanges()
   /// The findings, each once, in the order of the seeds. A process that ended does not count if its seeds were run later.
   private(set) var findings: [SweepFinding] = []
+  /// The runs that have assertions, commands or services. A seed may be there twice.
+  private(set) var runs: [SeedChecks] = []
 
   /// Reads a file.
   init(path: String) throws(Problem) {
@@ -54,6 +57,8 @@ struct SweepFile {
         done.append(range)
       } else if let finding = SweepFinding(fields) {
         findings.append(finding)
+      } else if let run = SeedChecks(fields) {
+        runs.append(run)
       } else {
         throw Problem(description: "\(path), line \(number + 1): neither a finding nor seeds that are done")
       }
@@ -121,6 +126,8 @@ final class SweepRecorder {
   }
 
   func append(_ finding: SweepFinding) { write(finding.json) }
+
+  func append(_ run: SeedChecks) { write(run.json) }
 
   func append(done seeds: ClosedRange<UInt64>) {
     write("{\"done\":[\(seeds.lowerBound),\(seeds.upperBound)]}")

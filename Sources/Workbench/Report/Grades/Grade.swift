@@ -80,23 +80,15 @@ extension [Grade] {
   /// A file of JUnit's form, which most services for continuous integration show: a suite for each submission, a case for
   /// each run.
   package var junit: String {
-    var xml = Markup()
-    xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n")
-    xml.element("testsuites", ["name": "eddy grade"]) { xml in
-      for grade in self {
-        xml.element(
-          "testsuite",
-          [
-            "name": grade.submission, "tests": "\(grade.runs.count)",
-            "failures": "\(grade.runs.count { $0.problem != nil })", "errors": "0",
-            "time": grade.runs.reduce(0) { $0 + $1.seconds }.fixed(3),
-          ]
-        ) { xml in
-          for run in grade.runs { xml.testCase(run, in: grade.submission) }
-        }
+    let suites = map { grade in
+      let cases = grade.runs.map { run in
+        JUnitFile.Case(
+          name: "\(run.challenge), seed \(run.seed)", className: grade.submission, seconds: run.seconds,
+          problem: run.problem.map { (.failure, "\($0)\n\(run.command)") })
       }
+      return (grade.submission, cases)
     }
-    return xml.string + "\n"
+    return JUnitFile(name: "eddy grade", suites: suites).text
   }
 
   /// A table in Markdown, as for a comment on a pull request.
@@ -118,18 +110,5 @@ extension [Grade] {
       }
     }
     return (table + (problems.isEmpty ? [] : [""] + problems)).joined(separator: "\n") + "\n"
-  }
-}
-
-extension Markup {
-  fileprivate mutating func testCase(_ run: Grade.Run, in submission: String) {
-    element(
-      "testcase",
-      ["name": "\(run.challenge), seed \(run.seed)", "classname": submission, "time": run.seconds.fixed(3)]
-    ) { xml in
-      guard let problem = run.problem else { return }
-      let first = problem.split(separator: "\n").first.map(String.init) ?? ""
-      xml.element("failure", ["message": first], text: "\(problem)\n\(run.command)")
-    }
   }
 }

@@ -65,7 +65,7 @@ package struct GradePage {
     }
   }
 
-  private static let stylesheet =
+  static let stylesheet =
     """
     *{box-sizing:border-box}body{margin:0;overflow-wrap:anywhere;font:16px/1.55 \(Theme.sans)}main{max-width:960px;margin:0 auto;padding:32px 24px 80px}\
     h1{font-size:34px;line-height:1.2;margin:0 0 6px}h2{font-size:20px;margin:32px 0 4px}p{margin:0 0 6px;white-space:pre-line}\

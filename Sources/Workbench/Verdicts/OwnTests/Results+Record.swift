@@ -53,3 +53,24 @@ extension Results {
     return names.isEmpty ? nil : "No \(names.enumerated(limit: 6, conjunction: "or")) ever succeeded."
   }
 }
+
+extension CheckTally {
+  /// The row for all that is no assertion, command or service.
+  package init(judging validity: Validity, because reason: String) {
+    self.init(.judge, id: "the run and its operations")
+    (count, passes, failures) = (1, validity == .valid ? 1 : 0, validity == .invalid ? 1 : 0)
+    if validity == .invalid { failure = reason }
+  }
+
+  /// The rows of a run, with that of its judge.
+  ///
+  /// - Parameter failure: Why the run could not be carried out; nil if it was.
+  package static func all(of results: Results?, failure: String?) -> [CheckTally] {
+    var others = results
+    // A line that cannot be read leaves the run undecided.
+    if others?.assertions?.validity == .invalid { others?.assertions = nil }
+    let anomalies = (others?.anomalies ?? []).flatMap(\.lines).joined(separator: "\n")
+    let validity = failure == nil ? others?.validity ?? .unknown : .invalid
+    return (results?.checks ?? []) + [CheckTally(judging: validity, because: failure ?? anomalies)]
+  }
+}

@@ -1,0 +1,154 @@
+import EddyHistory
+package import EddyVerdicts
+
+/// How each assertion, command and service has fared over the seeds of a sweep, or in one run.
+///
+/// It does not depend on the order in which runs are added.
+package struct CheckTable {
+  package struct Row {
+    /// That of the run to look at: the first that failed or set the record, or else the first.
+    package fileprivate(set) var tally: CheckTally
+    /// The seed of that run, and the command that repeats it.
+    package fileprivate(set) var seed: UInt64
+    package fileprivate(set) var command: String
+    /// The numbers of seeds in which it has passed and failed.
+    package fileprivate(set) var passed = 0
+    package fileprivate(set) var failed = 0
+
+    package var outcome: CheckTally.Outcome { failed > 0 ? .failed : passed > 0 ? .passed : .neverSeen }
+
+    /// Whether it is an assertion that should have been seen, and was not.
+    package var isMissed: Bool {
+      outcome == .neverSeen && [.always, .sometimes, .reachable].contains(tally.kind)
+    }
+
+    /// Whether another run is a better one to look at.
+    fileprivate func yields(to other: CheckTally, of seed: UInt64) -> Bool {
+      if let record = other.record, record != tally.record { return tally.isExceeded(by: record) }
+      func rank(_ tally: CheckTally) -> Int { tally.failures > 0 ? 0 : tally.count > 0 ? 1 : 2 }
+      return (rank(other), seed) < (rank(tally), self.seed)
+    }
+
+    /// The first failure with its seed, or why it was never seen, or the record; empty if it has passed.
+    var account: String {
+      if let record = tally.record { return "The record is \(record.shortest), in seed \(seed)." }
+      switch outcome {
+      case .passed: return ""
+      case .failed: return "Seed \(seed): \(tally.failure)"
+      case .neverSeen:
+        return switch tally.kind {
+        case .command: tally.count == 0 ? "It never ran." : "It never ran to its end."
+        case .judge: "No run had a verdict."
+        default: tally.count == 0 ? "It was never evaluated." : "It was evaluated, but never true."
+        }
+      }
+    }
+
+    var cells: [String] {
+      guard let record = tally.record else {
+        return [outcome.rawValue, tally.kind.rawValue, passed.grouped, failed.grouped, tally.name]
+      }
+      return ["record \(record.shortest)", tally.kind.rawValue, "", "", "\(tally.name) (seed \(seed))"]
+    }
+  }
+
+  /// The command of the sweep or of the run.
+  package var title = ""
+  /// The counts, such as `20 seeds, 3 failing`.
+  package var summary = ""
+  /// Why the verdict is unknown or the sweep is not complete; nil if neither is so.
+  package var doubt: String?
+  /// Whether an assertion that was never seen is a failure.
+  package var requiresSeen = false
+  private var byKey: [CheckTally.Key: Row] = [:]
+
+  package init() {}
+
+  /// Adds a run, once.
+  ///
+  /// - Parameter times: The number of seeds that have fared like this one.
+  package mutating func add(_ checks: [CheckTally], seed: UInt64, command: String, times: Int = 1) {
+    for tally in checks {
+      var row = byKey[tally.key] ?? Row(tally: tally, seed: seed, command: command)
+      if row.yields(to: tally, of: seed) { (row.tally, row.seed, row.command) = (tally, seed, command) }
+      if tally.outcome == .failed { row.failed += times }
+      if tally.outcome == .passed { row.passed += times }
+      byKey[tally.key] = row
+    }
+  }
+
+  /// By kind and name.
+  package var rows: [Row] { byKey.values.sorted { $0.tally.precedes($1.tally) } }
+
+  /// Whether programs have asserted something, or the test has commands or services.
+  package var hasChecks: Bool { rows.contains { $0.tally.kind != .judge } }
+
+  /// Whether it fails because of assertions that were never seen.
+  package var missesRequired: Bool { requiresSeen && rows.contains(where: \.isMissed) }
+
+  func fails(_ row: Row) -> Bool { row.outcome == .failed || requiresSeen && row.isMissed }
+
+  static let headings = ["outcome", "kind", "passed in", "failed in", "name"]
+
+  /// The rows that have failed, those that were never seen, those that have passed, and the records.
+  var groups: [[Row]] {
+    let rows = rows
+    return [CheckTally.Outcome.failed, .neverSeen, .passed].map { outcome in
+      rows.filter { $0.outcome == outcome && !$0.tally.kind.isGuidance }
+    } + [rows.filter(\.tally.kind.isGuidance)]
+  }
+
+  /// A sentence or two on what was never seen; nil if all was.
+  var remarkOnUnseen: String? {
+    let count = rows.count(where: \.isMissed)
+    guard count > 0 else { return nil }
+    let unseen = "\(count.counted("assertion")) \(count == 1 ? "was" : "were") never seen"
+    return requiresSeen
+      ? "\(unseen). With --require-seen that fails the sweep."
+      : "\(unseen). That is usual in a short sweep, and no failure: more seeds or other faults may get there."
+  }
+
+  /// The table for the console, and the command that repeats the first seed of each failure.
+  ///
+  /// - Parameter rest: Where the rows are for which the console has no room.
+  package func lines(rest: String) -> [String] {
+    let groups = groups
+    let replays = groups[0].map {
+      "\($0.tally.name.onOneLine.shortened(to: 200)): first in seed \($0.seed): \($0.command)"
+    }
+    return CheckTally.table(Self.headings, groups.map { $0.map(\.cells) }, rest: rest) + replays
+      + [remarkOnUnseen].compactMap(\.self)
+  }
+}
+
+// MARK: - The page
+
+extension CheckTable {
+  package var html: String {
+    let stylesheet =
+      GradePage.stylesheet + "td:not(:last-child),th{white-space:nowrap}td:last-child{min-width:20em}"
+    return PageShell(title: "Sweep · \(summary)", stylesheet: stylesheet).text { page in
+      page.element("h1", text: summary)
+      page.element("p") { $0.element("code", text: title) }
+      for note in [doubt, remarkOnUnseen].compactMap(\.self) {
+        page.element("p", ["class": "note"], text: note)
+      }
+      page.table(Self.headings) { page in
+        for row in groups.joined() { page.element("tr") { write(row, &$0) } }
+      }
+    }
+  }
+
+  private func write(_ row: Row, _ page: inout Markup) {
+    let style = fails(row) ? "fail" : row.outcome == .passed ? "pass" : "note"
+    page.element("td", ["class": style], text: row.cells[0])
+    for cell in row.cells[1...3] { page.element("td", text: cell) }
+    page.element("td") { page in
+      page.element("p") { $0.element("b", text: row.tally.name) }
+      for text in [row.tally.place, row.account] where !text.isEmpty {
+        page.element("p", ["class": "note"], text: text)
+      }
+      if row.outcome == .failed || row.tally.record != nil { page.element("code", text: row.command) }
+    }
+  }
+}

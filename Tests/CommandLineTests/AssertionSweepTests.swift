@@ -1,0 +1,127 @@
+import EddyNode
+import Foundation
+import Testing
+
+/// The table of a sweep, and the files of `--junit` and `--sarif`.
+@Suite final class AssertionSweepTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  /// Runs `eddy`. An underscore stands for a space in a word.
+  private func run(_ words: String) throws -> (code: Int32, text: String) {
+    let words = words.split(separator: " ").map {
+      $0 == "NODE" ? Files.node("asserting") : String($0).replacing("_", with: " ")
+    }
+    return try output(of: Files.executable("eddy"), words, in: directory)
+  }
+
+  private func text(_ name: String) throws -> String {
+    try String(contentsOf: directory.appending(path: name), encoding: .utf8)
+  }
+
+  /// Each case of `junit.xml` as a parser of XML sees it: its class, and the element in it.
+  private func cases() throws -> [String] {
+    let script = """
+      import xml.etree.ElementTree as tree
+      for case in tree.parse("junit.xml").iter("testcase"): print(case.get("classname"), *(part.tag for part in case))
+      """
+    return try output(of: "/usr/bin/python3", ["-c", script], in: directory).1.split(separator: "\n").map(
+      String.init)
+  }
+
+  /// The lines of a sweep's table and those below it.
+  private func table(_ text: String) -> [String] {
+    let lines = text.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
+    return lines.drop { !$0.contains("passed in") }.dropFirst().filter { !$0.hasPrefix("Page") }
+  }
+
+  private let echo = "simulate -w echo --bin NODE --node-count 1 --rate 5 --time-limit 1"
+
+  @Test func aSummaryCountsEachSeedOnceAndNamesTheFirstThatFails() throws {
+    func line(_ seed: Int, _ outcome: String) -> String {
+      let always = #"{"kind":"always","name":"a","count":1,"\#(outcome)":1,"failure":"wrong \#(seed)"}"#
+      return
+        #"{"seed":\#(seed),"command":"replay \#(seed)","checks":[\#(always),{"kind":"reachable","name":"b"}]}"#
+    }
+    let title = #"{"sweep":"eddy simulate","version":"0","seeds":[1,4],"part":[1,4]}"#
+    let files = [
+      [title, line(4, "failures"), line(3, "passes"), line(4, "failures"), #"{"done":[3,4]}"#],
+      [title, line(1, "passes"), line(2, "failures"), line(3, "passes"), #"{"done":[1,2]}"#],
+    ]
+    for (name, lines) in files.enumerated() {
+      try Data(lines.joined(separator: "\n").utf8).write(to: directory.appending(path: "\(name)"))
+    }
+    let lines = table(try run("summary 0 1").text)
+    #expect(
+      lines.prefix(3) == [
+        "failed always 2 2 a", "never seen reachable 0 0 b", "a: first in seed 2: replay 2",
+      ])
+    #expect(try run("summary 0 1 --junit ./1").code == 254)
+    #expect(try text("1").hasPrefix(title))
+  }
+
+  @Test func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
+    let sweep = "\(echo) --seeds 1..4"
+    let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
+    #expect(whole.code == 1 && whole.text.contains(#": assertion "few requests": "#), "\(whole.text)")
+    #expect(
+      table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/) != nil,
+      "\(whole.text)")
+    #expect(try cases() == ["always failure", "sometimes skipped", "judge"])
+    let result = try JSONValue(parsing: text("out/log.sarif"))["runs"]?[0]?["results"]?[0]
+    #expect(
+      result?["locations"]?[0]?["physicalLocation"] == [
+        "artifactLocation": ["uri": "a%20node.py"], "region": ["startLine": 7],
+      ])
+    let page = try #require(whole.text.firstMatch(of: /Page of the sweep: (.*)/))
+    #expect(try text(String(page.1)).contains("never ␁&lt;so&gt;"))
+    // The last batch was run, but is not marked as done.
+    let cut = try text("all").split(separator: "\n").dropLast().joined(separator: "\n")
+    try Data(cut.utf8).write(to: directory.appending(path: "all"))
+    #expect(table(try run("\(sweep) --jobs 1 --findings all 6").text) == table(whole.text))
+    for part in 1...2 { _ = try run("\(sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }
+    #expect(table(try run("summary 2 1").text) == table(whole.text))
+  }
+
+  @Test func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
+    let calm = try run("\(echo) --seeds 1 --findings all 100")
+    #expect(calm.code == 0 && calm.text.contains("1 assertion was never seen. That is usual"), "\(calm.text)")
+    #expect(try run("\(echo) --seeds 1 --findings all --require-seen --junit junit.xml 100").code == 1)
+    #expect(try cases() == ["always", "sometimes failure", "judge"])
+    #expect(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
+  }
+
+  @Test func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
+    let search = "simulate -w echo --bin NODE --node-count 1 --time-limit 1 --search --seeds 1..12"
+    let runs = try [1, 2].map { jobs in
+      _ = try run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
+      return try text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
+    }
+    #expect(runs[0] == runs[1] && runs[0].count == 12)
+    let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
+    let taker = try #require(lines.first { $0["plan"] != nil })
+    let giver = try #require(lines.first { $0["seed"] == taker["plan"] })
+    let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
+    #expect(commands[0] == commands[1])
+  }
+
+  @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
+    let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
+    #expect(valid.text == "2 seeds, 0 failing\n")
+    #expect(try cases() == ["judge"])
+    let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
+    for seeds in ["--seed 2", "--seeds 2..3 --jobs 1"] {
+      #expect(try run("\(lossy) \(seeds)").code == 1)
+      #expect(try cases() == ["judge failure"])
+      #expect(try text("junit.xml").contains(/Seed 2: lost(?s:.*)replay: eddy simulate .*--seed 2/))
+    }
+    #expect(try run("simulate -w echo --operations 0 --junit junit.xml").code == 2)
+    #expect(try cases() == ["judge error"])
+    #expect(try run("test -w echo --time-limit 0.2 --rate 100 --node-count 1 --junit junit.xml").code == 0)
+    #expect(try cases() == ["judge"])
+    #expect(try run("simulate -w echo --junit junit.xml/below").code == 254)
+  }
+}
