@@ -9,6 +9,7 @@ struct PlanFlags: ParsableArguments {
   @OptionGroup var simulation: SimulationFlags
   @OptionGroup var programs: ProgramFlags
   @OptionGroup var project: ProjectFlags
+  @OptionGroup var judge: JudgeFlags
 
   @Argument(
     help: ArgumentHelp(
@@ -40,6 +41,7 @@ struct PlanFlags: ParsableArguments {
   /// The texts of the options that are given, by their names.
   func texts() throws -> [String: String] {
     var texts = try run.texts().merging(PlanArgument.texts(of: simulation)) { first, _ in first }
+      .merging(judge.texts) { first, _ in first }
     try adaptToOwnTest(&texts)
     return texts
   }
@@ -77,13 +79,13 @@ struct PlanFlags: ParsableArguments {
     }
     try RunFlags.check(checked)
     if hasPrograms { try run.checkForPrograms() }
+    try judge.refuseOthers(than: checked.options.judge.name)
     return checked
   }
 
   /// The plan of a swarm: what the flags do not give is drawn from the seed.
   private func draw(from asked: SimulationPlan, _ texts: [String: String], _ promise: NodePromise)
-    throws(OptionError)
-    -> SimulationPlan
+    throws(OptionError) -> SimulationPlan
   {
     let options = asked.options
     func draw(_ seed: UInt64) -> SimulationPlan {
@@ -96,7 +98,7 @@ struct PlanFlags: ParsableArguments {
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
     drawPowerLoss(into: &plan, asked, promise)
     guard !options.isOwnTest else {
-      try plan.apply(texts.filter { $0.key != PlanOption.workload.name })
+      try plan.apply(texts)
       return plan
     }
     try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })

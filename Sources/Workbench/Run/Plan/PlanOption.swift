@@ -79,6 +79,9 @@ public struct PlanOption: Sendable {
 
   /// Checks a text. Throws the reason if it is refused.
   public func check(_ text: String) throws(OptionError) {
+    guard name != Self.workload.name || text != TestOptions.ownTest else {
+      throw OptionError("must be one of \(choices.joined(separator: ", "))")
+    }
     var plan = SimulationPlan.standard
     try reader(text, &plan)
   }
@@ -111,14 +114,10 @@ extension SimulationPlan {
   ///
   /// - Parameter texts: The texts by the options' names.
   public init(_ texts: [String: String]) throws(OptionError) {
-    guard texts[PlanOption.workload.name] != TestOptions.ownTest else {
-      self = .ownStandard
-      try apply(texts.filter { $0.key != PlanOption.workload.name })
-      return
-    }
-    self = .standard
-    // The default concurrency follows the number of nodes.
-    try apply(texts.merging([PlanOption.concurrency.name: "1n"]) { given, _ in given })
+    let isOwnTest = texts[PlanOption.workload.name] == TestOptions.ownTest
+    self = isOwnTest ? .ownStandard : .standard
+    // The default number of Eddy's clients follows the number of nodes.
+    try apply(texts.merging(isOwnTest ? [:] : [PlanOption.concurrency.name: "1n"]) { given, _ in given })
   }
 
   /// Sets options from texts by the options' names. Ignores other names.

@@ -54,6 +54,9 @@ final class ServiceRun {
     schedule = test.schedule(cluster.run.options)
     starts = test.composition.services.map { _ in nil }
     deadline = Instant.zero + max(Self.longestWait, cluster.run.options.initTimeout)
+    run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
+      CommandRun(node: $0.service, name: $0.name, start: .zero)
+    }
     hosts.hostReported = { [unowned self] in take($0, of: $1) }
   }
 
