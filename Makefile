@@ -31,9 +31,13 @@ export EDDY_MAKE = 1
 
 # $(call program,PRODUCT) builds a program with the runtimes of Swift and C++ linked in. The linker takes the archive that
 # it finds in the folder. To load the shared library would take a fifth of a small program's start.
+#
+# Of Yams only the parser in C is used, but its one product has the Swift module too, which would bring in Foundation and
+# 40 MB of Unicode data. The variable has clang leave that module's objects out of the link.
 CXX_RUNTIME = .build/c++
 program = mkdir -p $(CXX_RUNTIME) && \
   ln -sf "$$($(CC) -print-file-name=libstdc++.a)" $(CXX_RUNTIME)/libstdc++.a && \
+  CCC_OVERRIDE_OPTIONS='\# s/^.*.Yams[.]build..*[.]o//' \
   EDDY_STATIC_RUNTIME=$(CXX_RUNTIME) swift build $(OPTIMIZED) --product $(1)
 
 ## build: the daemon and the workbench, in release mode, Swift's runtime linked in

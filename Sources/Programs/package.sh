@@ -16,6 +16,10 @@ strip "$root"/usr/bin/*
 documents="$root/usr/share/doc/eddy"
 mkdir -p "$documents"
 cp LICENSE "$documents/copyright"
+# The licences of the packages that `eddy` has code of.
+for license in Yams/LICENSE swift-argument-parser/LICENSE.txt; do
+  { printf '\n\neddy contains code of %s:\n\n' "${license%/*}"; cat ".build/checkouts/$license"; } >>"$documents/copyright"
+done
 cp README.md CHANGELOG.md "$documents"
 git ls-files Examples/BuggyNodes Examples/Nodes Examples/Python Examples/Servers | while read -r file; do
   install -D -m "$([ -x "$file" ] && echo 755 || echo 644)" "$file" "$documents/examples/${file#Examples/}"
