@@ -87,7 +87,7 @@ import Testing
         .init(file, at: "/run/secrets/key", isReadOnly: true), .init(.memory, at: "/t"),
       ])
     #expect(mounts.contains { $0.target == "/none" })
-    #expect(try project.notes() == ["not there, so a new volume takes its place: ./none (compose.yaml:5)"])
+    #expect(try project.notes() == ["not there, so a new volume takes its place: ./none"])
   }
 
   static let labels: [(String, ServiceDefinition.FaultKinds)] = [
@@ -106,7 +106,8 @@ import Testing
   }
 
   @Test func keysThatArePassedOverGiveOneNote() throws {
-    let project = try withImage("ports: ['1:1'], build: ., init: true, privileged: false, x-own: 1")
+    let project = try withImage(
+      "ports: ['1:1'], build: ., init: true, privileged: false, user: root, group_add: [g], x-own: 1")
     #expect(try project.notes() == ["passed over: build, init, ports"])
   }
 
@@ -135,6 +136,7 @@ import Testing
       "com.antithesis.exclude_from_faults must be some of"
     ),
     ("depends_on: [b]", "there is no service \"b\""), ("extends: a", "extends leads in a circle"),
+    ("group_add: [g]\nuser: u", "group_add is not supported"),
     ("scale: 999", "there are more than 250 services"),
   ])
   func whatCannotBeRunIsRefusedWithItsLine(keys: String, start: String) throws {

@@ -88,6 +88,14 @@ import Testing
     #expect(project.refusal.contains(cause))
   }
 
+  @Test func aFolderInATemplateIsPassedOverUnlessItIsNamedAsACommand() throws {
+    let project = try project()
+    try project.write("v1/main/resources/a", "")
+    #expect(try project.notes().map { $0.hasPrefix("the folder resources of the template main") } == [true])
+    try project.write("v1/main/first_a/a", "")
+    #expect(project.refusal.contains("must be an executable file"))
+  }
+
   @Test func aLinkInACircleIsNamed() throws {
     let project = try project()
     try project.link("v1/main/first_a", to: "first_a")

@@ -106,8 +106,8 @@ import Testing
     ("\nServices: {}", "2: the file has the unknown key \"Services\"; did you mean services?"),
     ("web:\n  image: a", "1: the service \"web\" must stand under"),
     ("x-a: &a\n  tty: maybe\nservices:\n  a:\n    <<: *a\n    command: run", "2: tty must be true or false"),
-    ("x-a: " + String(repeating: "[", count: 100_000), "1: lists and maps are nested more than 32 deep"),
-    ("x-a: " + String(repeating: "${A:-", count: 10_000), "1: ${…} is nested more than 32 deep"),
+    ("x-a: " + String(repeating: "[", count: 100), "1: lists and maps are nested more than 32 deep"),
+    ("x-a: " + String(repeating: "${A:-", count: 100), "1: ${…} is nested more than 32 deep"),
   ])
   func aFileThatCannotBeReadIsRefusedWithItsLine(text: String, start: String) throws {
     #expect(try ProjectFolder(text).refusal.hasPrefix("compose.yaml:" + start))

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyHistory
 
 /// A command that Maelstrom has and Eddy does not. It is refused with advice.
 protocol MissingCommand: ParsableCommand {
@@ -58,29 +59,6 @@ enum UnknownCommand {
     else {
       return
     }
-    let nearest = names.min { distance($0, word) < distance($1, word) }
-    let advice = nearest.flatMap {
-      distance($0, word) <= 2 || $0.hasPrefix(word) ? "; did you mean \($0)?" : nil
-    }
-    throw ValidationError("there is no command \(word)\(advice ?? "")")
-  }
-
-  /// The number of letters to insert, remove or replace, or of neighbours to swap, that make one word the other.
-  private static func distance(_ a: String, _ b: String) -> Int {
-    let (a, b) = (Array(a), Array(b))
-    var rows = [Array(0...b.count)]
-    for i in 1..<(a.count + 1) {
-      var row = [i]
-      for j in 1..<(b.count + 1) {
-        var least = min(rows[i - 1][j], row[j - 1]) + 1
-        least = min(least, rows[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1))
-        if i > 1, j > 1, a[i - 1] == b[j - 2], a[i - 2] == b[j - 1] {
-          least = min(least, rows[i - 2][j - 2] + 1)
-        }
-        row.append(least)
-      }
-      rows.append(row)
-    }
-    return rows[a.count][b.count]
+    throw ValidationError("there is no command \(word)\(Spelling.advice(for: word, among: names))")
   }
 }

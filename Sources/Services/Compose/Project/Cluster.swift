@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNetwork
 import EddyServices
 
@@ -29,6 +30,7 @@ struct Cluster {
       active.append(service)
       numbers[service.name] = definitions.count..<definitions.count + nodes.count
       for (index, node) in nodes.enumerated() {
+        try project.variables.budget.spend(service.value.bytes, at: service.value.keyPlace)
         let host = try host(of: service, node: node, replica: index + 1)
         let inherited = image?.environment ?? machineEnvironment
         var definition = ServiceDefinition(
@@ -46,9 +48,14 @@ struct Cluster {
     }
     if !mounts.missing.isEmpty {
       project.variables.notes.add(
-        "not there, so a new volume takes its place: \(mounts.missing.distinct.listed)")
+        "not there, so a new volume takes its place: \(mounts.missing.listed)")
     }
     try link()
+    for (number, service) in definitions.enumerated() {
+      definitions[number].host.aliases = service.host.aliases.distinct.filter {
+        $0 != service.name && $0 != service.host.name
+      }
+    }
     try noteNetworks()
   }
 
@@ -136,7 +143,7 @@ struct Cluster {
       }
       host.address = address
     }
-    host.aliases = aliases.distinct.filter { $0 != node && $0 != host.name }
+    host.aliases = aliases
     return host
   }
 
@@ -221,10 +228,8 @@ extension Cluster {
       waits.append(Wait(entry: link.named(name)))
       for other in try target(of: link.named(name)) {
         guard let alias = try alias.map({ try link.with(.text($0)).hostName() }) else { continue }
-        let host = definitions[other].host
-        if alias != name, alias != host.name, !host.aliases.contains(alias) {
-          definitions[other].host.aliases.append(alias)
-        }
+        try project.variables.budget.spend(Budget.valueBytes, at: link.place)
+        definitions[other].host.aliases.append(alias)
       }
     }
     return waits

@@ -8,7 +8,8 @@ struct MountReader {
     "ro", "rw", "z", "Z", "U", "cached", "delegated", "consistent", "nocopy", "shared", "slave", "private",
     "rshared", "rslave", "rprivate",
   ]
-  private static let mountLimit = 1000
+  private static let mountLimit = 200
+  private static let targetLimit = 500
 
   private let project: Project
   /// The names of the volumes that the file does not name, by what they stand for.
@@ -16,6 +17,7 @@ struct MountReader {
   private var taken: Set<String> = []
   /// The sources that do not exist, as they are written.
   private(set) var missing: [String] = []
+  private var missingPaths: Set<String> = []
 
   init(_ project: Project) { self.project = project }
 
@@ -24,6 +26,9 @@ struct MountReader {
     var mounts: [String: Mount] = [:]
     func add(_ mount: Mount, _ entry: Value) throws {
       guard mount.target != "/" else { throw entry.problem("nothing can be mounted at /") }
+      guard mount.target.utf8.count <= Self.targetLimit else {
+        throw entry.problem("the path of a mount has at most \(Self.targetLimit) bytes")
+      }
       mounts[mount.target] = mount
       guard mounts.count <= Self.mountLimit else {
         throw entry.problem("a service has at most \(Self.mountLimit) mounts")
@@ -116,7 +121,7 @@ struct MountReader {
     }
     if let real = Paths.real(path) { return .path(real) }
     guard mayMiss else { throw source.problem("there is no file or folder \(path)") }
-    missing.append("\(try source.text()) (\(source.place))")
+    if missingPaths.insert(path).inserted { missing.append(try source.text()) }
     return unnamed("", Paths.join("/", path))
   }
 

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyServices
 
 extension Project.Service {
@@ -41,8 +42,18 @@ extension Project.Service {
     let folder = try given("working_dir")?.absolutePath() ?? image?.workingDirectory
     program.workingDirectory = Paths.join("/", folder ?? "/")
     program.user = try given("user")?.text() ?? image?.user
+    try checkGroups(of: program.user)
     program.keepsInputOpen = try ["stdin_open", "tty"].map { try value[$0]?.flag() }.contains(true)
     return program
+  }
+
+  /// Further groups change nothing for root, and neither does the user's own.
+  private func checkGroups(of user: String?) throws {
+    guard let groups = value["group_add"] else { return }
+    let (name, own) = (user ?? "root").cut(at: ":")
+    guard try ["root", "0"].contains(name) || groups.items().allSatisfy({ try $0.text() == own }) else {
+      throw groups.unsupported("name the group in user, as USER:GROUP")
+    }
   }
 
   /// An entry, unless it is an empty text, as from a variable that is not set.
@@ -127,7 +138,8 @@ extension Project.Service {
         }
       }
     }
-    for label in written.joined() where !Self.faultLabels.contains(label.key) && label.key.hasPrefix("com.") {
+    for label in written.joined()
+    where !Self.faultLabels.contains(label.key) && label.key.hasPrefix("com.antithesis") {
       let advice = Spelling.advice(for: label.key, among: Self.faultLabels)
       if !advice.isEmpty {
         variables.notes.add("\(label.keyPlace): \(label.key) keeps no fault away\(advice)")

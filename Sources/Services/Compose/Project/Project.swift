@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// The files of a project as one: substituted, merged, with `include` and `extends` resolved.
 struct Project {
   /// A service as it is written.

@@ -3,7 +3,8 @@ enum ServiceKeys {
   private static let read = [
     "annotations", "command", "configs", "container_name", "depends_on", "domainname", "entrypoint",
     "env_file",
-    "environment", "extends", "healthcheck", "hostname", "image", "label_file", "labels", "links", "networks",
+    "environment", "extends", "group_add", "healthcheck", "hostname", "image", "label_file", "labels",
+    "links", "networks",
     "profiles", "scale", "secrets", "stdin_open", "tmpfs", "tty", "user", "volumes", "working_dir",
   ]
 
@@ -30,7 +31,7 @@ enum ServiceKeys {
       "only services have names; give a service another one by aliases under networks"
     ),
     (["sysctls"], "the simulated kernel has no settings"),
-    (["group_add"], "name the group in user, as USER:GROUP"),
+
     (["read_only"], "a service may write to its own copy of its files"),
     (["volumes_from"], "name the volumes under volumes"),
     (["post_start", "pre_stop"], "put the command into the service's own, or into a first_ command"),

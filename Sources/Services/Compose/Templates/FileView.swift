@@ -50,7 +50,7 @@ struct FileView {
   private func resolve(_ path: String) -> String? {
     var (done, pending, links) = ("/", Array(Paths.parts(path).reversed()), 0)
     while let part = pending.popLast() {
-      let next = Paths.join(done, part)
+      let next = part.hasPrefix(".") || done == "/" ? Paths.join(done, part) : done + "/" + part
       guard let target = locate(next).flatMap({ try? FileSystem.targetOfLink($0) }) else {
         done = next
         continue

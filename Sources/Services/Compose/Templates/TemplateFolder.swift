@@ -1,4 +1,5 @@
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
 import EddyServices
 
@@ -35,8 +36,8 @@ struct TemplateFolder {
   }
 
   /// Its commands. Throws for a file that is none, or that cannot be started.
-  func commands(in view: FileView, serviceName: String) throws -> [TestTemplate.Command] {
-    try (Self.entries(of: path, in: view) ?? []).map { name in
+  func commands(in view: FileView, serviceName: String, notes: Notes) throws -> [TestTemplate.Command] {
+    try (Self.entries(of: path, in: view) ?? []).compactMap { name in
       let command = Paths.join(path, name)
       guard let file = view.location(of: command) else {
         throw Problem("\(command) in \(serviceName): this link leads to no file that the service has")
@@ -44,8 +45,11 @@ struct TemplateFolder {
       func problem(_ sentence: String) -> Problem {
         Problem("\(file) (\(command) in \(serviceName)): \(sentence)")
       }
-      guard !Paths.isFolder(file) else {
-        throw problem("the name of a folder in a template must begin with helper_")
+      if Paths.isFolder(file), Self.kind(of: name) == nil {
+        notes.add(
+          "the folder \(name) of the template \(self.name) is passed over: commands are not searched for in it"
+        )
+        return nil
       }
       guard let kind = Self.kind(of: name) else {
         let prefixes = CommandKind.allCases.map(\.rawValue)

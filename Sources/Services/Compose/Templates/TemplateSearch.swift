@@ -94,7 +94,8 @@ struct TemplateSearch {
       var seen: Set<String> = []
       let commands = try parts[name, default: []].filter { seen.insert("\($0.service)\($0.path)").inserted }
         .flatMap {
-          try $0.commands(in: views[$0.service], serviceName: services[$0.service].name)
+          try $0.commands(
+            in: views[$0.service], serviceName: services[$0.service].name, notes: project.variables.notes)
         }
       guard !commands.isEmpty else {
         guard choice == nil else { throw Problem("--template \(name): it has no test commands") }

@@ -40,6 +40,7 @@ enum Paths {
 
   /// Whether `path` is `folder` or in it. Both are absolute and as ``join(_:_:)`` returns them.
   static func isWithin(_ path: String, _ folder: String) -> Bool {
-    folder == "/" || path == folder || path.utf8.starts(with: (folder + "/").utf8)
+    guard path.utf8.count >= folder.utf8.count, path.hasPrefix(folder) else { return false }
+    return folder == "/" || [nil, UInt8(ascii: "/")].contains(path.utf8.dropFirst(folder.utf8.count).first)
   }
 }

@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// A node of a YAML file. A scalar is the text that is written: no number and no truth value is converted.
 struct Value {
   enum Content {
