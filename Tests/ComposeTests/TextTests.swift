@@ -113,11 +113,18 @@ import Testing
     #expect(try ProjectFolder(text).refusal.hasPrefix("compose.yaml:" + start))
   }
 
+  @Test func whatComesAlongFromAWebPageIsNamed() throws {
+    #expect(try ProjectFolder("name:\u{A0}a\nservices: {}").refusal.contains("no-break space"))
+    #expect(try ProjectFolder("```yaml\nservices: {}\n```").refusal.contains("Markdown"))
+  }
+
   @Test func whatMultipliesItselfIsRefused() throws {
     func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
     let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
     #expect(try ProjectFolder(aliases).refusal.contains("more than 16 MiB"))
     let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
+    #expect(
+      try ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal.contains("more than 32 deep"))
     #expect(try ProjectFolder(chain).refusal.contains("more than 32 deep"))
     #expect(
       try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("more than 16 MiB"))

@@ -20,6 +20,8 @@ struct YAMLReader {
     var height = 0
   }
 
+  private static let tooDeep = "lists and maps are nested more than \(Budget.depth) deep"
+
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let text: UnsafeBufferPointer<UInt8>
   private let start: Place
@@ -77,11 +79,22 @@ struct YAMLReader {
       state.error == YAML_READER_ERROR
       ? text.prefix(state.problem_offset).count { $0 == 10 } : state.problem_mark.line
     var sentence = "this is not YAML: " + (state.problem.map { String(cString: $0) } ?? "it cannot be read")
+    // The parser looks ahead, and so may meet its own, higher limit first.
+    if sentence.split(separator: " ").contains("nesting") {
+      return start.at(line: line + 1).problem(Self.tooDeep)
+    }
     if let context = state.context, state.context_mark.line != line {
       sentence += " (\(String(cString: context)) from line \(state.context_mark.line + 1))"
     }
-    let written = text.split(separator: 10, omittingEmptySubsequences: false).dropFirst(line).first
-    if written?.prefix(while: \.isBlank).contains(9) == true { sentence += "; indent with spaces, not tabs" }
+    // The cause may be in the line before.
+    let lines = text.split(separator: 10, omittingEmptySubsequences: false).prefix(line + 1).suffix(2)
+    if lines.contains(where: { $0.prefix(while: \.isBlank).contains(9) }) {
+      sentence += "; indent with spaces, not tabs"
+    } else if lines.contains(where: { zip($0, $0.dropFirst()).contains { $0 == (0xC2, 0xA0) } }) {
+      sentence += "; replace the no-break space (U+00A0) in this line or the one before"
+    } else if lines.last?.starts(with: "```".utf8) == true {
+      sentence += "; remove the ``` of Markdown"
+    }
     return start.at(line: line + 1).problem(sentence)
   }
 
@@ -95,7 +108,7 @@ struct YAMLReader {
       result.value.keyPlace = event.place
     }
     guard depth + result.height <= Budget.depth else {
-      throw event.place.problem("lists and maps are nested more than \(Budget.depth) deep")
+      throw event.place.problem(Self.tooDeep)
     }
     result.bytes += event.text.utf8.count
     try budget.spend(result.bytes, at: event.place)
