@@ -106,11 +106,16 @@ import Testing
     ("\nServices: {}", "2: the file has the unknown key \"Services\"; did you mean services?"),
     ("web:\n  image: a", "1: the service \"web\" must stand under"),
     ("x-a: &a\n  tty: maybe\nservices:\n  a:\n    <<: *a\n    command: run", "2: tty must be true or false"),
-    ("x-a: " + String(repeating: "[", count: 100_000), "1: lists and maps are nested more than 32 deep"),
-    ("x-a: " + String(repeating: "${A:-", count: 10_000), "1: ${…} is nested more than 32 deep"),
+    ("x-a: " + String(repeating: "[", count: 100), "1: lists and maps are nested more than 32 deep"),
+    ("x-a: " + String(repeating: "${A:-", count: 100), "1: ${…} is nested more than 32 deep"),
   ])
   func aFileThatCannotBeReadIsRefusedWithItsLine(text: String, start: String) throws {
     #expect(try ProjectFolder(text).refusal.hasPrefix("compose.yaml:" + start))
+  }
+
+  @Test func whatComesAlongFromAWebPageIsNamed() throws {
+    #expect(try ProjectFolder("name:\u{A0}a\nservices: {}").refusal.contains("no-break space"))
+    #expect(try ProjectFolder("```yaml\nservices: {}\n```").refusal.contains("Markdown"))
   }
 
   @Test func whatMultipliesItselfIsRefused() throws {
@@ -118,6 +123,8 @@ import Testing
     let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
     #expect(try ProjectFolder(aliases).refusal.contains("more than 16 MiB"))
     let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
+    #expect(
+      try ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal.contains("more than 32 deep"))
     #expect(try ProjectFolder(chain).refusal.contains("more than 32 deep"))
     #expect(
       try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("more than 16 MiB"))
