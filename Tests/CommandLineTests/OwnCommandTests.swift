@@ -9,7 +9,8 @@ import Testing
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity, environment: {WORD: hello}, working_dir: /srv/place}",
       commands: [
-        "first_a": "echo $WORD $PWD $(hostname); : > count", "parallel_driver_b": "sleep 0.5; echo x >> count",
+        "first_a": "echo $WORD $PWD $(hostname); : > count",
+        "parallel_driver_b": "sleep 0.5; echo x >> count",
         "finally_c": "printf 'drivers: %s' $(wc -l < count)",
       ])
     let (code, text) = try project.simulate("--operations 7 --time-limit 1000")
@@ -44,7 +45,8 @@ import Testing
   }
 
   @Test(arguments: ["first_b", "eventually_b"]) func aCommandThatTheRunWaitsForMustEnd(name: String) throws {
-    let project = try ProjectFolder(services: client, commands: ["anytime_a": "true", name: "sleep infinity"])
+    let project = try ProjectFolder(
+      services: client, commands: ["anytime_a": "true", name: "sleep infinity"])
     let (code, text) = try project.simulate("--time-limit 2")
     #expect(code == 1 && text.contains(name), "\(text)")
   }
@@ -55,10 +57,10 @@ import Testing
       services: client,
       commands: [
         "parallel_driver_a": #"""
-          exec 3> "$ANTITHESIS_SDK_LOCAL_OUTPUT"
-          printf '{"eddy_operation": {"type": "invoke", "f": "read", ' >&3; sleep 1; echo '"value": [1, null]}}' >&3
-          sleep 1; printf '{"eddy_operation": {"type": "ok", "f": "read", "value": [1, null]}}' >&3
-          """#, "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
+        exec 3> "$ANTITHESIS_SDK_LOCAL_OUTPUT"
+        printf '{"eddy_operation": {"type": "invoke", "f": "read", ' >&3; sleep 1; echo '"value": [1, null]}}' >&3
+        sleep 1; printf '{"eddy_operation": {"type": "ok", "f": "read", "value": [1, null]}}' >&3
+        """#, "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
       ])
     let (code, text) = try project.simulate("--check lin-kv --rate 20 --operations 4")
     #expect(code == 0, "\(text)")
@@ -77,13 +79,14 @@ import Testing
     #expect(code == 1, "\(text)")
     let replay = try #require(text.firstMatch(of: /replay: eddy (.*)/)).1
     let again = try project.eddy(String(replay))
-    #expect(again.text.firstMatch(of: /digest: \d+/)?.0 == text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
+    #expect(
+      again.text.firstMatch(of: /digest: \d+/)?.0 == text.firstMatch(of: /digest: \d+/)?.0, "\(again.text)")
     #expect(try project.eddy("check store/latest").code == 1)
   }
 
   @Test func aCommandCanStopFaults() throws {
     let project = try ProjectFolder(
-      services: "\(client)\nserver: {command: sh -c 'echo [start; sleep infinity'}",
+      services: "\(client)\nserver: {command: [sh, -c, 'echo [start; sleep infinity']}",
       commands: ["singleton_driver_a": "sleep 2; $ANTITHESIS_STOP_FAULTS 5; sleep 1"])
     let (code, text) = try project.simulate("--fault 'kill server 1..19'")
     #expect(code == 0, "\(text)")
@@ -95,16 +98,21 @@ import Testing
     let project = try ProjectFolder(
       services: client,
       commands: [
-        "serial_driver_a": "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
+        "serial_driver_a":
+          "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
       ])
-    let (code, text) = try project.simulate("--nemesis pause --time-limit 10 --seed 1 --shrink")
+    let (code, text) = try project.simulate("--nemesis pause --time-limit 5 --operations 5 --seed 1 --shrink")
     let replay = try #require(text.firstMatch(of: /replay: .*/)).0
-    #expect(code == 1 && replay.contains("--operations 3") && !replay.contains("--nemesis "), "\(text)")
+    #expect(
+      code == 1 && text.contains("to 1 node, 3 commands, no faults") && !replay.contains("--nemesis "),
+      "\(text)")
   }
 
   @Test(arguments: [
-    ("compose.yaml -w echo", "leave --workload out"), ("compose.yaml --node-count 2", "the nodes are the services"),
-    ("compose.yaml --until nobody", "there is no service nobody"), ("--test client:test", "is for the services of"),
+    ("compose.yaml -w echo", "leave --workload out"),
+    ("compose.yaml --node-count 2", "the nodes are the services"),
+    ("compose.yaml --until nobody", "there is no service nobody"),
+    ("--test client:test", "is for the services of"),
     ("compose.yaml --topology line", "is for Eddy's clients"), ("--check lin-kv", "name them with --bin"),
     ("compose.yaml --nemesis power-loss", "give it one for its data"), ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {

@@ -18,16 +18,20 @@ import Testing
   }
 
   @Test(arguments: [
-    ("{command: sh -c 'echo no config; exit 4'}", "no config"), ("{command: no-such-program}", "no-such-program"),
+    ("{command: sh -c 'echo no config; exit 4'}", "no config"),
+    ("{command: no-such-program}", "no-such-program"),
     ("{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}", "3 times in a row"),
     ("{command: 'true'}", "its test commands cannot run"),
   ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws {
-    let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"]).simulate()
+    let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
+      .simulate()
     #expect(code != 0 && text.contains(words), "\(text)")
   }
 
   @Test func commandsAndFaultsWaitUntilAProgramSaysThatTheSetUpIsComplete() throws {
-    let project = try ProjectFolder(services: "client: {command: /start, volumes: [./start:/start]}", commands: ["first_a": "date +%S", "anytime_b": "true"])
+    let project = try ProjectFolder(
+      services: "client: {command: /start, volumes: [./start:/start]}",
+      commands: ["first_a": "date +%S", "anytime_b": "true"])
     try project.write(
       "start",
       #"""
@@ -43,7 +47,7 @@ import Testing
 
   /// It would be over before faults began, if the run waited for a word on the set-up.
   @Test func aServiceThatIsTheTestMeetsFaults() throws {
-    let project = try ProjectFolder(services: "client: {command: sh -c 'echo [start; sleep 5'}")
+    let project = try ProjectFolder(services: "client: {command: [sh, -c, 'echo [start; sleep 5']}")
     let (code, text) = try project.eddy("simulate . --until client --fault 'kill client 1..2'")
     #expect(code == 0, "\(text)")
     #expect(try project.log() == ["[start", "[start"])

@@ -232,7 +232,8 @@ extension Shrinker {
     if plan.options.latency.distribution != .constant {
       _ = attempt(&plan) { $0.options.latency.distribution = .constant }
     }
-    if plan.options.deliveryOrder != .independent {
+    // The sockets of services have no such order.
+    if plan.options.deliveryOrder != .independent, !plan.hasServices {
       _ = attempt(&plan) { $0.options.deliveryOrder = .independent }
     }
     if PlanOption.topology.matters(to: plan) {

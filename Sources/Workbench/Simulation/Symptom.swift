@@ -64,7 +64,8 @@ extension SimulationOutcome {
     ].compactMap(\.self)
     let work =
       options.isOwnTest
-      ? [run.testRecord.commands.count.counted("command"), run.history.invocationCount.counted("operation")]
+      ? [(run.testRecord.commands.count, "command"), (run.history.invocationCount, "operation")]
+        .filter { $0.0 > 0 }.map { $0.counted($1) }
       : [options.concurrency.counted("client"), run.progress.invoked.counted("operation")]
     let rest = [
       faults.isEmpty ? "no faults" : faults.joined(separator: " and "),

@@ -33,7 +33,10 @@ extension TracedNode {
   /// Whether a part of what it has logged at this instant is left out.
   var isLoggingTooMuch: Bool { output.logLength > logLimit }
 
-  /// Reports the node's new output and log. Returns whether there was any.
+  /// Reads the node's new output and log. Returns whether there was any.
+  ///
+  /// It is also called while a thread runs, at instants of real time. In a test of one's own the streams meet in the log and
+  /// among the events, so there the lines are reported only by ``concludeLines(hasEnded:)``.
   ///
   /// - Parameter isLast: Whether lines without newline count too.
   @discardableResult
@@ -41,44 +44,47 @@ extension TracedNode {
     guard let streams = execution.streams else { return false }
     let side = execution.sides.isEmpty ? nil : execution.lastThread.flatMap { execution.sides[$0.process.id] }
     let hasWritten = side.map { drain($0, isLast: false) } ?? false
-    var lines = Lines()
     var excess: RunFailure.Cause?
     let hasPrinted = streams.drain(
       line: { line in
-        guard isMessage(line) else { return log(line, into: &lines) }
-        if excess == nil, output.mayPrint(limit: setup.limits.messagesPerInstant) { lines.printed.add(line) }
+        guard isMessage(line) else { return log(line, from: .output) }
+        guard excess == nil, output.mayPrint(limit: setup.limits.messagesPerInstant) else { return }
+        execution.unreported.messages.add(line)
       },
       overlong: { excess = excess ?? .overlongLine(length: $0, limit: NodeStreams.maximumLineLength) },
-      overlongLog: { lines.logged.add(NodeStreams.note(onLineOf: $0)) },
-      logLine: { log($0, into: &lines) })
-    if isLast { streams.finish { log($0, into: &lines) } }
-    guard !hasFailed else { return hasPrinted }
-    pass(lines)
+      overlongLog: { execution.unreported.errors.log.add(NodeStreams.note(onLineOf: $0)) },
+      logLine: { log($0, from: .errors) })
+    if isLast { streams.finish { log($0, from: .output) } }
+    guard !hasFailed else {
+      execution.unreported = UnreportedLines()
+      return hasPrinted
+    }
+    let isTooMany = output.linesAtThisInstant > setup.limits.messagesPerInstant
+    if !setup.isOwnTest || isTooMany || excess != nil { reportLines(of: side) }
     if let excess { fail(excess) }
     // The run fails when it takes the lines.
-    if output.linesAtThisInstant > setup.limits.messagesPerInstant { hasFailed = true }
+    if isTooMany { hasFailed = true }
     return hasPrinted || hasWritten
   }
 
   @discardableResult
   func drain(_ side: SideExecution, isLast: Bool) -> Bool {
-    var lines = Lines()
-    defer { pass(lines, of: side) }
-    return side.drain(isLast: isLast) { line in
-      if side.label != nil || EventFile.isEvent(line) { log(line, after: side.label, into: &lines) }
+    side.drain(isLast: isLast) { line in
+      if side.label != nil || EventFile.isEvent(line) { log(line, after: side.label, from: .side) }
     }
   }
 
-  /// Reports the lines that the last thread has written into the file of events.
-  func drainEvents(hasEnded: Bool = false) {
-    guard let eventFile, let process = execution.lastThread?.process else { return }
-    pass(events: eventFile.take(from: process.id, hasEnded: hasEnded), of: execution.sides[process.id])
-  }
-
-  private struct Lines {
-    var printed = PrintedLines()
-    var logged = PrintedLines()
-    var events = PrintedLines()
+  /// Reports all that the last thread has written, into its streams and into the file of events. It must not be running.
+  ///
+  /// - Parameter hasEnded: Whether its process has ended.
+  func concludeLines(hasEnded: Bool = false) {
+    let process = execution.lastThread?.process
+    drain(isLast: hasEnded && setup.isOwnTest && process === execution.process)
+    let side = process.flatMap { execution.sides[$0.id] }
+    if setup.isOwnTest { reportLines(of: side) }
+    if let eventFile, let process {
+      pass(events: eventFile.take(from: process.id, hasEnded: hasEnded), of: side)
+    }
   }
 
   /// Whether a line of standard output is meant for the network. In a test of one's own most are not.
@@ -87,24 +93,31 @@ extension TracedNode {
     return setup.services == nil && line.first == UInt8(ascii: "{") && (try? Message(tolerating: line)) != nil
   }
 
-  private func log(_ line: UnsafeRawBufferPointer, after label: String? = nil, into lines: inout Lines) {
-    if setup.isOwnTest, EventFile.isEvent(line) { return lines.events.add(line) }
+  private func log(
+    _ line: UnsafeRawBufferPointer, after label: String? = nil, from stream: UnreportedLines.Stream
+  ) {
+    if setup.isOwnTest, EventFile.isEvent(line) { return execution.unreported[stream].events.add(line) }
     let wasTooMuch = isLoggingTooMuch
     output.logLength += line.count
     if !isLoggingTooMuch {
-      lines.logged.add(line, after: label)
+      execution.unreported[stream].log.add(line, after: label)
     } else if !wasTooMuch {
-      lines.logged.add("… lines are left out here: too many at one instant.")
+      execution.unreported[stream].log.add("… lines are left out here: too many at one instant.")
     }
   }
 
-  private func pass(_ lines: Lines, of side: SideExecution? = nil) {
-    if !lines.logged.bytes.isEmpty { report(NodeEvent(.logged, bytes: lines.logged.bytes)) }
-    pass(events: lines.events.bytes, of: side)
-    guard !lines.printed.bytes.isEmpty else { return }
+  func reportLines(of side: SideExecution?) {
+    guard !execution.unreported.isEmpty else { return }
+    let lines = execution.unreported
+    execution.unreported = UnreportedLines()
+    for stream in [lines.side, lines.errors, lines.output] {
+      if !stream.log.bytes.isEmpty { report(NodeEvent(.logged, bytes: stream.log.bytes)) }
+      pass(events: stream.events.bytes, of: side)
+    }
+    guard !lines.messages.bytes.isEmpty else { return }
     disk?.faults.isStarting = false
     reportLastCalls()
-    report(NodeEvent(.printed, bytes: lines.printed.bytes))
+    report(NodeEvent(.printed, bytes: lines.messages.bytes))
   }
 
   private func pass(events: [UInt8], of side: SideExecution?) {
@@ -120,6 +133,36 @@ extension TracedNode {
   private func reportLastCalls() {
     for call in setup.recordsCalls ? execution.lastThread?.lastCalls.list ?? [] : [] {
       report(NodeEvent(.called(call)))
+    }
+  }
+}
+
+/// The lines that have been read from a node's streams, and not yet reported.
+struct UnreportedLines {
+  enum Stream { case side, errors, output }
+
+  struct Lines {
+    var log = PrintedLines()
+    var events = PrintedLines()
+
+    var isEmpty: Bool { log.bytes.isEmpty && events.bytes.isEmpty }
+  }
+
+  var messages = PrintedLines()
+  var side = Lines()
+  var errors = Lines()
+  var output = Lines()
+
+  var isEmpty: Bool { messages.bytes.isEmpty && side.isEmpty && errors.isEmpty && output.isEmpty }
+
+  subscript(stream: Stream) -> Lines {
+    get { stream == .side ? side : stream == .errors ? errors : output }
+    _modify {
+      switch stream {
+      case .side: yield &side
+      case .errors: yield &errors
+      case .output: yield &output
+      }
     }
   }
 }

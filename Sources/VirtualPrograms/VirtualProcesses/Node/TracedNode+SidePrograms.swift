@@ -47,6 +47,7 @@ extension TracedNode {
   /// Reports the last output and the end of a program.
   func conclude(_ side: SideExecution, _ ending: CommandRun.Ending) {
     drain(side, isLast: true)
+    reportLines(of: side)
     side.process = nil
     reportEnd(of: side.purpose, ending, output: side.lastLines)
   }

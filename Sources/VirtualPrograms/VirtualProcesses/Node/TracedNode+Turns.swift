@@ -49,8 +49,7 @@ extension TracedNode {
   /// Takes what the program has written, and looks after the threads that wait for it.
   private func endTurn() {
     disk?.concludeWrite()
-    drain()
-    drainEvents()
+    concludeLines()
     kernel.carryData()
     if !hasFailed, !setup.isOwnTest, execution.streams?.isOutputClosed == true,
       execution.process?.threads.isEmpty == false
@@ -328,11 +327,9 @@ extension TracedNode {
   /// Handles the end of a process, which is forgotten already.
   private func processEnded(_ process: VirtualProcess, _ exit: ChildProcess.Exit?) -> Step {
     let side = execution.sides[process.id]
-    drainEvents(hasEnded: true)
-    if let side { drain(side, isLast: false) }
+    concludeLines(hasEnded: true)
     remove(process)
     if execution.process === process {
-      drain(isLast: setup.isOwnTest)
       let cause: RunFailure.Cause =
         exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation)
       if setup.isOwnTest { noteEnd(exit) } else { fail(cause) }

@@ -20,6 +20,7 @@ final class TracedNode {
     /// Nil while the node is down.
     var process: VirtualProcess?
     var streams: NodeStreams?
+    var unreported = UnreportedLines()
     /// All processes, in the order of their starts.
     var processes: [VirtualProcess] = []
     /// The turns of its threads since the node was settled, and the thread that had the last one.
