@@ -1,6 +1,9 @@
 import EddyTiming
 
 extension Kernel {
+  /// The signal that glibc and Go send to each thread of a process whose user changes.
+  private static let changeOfUser = 33
+
   func signalCall(_ call: Call, _ thread: VirtualThread) -> Decision {
     switch call.number {
     case .rt_sigaction:
@@ -76,7 +79,7 @@ extension Kernel {
         return resume(thread, hold.movedCount > 0 ? .complete(hold.movedCount) : .make)
       }
       guard let signal = sets.caughtSignal(blocked: blocked | taken) else { continue }
-      taken |= 1 << UInt64(signal - 1)
+      if signal != Self.changeOfUser { taken |= 1 << UInt64(signal - 1) }
       // The real kernel exchanges the masks, and runs the handler.
       if hold.signalMask != nil { resume(thread, .make) } else { interrupt(thread, hold, by: signal) }
     }
