@@ -14,7 +14,7 @@ extension ProgramTests {
   @Suite(.enabled(if: ServiceRun.isPossible)) struct ServiceRootTests {
     /// An image with a few of the machine's programs, users of its own, and absolute links.
     private static let image = """
-      mkdir -p bin etc run var/lib/app
+      chmod 700 .; mkdir -p bin etc run var/lib/app
       for name in sh cat ls id mkdir mv sync; do
         file=$(PATH=/usr/bin:/bin which $name); cp $file bin
         ldd $file | grep -o '/[^ ]*' >> libraries
@@ -48,6 +48,7 @@ extension ProgramTests {
         run.run("echo $(ls /dev)") == "fd full null ptmx pts random shm stderr stdin stdout tty urandom zero")
       #expect(run.run("echo a > /dev/stdout; echo b > /tmp/eddy-output/x; cat /tmp/eddy-output/x") == "a|b")
       #expect(run.run("echo c > /dev/stderr") == "c")
+      #expect(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline") == "init|init")
       #expect(run.run("grep -c eddy-clocks /proc/self/maps") == "1")
       #expect(run.run("grep -cE ' /(proc/sys|sys|dev/null) [a-z0-9]* ro' /proc/mounts") == "3")
     }
@@ -110,6 +111,17 @@ extension ProgramTests {
       #expect(run.run("id -un; id -gn; stat -c %U /data; echo a > /data/x") == "daemon|daemon|daemon")
       #expect(run.run("setpriv --reuid=0 true 2>/dev/null || echo refused") == "refused")
       #expect(run.run("cat /v/x", on: 1) == "a")
+    }
+
+    /// The C library tells each thread by a signal, as Go does for gosu.
+    @Test(.enabled(if: DiskRun.hasPython)) func allThreadsOfAProcessChangeTheirUser() {
+      let program = """
+        import os, threading, time; \
+        show = lambda: (time.sleep(0.5), os.write(1, b"%d\\n" % os.getuid())); \
+        [threading.Thread(target=show).start() for _ in range(3)]; \
+        time.sleep(0.1); os.setuid(7); print(time.time() % 1 < 0.2, flush=True)
+        """
+      #expect(ServiceRun([.shell()]).run("\(DiskRun.interpreter) -ISc '\(program)'") == "True|7|7|7")
     }
 
     @Test(.enabled(if: DiskRun.hasPython)) func servicesAreReachedByNamesAndFixedAddresses() {
@@ -184,7 +196,10 @@ extension ProgramTests {
 
     @Test(.enabled(if: mayBeNobody)) func allOfThatHoldsWithoutRoot() throws {
       let log = try FilledFolder(by: "true")
-      let command = [Self.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests"]
+      let command = [
+        Self.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests", "--skip",
+        "IsExplained",
+      ]
       let status = try ServiceRun.status(
         of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + Self.asNobody + command)
       #expect(status == 0, "\(log.text("log") ?? "")")

@@ -5,6 +5,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <pthread.h>
 #include <sched.h>
@@ -12,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/prctl.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -78,6 +80,21 @@ int32_t eddy_mount_bind_read_only(const char *source, const char *target) {
   return result;
 }
 
+/// Hides this process's command line, which ps and pgrep would find, and which differs between runs of one seed.
+static void become_init(void) {
+  static const char name[] = "init";
+  prctl(PR_SET_NAME, name);
+  char text[1024];
+  const char *field = eddy_read_text("/proc/self/stat", text, sizeof text) < 0 ? NULL : strrchr(text, ')');
+  // The addresses of its arguments are the fields 48 and 49. The name is the second.
+  for (int i = 2; i < 48 && field != NULL; i++) field = strchr(field + 1, ' ');
+  uintptr_t start, end;
+  if (field == NULL || sscanf(field, "%" SCNuPTR " %" SCNuPTR, &start, &end) != 2 || end <= start + sizeof name) return;
+  memcpy((void *)start, name, sizeof name);
+  // The kernel then shows the text up to its first zero.
+  ((char *)end)[-1] = ' ';
+}
+
 int32_t eddy_enter_root(const eddy_root *root) {
   const unsigned long plain = MS_NOSUID | MS_NODEV | MS_NOEXEC;
   if (setns(root->stage, CLONE_NEWNS) < 0 || unshare(CLONE_NEWNS) < 0 || chdir(root->path) < 0) return -errno;
@@ -93,6 +110,7 @@ int32_t eddy_enter_root(const eddy_root *root) {
   }
   if (syscall(SYS_pivot_root, ".", ".") < 0 || umount2(".", MNT_DETACH) < 0 || chdir("/") < 0) return -errno;
   (void)unshare(CLONE_NEWIPC);
+  become_init();
   return 0;
 }
 

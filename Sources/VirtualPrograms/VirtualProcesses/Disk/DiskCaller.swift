@@ -223,16 +223,21 @@ extension DiskCaller {
     else { return .none }
     guard let inode = disk.tree[status.id] else {
       guard number != .syncfs else { return .wait(disk.sync(nil)) }
-      if let service = disk.tree.service, status.isRegular, status.links > 0, !disk.hasSyncedElsewhere {
-        disk.hasSyncedElsewhere = true
-        let file = (try? FileSystem.targetOfLink(holder(descriptor).path)) ?? "a file"
-        disk.host.remark(
-          "\(service) syncs \(file), which is in no volume of its own: faults of its disk leave such files alone"
-        )
-      }
+      if status.isRegular { noteSyncElsewhere(by: holder(descriptor)) }
       return .answer(0)
     }
     return .wait(
       disk.sync(number == .syncfs ? nil : inode, isForData: number == .fdatasync, by: holder(descriptor)))
+  }
+
+  /// Says once that a service keeps data where its disk is not. Locks and temporary files are no such data.
+  private func noteSyncElsewhere(by holder: Holder) {
+    guard let service = disk.tree.service, !disk.hasSyncedElsewhere,
+      let file = try? FileSystem.targetOfLink(holder.path),
+      !["/dev", "/run", "/tmp", "/var/run"].contains(where: { file.path(below: $0) != nil })
+    else { return }
+    disk.hasSyncedElsewhere = true
+    disk.host.remark(
+      "\(service) syncs \(file), which is in no volume of its own: faults of its disk leave such files alone")
   }
 }

@@ -9,6 +9,8 @@ import EddyProcess
 final class LayeredFolder {
   /// The folders of a root that are not its source's.
   static let kernelFolders = ["/proc", "/sys", "/dev"]
+  /// The parts of a folder with more have their layers in memory, where they are made several times as fast.
+  private static let mostPartsOnDisk = 100
 
   let source: RootFolder
   /// Where it is mounted.
@@ -65,10 +67,13 @@ final class LayeredFolder {
     try Errno.check(eddy_file_set_mode(preface + folder, mode))
   }
 
-  /// Mounts it. The preface is complete.
-  func mount() throws(Errno) { try mount("") }
+  /// Lets all users enter it, whoever has made the source.
+  func admitAll() throws(Errno) { try Errno.check(eddy_file_set_mode(preface, 0o755)) }
 
-  private func mount(_ folder: String) throws(Errno) {
+  /// Mounts it. The preface is complete.
+  func mount() throws(Errno) { try mount("", layer: layer) }
+
+  private func mount(_ folder: String, layer: String) throws(Errno) {
     let below = mounts.filter { $0.path != folder && $0.path.path(below: folder) != nil }.map(\.path)
     try adopt(folder)
     var (lowers, parts) = ([preface + folder], [String]())
@@ -82,7 +87,8 @@ final class LayeredFolder {
     var name = folder.pathNames.map { "@" + $0 }.joined()
     if name.utf8.count > 100 || !layerNames.insert(name).inserted { name = "@" + stage.newName() }
     try stage.mountOverlay(of: lowers, below: layer + name, at: path + folder)
-    for part in parts where isShown(part) { show(part) }
+    let next = parts.count > Self.mostPartsOnDisk ? try stage.newFolder() + "/files" : layer
+    for part in parts where isShown(part) { show(part, layer: next) }
   }
 
   private func isShown(_ part: String) -> Bool {
@@ -91,7 +97,7 @@ final class LayeredFolder {
   }
 
   /// Shows a file system or a part of one. What overlayfs does not take is read-only, and what cannot be read is left out.
-  private func show(_ part: String) {
+  private func show(_ part: String, layer: String) {
     let real = source.path + part
     guard let status = FileStatus(real), let covered = FileStatus(path + part), covered.type == status.type
     else {
@@ -102,7 +108,7 @@ final class LayeredFolder {
       let isFixed =
         mounts.first { $0.path == part }?.mount.isReadOnly == true && FileStatus(preface + part) == nil
       let hasOthers = mounts.contains { $0.path != part && $0.path.path(below: part) != nil }
-      if !isFixed || hasOthers, (try? mount(part)) != nil || hasOthers { return }
+      if !isFixed || hasOthers, (try? mount(part, layer: layer)) != nil || hasOthers { return }
     } else if !status.isRegular || FileStatus(preface + part)?.size ?? 0 > 0 {
       return
     }

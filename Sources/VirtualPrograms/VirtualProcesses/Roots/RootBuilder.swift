@@ -40,6 +40,7 @@ struct RootBuilder {
   mutating func build(hosts: String) throws(StartError) -> ServiceRoot {
     try StartError.when("its root cannot be made of \(files.source.path)/") { () throws(Errno) in
       try writePreface(hosts: hosts)
+      try files.admitAll()
       try files.mount()
       try makeDevices()
     }
