@@ -55,6 +55,7 @@ struct CheckCommand: ParsableCommand {
   var availability: PlanArgument?
 
   @OptionGroup var judge: JudgeFlags
+  @OptionGroup var reports: ReportFlags
 
   @Option(
     help: ArgumentHelp("Where the page and the results go.", valueName: "directory"),
@@ -74,6 +75,7 @@ struct CheckCommand: ParsableCommand {
     let console = Console()
     path = try location()
     let stored = try StoredRun(path: path, and: others)
+    try reports.prepare(sparing: [path] + others)
     for warning in stored.warnings { console.print("Warning: \(warning).") }
     let options = try options(stored)
     guard let workload = WorkloadRegistry.workload(options) else {
@@ -91,11 +93,7 @@ struct CheckCommand: ParsableCommand {
     }
     let results = results(of: stored, options, workload.checker)
     // The verdict does not depend on files: the run may be another user's, or the disk full.
-    let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
-    console.report(String(results.consoleText(notes: notes).dropLast()))
-    if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
-      console.report("Note: Maelstrom's own verdict on this run is \(verdict).")
-    }
+    report(results, of: stored, console)
     if let own = stored.ownDirectory, !changesFiles, isKnown(results, of: stored) {
       // The page of the run itself has more: which faults its anomalies need.
       console.report("Page: \(own)/index.html")
@@ -110,6 +108,16 @@ struct CheckCommand: ParsableCommand {
         "The files of this check are not complete: \(error). Name another directory with --output.")
     }
     throw ExitCode(results.validity)
+  }
+
+  private func report(_ results: Results, of stored: StoredRun, _ console: Console) {
+    let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
+    console.report(String(results.consoleText(notes: notes).dropLast()))
+    if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
+      console.report("Note: Maelstrom's own verdict on this run is \(verdict).")
+    }
+    let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
+    reports.write(results, seed: seed, command: command(of: stored), console)
   }
 
   private func results(

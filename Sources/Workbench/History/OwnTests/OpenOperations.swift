@@ -11,7 +11,7 @@ struct OpenOperations: Sendable {
 
   /// Who invokes one operation at a time: a name, or the writers of a kinship.
   struct Owner: Hashable {
-    private var writer: EventWriter
+    private(set) var writer: EventWriter
     private var kinship: Kinship
     private var name: String?
 

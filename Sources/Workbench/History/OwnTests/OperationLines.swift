@@ -81,6 +81,8 @@ package struct OperationLines: Sendable {
       history.append(entry)
       numbers[invocation.client] = nil
     }
+    // A program that starts again may get the same process ids, and is another client. Any order: it is a dictionary.
+    idle = idle.filter { !hasEnded($0.key.writer) }
   }
 
   /// - Parameter node: The node of an invocation that names none.

@@ -13,8 +13,8 @@ protocol HistoryForm: Sendable {
 
   /// The history as the checker reads it. Each entry keeps its index.
   func rewritten(_ history: History, initial: InitialValues) throws(Misfit) -> History
-  /// A sentence for each anomaly on what was rewritten; nil for none.
-  func remark(initial: InitialValues) -> String?
+  /// A sentence on what initial values have to do with an anomaly, which is given by its first example; nil for none.
+  func remark(on explanation: String, initial: InitialValues) -> String?
 }
 
 /// An entry that a checker cannot read.
@@ -29,7 +29,7 @@ extension HistoryForm {
   var functions: [String] { names.map(\.key) }
   var needsFinalOperations: Bool { false }
 
-  func remark(initial: InitialValues) -> String? { nil }
+  func remark(on explanation: String, initial: InitialValues) -> String? { nil }
 
   /// The history with the checker's names of functions and with other values.
   ///

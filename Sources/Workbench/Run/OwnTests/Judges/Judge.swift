@@ -28,8 +28,8 @@ struct Judge: Checker {
     if result.validity == .invalid, form?.needsFinalOperations == true, judged.endsEarly {
       result = Results(history: judged, workload: Known(result: result)).ofCutHistory.workload
     }
-    if let remark = form?.remark(initial: initial) {
-      result.anomalies = result.anomalies.map { $0.remarking(remark) }
+    result.anomalies = result.anomalies.map {
+      $0.remarking(form?.remark(on: $0.examples[0].explanation, initial: initial))
     }
     return doubt(about: result, in: history).map { CheckResult(.unknown, reason: $0) } ?? result
   }

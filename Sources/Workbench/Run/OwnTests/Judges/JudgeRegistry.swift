@@ -51,7 +51,35 @@ package enum JudgeRegistry {
       Entry(
         name: "kv", otherNames: ["strings"], form: StringForm(), parameters: [.initialValue, .initialValues],
         make: { StringChecker(initialValues: $0.judge.initial) }),
+      Entry(
+        name: "bank", functions: ["transfer", "read"],
+        parameters: [.total, .initialBalances, .negativeBalances, .freshReads], make: bank),
+      Entry(name: "mutex", functions: locking, needsClients: { _ in true }, make: { _ in MutexChecker() }),
+      Entry(
+        name: "lease", functions: locking + ["renew"], parameters: [.leaseDuration],
+        needsClients: { _ in true },
+        make: { LeaseChecker(duration: $0.judge.leaseDuration) }),
+      queue("at-least-once", .atLeastOnce, otherNames: ["queue", "total-queue"]),
+      queue("at-most-once", .atMostOnce), queue("exactly-once", .exactlyOnce),
+      Entry(name: "long-fork", functions: ["txn"], make: { _ in LongForkChecker() }),
     ]
+  }
+
+  private static let locking = ["acquire", "release", "lock", "unlock"]
+
+  private static func queue(_ name: String, _ guarantee: QueueChecker.Guarantee, otherNames: [String] = [])
+    -> Entry
+  {
+    Entry(
+      name: "queue-\(name)", otherNames: otherNames, functions: ["enqueue", "dequeue", "drain", "ack"],
+      make: { _ in QueueChecker(guarantee) })
+  }
+
+  private static func bank(_ options: TestOptions) -> any Checker {
+    let judge = options.judge
+    return BankChecker(
+      total: judge.total, initialBalances: judge.initialBalances,
+      allowsNegativeBalances: judge.allowsNegativeBalances, demandsFreshReads: judge.demandsFreshReads)
   }
 
   private static func registers(_ options: TestOptions) -> any Checker {

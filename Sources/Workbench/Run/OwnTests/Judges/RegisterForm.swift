@@ -38,6 +38,11 @@ struct RegisterForm: HistoryForm {
     }
   }
 
+  func remark(on explanation: String, initial: InitialValues) -> String? {
+    guard initial.isEmpty, explanation.hasSuffix("a value that no operation had written.") else { return nil }
+    return "If it is there from the beginning, say so with --initial-value."
+  }
+
   /// Whether something is written, and no value has parts.
   private static func hasNoKeys(_ history: History) -> Bool {
     var isWritten = false

@@ -16,7 +16,7 @@ struct TransactionForm: HistoryForm {
     #"`txn` of a list of ["r", key, null] and ["\#(write)", key, value], whose `ok` has the same list with what was read"#
   }
 
-  func remark(initial: InitialValues) -> String? {
+  func remark(on explanation: String, initial: InitialValues) -> String? {
     initial.isEmpty ? nil : "Here null stands for the initial value."
   }
 

@@ -1,0 +1,165 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import HistoryScripts
+import Testing
+
+@testable import EddyLinearizability
+
+/// Operations on a string as a correct server carries them out.
+private struct Script {
+  var operations: [StringOperation] = []
+
+  /// - Parameter texts: Those to draw from; nil to give each write its own.
+  init(count: Int, clients: Int, texts: [String]?, puts: Double = 0.2, _ random: inout SeededGenerator) {
+    var running: [(index: Int, hasHappened: Bool)] = []
+    var (value, clock): ([UInt8], Int32) = ([], 0)
+    while operations.count < count || !running.isEmpty {
+      clock += 1
+      if operations.count < count, running.count < clients, running.isEmpty || random.chance(0.5) {
+        let function: StringOperation.Function =
+          random.chance(0.4) ? .get : random.chance(puts) ? .put : .append
+        let text = texts.flatMap { random.pick($0) } ?? "<\(operations.count)>"
+        running.append((operations.count, false))
+        operations.append(
+          .init(
+            function: function, text: Array(text.utf8), invocation: clock, completion: RegisterOperation.never
+          ))
+        continue
+      }
+      let place = random.below(running.count)
+      let (index, hasHappened) = running[place]
+      let isLost = operations[index].function != .get && random.chance(0.08)
+      if hasHappened || isLost {
+        running.remove(at: place)
+        if !isLost { operations[index].completion = clock }
+        continue
+      }
+      running[place].hasHappened = true
+      switch operations[index].function {
+      case .get: operations[index].text = value
+      case .put: value = operations[index].text
+      case .append: value += operations[index].text
+      }
+    }
+  }
+
+  /// Lets a get return another result, or one that is made of writes at random.
+  mutating func spoil(_ random: inout SeededGenerator) {
+    let (gets, writes) = (
+      operations.indices.filter { operations[$0].function == .get }, operations.filter { $0.function != .get }
+    )
+    guard let get = random.pick(gets), let other = random.pick(gets) else { return }
+    let parts = (0..<random.below(3)).flatMap { _ in random.pick(writes)?.text ?? [] }
+    operations[get].text =
+      random.chance(0.5) ? operations[other].text + (random.chance(0.5) ? parts : []) : parts
+  }
+}
+
+/// The definition: some order of the acknowledged operations and of any others keeps the order of time and gives each result.
+private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = []) -> Bool {
+  guard operations.contains(where: \.isDefinite) else { return true }
+  return operations.indices.contains { index in
+    var rest = operations
+    let next = rest.remove(at: index)
+    guard !rest.contains(where: { $0.completion < next.invocation }) else { return false }
+    return switch next.function {
+    case .get: next.text == value && hasOrder(rest, from: value)
+    case .put: hasOrder(rest, from: next.text)
+    case .append: hasOrder(rest, from: value + next.text)
+    }
+  }
+}
+
+@Suite struct StringCheckerTests {
+  @Test(arguments: [nil, ["a", "b"], ["", "a", "ab", "b", "ba"]] as [[String]?])
+  func `small histories get the verdict of the definition, and their proofs hold`(texts: [String]?) {
+    var random = SeededGenerator(seed: 43)
+    var invalid = 0
+    for _ in 0..<1_500 {
+      var script = Script(
+        count: 2 + random.below(6), clients: 1 + random.below(4), texts: texts, puts: 0.35, &random)
+      if random.chance(0.7) { script.spoil(&random) }
+      let (trace, expected) = (StringTrace(script.operations, initial: []), hasOrder(script.operations))
+      #expect(StringVerdict(trace) == (expected ? .linearizable : .impossible), "\(script.operations)")
+      var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
+      #expect(search.run(limit: .max) == expected, "\(script.operations)")
+      guard !expected else { continue }
+      invalid += 1
+      let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)
+      let relaxed = trace.operations.indices.dropFirst().compactMap { index -> StringOperation? in
+        var operation = trace.operations[index]
+        if proof.contains(index) { return operation }
+        (operation.invocation, operation.completion) = (-1, RegisterOperation.never)
+        return operation.function == .get ? nil : operation
+      }
+      #expect(!hasOrder(relaxed), "\(script.operations)")
+    }
+    #expect((250..<1_250).contains(invalid))
+  }
+
+  @Test func `texts of their own need no search, however many clients overlap`() throws {
+    var random = SeededGenerator(seed: 1)
+    var script = Script(count: 3_000, clients: 100, texts: nil, &random)
+    #expect(StringVerdict(StringTrace(script.operations, initial: []), limit: 0) == .linearizable)
+    let gets = script.operations.indices.filter { script.operations[$0].function == .get }
+    script.operations[gets[gets.count - 1]].text = script.operations[gets[gets.count / 2]].text
+    let trace = StringTrace(script.operations, initial: [])
+    #expect(StringVerdict(trace, limit: 0) == .impossible)
+    #expect(StringVerdict.proof(of: trace, limit: StringVerdict.workLimit).count <= 4)
+  }
+
+  @Test func `a long history of repeated texts is searched`() {
+    var random = SeededGenerator(seed: 2)
+    let script = Script(count: 1_000, clients: 4, texts: ["a", "b", "c", "d", "e"], &random)
+    #expect(StringVerdict(StringTrace(script.operations, initial: [])) == .linearizable)
+  }
+
+  private func write(
+    _ function: String, _ text: String, _ time: ClosedRange<Int>, _ outcome: Operation.Kind = .ok
+  ) -> Span {
+    op(function, #"["k","\#(text)"]"#, time, outcome)
+  }
+
+  private func get(_ text: String, _ time: ClosedRange<Int>) -> Span {
+    op("get", #"["k",null]"#, result: #"["k","\#(text)"]"#, time)
+  }
+
+  @Test func `each mistake is told by its operations`() {
+    let (a, b) = (write("append", "a;", 0...1), write("append", "b;", 2...3))
+    let cases: [([Span], String)] = [
+      ([a, b, get("a;", 4...5)], #"without the "b;" that operation 3 had appended before it began"#),
+      ([a, get("a;a;", 4...5)], #"which has "a;" twice. Only operation 1 appends it"#),
+      ([a, get("a;c;", 4...5)], #"none writes the beginning of "c;""#),
+      ([a, write("append", "b;", 2...3, .fail), get("a;b;", 4...5)], "(operation 3) failed"),
+      ([get("b;", 0...1), b], #"the append of "b;" began only later"#),
+      ([a, b, get("b;a;", 4...5)], "which contradicts 2 other operations"),
+      ([a, write("put", "p", 2...3), get("a;", 4...5)], #"without the "p" that operation 3 had put"#),
+      (
+        [write("append", "a;", 0...1, .info), get("a;", 2...3), get("", 4...5)],
+        #"operation 3 had already returned "a;""#
+      ),
+    ]
+    for (spans, words) in cases {
+      let result = StringChecker().check(History(spans))
+      #expect(result.names == ["nonlinearizable"])
+      #expect(result.explanations.contains(words), "\(result.explanations)")
+    }
+  }
+
+  @Test func `a string begins with its initial value`() {
+    let history = History(write("append", "a", 0...1), get("0a", 2...3))
+    #expect(StringChecker().check(history).validity == .invalid)
+    let initial = InitialValues(common: #""1""#.json, byKey: #"{"k": "0"}"#.json)
+    #expect(StringChecker(initialValues: initial).check(history).validity == .valid)
+    #expect(StringChecker(initialValues: InitialValues(common: "0".json)).check(history).validity == .unknown)
+  }
+
+  @Test func `a search that takes too long ends as unknown`() {
+    var checker = StringChecker()
+    checker.workLimit = 10
+    let result = checker.check(
+      History(write("append", "a", 0...1), write("append", "a", 0...1), get("aa", 2...3)))
+    #expect(result.validity == .unknown && result.reason?.contains("too many orders") == true)
+  }
+}
