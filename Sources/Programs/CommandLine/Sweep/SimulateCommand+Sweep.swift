@@ -22,8 +22,8 @@ extension SimulateCommand {
     let recorder = try recorder(of: part, seeds)
     let sweep = SeedSweep(
       ThisProgram.arguments, seeds: part,
-      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.programs.bin != nil,
-      isGuided: flags.simulation.search && flags.programs.bin != nil, console: console, recorder: recorder)
+      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.hasPrograms,
+      isGuided: flags.simulation.search && flags.hasPrograms, console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()

@@ -114,9 +114,10 @@ extension SimulationPlan {
   ///
   /// - Parameter texts: The texts by the options' names.
   public init(_ texts: [String: String]) throws(OptionError) {
-    self = .standard
-    // The default concurrency follows the number of nodes.
-    try apply(texts.merging([PlanOption.concurrency.name: "1n"]) { given, _ in given })
+    let isOwnTest = texts[PlanOption.workload.name] == TestOptions.ownTest
+    self = isOwnTest ? .ownStandard : .standard
+    // The default number of Eddy's clients follows the number of nodes.
+    try apply(texts.merging(isOwnTest ? [:] : [PlanOption.concurrency.name: "1n"]) { given, _ in given })
   }
 
   /// Sets options from texts by the options' names. Ignores other names.
@@ -138,6 +139,8 @@ extension SimulationPlan {
     case PlanOption.partitions.name: options.faults.contains(.partition)
     case PlanOption.processingDelay.name: conditions.slowNodes > 0
     case PlanOption.longestStall.name: programFlags.isEmpty
+    case PlanOption.workload.name: !options.isOwnTest
+    case PlanOption.nodes.name, PlanOption.nodeCount.name: !hasServices
     // A program's own workload may read any option.
     default: option.matters(to: self) || WorkloadRegistry.functions(of: options.workload).isEmpty
     }
@@ -151,13 +154,15 @@ extension SimulationPlan {
     let abbreviated = Set(written.compactMap(\.abbreviated))
     var words: [String] = []
     for option in written where !abbreviated.contains(option.name) {
+      let standard =
+        self.options.isOwnTest && option.standard != nil ? option.text(.ownStandard) : option.standard
       guard let text = option.text(self),
-        text != option.standard || (option.isAlwaysTyped && option.matters(to: self))
+        text != standard || (option.isAlwaysTyped && option.matters(to: self))
       else { continue }
       words.append(option.short.map { "-\($0)" } ?? "--\(option.name)")
       if !option.isSwitch { words.append(text) }
     }
-    words += programFlags
+    words = hasServices ? programFlags + words : words + programFlags
     return nodeArguments.isEmpty ? words : words + ["--"] + nodeArguments
   }
 
