@@ -70,7 +70,9 @@ private struct Orders {
     }
   }
 
-  func exist(_ rest: [Int], holder: Int? = nil, until: Int = 0, token: Int = -1) -> Bool {
+  func exist(_ rest: [Int], holder: Int? = nil, until: Int = 0, token: (value: Int, owner: Int) = (-1, -1))
+    -> Bool
+  {
     let now = rest.map { ops[$0].deadline }.min() ?? .max
     return now == .max
       || rest.contains { place in
@@ -86,8 +88,8 @@ private struct Orders {
           let keeps = duration != nil && holder == owner
           let given = op.outcome == .ok ? op.result.flatMap { Int($0) } : nil
           return (holder == nil || until <= now || keeps)
-            && given.map { $0 > token || keeps && $0 == token } ?? true
-            && exist(others, holder: owner, until: end, token: given ?? token)
+            && given.map { $0 > token.value || duration != nil && ($0, owner) == token } ?? true
+            && exist(others, holder: owner, until: end, token: given.map { ($0, owner) } ?? token)
         }
       }
   }

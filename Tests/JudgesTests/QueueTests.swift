@@ -50,7 +50,10 @@ struct Broker: System {
 }
 
 /// The definition: in some order, with any of the operations of unknown outcome, a bag behaves so.
-private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], mayLose: Bool, mayRepeat: Bool)
+private func canHappen(
+  _ rest: [Op], bag: [String] = [], gone: [String] = [], mayLose: Bool, mayRepeat: Bool,
+  isOrdered: Bool = false
+)
   -> Bool
 {
   let now = rest.map(\.deadline).min() ?? .max
@@ -59,9 +62,10 @@ private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], ma
       var (others, op) = (rest, rest[place])
       op = others.remove(at: place)
       func goesOn(_ bag: [String], _ gone: [String]) -> Bool {
-        canHappen(others, bag: bag, gone: gone, mayLose: mayLose, mayRepeat: mayRepeat)
+        canHappen(others, bag: bag, gone: gone, mayLose: mayLose, mayRepeat: mayRepeat, isOrdered: isOrdered)
       }
       func takes(_ message: String) -> Bool {
+        guard !isOrdered || bag.first == message else { return false }
         var less = bag
         return bag.firstIndex(of: message).map { less.remove(at: $0) }.map { goesOn(less, gone + [$0]) }
           ?? false
@@ -103,6 +107,12 @@ private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], ma
       let isExact = round % 2 == 0 || guarantee == .atMostOnce
       #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
       if !isAccepted { invalid += 1 }
+      guard isAccepted, QueueChecker(guarantee, demandsOrder: true).check(ops: ops).validity == .invalid
+      else { continue }
+      #expect(
+        !canHappen(
+          ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
+          mayRepeat: guarantee == .atLeastOnce, isOrdered: true), "\(ops)")
     }
     #expect(400..<1_700 ~= invalid)
   }
@@ -113,7 +123,8 @@ private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], ma
       var ops = broker.run(seed: seed, count: 150)
       #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity != .invalid, "seed \(seed)")
       broker.finish(&ops, with: "drain")
-      #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity == .valid, "seed \(seed)")
+      #expect(
+        QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops).validity == .valid, "seed \(seed)")
     }
   }
 
@@ -143,6 +154,19 @@ private func canHappen(_ rest: [Op], bag: [String] = [], gone: [String] = [], ma
       op(1, "dequeue", nil, .fail, error: error)
     }
     #expect(result.validity == validity && result.cited == (validity == .invalid ? [7, 1] : []))
+  }
+
+  @Test func theOrderCountsOnlyIfItIsDemanded() {
+    let ops = Script { op in
+      for message in ["1", "2"] { op(0, "enqueue", message) }
+      op(2, "dequeue", nil, .info)
+      for message in ["2", "1"] { op(1, "dequeue", returns: message) }
+    }.ops
+    #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity == .valid)
+    let result = QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops)
+    #expect(result.names == ["reordered"] && result.cited == [7, 9, 1, 3])
+    // The dequeue of unknown outcome may have had the first message, which then came again.
+    #expect(QueueChecker(.atLeastOnce, demandsOrder: true).check(ops: ops).validity == .valid)
   }
 
   @Test func anEmptyDequeueBeforeAnOlderMessageProvesNothing() {

@@ -59,7 +59,7 @@ public struct BankChecker: Checker {
 
   private func remark(_ bank: BankHistory, _ opening: Opening, _ audit: Audit?) -> String? {
     var sentences: [String] = []
-    if let read = opening.totalRead, initialBalances == nil {
+    if let read = opening.totalRead {
       sentences.append("The total of \(opening.total) is that of the first read (operation \(read.entry)).")
     }
     let unseen = "so a lost or doubled transfer may go unnoticed."

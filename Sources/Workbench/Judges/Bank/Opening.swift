@@ -37,7 +37,7 @@ struct Opening {
     accounts = list.map(\.account)
     let sum = list.reduce(0) { $0 + Int128($1.balance ?? 0) }
     total = given.map { Int128($0) } ?? sum
-    totalRead = given != nil || accountsRead == nil ? nil : call
+    totalRead = given == nil && initial == nil ? call : nil
     if initial != nil, !list.isEmpty, sum != total {
       throw Misfit("the initial balances sum up to \(sum), but the total is given as \(total).")
     }

@@ -108,7 +108,7 @@ struct LockAccount {
       let hold = holds.first(where: { hold in
         hold.action != .release && hold.start != step.start && outlasts(hold, step)
           && (hold.end < step.start || outlasts(step, hold))
-          && !(hold.owner == step.owner && locks.isLease && locks.hasName(hold.owner))
+          && !(hold.owner == step.owner && locks.mayAcquireAgain(hold.owner))
       })
     else { return nil }
     let holder = locks.name(ofOwner: hold.owner)
@@ -149,7 +149,7 @@ struct LockAccount {
 
   private var fallingToken: (String, [Step])? {
     guard let token = step.token else { return nil }
-    let mayRepeat = locks.isLease && locks.hasName(step.owner)
+    let mayRepeat = locks.mayAcquireAgain(step.owner)
     let earlier = steps.last { other in
       guard let theirs = other.token, other.end < step.start else { return false }
       return theirs > token || theirs == token && !(mayRepeat && other.owner == step.owner)

@@ -146,6 +146,9 @@ struct LockHistory {
   /// Whether the owner is named by the operations, and not a process.
   func hasName(_ owner: Int) -> Bool { claimants[owner].name != nil }
 
+  /// Whether the owner may acquire what it holds, and may get its last token again.
+  func mayAcquireAgain(_ owner: Int) -> Bool { isLease && hasName(owner) }
+
   /// "owner a" or "process 3".
   func name(ofOwner owner: Int) -> String {
     claimants[owner].name.map { "owner \(names[$0])" } ?? "process \(claimants[owner].process ?? 0)"

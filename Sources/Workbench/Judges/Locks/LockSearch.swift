@@ -120,16 +120,17 @@ struct LockSearch {
     var next = state
     next.last = place
     let holds = hold?.owner == step.owner
-    // The named holder of a lease may acquire it again.
-    let keeps = holds && (step.action != .acquire || locks.isLease && locks.hasName(step.owner))
+    let mayRepeat = locks.mayAcquireAgain(step.owner)
     if step.isLate, !holds { return state }
     if checksTokens, let token = step.token {
-      if let greatest = state.fence.flatMap({ steps[$0].token }) {
-        guard token > greatest || token == greatest && keeps else { return nil }
+      if let fence = state.fence.map({ steps[$0] }), let greatest = fence.token {
+        guard token > greatest || token == greatest && mayRepeat && fence.owner == step.owner else {
+          return nil
+        }
       }
       next.fence = place
     }
-    if keeps { return next }
+    if holds, step.action != .acquire || mayRepeat { return next }
     if let hold, hold.deadline > now, !spend(2 * hold.owner + 1, in: &next) { return nil }
     return step.action == .acquire || spend(2 * step.owner, in: &next) ? next : nil
   }

@@ -2,7 +2,7 @@ public import EddyHistory
 public import EddyVerdicts
 import EddyWire
 
-/// Demands that a queue delivers only what was enqueued, and each message as often as it guarantees. The order is free.
+/// Demands that a queue delivers only what was enqueued, and each message as often as it guarantees.
 ///
 /// The operations are those of Jepsen's queue tests: `enqueue` of a message; `dequeue`, which returns one, or null or a
 /// failure if the queue is empty; `drain`, which returns all that are left. A message that is enqueued twice counts twice.
@@ -23,9 +23,14 @@ public struct QueueChecker: Checker {
 
   /// What the queue guarantees.
   public var guarantee: Guarantee
+  /// Whether messages must be delivered first in, first out.
+  public var demandsOrder: Bool
 
   /// A checker of this guarantee.
-  public init(_ guarantee: Guarantee) { self.guarantee = guarantee }
+  public init(_ guarantee: Guarantee, demandsOrder: Bool = false) {
+    self.guarantee = guarantee
+    self.demandsOrder = demandsOrder
+  }
 
   /// - Complexity: O(n log n).
   public func check(_ history: History) -> CheckResult {
@@ -34,10 +39,11 @@ public struct QueueChecker: Checker {
       let (surplus, losses) = (SurplusDeliveries(queue), MissingDeliveries(queue))
       let (mayLose, mayRepeat) = (guarantee == .atMostOnce, guarantee == .atLeastOnce)
       let delivered = queue.messages.reduce(0) { $0 + $1.deliveries.count }
+      let reordered = demandsOrder ? Overtakings(queue, redelivers: mayRepeat || queue.hasAcks).anomaly : []
       let enqueues = queue.messages.flatMap(\.enqueues)
       return CheckResult(
         anomalies: surplus.unexpectedAnomaly + (mayLose ? [] : losses.anomaly)
-          + (mayRepeat ? [] : surplus.duplicatedAnomaly),
+          + (mayRepeat ? [] : surplus.duplicatedAnomaly) + reordered,
         details: [
           "attempt-count": JSONValue(enqueues.count),
           "acknowledged-count": JSONValue(enqueues.count { queue.calls[$0].outcome == .ok }),
