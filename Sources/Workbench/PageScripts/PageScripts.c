@@ -19,6 +19,7 @@ static const unsigned char run_script[] = {
 #embed "run/labels.js" suffix(, )
 #embed "run/margins.js" suffix(, )
 #embed "run/disks.js" suffix(, )
+#embed "run/record.js" suffix(, )
 #embed "run/diagram.js" suffix(, )
 #embed "run/overview.js" suffix(, )
 #embed "run/states.js" suffix(, )

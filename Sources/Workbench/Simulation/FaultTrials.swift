@@ -12,6 +12,9 @@ public final class FaultTrials {
   /// The messages of all trials of a run, unless another number is given: some seconds of processor time.
   public static let budget = 200_000
 
+  /// The number of runs that the budget of a test of one's own has room for, up to ten times the usual one.
+  private static let ownTrials = 5
+
   private let outcome: SimulationOutcome
   private let limit: Int
   private let carryOut: (SimulationPlan) -> SimulationOutcome?
@@ -34,7 +37,9 @@ public final class FaultTrials {
     carryOut: @escaping (SimulationPlan) -> SimulationOutcome?
   ) {
     self.outcome = outcome
-    self.limit = limit
+    // Nothing but repetitions tells which faults a test of one's own needs, so a few of them may take longer.
+    let few = min(Self.ownTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
+    self.limit = outcome.plan.options.isOwnTest ? max(limit, few) : limit
     self.carryOut = carryOut
     longest = outcome.cost
   }

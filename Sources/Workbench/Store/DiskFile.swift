@@ -21,26 +21,14 @@ struct DiskFile {
   ///
   /// - Parameter nodes: The number of nodes of the run.
   init(path: String, nodes: Int) throws(StoredRunError) {
-    var splitter = FormSplitter()
-    let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
-      do throws(HistoryFileError) {
-        try splitter.feed(bytes) { (form) throws(HistoryFileError) in
-          do {
-            try take(
-              Fields(json: JSONValue(parsing: String(decoding: form.bytes, as: UTF8.self))), nodes: nodes)
-          } catch {
-            throw HistoryFileError(line: form.line, reason: "\(error)")
-          }
-        }
-      } catch {
-        throw StoredRunError("\(path), line \(error.line): \(error.reason)")
-      }
+    let isWhole = try LineFields.read(path) {
+      try take(LineFields(json: JSONValue(parsing: String(decoding: $0, as: UTF8.self))), nodes: nodes)
     }
-    isCut = splitter.isCut || !isWhole
+    isCut = !isWhole
     record = record.since(.zero)
   }
 
-  private mutating func take(_ line: Fields, nodes: Int) throws {
+  private mutating func take(_ line: LineFields, nodes: Int) throws {
     let kind: DiskEvent.Kind
     switch try line.text("type") {
     case "disks":
@@ -51,50 +39,19 @@ struct DiskFile {
       kind = try .sync(file: line.text("file"), start: line.time("start"), outcome: line.word("outcome"))
     case "full": kind = .full(until: try line.time("until"))
     case "loss":
-      guard case .array(let changes)? = line.json["changes"] else { throw Fields.Wrong("changes", "a list") }
+      guard case .array(let changes)? = line.json["changes"] else {
+        throw LineFields.Wrong("changes", "a list")
+      }
       kind = try .loss(
-        changes.map { try Fields(json: $0).change() }, omitted: line.count("omitted", below: 1 << 40))
-    default: throw Fields.Wrong("type", "disks, sync, full or loss")
+        changes.map { try LineFields(json: $0).change() }, omitted: line.count("omitted", below: 1 << 40))
+    default: throw LineFields.Wrong("type", "disks, sync, full or loss")
     }
     record.append(try DiskEvent(node: line.count("node", below: nodes), time: line.time("time"), kind))
   }
 }
 
-/// The members of an object, checked as they are read.
-private struct Fields {
-  struct Wrong: Error, CustomStringConvertible {
-    let description: String
-
-    init(_ key: String, _ expected: String) { description = "\"\(key)\" must be \(expected)" }
-  }
-
-  let json: JSONValue
-
-  func text(_ key: String) throws -> String {
-    guard let text = json[key]?.text else { throw Wrong(key, "a string") }
-    return text
-  }
-
-  func word<Word: RawRepresentable<String>>(_ key: String) throws -> Word {
-    guard let word = Word(rawValue: try text(key)) else {
-      throw Wrong(key, "one of the words that Eddy writes")
-    }
-    return word
-  }
-
-  func time(_ key: String) throws -> Instant {
-    guard let nanoseconds = json[key]?.integer else { throw Wrong(key, "a number of nanoseconds") }
-    return try Instant(recorded: nanoseconds)
-  }
-
-  func count(_ key: String, below limit: Int) throws -> Int {
-    guard let count = json[key]?.integer, count >= 0, count < limit else {
-      throw Wrong(key, "an integer from 0 to \(limit - 1)")
-    }
-    return count
-  }
-
-  func change() throws -> LostChange {
+extension LineFields {
+  fileprivate func change() throws -> LostChange {
     guard let bytes = [UInt8](base64: try text("bytes")) else { throw Wrong("bytes", "base64") }
     let offset = try count("offset", below: .max)
     return try LostChange(

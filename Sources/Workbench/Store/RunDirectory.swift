@@ -15,6 +15,7 @@ public import EddyWire
 ///     messages.jsonl   every message, as `MessageRecord` describes
 ///     states.jsonl     what the nodes know after each step, as `StateRecord` describes; of simulated runs only
 ///     disks.jsonl      syncs and losses of power, as `DiskFile` describes; only if the disks had any
+///     events.jsonl     commands, assertions and events, as `RecordFile` describes; only if there were any
 ///     node-logs/       the standard error of each node
 ///     node-data/       a directory for each node whose arguments ask for one
 ///     index.html       the report; its pictures are `.svg` files beside it
@@ -149,6 +150,11 @@ public struct RunDirectory: Sendable {
   /// Writes `disks.jsonl`, unless nothing has happened to the disks.
   func write(_ disks: DiskRecord) throws(StoreError) {
     if !disks.events.isEmpty { try write(lines: DiskFile.lines(of: disks), to: DiskFile.name) }
+  }
+
+  /// Writes `events.jsonl`, unless the record is empty.
+  func write(_ record: TestRecord, of nodes: [String]) throws(StoreError) {
+    if !record.isEmpty { try write(lines: RecordFile.lines(of: record, nodes: nodes), to: RecordFile.name) }
   }
 
   /// Reads `messages.jsonl` and sorts it in the order of sending. Nil if the file does not exist. An incomplete last

@@ -48,15 +48,7 @@ public struct RunFiles {
   ///   - records: The messages of the run, or the file that has them already.
   ///   - history: The file to which the history was written during the run; nil if it was not.
   public mutating func writeRun(_ records: Records, history: HistoryWriter? = nil) -> Recording {
-    // The start of operations on the nodes' clock is known only now.
-    var facts = facts
-    facts["origin"] = .integer(run.origin.nanoseconds)
-    facts["aborted"] = run.abortTime.map { .integer($0.nanoseconds) }
-    let messageOmission = run.network.journal.omission(
-      nodes: run.options.nodes, operations: run.progress.invoked)
-    let notes = [messageOmission].compactMap { $0 } + records.stateOmissions(since: run.origin)
-    facts["notes"] = notes.isEmpty ? nil : .array(notes.map { .string($0) })
-    write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }
+    writeOptions(records)
     if let history {
       history.append(newEntriesOf: run.history)
       history.close()
@@ -64,7 +56,7 @@ public struct RunFiles {
     } else {
       write { [run] (directory) throws(StoreError) in try directory.write(run.history) }
     }
-    let recording: Recording
+    var recording: Recording
     switch records {
     case .inMemory(let log, let states):
       let names = run.options.nodes
@@ -76,6 +68,8 @@ public struct RunFiles {
         write { (directory) throws(StoreError) in try directory.write(recording.states) }
       }
       write { (directory) throws(StoreError) in try directory.write(recording.disks) }
+      write { (directory) throws(StoreError) in try directory.write(recording.testRecord, of: names) }
+      recording.project = project
     case .inJournal:
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)
@@ -84,6 +78,27 @@ public struct RunFiles {
     }
     write { (directory) throws(StoreError) in try directory.write(recording.messages) }
     return recording
+  }
+
+  private mutating func writeOptions(_ records: Records) {
+    // The start of operations on the nodes' clock is known only now.
+    var facts = facts
+    facts["origin"] = .integer(run.origin.nanoseconds)
+    facts["aborted"] = run.abortTime.map { .integer($0.nanoseconds) }
+    let messageOmission = run.network.journal.omission(
+      nodes: run.options.nodes, operations: run.progress.invoked)
+    let notes = [messageOmission].compactMap { $0 } + records.stateOmissions(since: run.origin)
+    facts["notes"] = notes.isEmpty ? nil : .array(notes.map { .string($0) })
+    facts[RecordFile.lengthOption] =
+      run.testRecord.isEmpty ? nil : .integer(RecordFile.length(of: run.testRecord))
+    facts["project"] = project.map { .string($0) }
+    write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }
+  }
+
+  /// The name of the project of a test of one's own, which the folder of its runs has; nil for any other run.
+  private var project: String? {
+    let folder = directory.path.split(separator: "/").dropLast().last.map(String.init)
+    return run.options.isOwnTest && folder != TestOptions.ownTest ? folder : nil
   }
 
   /// Writes the results, and the page with its pictures.

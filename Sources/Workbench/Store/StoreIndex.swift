@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyReport
+import EddyRun
 import EddyWire
 
 /// The list of a store's runs, `index.html` in the store.
@@ -41,7 +42,8 @@ public enum StoreIndex {
     let directory = "\(store)/\(path[0])/\(path[1])"
     var entry = StoreIndexEntry(path: path)
     let options = members(
-      ["workload", "nodes", "seed", "nemesis", "fault", "bin", "program"], of: "\(directory)/options.json")
+      ["workload", "nodes", "seed", "nemesis", "fault", "bin", "program", "project"],
+      of: "\(directory)/options.json")
     if case .string(let name)? = options["workload"] { entry.workload = name }
     // Of a program in virtual time the flags are there.
     let path = options["bin"] ?? options["program"]?[1]
@@ -53,6 +55,13 @@ public enum StoreIndex {
     if let summary = try? RunSummary(reading: &reader) {
       (entry.verdict, entry.anomaly) = (summary.verdict, summary.anomalies.first?.name)
       (entry.operations, entry.messagesPerOperation) = (summary.operations, summary.messagesPerOperation)
+    }
+    if entry.workload == TestOptions.ownTest {
+      entry.workload = options["project"]?.text ?? "own test"
+      // The first word of a project's flags is its Compose file.
+      let file = options["project"] == nil ? nil : options["program"]?[0]?.text
+      if let file { entry.program = file.split(separator: "/").last.map(String.init) }
+      (entry.operations, entry.messagesPerOperation) = (entry.operations == 0 ? nil : entry.operations, nil)
     }
     entry.hasPage = (try? FileSystem.realPath("\(directory)/index.html")) != nil
     return entry

@@ -57,9 +57,6 @@ public struct StoredRun: Sendable {
     interruption = Self.interruption(options, summary)
     network = results?["net"].flatMap(NetworkStatistics.init)
     anomalies = summary?.anomalies.map(\.operations).filter { !$0.isEmpty } ?? []
-    proof = summary?.anomalies.first { !$0.operations.isEmpty }.map {
-      DiagramFilter(proof: $0.operations, messages: $0.messages)
-    }
     ownDirectory = options == nil ? nil : location.directory
     isMaelstroms = options == nil && (network != nil || log?.isMaelstroms == true)
 
@@ -67,9 +64,20 @@ public struct StoredRun: Sendable {
     recording.abortReason = interruption
     self.recording = recording
     self.warnings = warnings
+    proof = summary.flatMap { Self.proof(of: $0.anomalies, recording) }
   }
 
-  /// Reads the messages, logs, states and events of disks beside a history.
+  /// The proof of the first anomaly that operations or the record show.
+  private static func proof(of anomalies: [RunSummary.Finding], _ recording: Recording) -> DiagramFilter? {
+    if let first = anomalies.first, first.operations.isEmpty, let sighting = recording.firstFailure {
+      return DiagramFilter(proof: [], messages: first.messages, sighting: sighting)
+    }
+    return anomalies.first { !$0.operations.isEmpty }.map {
+      DiagramFilter(proof: $0.operations, messages: $0.messages)
+    }
+  }
+
+  /// Reads the messages, logs, states, events of disks and the record beside a history.
   private static func recording(
     of history: History, _ options: JSONValue?, at location: Location, _ path: String
   ) throws(StoredRunError) -> Recording {
@@ -100,6 +108,10 @@ public struct StoredRun: Sendable {
         recording.notes.append("\(DiskFile.name) is cut off: later syncs and losses of power are not shown.")
       }
     }
+    if let length = options?[RecordFile.lengthOption]?.integer, let directory = location.directory {
+      recording.testRecord = try RecordFile(in: directory, nodes: nodes.count, length: length).record
+    }
+    recording.project = options?["project"]?.text
     return recording
   }
 

@@ -5,11 +5,14 @@ function fragmentOf(run, selection) {
   if (selection === null) return "";
   if (selection.kind === "message") return `m-${run.number[selection.index]}`;
   if (selection.kind === "operation") return `op-${run.operations[selection.index].entry}`;
-  return selection.kind === "fault" ? `fault-${run.faults[selection.index].number}` : `log-${selection.index}`;
+  return selection.kind === "fault" ? `fault-${run.faults[selection.index].number}` : run.marks[selection.index].id ?? `log-${selection.index}`;
 }
 
 // The selection that a link names; undefined if the page does not have it.
 function selectionOfFragment(run, fragment) {
+  // A command has two marks; its end says more.
+  const entry = run.signs.findLast((mark) => run.marks[mark].id === fragment);
+  if (entry !== undefined) return { kind: "mark", index: entry };
   const parts = /^(m|op|fault|log)-(\d+)$/.exec(fragment);
   if (!parts) return undefined;
   const number = Number(parts[2]);
@@ -29,7 +32,7 @@ function describeEvent(run, event) {
     case SEND: return `${run.laneName(run.from[index])} sends message ${run.number[index]}, ${labelOf(run, index)}`;
     case RECEIVE: return `${run.laneName(run.to[index])} receives message ${run.number[index]}, ${labelOf(run, index)}`;
     case DROP: return `message ${run.number[index]}, ${labelOf(run, index)}, is lost`;
-    case LOG: return `${run.laneName(run.lane[event])} logs: ${visible(shortened(run.marks[index].text, 80))}`;
+    case LOG: return `${run.laneName(run.lane[event])}${run.marks[index].sign ? "" : " logs"}: ${visible(shortened(run.marks[index].text, 80))}`;
     case INVOKE: return `operation ${run.operations[index].entry} begins: ${labelOfOperation(run.operations[index])}`;
     default: return `operation ${run.operations[index].entry} ends: ${run.operations[index].outcome}`;
   }
@@ -99,14 +102,24 @@ class Details {
 
   #hint() {
     return element("p", { class: "note" },
-      "Select a message or an operation: its body, its causes and effects, and the commands to run without it appear here.");
+      `Select a message or ${this.run.signs.length > 0 ? "a mark" : "an operation"}: its body, its causes and effects, and the commands to run without it appear here.`);
   }
 
   #about(selection) {
     if (selection.kind === "message") return this.#aboutMessage(selection.index);
     if (selection.kind === "operation") return this.#aboutOperation(this.run.operations[selection.index]);
     if (selection.kind === "fault") return this.#aboutFault(this.run.faults[selection.index]);
-    return this.#aboutMark(selection.index);
+    return this.run.marks[selection.index].sign ? this.#aboutSign(selection.index) : this.#aboutMark(selection.index);
+  }
+
+  #aboutSign(index) {
+    const { run } = this;
+    const { lane, text, by, details } = run.marks[index];
+    return [
+      element("h3", {}, visible(text)),
+      this.#facts([["at", seconds(run.time[run.markEvent[index]])], ["in", visible(run.laneName(lane))], by !== undefined && ["by", visible(by)]]),
+      element("pre", { tabindex: "0" }, visibleLines(details)),
+    ];
   }
 
   // The lines that a node logs at one instant may share a circle, so they are shown together.
@@ -114,7 +127,7 @@ class Details {
     const { run } = this;
     const { lane } = run.marks[index];
     const time = run.time[run.markEvent[index]];
-    const lines = run.marks.filter((mark, other) => mark.lane === lane && run.time[run.markEvent[other]] === time);
+    const lines = run.marks.filter((mark, other) => !mark.sign && mark.lane === lane && run.time[run.markEvent[other]] === time);
     return [
       element("h3", {}, `Log line${lines.length === 1 ? "" : "s"} of ${visible(run.laneName(lane))} at ${seconds(time)}`),
       element("pre", { tabindex: "0" }, lines.map(({ text }) => visible(text)).join("\n")),

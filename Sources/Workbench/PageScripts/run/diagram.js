@@ -15,7 +15,7 @@ const LABELLED_MESSAGES = 220;
 
 class Diagram {
   constructor(run, palette) {
-    Object.assign(this, { run, palette, arrows: [], boxes: [], dots: [], diskBoxes: [], labels: new Labels(run, palette) });
+    Object.assign(this, { run, palette, arrows: [], boxes: [], dots: [], diskBoxes: [], commandBoxes: [], signs: [], labels: new Labels(run, palette) });
   }
 
   // Draws a view on a surface. `scene` has `filter`, `related` (or null), `selection` (or null), `instant`, `cursor`, and
@@ -27,10 +27,12 @@ class Diagram {
     this.#drawFaults();
     this.#drawLanes();
     this.diskBoxes = drawDisks(this);
+    this.commandBoxes = drawCommands(this);
     this.#drawInstant();
     const isSparse = this.#drawMessages();
     this.#drawOperations();
     this.#drawAbort();
+    this.signs = drawSigns(this);
     this.labels.draw(this, isSparse, this.boxes.length <= LABELLED_MESSAGES);
     this.#drawMarks();
     this.#drawCursor();
@@ -219,7 +221,7 @@ class Diagram {
     const { run, view, palette, scene } = this;
     const last = new Float64Array(run.lanes.length).fill(-Infinity);
     for (let index = 0; index < run.marks.length; index += 1) {
-      if (!scene.filter.mark[index]) continue;
+      if (!scene.filter.mark[index] || run.marks[index].sign !== undefined) continue;
       const event = run.markEvent[index];
       const position = view.layout.position[event];
       if (position < view.from || position > view.to || !this.placeOf.has(run.lane[event])) continue;
@@ -260,11 +262,13 @@ class Diagram {
 
   // The selection at a pixel; null for none. Operations and marks come before arrows, which are many.
   hit(x, y) {
-    const dot = this.dots.find((each) => Math.hypot(each.x - x, each.y - y) < 7);
+    const dot = [...this.signs, ...this.dots].find((each) => Math.hypot(each.x - x, each.y - y) < 7);
     if (dot) return { kind: "mark", index: dot.mark };
     const box = this.boxes.findLast((each) =>
       x >= each.x - 3 && x <= each.x + each.width + 3 && y >= each.y - 3 && y <= each.y + each.height + 3);
     if (box) return { kind: "operation", index: box.operation };
+    const command = this.commandBoxes.find((each) => x >= each.x - 1 && x <= each.x + each.width + 1 && y >= each.y - 1 && y <= each.y + each.height + 1);
+    if (command) return { kind: "mark", index: command.mark };
     let [nearest, least] = [null, 8];
     for (const arrow of this.arrows) {
       const distance = distanceToSegment(x, y, arrow);

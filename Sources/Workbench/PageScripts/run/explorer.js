@@ -61,6 +61,7 @@ class Explorer {
     this.root.replaceChildren(
       ...(run.excerpt ? [element("p", { class: "note" }, this.#excerptNote())] : []),
       this.toolbar, this.overviewCanvas, ...(this.diskStrip ? [this.diskStrip.element] : []),
+      ...(run.signs.length > 0 ? [this.legend = recordLegend(run, this.palette)] : []),
       element("label", { class: "scrub" }, "Instant ", this.slider),
       element("p", { class: "shown" }, this.shownNote, this.wholeButton), this.lanesBar,
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
@@ -112,12 +113,12 @@ class Explorer {
     // Room for the labels of the first and the last operation.
     const margin = Math.max(1, (LABEL_ROOM * (end - start)) / (view.length - 2 * LABEL_ROOM));
     // Servers talk to each other before operations begin.
-    const begin = run.operations.length > 0 && !hasSetup ? Math.max(start, view.layout.startOf(0)) : start;
+    const begin = (run.operations.length > 0 && !hasSetup) || (run.signs.length > 0 && run.end > 0) ? Math.max(start, view.layout.startOf(0)) : start;
     if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
     else if (run.abort) view.show(end + 3 - readable, end + 3);
     else view.show(begin, begin + readable);
     view.shift = 0;
-    this.#revealLane(run.operations[story?.answer]?.lane ?? columns.find(([lane]) => run.lanes[lane].role === "node")?.[0]);
+    this.#revealLane(run.operations[story?.answer]?.lane ?? run.marks[story?.failure]?.lane ?? columns.find(([lane]) => run.lanes[lane].role === "node")?.[0]);
     this.fitted = this.#viewpoint;
   }
 
@@ -272,6 +273,7 @@ class Explorer {
 
   #recolour() {
     Object.assign(this.palette, new Palette(this.run, this.root));
+    this.legend?.replaceChildren(...recordLegend(this.run, this.palette).childNodes);
     this.resize();
   }
 

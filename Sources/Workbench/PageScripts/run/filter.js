@@ -33,7 +33,8 @@ class Filter {
       (this.value === "" || this.proves(operation) || matches(`${operation.value ?? ""} ${operation.result ?? ""}`)));
     this.mark = run.marks.map((mark, index) =>
       showsNode(mark.lane) && (story === null || story.marks.has(index)) && this.#isRelated(related, run.markEvent[index]) &&
-      (this.value === "" ? this.hasChatter || !mark.isChatter : matches(mark.text)));
+      (this.value === "" ? this.hasChatter || !mark.isChatter : matches(`${mark.text} ${mark.details ?? ""}`)));
+    this.commands = commandsShown(run, this);
     const isUsed = this.#usedLanes();
     this.lanes = [...run.lanes.keys()].filter((lane) => showsNode(lane) && isUsed[lane]);
     this.lanes.sort((a, b) => this.#place(a) - this.#place(b) || a - b);
@@ -45,8 +46,9 @@ class Filter {
   get summary() {
     const { run } = this;
     const count = (flags) => flags.filter(Boolean).length;
+    const signs = count(run.signs.map((mark) => this.mark[mark]));
     const parts = [[this.shown, run.totalMessages, "message"], [count(this.operation), run.totalOperations, "operation"],
-      [count(this.mark), run.totalMarks, "log line"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
+      [signs, run.totalSigns, "mark"], [count(this.mark) - signs, run.totalMarks, "log line"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
     return `${[parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" and ")} shown`;
   }
 
@@ -92,10 +94,10 @@ class Filter {
     return (text) => word.test(text);
   }
 
-  // The lanes on which something is shown. Nodes always have theirs, except in a story that they are no part of.
+  // The lanes on which something is shown. Nodes always have theirs, except in a story that they are no part of, unless they are a few services.
   #usedLanes() {
     const { run, story } = this;
-    const used = run.lanes.map((lane) => lane.role === "node" && story === null);
+    const used = run.lanes.map((lane) => lane.role === "node" && (story === null || (run.signs.length > 0 && run.nodes.length <= 8)));
     this.message.forEach((isShown, message) => {
       if (isShown === 1) used[run.from[message]] = used[run.to[message]] = true;
     });

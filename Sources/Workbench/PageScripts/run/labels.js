@@ -9,9 +9,10 @@ class Labels {
   }
 
   // Labels what a `Diagram` has drawn. Of arrows or boxes that are too many, only the operations of a story get labels.
-  draw({ surface, view, scene, arrows, boxes }, hasFewArrows, hasFewBoxes) {
+  draw({ surface, view, scene, arrows, boxes, signs }, hasFewArrows, hasFewBoxes) {
     Object.assign(this, { surface, view, scene, arrows, boxes, taken: [] });
     this.#labelProof();
+    this.#labelSigns(signs.length <= LABELLED_MESSAGES ? signs : signs.filter(({ isFailed }) => isFailed).slice(0, LABELLED_MESSAGES));
     if (hasFewBoxes) this.#nameNewClients();
     if (hasFewArrows) this.#labelMessages();
     if (hasFewBoxes) this.#labelOperations();
@@ -33,6 +34,21 @@ class Labels {
       box.isNamed = true;
       this.surface.text(place.x, place.y, text, {
         size: 10, bold: true, align: place.align, fill: blame === undefined ? palette.ink : palette.fail, halo: palette.paper });
+    }
+  }
+
+  // Names the marks of the record, on the right of their line if there is room. Failures come first.
+  #labelSigns(signs) {
+    const { run, view, palette } = this;
+    for (const { x, y, mark, isFailed } of signs) {
+      const text = visible(shortened(run.marks[mark].text, isFailed ? 64 : 44));
+      const width = (isFailed ? 1.1 : 0.95) * LETTER * text.length;
+      const places = view.isAcross ? [[x - 4, y + 14], [x - width, y + 14], [x - 4, y + 26]] : [[x + 11, y], [x - 11 - width, y]];
+      const place = places.find(([left, middle]) => this.#reserve(left, middle - 5.5, width, 11));
+      if (place === undefined) continue;
+      const isLeft = place[0] + width <= x;
+      this.surface.text(place[0] + (isLeft ? width : 0), place[1], text, {
+        size: 10, bold: isFailed, align: isLeft ? "right" : "left", fill: isFailed ? palette.fail : palette.ink, halo: palette.paper });
     }
   }
 

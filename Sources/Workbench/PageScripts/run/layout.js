@@ -10,7 +10,8 @@ function compactGap(microseconds) {
 // its operation and a reply close to the end, and lines that a node logs together are one circle.
 function stepsBetween(run, before, event) {
   const [first, second] = [run.kind[before], run.kind[event]];
-  if (first === LOG && second === LOG) return 0;
+  const isLine = (each) => run.marks[run.subject[each]].sign === undefined;
+  if (first === LOG && second === LOG && isLine(before) && isLine(event)) return 0;
   return (first === INVOKE && second === SEND) || (first === RECEIVE && second === COMPLETE) ? 0.3 : 1;
 }
 

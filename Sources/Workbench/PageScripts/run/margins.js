@@ -45,7 +45,8 @@ class Margins {
   // The instants of the entries that a story cites, as far as they are in view.
   #citedInstants() {
     const { run, view, scene } = this;
-    return Array.from(scene.filter.story?.proof ?? [], (entry) => run.eventOfEntry(entry))
+    const { story } = scene.filter;
+    return (story?.failure === undefined ? Array.from(story?.proof ?? [], (entry) => run.eventOfEntry(entry)) : [story.focus])
       .filter((event) => event >= 0 && scene.filter.showsEvent(event))
       .map((event) => ({ time: run.time[event], position: view.layout.position[event] }))
       .filter(({ position }) => position >= view.from && position <= view.to);

@@ -94,6 +94,9 @@ class Overview {
       const x = this.x(run.time[operation.complete]);
       surface.rectangle(x - 1, y - 1, 2, 2, { fill: palette.outcome(operation) });
     }
+    for (const mark of run.signs.filter((each) => run.marks[each].sign === "failed")) {
+      surface.rectangle(Math.min(width - 7, this.x(run.time[run.markEvent[mark]]) - 3), 14, 7, 7, { fill: palette.fail });
+    }
     if (run.abort) surface.rectangle(width - 3, 0, 3, height, { fill: palette.fail });
     this.#drawTimes(surface);
   }

@@ -38,6 +38,9 @@ class Run {
       reasons: data.events.reasons, causes: data.events.causes, types: data.messages.types, states: data.states ?? [], proof: new Set(data.proof ?? []),
     });
     this.disks = (data.disks ?? []).map((disk) => new Disk(disk, data.nodes[disk.node]));
+    // The marks that are entries of the record and no log lines, and the number of all that the run has.
+    this.signs = [...this.marks.keys()].filter((mark) => this.marks[mark].sign !== undefined);
+    this.totalSigns = data.signCount ?? 0;
     this.#readMessages(data.messages);
     this.#readEvents(data.events);
     this.#join();
@@ -45,13 +48,14 @@ class Run {
   }
 
   // A story is the proof of an example of an anomaly. `entry` is the wrong answer, `answer` the index of its operation, and
-  // `focus` the event at which that ends. `value` is what the story is about, if it is about a value.
+  // `focus` the event at which that ends. `value` is what the story is about, if it is about a value. A story of a failed
+  // assertion, command or service has no operations; `failure` is its mark.
   #readStory({ proof, operations, messages, marks, ...rest }) {
     const indices = (entries, indexOf) => new Set(entries.map((entry) => indexOf.get(entry)).filter((index) => index !== undefined));
     const answer = this.operationOfEntry.get(proof[0]);
     const { invoke, complete } = this.operations[answer] ?? { invoke: 0, complete: 0 };
     return {
-      ...rest, proof: new Set(proof), entry: proof[0], answer, focus: Math.max(invoke, complete), marks: new Set(marks),
+      ...rest, proof: new Set(proof), entry: proof[0], answer, focus: this.markEvent[rest.failure] ?? Math.max(invoke, complete), marks: new Set(marks),
       messages: indices(messages, this.messageOfNumber), operations: indices([...proof, ...operations], this.operationOfEntry),
     };
   }

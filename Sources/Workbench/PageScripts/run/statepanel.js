@@ -6,7 +6,7 @@ class StatePanel {
     this.title = element("h3", {}, "What the nodes know");
     this.table = element("table", { class: "states" });
     // A program without states and without log lines has nothing to show.
-    const hidden = states.isEmpty && run.marks.length === 0;
+    const hidden = states.isEmpty && run.marks.length === run.signs.length;
     this.element = element("div", { class: "state", hidden }, this.title, element("div", { class: "scroll", tabindex: "0" }, this.table));
   }
 
@@ -46,7 +46,8 @@ class StatePanel {
     const { run } = this;
     const lines = [];
     for (let event = run.eventsUntil(instant) - 1; event >= 0 && lines.length < 3; event -= 1) {
-      if (run.kind[event] === LOG && run.marks[run.subject[event]].lane === node) lines.unshift(run.marks[run.subject[event]].text);
+      const mark = run.kind[event] === LOG ? run.marks[run.subject[event]] : undefined;
+      if (mark?.lane === node && !mark.sign) lines.unshift(mark.text);
     }
     return lines.length > 0 ? lines.map((line) => element("div", {}, visible(line))) : [element("span", { class: "note" }, "no log line yet")];
   }

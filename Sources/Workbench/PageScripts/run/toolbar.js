@@ -15,7 +15,7 @@ function buildToolbar(explorer) {
     }) });
   explorer.valueInput = value;
   const part = element("select", { change: () => explorer.show(run.stories[part.value] ?? null) },
-    ...run.stories.map((story, index) => element("option", { value: index, selected: story === filter.story }, nameOfStory(story))),
+    ...run.stories.map((story, index) => element("option", { value: index, selected: story === filter.story }, nameOfStory(story, run))),
     element("option", { value: "", selected: filter.story === null }, "the whole run"));
   explorer.drawnNote = element("span", { class: "note" });
   const zoom = (factor) => () => {
@@ -48,7 +48,8 @@ function buildToolbar(explorer) {
     explorer.drawnNote);
 }
 
-function nameOfStory({ name, entry, value }) {
+function nameOfStory({ name, entry, value, failure, focus }, run) {
+  if (failure !== undefined) return visible(`${shortened(name, 40)} at ${seconds(run.time[focus])}`);
   return visible(shortened(`${name}: ${value ?? `operation ${entry}`}`, 40));
 }
 

@@ -139,7 +139,7 @@ extension Recording {
 
 extension Results {
   /// Whether an anomaly is among these results: that of the example's value, if the checker lists the values.
-  fileprivate func contain(_ example: Anomaly.Example, of name: String) -> Bool {
+  func contain(_ example: Anomaly.Example, of name: String) -> Bool {
     guard anomalies.contains(where: { $0.name == name }) else { return false }
     guard let value = example.value, case .array(let values)? = workload.json[name] else { return true }
     return values.contains(value.decoded())

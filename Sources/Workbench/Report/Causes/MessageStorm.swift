@@ -10,6 +10,8 @@ extension Recording {
   ///
   /// - Complexity: O(length of the messages) if there are very many of them for each operation, else O(messages).
   public var storm: String? {
+    // What commands send is no answer to operations.
+    guard testRecord.commands.isEmpty else { return nil }
     let nodeNames = Set(nodes)
     let between = messages.filter { nodeNames.contains($0.source) && nodeNames.contains($0.destination) }
     let operations = history.invocationCount

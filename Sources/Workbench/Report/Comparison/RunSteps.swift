@@ -8,6 +8,8 @@ struct Step: Equatable, Sendable {
     case sent, received
     case dropped(Journal.DropReason)
     case entry
+    /// An entry of the record.
+    case mark
 
     /// The order of steps of one message at one instant.
     var rank: Int {
@@ -16,6 +18,7 @@ struct Step: Equatable, Sendable {
       case .received: 1
       case .dropped: 2
       case .entry: 3
+      case .mark: 4
       }
     }
   }
@@ -30,7 +33,7 @@ struct Step: Equatable, Sendable {
   static func == (a: Step, b: Step) -> Bool { (a.time, a.number) == (b.time, b.number) && a.kind == b.kind }
 
   /// Steps are sorted by this.
-  var place: (Instant, Int, Int, Int) { (time, kind == .entry ? 1 : 0, number, kind.rank) }
+  var place: (Instant, Int, Int, Int) { (time, max(0, kind.rank - 2), number, kind.rank) }
 }
 
 /// The steps of a run: the sends, deliveries and losses of its messages and the entries of its history, in the order of
@@ -42,12 +45,15 @@ struct RunSteps {
   private let recording: Recording
   /// The numbers of the messages that the run was told to deliver later.
   private let delayed: [ClosedRange<Int>]
+  private let marks: [RecordMark]
   private(set) var all: [Step] = []
 
   /// - Complexity: O(n log n) in the messages and entries.
   init(_ recording: Recording, delayed: [ClosedRange<Int>]) {
     self.recording = recording
     self.delayed = delayed
+    marks = recording.recordMarks
+    all = marks.enumerated().map { Step(time: $1.time, kind: .mark, number: $0, index: $0) }
     for (index, message) in recording.messages.enumerated() {
       all.append(Step(time: message.sent, kind: .sent, number: message.id, index: index))
       for time in message.received {
@@ -72,6 +78,7 @@ struct RunSteps {
     switch mine.kind {
     case .sent: return recording.messages[mine.index].line == other.recording.messages[its.index].line
     case .received, .dropped: return true
+    case .mark: return words(mine) == other.words(its)
     case .entry:
       return recording.history[mine.index].isSame(
         as: other.recording.history[its.index])
@@ -108,6 +115,10 @@ struct RunSteps {
 extension RunSteps {
   /// A step as a clause, with its time.
   func words(_ step: Step) -> String {
+    if step.kind == .mark {
+      let mark = marks[step.index]
+      return "\(step.time.clock), in \(recording.nodes[mark.node].visible(limit: 60)): \(mark.label)"
+    }
     guard step.kind != .entry else {
       return "\(step.time.clock), \(recording.history[step.index].clause)"
     }

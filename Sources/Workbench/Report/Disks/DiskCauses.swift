@@ -203,7 +203,8 @@ extension Results {
   ///
   /// - Parameter disks: The events, on the history's clock.
   package func briefCause(in disks: DiskRecord, _ history: History, nodes: [String]) -> String? {
-    guard let anomaly = anomalies.first, var causes = DiskCauses(disks, history, nodes: nodes) else {
+    guard !isOwnTest, let anomaly = anomalies.first, var causes = DiskCauses(disks, history, nodes: nodes)
+    else {
       return nil
     }
     let accounts = anomaly.examples.compactMap { causes.account(of: $0, anomaly.name) }

@@ -19,6 +19,9 @@ struct EmbeddedRun {
   private let window: EmbeddedWindow
   private let stories: [EmbeddedStory]
   private let bodies: EmbeddedBodies
+  private let record: EmbeddedRecord
+  /// The marks that the page speaks of.
+  private var citedMarks: Set<Int> = []
   /// The invocations embedded, by the position of their events; a completion belongs to its invocation.
   private var operations: [Int] = []
   private var operationOfEntry: [Int: Int] = [:]
@@ -33,6 +36,7 @@ struct EmbeddedRun {
     self.trace = trace
     let focus = Self.focus(report, trace)
     stories = report.stories.map { EmbeddedStory(name: $0.name, $0.example, trace) }
+    record = EmbeddedRecord(report, trace)
     let references = report.references
     let messages =
       stories.flatMap(\.selection.messages)
@@ -40,7 +44,7 @@ struct EmbeddedRun {
     let entries = stories.flatMap(\.selection.operations) + references.entries
     let cited = Set(
       messages.map { trace.sends[$0] } + entries.compactMap { trace.eventOfEntry[$0] }
-        + stories.flatMap(\.selection.marks))
+        + stories.flatMap(\.selection.marks) + record.cited)
     window = EmbeddedWindow(trace, around: focus, cited: cited, limit: messageLimit)
     let middle = trace.events.isEmpty ? 0 : trace.sends.firstIndex { $0 >= focus } ?? trace.sends.count
     bodies = EmbeddedBodies(report.recording, window.messages, around: middle, first: Set(messages))
@@ -50,13 +54,16 @@ struct EmbeddedRun {
       operationOfEntry[invocation] = operations.count
       operations.append(invocation)
     }
+    citedMarks = Set(cited.filter { trace.events[$0].kind == .log }.map { trace.events[$0].subject })
     marks = chooseMarks(around: focus, cited: cited)
     indexOfMark = Dictionary(uniqueKeysWithValues: zip(marks, 0...))
   }
 
   /// The index of the event that matters most: the end of the first wrong answer, or of a run that was aborted.
   private static func focus(_ report: Report, _ trace: Trace) -> Int {
-    if let answer = report.stories.first.flatMap({ trace.events(ofOperation: $0.example.operations[0]) }) {
+    let example = report.stories.first?.example
+    if let sighting = example?.sighting, let failure = trace.events(of: [sighting]).last { return failure }
+    if let answer = example?.operations.first.flatMap(trace.events(ofOperation:)) {
       return answer.completion ?? answer.invocation
     }
     return trace.abort == nil ? 0 : max(0, trace.events.count - 1)
@@ -64,11 +71,15 @@ struct EmbeddedRun {
 
   /// The log lines embedded, in order: those of stories, then those nearest to the focus, chatter last.
   private func chooseMarks(around focus: Int, cited: Set<Int>) -> [Int] {
-    let ranked = window.events.filter { trace.events[$0].kind == .log }.map { index in
+    let ranked = window.events.filter { trace.events[$0].kind == .log && trace.recordMark(at: $0) == nil }.map
+    { index in
       let rank = cited.contains(index) ? 0 : trace.chatter[trace.events[index].subject] ? 2 : 1
       return (rank, abs(index - focus), index)
     }
-    return ranked.sorted(by: <).prefix(Self.markLimit).map(\.2).sorted().map { trace.events[$0].subject }
+    let lines = ranked.sorted(by: <).prefix(Self.markLimit).map(\.2)
+    return (lines + record.choose(among: window.events, around: focus, cited: cited)).sorted().map {
+      trace.events[$0].subject
+    }
   }
 
   /// The JSON text in UTF-8, which can stand in a `script` element: it has no `<`.
@@ -84,7 +95,7 @@ struct EmbeddedRun {
       }
       writer.field("messageCount", trace.recording.messages.count)
       writer.field("operationCount", history.invocationCount)
-      writer.field("markCount", trace.recording.marks.count)
+      writeMarkCounts(&writer)
       if let abort = trace.abort {
         writer.field("abort") {
           $0.object {
@@ -139,6 +150,11 @@ extension EmbeddedRun {
       $0.field("node", lane.node.flatMap { report.recording.nodes.firstIndex(of: $0) } ?? -1)
       if let thread = lane.thread { $0.field("thread", thread) }
     }
+  }
+
+  private func writeMarkCounts(_ writer: inout JSONWriter) {
+    writer.field("markCount", trace.logLineCount)
+    if !trace.recordMarks.isEmpty { writer.field("signCount", trace.recordMarks.count) }
   }
 
   private func writeDisks(_ writer: inout JSONWriter) {
@@ -239,6 +255,9 @@ extension EmbeddedRun {
   }
 
   private func write(mark index: Int, _ writer: inout JSONWriter) {
+    if let mark = trace.recordMark(index) {
+      return writer.object { record.write(mark, isCited: citedMarks.contains(index), &$0) }
+    }
     let mark = trace.recording.marks[index]
     writer.object {
       $0.field("lane", mark.node)

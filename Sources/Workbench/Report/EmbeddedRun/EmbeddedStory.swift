@@ -16,7 +16,8 @@ struct EmbeddedStory {
     self.example = example
     self.trace = trace
     selection = DiagramSelection(
-      trace, DiagramFilter(proof: example.operations, messages: example.messages), thinsLogs: true)
+      trace, DiagramFilter(proof: example.operations, messages: example.messages, sighting: example.sighting),
+      thinsLogs: true)
   }
 
   /// - Parameter indexOfMark: By index of a mark in the recording: its number among those embedded.
@@ -27,6 +28,9 @@ struct EmbeddedStory {
       $0.field("proof", example.operations)
       if let answer = selection.wrongAnswer {
         $0.field("blame", trace.recording.history.blame(ofOperation: answer))
+      }
+      if let failure = selection.failure.flatMap({ indexOfMark[trace.events[$0].subject] }) {
+        $0.field("failure", failure)
       }
       $0.field("operations", selection.operations)
       $0.field("messages", selection.messages.map { trace.recording.messages[$0].id })

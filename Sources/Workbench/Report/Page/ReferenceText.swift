@@ -8,6 +8,8 @@ struct ReferenceText {
   }
 
   private static let targets = ["operation": "op", "message": "m", "fault": "fault"]
+  /// The entries of a record, which are links only in parentheses: programs use these words too.
+  private static let entries = ["event": "event", "command": "command", "exit": "exit"]
 
   /// The words before the time of a loss of power.
   static let lossPrefix = "power was lost at "
@@ -38,7 +40,10 @@ struct ReferenceText {
       }
       rest = rest.dropFirst(word.count)
       let number = rest.first == " " ? rest.dropFirst().prefix { $0.isASCII && $0.isNumber } : ""
-      if let kind = Self.targets[String(word)], !number.isEmpty {
+      let isEnclosed = plain.last == "(" && rest.dropFirst(number.count + 1).first == ")"
+      if let kind = Self.targets[String(word)] ?? (isEnclosed ? Self.entries[String(word)] : nil),
+        !number.isEmpty
+      {
         if !plain.isEmpty { parts.append(Part(text: plain)) }
         plain = ""
         parts.append(Part(text: "\(word) \(number)", target: "#\(kind)-\(number)"))

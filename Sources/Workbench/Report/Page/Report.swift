@@ -16,6 +16,8 @@ public struct Report {
   let notes: [String]
   let options: JSONObject
   let command: String
+  /// The entries of the record that have failed at a known instant.
+  private let failures: Set<Anomaly.Sighting>
 
   /// - Parameters:
   ///   - recording: The data of the run.
@@ -36,6 +38,7 @@ public struct Report {
     self.notes = notes
     self.options = options
     self.command = command
+    failures = Set(recording.recordMarks.filter { $0.style == .failed }.map(\.entry))
   }
 
   /// Names and contents of the files: `index.html`, the Lamport diagram `messages.svg`, the plots, and the
@@ -49,7 +52,8 @@ public struct Report {
   /// ``files`` in UTF-8.
   package var contents: [(name: String, text: [UInt8])] {
     let trace = Trace(recording, around: focus)
-    let operationPlots = OperationPlots(recording.history).all
+    let isIdle = results?.isOwnTest == true && recording.history.invocationCount == 0
+    let operationPlots = isIdle ? [] : OperationPlots(recording.history).all
     let messagePlots = MessagePlots(trace).all
     let figures = (results?.anomalies ?? []).flatMap(\.examples).compactMap(\.figure).enumerated().map {
       $0.element.picture("figure-\($0.offset + 1)")
@@ -71,21 +75,30 @@ public struct Report {
   /// Pictures of the workload's values: the spread of each value of a set, the range of a counter.
   private var valuePictures: [Picture] {
     let hasLosses = results?.summary.lostValues != nil
-    let spread = ValueSpread(recording, hasLosses: hasLosses).map {
-      MatrixDrawing($0.matrix).picture("values")
-    }
+    // That picture follows values through the requests of Eddy's clients.
+    let spread =
+      results?.isOwnTest == true
+      ? nil
+      : ValueSpread(recording, hasLosses: hasLosses).map {
+        MatrixDrawing($0.matrix).picture("values")
+      }
     return [spread, CounterPlot(recording.history)?.picture].compactMap { $0 }
   }
 
   /// The maximum number of stories on a page.
   private static let storyLimit = 12
 
-  /// The examples of anomalies that entries of the history prove, with the anomaly's name. The page shows the part of
+  /// The examples of anomalies that entries of the history or the record prove, with the anomaly's name. The page shows the part of
   /// the run that explains each.
   var stories: [(name: String, example: Anomaly.Example)] {
     let all = (results?.anomalies ?? []).flatMap { anomaly in anomaly.examples.map { (anomaly.name, $0) } }
-    return all.filter { !$0.1.operations.isEmpty }.prefix(Self.storyLimit)
+    return all.filter { hasStory($0.1) }.prefix(Self.storyLimit)
       + causes.filter { !$0.operations.isEmpty }.map { ("likely cause", $0) }
+  }
+
+  /// Whether the diagram can show an example.
+  func hasStory(_ example: Anomaly.Example) -> Bool {
+    !example.operations.isEmpty || example.sighting.map(failures.contains) == true
   }
 
   /// The likely causes. Those that cite operations are the last ``stories``.
@@ -111,7 +124,7 @@ public struct Report {
   /// The entries of the history that the page is about, the most important one last.
   private var focus: [Int] {
     let history = recording.history
-    if let story = stories.first { return references.entries + [story.example.operations[0]] }
+    if let story = stories.first { return references.entries + story.example.operations.prefix(1) }
     if recording.abortReason != nil { return references.entries + history.indices.suffix(1) }
     let fault = history.faults.isEmpty ? [] : history.entries { !$0.isClient }.prefix(1).map(\.index)
     return references.entries + (fault.isEmpty ? [0] : fault)
@@ -121,7 +134,8 @@ public struct Report {
   /// around the first fault; else the beginning.
   private var filter: DiagramFilter {
     if let story = stories.first {
-      return DiagramFilter(proof: story.example.operations, messages: story.example.messages)
+      return DiagramFilter(
+        proof: story.example.operations, messages: story.example.messages, sighting: story.example.sighting)
     }
     var filter = DiagramFilter(limit: DiagramFilter.excerptLimit)
     filter.keepsEnd = recording.abortReason != nil

@@ -16,9 +16,10 @@ extension ReportPage {
     section("Node logs", &page) { section in
       section.element(
         "p", ["class": "note"],
-        text:
-          "Times in brackets are the run's, which count from the beginning of operations. A node's own clock has started "
-          + "earlier, by the time that the cluster needed to start.")
+        text: isOwnTest
+          ? "Times in brackets are the run's, which count from the end of the set-up. A command's lines begin with its name."
+          : "Times in brackets are the run's, which count from the beginning of operations. A node's own clock has started "
+            + "earlier, by the time that the cluster needed to start.")
       for (name, (lines, times)) in zip(recording.nodes, zip(recording.logs, times)) where !lines.isEmpty {
         section.element("details") { details in
           details.element("summary") { summary in

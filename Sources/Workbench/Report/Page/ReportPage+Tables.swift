@@ -6,6 +6,7 @@ import EddyWire
 
 extension ReportPage {
   func writeTables(_ page: inout Markup) {
+    guard !isOwnTest || history.invocationCount > 0 else { return }
     section("Results", &page) { section in
       section.element("div", ["class": "columns"]) { columns in
         writeOperationTable(&columns)
@@ -36,10 +37,16 @@ extension ReportPage {
     }
   }
 
+  /// The options that mean nothing in a test of one's own.
+  private static let workloadOptions: Set = [
+    "workload", "topology", "key-count", "max-txn-length", "max-writes-per-key", "availability",
+    "event-lines",
+  ]
+
   func writeOptions(_ page: inout Markup) {
     section("Options", &page) { section in
       section.element("dl", ["class": "options"]) { list in
-        for (key, value) in report.options {
+        for (key, value) in report.options where !isOwnTest || !Self.workloadOptions.contains(key) {
           list.element("div") { div in
             div.element("dt", text: key)
             div.element("dd", text: value.inWords)
@@ -73,7 +80,7 @@ extension ReportPage {
   }
 
   private func writeNetworkTable(_ page: inout Markup) {
-    guard let net = report.results?.net.details else { return }
+    guard !isOwnTest, let net = report.results?.net.details else { return }
     page.element("div") { div in
       div.element("h3", text: "Network")
       div.table(["", "sent", "received", "messages", "per operation"]) { table in
@@ -90,7 +97,7 @@ extension ReportPage {
   /// The details of the workload's checker, under their names in `results.json`.
   private func writeWorkloadTable(_ page: inout Markup) {
     guard let details = report.results?.workload.details, !details.isEmpty else { return }
-    page.element("h3", text: "Workload")
+    page.element("h3", text: isOwnTest ? "Judge" : "Workload")
     page.element("dl", ["class": "options"]) { list in
       for (key, value) in details {
         list.element("div") { div in

@@ -4,7 +4,9 @@ import EddyVerdicts
 /// The walk through the run: a diagram that the page's script draws from embedded data, or without scripts and on
 /// paper a picture.
 extension ReportPage {
-  var hasMessages: Bool { !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty }
+  var hasMessages: Bool {
+    !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty || !trace.recordMarks.isEmpty
+  }
 
   func writeWalk(_ page: inout Markup) {
     guard hasMessages else { return }

@@ -12,6 +12,7 @@ struct ReportPage {
   let operationPlots: [Picture]
   let messagePlots: [Picture]
   let latencies: Latencies
+  let rows: (assertions: [RecordRow], commands: [RecordRow])
   var history: History { report.recording.history }
 
   init(
@@ -25,6 +26,7 @@ struct ReportPage {
     self.operationPlots = operationPlots
     self.messagePlots = messagePlots
     latencies = Latencies(report.recording.history)
+    rows = RecordRow.all(report, trace.recordMarks)
   }
 
   /// The page, in UTF-8.
@@ -46,7 +48,8 @@ struct ReportPage {
   /// The sections in order: what happened, then figures.
   private var sections: [(inout Markup) -> Void] {
     [
-      writeAnomalies, writeValues, writeWalk, writeRerun, writeOverTime, writeMessages, writeTables,
+      writeAnomalies, writeAssertions, writeCommands, writeValues, writeWalk, writeRerun, writeOverTime,
+      writeMessages, writeTables,
       writeFaults, writeDisks,
       writeOptions,
       writeLogs,
@@ -54,7 +57,11 @@ struct ReportPage {
   }
 
   var title: String {
+    if let project = report.recording.project {
+      return "\(project), \(trace.recording.nodes.count.counted("service"))"
+    }
     var title = trace.recording.nodes.count.counted("node")
+    if isOwnTest { return "own test" + (trace.recording.nodes.isEmpty ? "" : ", \(title)") }
     if case .string(let workload)? = report.options["workload"] { title = "\(workload), \(title)" }
     return title
   }
@@ -112,13 +119,13 @@ extension ReportPage {
 
   /// The main figures.
   private func writeFigures(_ page: inout Markup) {
-    var figures: [(value: String, name: String)] = []
+    var figures = recordFigures
     let summary = report.results?.summary
-    if let count = summary?.operations, let ok = summary?.okOperations {
+    if let count = summary?.operations, let ok = summary?.okOperations, count > 0 || !isOwnTest {
       let share = count == 0 ? "" : ", \((100 * Double(ok) / Double(count)).short(2)) % ok"
       figures.append((count.grouped, "operations\(share)"))
     }
-    if let messages = summary?.messagesPerOperation {
+    if let messages = summary?.messagesPerOperation, !isOwnTest {
       figures.append((messages.short(2), "messages per operation"))
     }
     if let lost = summary?.lostValues {
@@ -158,10 +165,12 @@ extension ReportPage {
   /// Writes an anomaly: name, count and explanation, then the examples with their operations. `stories` are the numbers of
   /// the stories that are left for them.
   private func write(_ anomaly: Anomaly, _ stories: inout Range<Int>, _ article: inout Markup) {
-    article.element("h3", text: anomaly.count == 1 ? anomaly.name : anomaly.countedName)
+    article.element(
+      "h3",
+      text: anomaly.count == 1 || anomaly.examples[0].sighting != nil ? anomaly.name : anomaly.countedName)
     if !anomaly.isOneCase { article.element("p", text: anomaly.explanation) }
     for (number, example) in anomaly.examples.enumerated() {
-      let story = example.operations.isEmpty ? nil : stories.popFirst()
+      let story = report.hasStory(example) ? stories.popFirst() : nil
       article.element("div", story.map { ["id": "account-\($0)"] as Markup.Attributes } ?? [:]) {
         writeAccount(of: example, after: number > 0 ? anomaly.examples[0] : nil, &$0)
       }
@@ -190,7 +199,7 @@ extension ReportPage {
     guard !latencies.functions.isEmpty else { return }
     section("Operations over time", &page) { section in
       for plot in operationPlots { write(plot, &section) }
-      if operationPlots.count == 1 {
+      if operationPlots.count == 1, !isOwnTest {
         section.element(
           "p", ["class": "note"],
           text: "All latencies are zero: in virtual time, clients reach their nodes without delay.")

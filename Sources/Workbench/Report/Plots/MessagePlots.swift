@@ -12,6 +12,11 @@ struct MessagePlots {
     recording = trace.recording
   }
 
+  /// False in a test of one's own, whose programs are its clients.
+  private var hasClients: Bool {
+    recording.testRecord.isEmpty || trace.links.contains { trace.isClient($0.from) || trace.isClient($0.to) }
+  }
+
   var all: [Picture] { recording.messages.isEmpty ? [] : [types, links] }
 }
 
@@ -54,11 +59,11 @@ extension MessagePlots {
       name: "message-types", title: "Messages by type", width: PlotFrame.width,
       height: 44 + Double(counts.count) * rowHeight
     ) { svg in
-      drawKeys(
-        [
-          ("servers", "between nodes and services"), ("clients", "from and to clients"),
-          ("lost", "lost"),
-        ], &svg)
+      let senders =
+        hasClients
+        ? [("servers", "between nodes and services"), ("clients", "from and to clients")]
+        : [("servers", "sent")]
+      drawKeys(senders + [("lost", "lost")], &svg)
       for (row, count) in counts.enumerated() {
         let y = 36 + Double(row) * rowHeight
         let (servers, clients) = (
@@ -145,7 +150,7 @@ extension MessagePlots {
     var rows = Array(repeating: 0, count: trace.lanes.count)
     for (row, lane) in (busiest + services).enumerated() { rows[lane] = row }
     for lane in trace.lanes.indices where trace.isClient(lane) { rows[lane] = names.count }
-    names.append("clients")
+    if hasClients { names.append("clients") }
     let others = nodes.filter { !busiest.contains($0) }
     if !others.isEmpty {
       for lane in others { rows[lane] = names.count }

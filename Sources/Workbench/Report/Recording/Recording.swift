@@ -25,6 +25,8 @@ public struct Recording: Sendable {
   package var disks = DiskRecord()
   /// What programs have asserted and said, and how commands have ended.
   package var testRecord = TestRecord()
+  /// The name of the project whose services the nodes are; nil if they are none.
+  package var project: String?
   /// Sentences about missing messages and states.
   public var notes: [String] = []
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.

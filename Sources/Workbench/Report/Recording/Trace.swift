@@ -59,7 +59,9 @@ struct Trace {
   /// By mark: whether it is one of so many plain log lines of its node that pictures leave them out.
   private(set) var chatter: [Bool] = []
 
+  /// With the marks of its record after the log lines.
   let recording: Recording
+  let recordMarks: [RecordMark]
   private let legalAnswers: LegalAnswers
   private var laneOfName: [String: Int] = [:]
   /// By label of the history's entries: the lane of its client; nil if it names none.
@@ -76,13 +78,18 @@ struct Trace {
   ///   history; nil for all entries.
   /// - Complexity: O(n log n) in the number of events.
   init(_ recording: Recording, around focus: [Int]? = nil) {
-    self.recording = recording
+    var marked = recording
+    recordMarks = recording.recordMarks
+    if !recordMarks.isEmpty {
+      marked.marks += recordMarks.map { LogLine(time: $0.time, node: $0.node, text: $0.label) }
+    }
+    self.recording = marked
     entries = EntrySelection(recording.history, around: focus)
     legalAnswers = LegalAnswers(recording.history)
     openLanes()
     placeMessages()
     replies = ReplyIndex(recording.messages, links)
-    chatter = recording.chatter(links)
+    chatter = recording.chatter(links) + recordMarks.map { _ in false }
     placeOperations()
     placeLogs()
     order()

@@ -10,7 +10,9 @@ extension DiagramDrawing {
     var labels = LabelPlacer()
     for message in selection.messages { drawMessage(message, &svg) }
     for operation in selection.operations { drawOperation(operation, &svg) }
-    for mark in selection.marks { drawMark(mark, &svg) }
+    let lines = selection.marks.filter { trace.recordMark(at: $0) == nil }
+    for mark in lines { drawMark(mark, &svg) }
+    record.draw(layout, &svg, &labels)
     repeatNames(&svg, &labels)
     func rank(_ index: Int) -> Int {
       index == selection.wrongAnswer ? 0 : selection.cited.contains(index) ? 1 : 2
@@ -18,7 +20,7 @@ extension DiagramDrawing {
     for operation in selection.operations.sorted(by: { (rank($0), $0) < (rank($1), $1) }) {
       labelOperation(operation, &svg, &labels)
     }
-    for mark in selection.marks { labelMark(mark, &svg, &labels) }
+    for mark in lines { labelMark(mark, &svg, &labels) }
     labelMessages(&svg, &labels)
   }
 }

@@ -12,6 +12,7 @@ struct DiagramDrawing {
   /// By fault: the column of its bar.
   private let columns: [Int]
   private let disks: DiskMarks
+  let record: RecordDrawing
   private let width: Double
 
   private static let faultColumn = 18.0
@@ -29,9 +30,11 @@ struct DiagramDrawing {
     let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
     let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
-    width = max(draft.width, 760)
+    record = RecordDrawing(trace, selection)
+    width = max(draft.width + (record.isEmpty ? 0 : RecordDrawing.labelWidth - DiagramLayout.margin), 760)
     // The legend is limited to the width of a window, so that it is visible without scrolling.
-    legend = DiagramLegend(trace, selection, faults, disks, width: min(width, 1000) - 2 * Self.padding)
+    legend = DiagramLegend(
+      trace, selection, faults, disks, record, width: min(width, 1000) - 2 * Self.padding)
     layout = DiagramLayout(
       trace, selection, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
   }

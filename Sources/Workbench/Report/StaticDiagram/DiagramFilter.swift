@@ -1,4 +1,5 @@
 public import EddyTiming
+package import EddyVerdicts
 
 /// The part of a run that a Lamport diagram shows.
 ///
@@ -15,6 +16,8 @@ public struct DiagramFilter: Sendable, Hashable {
   public var isNarrow = false
   /// Whether ``around`` proves an anomaly: its first operation is marked as the wrong answer.
   package var isProof = false
+  /// A failure in the record that is shown with what came before it; nil for none.
+  package var sighting: Anomaly.Sighting?
   /// Whether the limit keeps the last messages instead of the first.
   package var keepsEnd = false
   /// The earliest time shown; nil for no restriction.
@@ -52,8 +55,8 @@ public struct DiagramFilter: Sendable, Hashable {
 
 extension DiagramFilter {
   /// The proof of an anomaly and nothing else: operations, the wrong answer first, and the `id`s of further messages.
-  package init(proof operations: [Int], messages: [Int]) {
+  package init(proof operations: [Int], messages: [Int], sighting: Anomaly.Sighting? = nil) {
     self.init(around: operations, messages: messages, limit: Self.excerptLimit)
-    (isNarrow, isProof) = (true, true)
+    (isNarrow, isProof, self.sighting) = (true, true, sighting)
   }
 }

@@ -31,6 +31,7 @@ struct DiagramLegend {
     case fault(String)
     case disk(String)
     case outage
+    case entry(RecordMark.Style)
     case note
 
     var width: Double { if case .note = self { 0 } else { 30 } }
@@ -43,6 +44,7 @@ struct DiagramLegend {
 
   init(
     _ trace: Trace, _ selection: DiagramSelection, _ faults: [FaultInterval], _ disks: DiskMarks,
+    _ record: RecordDrawing,
     width: Double
   ) {
     self.width = width
@@ -51,10 +53,13 @@ struct DiagramLegend {
     func part(_ count: Int, of all: Int, _ noun: String) -> String {
       (count < all ? "\(count.grouped) of " : "") + all.counted(noun)
     }
-    title =
-      "\(part(messages.count, of: trace.recording.messages.count, "message")) and "
-      + "\(part(selection.operations.count, of: trace.recording.history.invocationCount, "operation")) shown, "
-      + "\(from) to \(to)"
+    let (operations, entries) = (trace.recording.history.invocationCount, trace.recordMarks.count)
+    let parts = [
+      part(messages.count, of: trace.recording.messages.count, "message"),
+      operations == 0 && entries > 0 ? nil : part(selection.operations.count, of: operations, "operation"),
+      entries == 0 ? nil : part(record.count, of: entries, "mark"),
+    ]
+    title = "\(parts.compactMap(\.self).enumerated(limit: 3)) shown, \(from) to \(to)"
     let types = Self.types(trace, selection)
     classOfType = types.classOfType
     let notShown = selection.omissions.map(\.description).joined(separator: "; ")
@@ -74,7 +79,8 @@ struct DiagramLegend {
     addFaults(trace, faults)
     items += disks.legend.map { Item(symbol: .disk($0.style), text: $0.text) }
     if !disks.times.isEmpty { items.append(Item(symbol: .outage, text: "power lost")) }
-    if !selection.marks.isEmpty { items.append(Item(symbol: .mark, text: "log line")) }
+    addRecord(record)
+    if selection.marks.count > record.count { items.append(Item(symbol: .mark, text: "log line")) }
     items.append(
       Item(
         symbol: .note,
@@ -114,6 +120,11 @@ struct DiagramLegend {
       items.append(
         Item(symbol: .operation(style.rawValue), text: style == .ok ? "operation: ok" : style.name))
     }
+  }
+
+  private mutating func addRecord(_ record: RecordDrawing) {
+    if record.hasCommands { items.append(Item(symbol: .disk("ok"), text: "command")) }
+    items += record.styles.map { Item(symbol: .entry($0), text: $0.words) }
   }
 
   private mutating func addFaults(_ trace: Trace, _ faults: [FaultInterval]) {
@@ -179,6 +190,7 @@ extension DiagramLegend {
       svg.box(style, 5, 2, 16, 16, radius: 2)
     case .disk(let style): svg.element("g", ["class": style]) { $0.box("", 11, 2, 4, 16) }
     case .outage: svg.element("path", ["class": "abort", "fill": "none", "d": DiskMarks.bolt(13, 10)])
+    case .entry(let style): RecordDrawing.sign(style, 13, 10, &svg)
     case .note: break
     }
   }

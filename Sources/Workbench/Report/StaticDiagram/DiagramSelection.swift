@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// The part of a trace that a diagram shows, and what it omits.
@@ -22,6 +23,10 @@ struct DiagramSelection {
   /// That of the wrong answer; nil if the operations prove nothing.
   let wrongAnswer: Int?
 
+  /// The event of the failed assertion, command or service that the picture is about; nil if it is about none.
+  var failure: Int? { scene?.failure }
+
+  private let scene: FailureScene?
   /// Whether the limit ends the picture before the end that the filter demands.
   private var isCut = false
   /// The indices of the messages that no limit cuts.
@@ -32,13 +37,20 @@ struct DiagramSelection {
   /// - Parameter thinsLogs: Whether the lines of talkative nodes are left out if they would hide the messages.
   init(_ trace: Trace, _ filter: DiagramFilter, thinsLogs: Bool = false) {
     self.trace = trace
-    self.filter = filter
+    var filter = filter
+    let scene = filter.sighting.flatMap { FailureScene($0, trace) }
+    // More than the account is what leads up to the failure.
+    if let scene, !filter.isNarrow { (filter.to, filter.keepsEnd) = (trace.events[scene.failure].time, true) }
+    (self.filter, self.scene) = (filter, scene)
     let invocations = filter.around.compactMap { trace.events(ofOperation: $0) }
       .map { trace.events[$0.invocation].subject }
     cited = Set(invocations)
     wrongAnswer = filter.isProof ? invocations.first : nil
     var cone: CausalCone?
-    if filter.around.isEmpty {
+    if let scene, filter.isNarrow {
+      essential = scene.messages.union(filter.messages.compactMap(trace.recording.index(ofMessage:)))
+      messages = nearest(matchingMessages(named: essential), in: nil)
+    } else if filter.around.isEmpty {
       messages = withinLimit(matchingMessages(named: []))
     } else {
       let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
@@ -103,7 +115,7 @@ extension DiagramSelection {
   }
 
   /// Whether messages of a type say nothing but that programs have a connection.
-  private static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
+  static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
 
   /// Setup is omitted by default, since it is the same in every run. A run without operations is shown from
   /// its beginning.
@@ -180,6 +192,7 @@ extension DiagramSelection {
       let span = trace.recording.history.span(at: invocation)
       times += [span.start, span.end ?? span.start]
     }
+    if filter.isNarrow { times += scene?.marks.map { trace.events[$0].time } ?? [] }
     if times.isEmpty { times = trace.events.map(\.time).filter { $0 >= earliest && $0 <= latest } }
     if let abort = trace.abort, !isCut, cited.isEmpty { times.append(abort.time) }
     let start = filter.from ?? times.min() ?? .zero
@@ -190,7 +203,7 @@ extension DiagramSelection {
   /// The operations of the time shown; around some, only these and those that have a message in the picture.
   private mutating func findOperations() -> [Int] {
     let history = trace.recording.history
-    let requests = filter.around.isEmpty ? nil : drawnRequests
+    let requests = filter.around.isEmpty && !filter.isNarrow ? nil : drawnRequests
     var kept: [Int] = []
     for index in trace.entries where history.outline(of: index).kind == .invoke {
       let span = history.span(at: index)
@@ -224,9 +237,11 @@ extension DiagramSelection {
     let busyTimes = filter.isNarrow ? busyTimes : nil
     let start = trace.events.partitioningIndex { $0.time >= window.lowerBound }
     let end = trace.events.partitioningIndex { $0.time > window.upperBound }
+    let recorded = (start..<end).filter { trace.recordMark(at: $0) != nil && admits(trace.events[$0].lane) }
     let inside = (start..<end).filter { index in
       let event = trace.events[index]
-      return event.kind == .log && admits(event.lane) && cone?.contains(event: index) ?? true
+      return event.kind == .log && event.subject < trace.logLineCount && admits(event.lane)
+        && cone?.contains(event: index) ?? true
         && busyTimes.map { times in
           // In real time a line comes a little after its cause, or before its effect.
           let own = times[event.lane] ?? []
@@ -234,14 +249,18 @@ extension DiagramSelection {
           return next < own.count && own[next] <= event.time + Self.logDelay
         } ?? true
     }
-    omit(trace.recording.marks.count - inside.count, .logLine, "outside the part shown")
+    omit(trace.logLineCount - inside.count, .logLine, "outside the part shown")
     var kept = inside
     if thinsLogs, inside.count > max(Self.fewMarks, messages.count / 4) {
       kept.removeAll { trace.chatter[trace.events[$0].subject] }
       omit(inside.count - kept.count, .logLine, "of nodes that log very much")
     }
     omit(kept.count - filter.limit, .logLine, limitReason)
-    return Array(filter.keepsEnd ? kept.suffix(filter.limit) : kept.prefix(filter.limit))
+    func limited(_ all: [Int]) -> [Int] {
+      Array(filter.keepsEnd ? all.suffix(filter.limit) : all.prefix(filter.limit))
+    }
+    let entries = filter.isNarrow ? scene?.marks ?? [] : limited(recorded)
+    return entries.isEmpty ? limited(kept) : (limited(kept) + entries).sorted()
   }
 
   /// By lane: the times at which it sends or receives a message drawn, in order.
@@ -254,6 +273,8 @@ extension DiagramSelection {
   private static let logDelay = Duration.milliseconds(1)
   /// The number of log lines that hide nothing.
   private static let fewMarks = 8
+  /// The number of nodes that fit side by side.
+  private static let fewNodes = 8
 
   /// The lanes used: setup, each node with its clients on its left, then the services.
   private func findLanes() -> [Int] {
@@ -268,6 +289,10 @@ extension DiagramSelection {
     }
     // A node that fails by itself may have sent nothing.
     if !isUsed.contains(true), showsAbort {
+      for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
+    }
+    // Faults of services that sent nothing matter too.
+    if !trace.recordMarks.isEmpty, trace.recording.nodes.count <= Self.fewNodes {
       for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
     }
     for name in filter.nodes {

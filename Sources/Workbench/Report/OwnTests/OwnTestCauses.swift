@@ -1,0 +1,122 @@
+import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyVerdicts
+
+/// Explains what no client of Eddy's has seen: a failed assertion, command or service, or an anomaly of operations that
+/// programs have written. Which message served which of them is not known, so the account only tells what came before.
+struct OwnTestCauses {
+  private typealias Sentence = (time: Instant, text: String)
+
+  private let recording: Recording
+  private let trials: Trials
+  private let faults: [FaultInterval]
+  private let numbers: [Int]
+  private let marks: [RecordMark]
+
+  /// The maximum number of faults, and of pairs of nodes, in sentences.
+  private static let limit = (faults: 3, pairs: 2)
+
+  init(_ recording: Recording, _ trials: Trials) {
+    (self.recording, self.trials, marks) = (recording, trials, recording.recordMarks)
+    (faults, numbers) = (recording.history.faults, recording.faultNumbers)
+  }
+
+  /// The anomaly with the circumstances of its first example. Those of the others would say the same.
+  func explained(_ anomaly: Anomaly) -> Anomaly {
+    var anomaly = anomaly
+    let example = anomaly.examples[0]
+    let prelude = example.sighting.flatMap { Prelude($0, marks, recording) }
+    let span = AnomalyScope(example, recording.history)?.span
+    guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
+    let clues = prelude?.events.map { $0.time...$0.time } ?? [span].compactMap(\.self)
+    let (named, finding) = examine(suspects(until: time, clues)) { $0.contain(example, of: anomaly.name) }
+    let losses = lostMessages(to: named.map { faults[$0] }, until: time)
+    var told: [Sentence] = named.compactMap { index in
+      faults[index].sentence(concerning: recording.nodes, number: numbers[index]).map {
+        (faults[index].start, $0)
+      }
+    }
+    told += losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time)
+    told += prelude?.eventSentences ?? []
+    anomaly.examples[0].circumstances =
+      told.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? [])
+      + [finding].compactMap(\.self)
+    anomaly.examples[0].messages = losses.flatMap(\.messages)
+    return anomaly
+  }
+
+  /// The faults that had begun by a time: those first during which something was noticed, and of these the latest.
+  private func suspects(until time: Instant, _ clues: [ClosedRange<Instant>]) -> [Int] {
+    let earlier = faults.indices.reversed().filter {
+      faults[$0].start <= time && faults[$0].record.isEffective
+    }
+    return (earlier.filter { clues.contains(where: faults[$0].overlaps) } + earlier).uniqued()
+  }
+
+  /// The faults to name, and a sentence on what repetitions of the run have shown.
+  private func examine(_ suspects: [Int], recurs: (Results) -> Bool) -> (named: [Int], finding: String?) {
+    guard !suspects.isEmpty else { return ([], faults.isEmpty ? nil : "No fault had begun by then.") }
+    let isNeeded = trials.withoutFaults(Set(faults.indices)).map { !recurs($0) }
+    if isNeeded == false { return ([], "This happens without any fault too.") }
+    var (needed, open) = ([Int](), [Int]())
+    for fault in suspects {
+      // Later faults cannot have caused what came before them.
+      let goes: Bool? =
+        isNeeded == nil || !needed.isEmpty || faults[fault].fault == .givingUp
+        ? nil : suspects.count == 1 ? true : trials.withoutFaults([fault]).map { !recurs($0) }
+      if goes == true { needed.append(fault) }
+      if goes == nil { open.append(fault) }
+    }
+    if let fault = needed.first {
+      let without = suspects.count == 1 ? "its faults" : "fault \(numbers[fault])"
+      return (needed, "A repetition of the run without \(without) does not fail in this way.")
+    }
+    let named = Array(suspects.prefix(Self.limit.faults))
+    let rest = suspects.count > named.count ? " \(suspects.count.counted("fault")) had begun by then." : ""
+    let finding =
+      isNeeded == nil
+      ? "Whether the failure needs a fault is not known."
+      : "A repetition of the run without its faults does not fail in this way; "
+        + (open.isEmpty ? "no single one of them is needed." : "which of them it needs is not known.")
+    return (named, finding + rest)
+  }
+
+  /// What was lost during some faults, for the pairs of nodes that lost most. O(messages).
+  private func lostMessages(to faults: [FaultInterval], until time: Instant) -> [(
+    sentence: Sentence, messages: [Int]
+  )] {
+    guard !faults.isEmpty else { return [] }
+    let lost = recording.messages.filter { message in
+      message.received.isEmpty
+        && message.dropped.contains { drop in
+          drop.time <= time && faults.contains { $0.overlaps(drop.time...drop.time) }
+        }
+    }
+    let pairs = Dictionary(grouping: lost) { [$0.source, $0.destination].sorted() }
+    return pairs.values.sorted { (-$0.count, $0[0].id) < (-$1.count, $1[0].id) }.prefix(Self.limit.pairs).map
+    {
+      // A message with data says more than one that only keeps a connection.
+      let (first, named) = ($0[0], $0.first { !$0.type.hasPrefix("tcp ") } ?? $0[0])
+      let count = "\($0.count.counted("message")) between \(first.source) and \(first.destination)"
+      let text =
+        "From \(first.sent.seconds) on, \(count) \($0.count == 1 ? "was lost:" : "were lost, such as") "
+        + "`\(named.type.visible(limit: 60))` to \(named.destination) (message \(named.id))."
+      return ((first.dropped[0].time, text), ([named.id] + $0.prefix(3).map(\.id)).uniqued())
+    }
+  }
+
+  /// What the disks lost when some faults began.
+  private func diskLosses(to faults: [FaultInterval], until time: Instant) -> [Sentence] {
+    NodeDisk.all(in: recording.disks, of: recording.nodes).compactMap { disk in
+      let loss = disk.losses.last { loss in
+        loss.time <= time && loss.count > 0 && faults.contains { $0.overlaps(loss.time...loss.time) }
+      }
+      guard let loss else { return nil }
+      let file = FileLoss.all(of: loss).first.map { ", such as those of \($0.line)" } ?? ""
+      return (
+        loss.time, "On \(disk.name) \(loss.phrase), and its disk lost \(loss.count.counted("change"))\(file)."
+      )
+    }
+  }
+}

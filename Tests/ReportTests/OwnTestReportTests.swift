@@ -1,0 +1,148 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyReport
+import EddyTiming
+import EddyWire
+import HistoryScripts
+import Testing
+
+/// The account and the page of a run with assertions and commands.
+@Suite struct OwnTestReportTests {
+  private static let nodes = ["ledger", "till", "client"]
+
+  private func command(_ name: String, _ start: Int, _ end: Int, code: Int = 0) -> CommandRun {
+    var run = CommandRun(node: 2, name: name, start: start.ms)
+    (run.end, run.ending, run.output) = (end.ms, .exited(code: code), ["<b>said</b>"])
+    return run
+  }
+
+  private func kill(_ node: String, _ start: Int, _ end: Int) -> [Operation] {
+    [(start, "kill"), (end, "start")].map {
+      Operation(time: $0.ms, process: .nemesis, kind: .info, function: $1, value: RawJSON(encoding: [node]))
+    }
+  }
+
+  /// The ledger is down twice. During the first time the till asks again, and later the client sees two charges.
+  private var recording: Recording {
+    var recording = Recording(
+      nodes: Self.nodes, [],
+      [
+        lost("till", "ledger", "POST /", 1100, at: 1101, .down),
+        message("till", "ledger", "POST /", 2100, 2101),
+        message("ledger", "client", "HTTP 200", 4990, 5000),
+      ], nemesis: kill("ledger", 1000, 2000) + kill("ledger", 3000, 4000))
+    var broken = Assertion(.always, id: "<once>", message: "<once>", condition: false)
+    (broken.file, broken.line) = ("orders.py", 26)
+    recording.testRecord.commands = [
+      command("first_fill", -900, -100), command("serial_driver_clean", 100, 200),
+      command("serial_driver_clean", 300, 400), command("parallel_driver_pay", 4000, 6000),
+      command("anytime_ledger", 4900, 5000), command("finally_all", 7000, 7100),
+    ]
+    recording.testRecord.observations = [
+      Observation(
+        .assertion(Assertion(.sometimes, id: "rare", message: "rare", condition: nil)), time: .zero, node: 1),
+      Observation(
+        .assertion(Assertion(.reachable, id: "again", message: "again", condition: true)), time: 1600.ms,
+        node: 1),
+      Observation(.assertion(broken), time: 5000.ms, node: 2, command: 4),
+    ]
+    return recording
+  }
+
+  private func judged(_ recording: Recording) -> Results {
+    Results(history: recording.history, workload: NoJudge())
+      .including(recording.testRecord, nodes: recording.nodes, isOwnTest: true, judge: NoJudge())
+  }
+
+  /// The circumstances of the failure, if it occurs in those repetitions for which `fails` says so.
+  private func account(fails: @escaping (Set<Int>) -> Bool?) -> [String] {
+    let (failed, passed) = (judged(recording), judged(Recording(nodes: Self.nodes, [])))
+    let trials = Trials(withoutFaults: { fails($0).map { $0 ? failed : passed } }, delivering: { _ in nil })
+    return failed.explained(by: recording, trials: trials).anomalies[0].examples[0].circumstances
+  }
+
+  private func files(_ recording: Recording) -> [String: String] {
+    let report = Report(
+      recording, results: judged(recording).explained(by: recording), options: [:], command: "")
+    return Dictionary(uniqueKeysWithValues: report.files.map { ($0.name, $0.text) })
+  }
+
+  @Test func anAccountHasTheFaultThatIsNeededAndWhatCameBefore() {
+    #expect(
+      account { !$0.contains(0) } == [
+        "From 1.000 s to 2.000 s ledger was down (killed), fault 0.",
+        "From 1.100 s on, 1 message between till and ledger was lost: `POST /` to ledger (message 0).",
+        "At 1.600 s till reached \"again\" (event 1).",
+        "Earlier commands: serial_driver_clean 2 times, last at 0.300 s (command 2); first_fill at -0.900 s (command 0).",
+        "Still running: parallel_driver_pay since 4.000 s (command 3).",
+        "A repetition of the run without fault 0 does not fail in this way.",
+      ])
+  }
+
+  @Test func anAccountClaimsOnlyWhatRepetitionsHaveShown() {
+    let needless = account { _ in true }
+    #expect(needless.last == "This happens without any fault too.")
+    #expect(!needless.contains { $0.hasPrefix("From") })
+    #expect(account { _ in nil }.last == "Whether the failure needs a fault is not known.")
+    #expect(account { $0.count < 2 }.last?.hasSuffix("no single one of them is needed.") == true)
+    #expect(
+      account { $0.count < 2 ? nil : false }.last?.hasSuffix("which of them it needs is not known.") == true)
+  }
+
+  @Test func aPageHasTablesAndNothingAboutClients() throws {
+    let files = files(recording)
+    let page = try #require(files["index.html"])
+    let text = try #require(page.split(separator: "<main>").last?.split(separator: "</main>").first)
+    #expect(
+      text.contains("<td>&lt;once&gt;</td><td>always</td><td>1</td><td>1</td><td><code>orders.py:26</code>"))
+    #expect(
+      text.contains("<td>serial_driver_clean in client</td><td>2</td><td>0</td><td><code>&lt;b&gt;said"))
+    for link in ["event-2", "event-1", "command-2", "story-0"] { #expect(text.contains("href=\"#\(link)\"")) }
+    for word in ["clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
+    #expect(!page.contains("<once>") && !page.contains("<b>said"))
+    #expect(files.keys.sorted().filter { !$0.hasPrefix("message") } == ["index.html"])
+  }
+
+  @Test func thePictureShowsTheFailureAndWhatItsAccountNames() throws {
+    let picture = try #require(files(recording)["messages.svg"])
+    for text in [">false: &lt;once&gt;</text>", ">reached: again</text>", "POST /", "class=\"command ok\""] {
+      #expect(picture.contains(text), "\(text)")
+    }
+    #expect(!picture.contains("finally_all"))
+  }
+
+  @Test func aFailureOfTheSetUpNeedsNeitherMessagesNorFaults() throws {
+    var recording = Recording(nodes: Self.nodes, [])
+    recording.testRecord.commands = [command("first_fill", -900, -100, code: 1)]
+    #expect(
+      try #require(files(recording)["messages.svg"]).contains(">first_fill ended with exit code 1</text>"))
+  }
+
+  @Test func aRecordWithoutInstantsHasNoStory() throws {
+    var recording = Recording(nodes: [], [])
+    recording.testRecord.observations = [
+      Observation(
+        .assertion(Assertion(.always, id: "a", message: "a", condition: false)), time: .zero, node: 0)
+    ]
+    #expect(try !#require(files(recording)["index.html"]).contains("href=\"#story-0"))
+  }
+
+  @Test func aPageOfManyCommandsHasThoseNearTheFailure() throws {
+    var recording = Recording(nodes: Self.nodes, [])
+    recording.testRecord.commands = (0..<4000).map { command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0) }
+    let page = try #require(files(recording)["index.html"]).utf8
+    #expect(page.count < 1_500_000)
+    #expect(
+      page.firstRange(of: "\"command-3899\"".utf8) != nil && page.firstRange(of: "\"command-10\"".utf8) == nil
+    )
+  }
+
+  @Test func runsPartAtACommand() {
+    var other = recording
+    other.testRecord.commands[1].ending = .exited(code: 2)
+    #expect(
+      RunDifference(recording, other).sides[1].next
+        == "0.200 s, in client: serial_driver_clean ended with exit code 2")
+  }
+}
