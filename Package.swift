@@ -76,6 +76,7 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
+    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
   ],
   targets: [
     // What a node is, without IO.
@@ -118,9 +119,14 @@ let package = Package(
     library("Verdicts", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library("Linearizability", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
     library("Transactions", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+    // The checkers of histories that no workload of Eddy's makes.
+    library("Judges", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Checkers", in: "Workbench/",
-      ["EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+      [
+        "EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire",
+        "EddyTiming",
+      ]),
     library("Network", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
     library(
       "Run", in: "Workbench/", ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
@@ -128,10 +134,19 @@ let package = Package(
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
     library(
       "Simulation", in: "Workbench/",
-      ["CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyTiming"]),
+      [
+        "CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyServices",
+        "EddyTiming",
+      ]),
     // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
-    library("Services", in: "Services/"),
-    library("Compose", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory"]),
+    library("Services", in: "Services/", ["EddyTiming", "EddyWire"]),
+    // Of Yams it imports only the parser, the module CYaml, which is no product: see `program` in the Makefile.
+    library(
+      "Compose", in: "Services/",
+      [
+        "EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork",
+        .product(name: "Yams", package: "Yams"),
+      ]),
     library("Images", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyWire"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
@@ -241,6 +256,7 @@ let package = Package(
         "EddyLinearizability", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun",
         "EddyStore", "EddyTiming", "HistoryScripts",
       ]),
+    tests("JudgesTests", ["EddyJudges", "EddyHistory", "EddyTiming", "EddyVerdicts", "EddyWire"]),
     tests("NetworkTests", ["EddyHistory", "EddyNetwork", "EddyNode", "EddyTiming"]),
     tests(
       "RunTests",
@@ -262,6 +278,8 @@ let package = Package(
         "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyReport", "EddyRun", "EddySimulation",
         "EddyStore", "EddyTiming", "EddyWorkloads", "HistoryScripts",
       ]),
+    tests("ServicesTests", ["EddyServices", "EddyTiming", "EddyWire"]),
+    tests("ComposeTests", ["EddyCompose", "EddyServices"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time. One of them makes each system call in every way; no product.
