@@ -51,6 +51,25 @@ import Testing
       again.code == 1 && again.text.contains("before it began, operation 1 had written 1"), "\(again.text)")
   }
 
+  @Test func `the assertions of a file are judged without a judge, also in its stored run`() throws {
+    let failure =
+      "{'antithesis_assert': {'assert_type': 'always', 'id': 'sum', 'hit': true, 'must_hit': true, 'condition': false}}"
+    let first = try check(file("sdk.jsonl", ["starting", failure]))
+    #expect(first.code == 1 && !first.text.contains("starting"), "\(first.text)")
+    #expect(try check(String(try #require(first.text.firstMatch(of: /Page: (.*)\/index.html/)?.1))).code == 1)
+  }
+
+  @Test func `clients that do not overlap share a column of the page`() throws {
+    let lines = (0..<20).flatMap { client in
+      ["'type': 'invoke', 'f': 'read', 'process': \(client + 1)", "'type': 'ok', 'process': \(client)"]
+    }
+    let output = directory.appending(path: "out")
+    let path = try file("a.jsonl", ["'type': 'invoke', 'f': 'read', 'process': 0"] + lines)
+    #expect(try check(path, "--check", "register", "--output", output.path).code == 0)
+    let page = try String(contentsOf: output.appending(path: "index.html"), encoding: .utf8)
+    #expect(Set(page.matches(of: /"thread":(\d+)/).map(\.1)) == ["0", "1"])
+  }
+
   @Test func `flags that name no judge, or do not fit it, are refused`() throws {
     let path = try file("sdk.jsonl", stale)
     #expect(try check(path).text.contains("Its functions are those of kv, lin-kv and register"))
@@ -104,7 +123,7 @@ import Testing
 
   @Test(arguments: [
     ("bank --total 10", "'f': 'read'", "{'a': 4, 'b': 5}"), ("mutex", "'f': 'acquire'", "null"),
-    ("lease --lease-duration 100", "'f': 'acquire'", "null"), ("queue", "'f': 'dequeue'", "7"),
+    ("lease --lease-duration 100", "'f': 'acquire'", "null"), ("queue --fifo", "'f': 'dequeue'", "7"),
   ])
   func `a judge gets its parameters`(flags: String, members: String, result: String) throws {
     try file("a.jsonl", Self.operation(members, "1", "2", result: result))

@@ -280,8 +280,7 @@ struct CheckCommand: ParsableCommand {
     if let own = stored.ownDirectory { return try RunDirectory(at: own) }
     let directory = try RunDirectory(
       unlinkedIn: store, workload: options.workload, time: System.wallClockNow)
-    try directory.write(stored.recording.history)
-    try directory.write(options, with: ["checked": .string(path)])
+    try directory.write(stored.recording, options, checked: path)
     return directory
   }
 

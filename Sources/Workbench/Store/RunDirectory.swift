@@ -152,6 +152,17 @@ public struct RunDirectory: Sendable {
     if !disks.events.isEmpty { try write(lines: DiskFile.lines(of: disks), to: DiskFile.name) }
   }
 
+  /// Writes what a later check needs of a history that was read from `path`.
+  package func write(_ recording: Recording, _ options: TestOptions, checked path: String) throws(StoreError)
+  {
+    let record = recording.testRecord
+    var facts: JSONObject = ["checked": .string(path)]
+    facts[RecordFile.lengthOption] = record.isEmpty ? nil : .integer(RecordFile.length(of: record))
+    try write(recording.history)
+    try write(record, of: options.nodes)
+    try write(options, with: facts)
+  }
+
   /// Writes `events.jsonl`, unless the record is empty.
   func write(_ record: TestRecord, of nodes: [String]) throws(StoreError) {
     if !record.isEmpty { try write(lines: RecordFile.lines(of: record, nodes: nodes), to: RecordFile.name) }

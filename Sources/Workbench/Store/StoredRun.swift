@@ -73,7 +73,7 @@ public struct StoredRun: Sendable {
 
     var recording = try Self.recording(of: history, options, at: location, path)
     recording.abortReason = interruption
-    if let record = reader.record { (recording.testRecord, recording.concurrency) = (record, 1) }
+    if let record = reader.record { recording.take(recordOfFiles: record) }
     self.recording = recording
     self.warnings = warnings
     proof = summary.flatMap { Self.proof(of: $0.anomalies, recording) }
@@ -153,6 +153,16 @@ public struct StoredRun: Sendable {
   private static func instant(_ value: JSONValue?) -> Instant? {
     guard case .integer(let nanoseconds)? = value else { return nil }
     return try? Instant(recorded: nanoseconds)
+  }
+}
+
+extension Recording {
+  /// Takes the assertions and events of files of lines. Their writer is not known, and gets a node of its own.
+  fileprivate mutating func take(recordOfFiles record: TestRecord) {
+    (testRecord, concurrency) = (record, 1)
+    guard !record.isEmpty else { return }
+    nodes = ["test"] + nodes.filter { $0 != "test" }
+    logs = nodes.map { _ in [] }
   }
 }
 

@@ -84,16 +84,18 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
       #expect(StringVerdict(trace) == (expected ? .linearizable : .impossible), "\(script.operations)")
       var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
       #expect(search.run(limit: .max) == expected, "\(script.operations)")
+      var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
+      #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
       guard !expected else { continue }
       invalid += 1
       let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)
-      let relaxed = trace.operations.indices.dropFirst().compactMap { index -> StringOperation? in
+      let free = trace.operations.indices.dropFirst().compactMap { index -> StringOperation? in
         var operation = trace.operations[index]
         if proof.contains(index) { return operation }
         (operation.invocation, operation.completion) = (-1, RegisterOperation.never)
         return operation.function == .get ? nil : operation
       }
-      #expect(!hasOrder(relaxed), "\(script.operations)")
+      #expect(!hasOrder(free), "\(script.operations)")
     }
     #expect((250..<1_250).contains(invalid))
   }

@@ -11,6 +11,7 @@ struct JudgeFlags: ParsableArguments {
   @Flag(help: ArgumentHelp(PlanOption.negativeBalances.help)) var negativeBalances = false
   @Flag(help: ArgumentHelp(PlanOption.freshReads.help)) var freshReads = false
   @Option(.leaseDuration) var leaseDuration: PlanArgument?
+  @Flag(help: ArgumentHelp(PlanOption.fifo.help)) var fifo = false
 
   /// The texts of the given flags by the options' names.
   var texts: [String: String] { PlanArgument.texts(of: self) }

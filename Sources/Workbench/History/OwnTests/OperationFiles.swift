@@ -29,6 +29,7 @@ package struct OperationFiles {
   private var names: [String] = []
   private var entries: [Entry] = []
   private var observations = ObservationLines()
+  private let fields = ObjectFields()
   private var rest: [UInt8] = []
   private var number = 1
 
@@ -59,15 +60,19 @@ package struct OperationFiles {
   private mutating func takeLine(isWhole: Bool) {
     defer { rest.removeAll(keepingCapacity: true) }
     let name = ObservationLines.operation
-    if !isWhole, rest.first == UInt8(ascii: "{"), Self.isCut(rest) {
+    if !isWhole, rest.first == UInt8(ascii: "{"), Self.isNoObject(rest) {
       // An invocation that was not written to its end was not made, and without its completion an outcome is unknown.
       return warnings.append("\(names[names.count - 1]) is cut off at line \(number), which is left out")
     }
+    if !rest.withUnsafeBytes(fields.read), Self.isNoObject(rest) {
+      if rest.firstRange(of: "\"\(name)\"".utf8) != nil {
+        return add(.failure(.init(reason: "it is not one JSON object on one line")), rest)
+      }
+      // Other text is passed over. The record notes an assertion that cannot be read.
+      guard rest.firstRange(of: "\"antithesis_assert\"".utf8) != nil else { return }
+    }
     let members = rest.withUnsafeBytes {
       observations.add($0, by: EventWriter(node: 0), at: .zero, to: &record)
-    }
-    if members.isEmpty, rest.firstRange(of: "\"\(name)\"".utf8) != nil {
-      add(.failure(.init(reason: "it is not one JSON object on one line")), rest)
     }
     for member in members {
       if member.name.hasPrefix("antithesis_") { isRecognized = true }
@@ -78,8 +83,10 @@ package struct OperationFiles {
     }
   }
 
-  private static func isCut(_ bytes: [UInt8]) -> Bool {
-    (try? RawJSON(parsing: String(decoding: bytes, as: UTF8.self))) == nil
+  /// Zeros and the byte-order marks of joined files before it do not count.
+  private static func isNoObject(_ line: [UInt8]) -> Bool {
+    let text = String(decoding: line.drop { [0, 0xEF, 0xBB, 0xBF].contains($0) }, as: UTF8.self)
+    return (try? RawJSON(parsing: text))?.bytes.first != UInt8(ascii: "{")
   }
 
   private mutating func add(

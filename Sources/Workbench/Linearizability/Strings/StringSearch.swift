@@ -32,6 +32,9 @@ struct StringSearch {
     }
   }
 
+  /// The number of visited states that a new one is compared with.
+  private static let rivalLimit = 1_000
+
   private let trace: StringTrace
   private let events: [(time: Int32, operation: Int, isCompletion: Bool)]
   /// By text of appends and of puts: the operations that need not take effect, by the times from which they may.
@@ -39,15 +42,20 @@ struct StringSearch {
   private var optionalPuts: [Int] = []
   /// By text of an append: the last completion of a get that may need it.
   private var lastUses: [Int32]
-  private var visited: Set<State> = []
+  /// By state without its `used`: the sets that it was reached with. One that has used less can do all that another can.
+  private var visited: [State: [[Int32]]] = [:]
+  private let countsUses: Bool
   private var agenda: [State] = []
   /// About the number of words that states have taken, and of operations that were looked at.
   private(set) var work = 0
 
-  /// - Parameter members: The gets that count, and the writes whose times count; ascending. Other writes may take effect
-  ///   at any time, or never.
-  init(_ members: [Int], of trace: StringTrace) {
-    self.trace = trace
+  /// - Parameters:
+  ///   - members: The gets that count, and the writes whose times count; ascending. Other writes may take effect at any
+  ///     time, or never.
+  ///   - countsUses: False to let a write of unknown outcome take effect again and again. There are far fewer states
+  ///     then, and only the answer that there is no linearization is certain.
+  init(_ members: [Int], of trace: StringTrace, countsUses: Bool = true) {
+    (self.trace, self.countsUses) = (trace, countsUses)
     let operations = trace.operations
     events = members.filter { operations[$0].isDefinite }
       .flatMap { [(operations[$0].invocation, $0, false), (operations[$0].completion, $0, true)] }
@@ -145,7 +153,7 @@ struct StringSearch {
     (next.value, next.isOwing) = (value, isOwing)
     if let place = next.pending.firstIndex(where: { $0.operation == write }) {
       next.pending.remove(at: place)
-    } else {
+    } else if countsUses {
       next.used.insert(Int32(write), at: next.used.partitioningIndex { $0 > write })
     }
     let count = next.pending.count
@@ -181,7 +189,13 @@ struct StringSearch {
       work += 1
     }
     work += 24 + state.pending.count + state.used.count
-    if visited.insert(state).inserted { agenda.append(state) }
+    var key = state
+    key.used = []
+    let rivals = visited[key]?.suffix(Self.rivalLimit) ?? []
+    work += rivals.count
+    guard !rivals.contains(where: { $0.allSatisfy { state.hasUsed(Int($0)) } }) else { return }
+    visited[key, default: []].append(state.used)
+    agenda.append(state)
   }
 
   private func lastUse(ofTextOf write: Int) -> Int32 {

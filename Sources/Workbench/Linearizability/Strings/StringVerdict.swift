@@ -21,9 +21,16 @@ enum StringVerdict: Equatable {
       self = .linearizable
       return
     }
-    var search = StringSearch(members, of: trace)
-    self = search.run(limit: limit).map { $0 ? .linearizable : .impossible } ?? .undecided
-    work += search.work
+    // A short search finds most linearizations, and a relaxed one most contradictions.
+    self = .undecided
+    for (countsUses, limit) in [(true, limit / 50), (false, limit / 2), (true, limit / 2)]
+    where self == .undecided {
+      var search = StringSearch(members, of: trace, countsUses: countsUses)
+      if let hasOrder = search.run(limit: limit), countsUses || !hasOrder {
+        self = hasOrder ? .linearizable : .impossible
+      }
+      work += search.work
+    }
   }
 
   init(_ trace: StringTrace, limit: Int = workLimit) {

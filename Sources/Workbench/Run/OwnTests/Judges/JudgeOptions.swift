@@ -14,6 +14,8 @@ package struct JudgeOptions: Sendable, Equatable {
   package var allowsNegativeBalances = false
   package var demandsFreshReads = false
   package var leaseDuration: Duration?
+  /// Whether a queue must keep the order of its messages.
+  package var demandsOrder = false
 
   package init() {}
 
@@ -24,6 +26,7 @@ extension PlanOption {
   /// The options of ``JudgeOptions``. Files and commands have only those that are given.
   package static let ofJudges = [
     judge, initialValue, initialValues, total, initialBalances, negativeBalances, freshReads, leaseDuration,
+    fifo,
   ]
 
   package static let judge = PlanOption(
@@ -58,6 +61,10 @@ extension PlanOption {
   package static let leaseDuration = PlanOption(
     "lease-duration", \.options.judge.leaseDuration, .optional(.seconds), onlySimulated: true,
     help: "How long a lease lasts whose operations do not say it, in seconds.")
+
+  package static let fifo = PlanOption(
+    switch: "fifo", \.options.judge.demandsOrder,
+    help: "Demand that a queue delivers messages in the order in which they were enqueued.")
 
   private init(
     switch name: String, _ path: any WritableKeyPath<SimulationPlan, Bool> & Sendable, help: String

@@ -72,7 +72,7 @@ package enum JudgeRegistry {
   {
     Entry(
       name: "queue-\(name)", otherNames: otherNames, functions: ["enqueue", "dequeue", "drain", "ack"],
-      make: { _ in QueueChecker(guarantee) })
+      parameters: [.fifo], make: { QueueChecker(guarantee, demandsOrder: $0.judge.demandsOrder) })
   }
 
   private static func bank(_ options: TestOptions) -> any Checker {
