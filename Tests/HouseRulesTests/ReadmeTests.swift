@@ -7,10 +7,10 @@ import Testing
   private static let documents =
     ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"]
     + [
-      "adding", "assertions", "commands", "compose", "design", "disks", "figures", "grading", "hardening", "parity",
-      "protocols",
-      "reading-a-run", "servers", "swift", "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast",
-      "tutorial/4-faults", "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
+      "adding", "assertions", "commands", "compose", "design", "disks", "figures", "grading", "hardening",
+      "histories", "images", "judges", "parity", "protocols", "reading-a-run", "servers", "services", "swift",
+      "testing", "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast", "tutorial/4-faults",
+      "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
     ].map {
       "docs/\($0).md"
     }
