@@ -139,6 +139,11 @@ private struct Orders {
     }
   }
 
+  @Test func aLongHistoryWithManyTimeoutsIsValid() {
+    var server = LockServer(duration: 20)
+    #expect(server.checker.check(ops: server.run(seed: 1, count: 3_000, timeouts: 0.3)).validity == .valid)
+  }
+
   @Test func twoHoldersAreExplained() {
     let result = MutexChecker().check { op in
       op(0, "lock", #""a""#)

@@ -40,8 +40,10 @@ struct AuditAccount {
     let certain = earlier.filter { $0.outcome == .ok && $0.end < read.start }
     let open = earlier.filter { $0.outcome != .fail && $0.end > read.start }
     let settled = certain.reduce(into: initial.map { Int128($0) }) { $0.add($1, times: 1) }
+    // What went wrong did so before the first wrong read ended.
+    let suspects = earlier.filter { $0.start < audit.findings[0].read.end }
     let suspect = suspect(
-      zip(seen, settled).map { Int128($0) - $1 }, among: earlier, open: open, before: read)
+      zip(seen, settled).map { Int128($0) - $1 }, among: suspects, open: open, before: read)
     let counts =
       "Before it began, \(certain.count.counted("transfer")) had been acknowledged"
       + (open.isEmpty ? "." : "; \(open.count.grouped) more may have happened.")

@@ -89,7 +89,7 @@ struct ReadFlaws {
     var sentence: String
     switch flaw.kind {
     case .null: sentence = "It has no balance for \(accounts)."
-    case .negative: sentence = "The balance of \(accounts) is below zero."
+    case .negative: sentence = "It has a balance below zero for \(accounts)."
     case .unexpected where flaw.read.balances.count(where: { $0.account == flaw.accounts[0] }) > 1:
       sentence = "It has account \(names[0]) more than once."
     case .unexpected:

@@ -59,7 +59,7 @@ struct LockAccount {
     let rule =
       switch kind {
       case .twoHolders: "is \(locks.name(ofLock: lock)) free for it"
-      case .release, .renewal: "does \(locks.name(ofOwner: step.owner)) hold \(locks.name(ofLock: lock)) then"
+      case .release, .renewal: "does \(locks.name(ofOwner: step.owner)) hold \(locks.name(ofLock: lock))"
       case .token: "do the tokens of \(locks.name(ofLock: lock)) grow"
       }
     var example = Anomaly.Example(

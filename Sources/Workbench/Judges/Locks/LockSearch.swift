@@ -31,6 +31,8 @@ struct LockSearch {
 
   /// The maximum number of states that are looked at for one completion.
   private static let stateLimit = 256
+  /// The maximum number of ways to spend that lead to one state, and of operations in which they differ.
+  private static let spendingLimit = 8
 
   private let locks: LockHistory
   private var steps: [LockHistory.Step] = []
@@ -158,7 +160,12 @@ struct LockSearch {
     for index in kept.indices where !common.isEmpty {
       kept[index].spent = kept[index].spent.subtracting(common)
     }
-    return kept
+    // Ways to spend that never meet again would multiply. To forget them allows more orders, so a failure stays a proof.
+    guard
+      spendings.count + Self.spendingLimit < kept.count
+        || kept.contains(where: { $0.spent.count > Self.spendingLimit })
+    else { return kept }
+    return kept.map { State(last: $0.last, fence: $0.fence, early: $0.early) }.uniqued()
   }
 }
 
