@@ -12,7 +12,7 @@ extension TestRecord {
     }
     let omitted = event(ObservationLines.omitted).map {
       "Programs wrote more events or kinds of assertions than a run keeps: \($0.at.count.counted("line")) left out, the "
-        + "first\(whenAndWhere($0.at, nodes)). No failure is missed because of that."
+        + "first\(whenAndWhere($0.at, nodes)). The verdict is the same without them."
     }
     let operations = event(ObservationLines.operation).map {
       "No judge saw \($0.at.count.counted("`eddy_operation` line")), the first\(whenAndWhere($0.at, nodes)): such lines "
