@@ -150,6 +150,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     test.add("a", .exited(code: 0))
     test.add("b", .killed)
     #expect(test.results.validity == .valid)
+    test.run.testRecord.knownCommands = [CommandRun(node: 1, name: "z", start: .zero)]
+    #expect(test.results.checks.prefix(3).map(\.cells[0]) == ["passed", "killed", "never ran"])
     test.add("c", .exited(code: 3), output: ["trying", "no answer", ""])
     test.add("d", .broken("SIGSEGV"))
     test.add("e", .overdue)

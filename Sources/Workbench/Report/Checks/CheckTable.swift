@@ -37,7 +37,9 @@ package struct CheckTable {
       case .failed: return "Seed \(seed): \(tally.failure)"
       case .neverSeen:
         return switch tally.kind {
-        case .command: tally.count == 0 ? "It never ran." : "It never ran to its end."
+        case .command:
+          tally.count == 0
+            ? "It never ran." : "It ran, but a fault or the end of the run killed it each time."
         case .judge: "No run had a verdict."
         default: tally.count == 0 ? "It was never evaluated." : "It was evaluated, but never true."
         }
@@ -46,7 +48,7 @@ package struct CheckTable {
 
     var cells: [String] {
       guard let record = tally.record else {
-        return [outcome.rawValue, tally.kind.rawValue, passed.grouped, failed.grouped, tally.name]
+        return [tally.word(for: outcome), tally.kind.rawValue, passed.grouped, failed.grouped, tally.name]
       }
       return ["record \(record.shortest)", tally.kind.rawValue, "", "", "\(tally.name) (seed \(seed))"]
     }

@@ -55,6 +55,11 @@ package struct CheckTally: Sendable, Equatable {
     failures > 0 ? .failed : passes > 0 || kind.passesUnseen ? .passed : .neverSeen
   }
 
+  /// An outcome in a table. A command that was not seen to end has either never run, or was killed each time.
+  package func word(for outcome: Outcome) -> String {
+    kind != .command || outcome != .neverSeen ? outcome.rawValue : count == 0 ? "never ran" : "killed"
+  }
+
   /// Whether the run has put it to the test.
   var isTried: Bool { count > 0 && !kind.isGuidance }
 
@@ -82,7 +87,7 @@ extension CheckTally {
     if id != name { object["id"] = .string(id) }
     if !file.isEmpty { object["file"] = .string(file) }
     if line > 0 { object["line"] = JSONValue(line) }
-    if !kind.isGuidance { object["outcome"] = .string(outcome.rawValue) }
+    if !kind.isGuidance { object["outcome"] = .string(word(for: outcome)) }
     for (key, number) in [("count", count), ("passes", passes), ("failures", failures)] where number > 0 {
       object[key] = JSONValue(number)
     }
@@ -112,7 +117,9 @@ extension CheckTally {
 
   /// The texts below ``headings``.
   package var cells: [String] {
-    guard let record else { return [outcome.rawValue, kind.rawValue, count.grouped, failures.grouped, name] }
+    guard let record else {
+      return [word(for: outcome), kind.rawValue, count.grouped, failures.grouped, name]
+    }
     return ["record \(record.shortest)", kind.rawValue, "", "", name]
   }
 
