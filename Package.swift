@@ -132,7 +132,13 @@ let package = Package(
     // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
     library("Services", in: "Services/"),
     library("Compose", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory"]),
-    library("Images", in: "Services/", ["EddyServices", "EddyEventLoop", "EddyProcess", "EddyWire"]),
+    library(
+      "Images", in: "Services/",
+      [
+        "CEddyImages", "EddyDigest", "EddyServices", "EddyEventLoop", "EddyHistory", "EddyProcess",
+        "EddyWire",
+      ]),
+    .target(name: "CEddyImages", dependencies: ["CEddyEventLoop"], path: "Sources/Services/CImages"),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
@@ -144,11 +150,14 @@ let package = Package(
         "CEddyVirtualProcess", "EddyEventLoop", "EddyHistory", "EddyWire", "EddyProcess", "EddyRun",
         "EddyServices", "EddySimulation", "EddyTiming", "EddyVirtualKernel",
       ]),
+    // SHA-256, for pages, grades and images.
+    .target(name: "CEddyDigest", path: "Sources/Workbench/CDigest"),
+    library("Digest", in: "Workbench/", ["CEddyDigest"]),
     // The scripts of its pages, as they are embedded: JavaScript in a C module.
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
     library(
       "Report", in: "Workbench/",
-      ["CEddyPage", "EddyVerdicts", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
+      ["CEddyPage", "EddyDigest", "EddyVerdicts", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
     library(
       "ProcessCluster", in: "Workbench/",
       [
@@ -185,7 +194,7 @@ let package = Package(
       [
         "CEddyTemplates", "EddyEventLoop", "EddyProcess", "EddyProcessCluster", "EddyStore", "EddyCheckers",
         "EddyHistory", "EddyNetwork", "EddyVirtualKernel", "EddyVirtualProcesses",
-        "EddyServices", "EddyCompose", "EddyImages",
+        "EddyServices", "EddyCompose", "EddyImages", "EddyDigest",
         "EddyReport", "EddyRun", "EddySimulation", "EddyRegistry", "EddyNode",
         "EddyTiming", "EddyWire", argumentParser,
       ]),
@@ -280,6 +289,7 @@ let package = Package(
         "EddyReport", "EddyRun",
         "EddySimulation", "EddyWorkloads", "EddyNode", "EddyTiming",
       ], exclude: ["EarlierRuns"]),
+    tests("ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire"]),
     // Histories that Maelstrom recorded and judged, judged anew.
     tests(
       "ParityTests",

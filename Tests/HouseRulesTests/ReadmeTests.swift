@@ -7,7 +7,8 @@ import Testing
   private static let documents =
     ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"]
     + [
-      "adding", "commands", "design", "disks", "figures", "grading", "hardening", "parity", "protocols",
+      "adding", "commands", "design", "disks", "figures", "grading", "hardening", "images", "parity",
+      "protocols",
       "reading-a-run", "servers", "swift", "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast",
       "tutorial/4-faults", "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
     ].map {

@@ -2,6 +2,8 @@
 package struct Image: Sendable, Equatable {
   /// The absolute path of the folder with its files.
   package var root: String
+  /// `sha256:` and 64 digits that name its content, the same on every machine. Nil for a folder that is used in place.
+  package var digest: String?
   package var entrypoint: [String] = []
   package var command: [String] = []
   /// Entries `NAME=VALUE`.

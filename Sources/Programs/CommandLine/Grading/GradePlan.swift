@@ -1,3 +1,4 @@
+import EddyDigest
 import EddyHistory
 import EddyReport
 import EddyWire

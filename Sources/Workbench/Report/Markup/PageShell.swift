@@ -1,4 +1,5 @@
 import CEddyPage
+import EddyDigest
 import EddyWire
 
 /// What all pages have in common: one file that loads nothing.

@@ -1,0 +1,64 @@
+import EddyHistory
+import EddyWire
+
+/// What an image of an archive is known by.
+struct ImageLabel {
+  /// The platform of programs in virtual time.
+  static let supportedPlatform = "linux/amd64"
+
+  var digest: String
+  /// Nil for the supported one.
+  var platform: String?
+  /// As ``ImageName/text``.
+  var names: [String] = []
+  /// The digests of its manifests and of the lists that have them. Registries name an image so.
+  var manifests: [String] = []
+
+  /// The platform that a configuration or a descriptor's `platform` names; nil for the supported one, and for none.
+  static func platform(_ value: JSONValue?) -> String? {
+    func part(_ key: String) -> String? { value?[key]?.text.flatMap { $0.isEmpty ? nil : $0 } }
+    let platform = "\(part("os") ?? "linux")/\(part("architecture") ?? "amd64")"
+    return platform == supportedPlatform ? nil : platform + (part("variant").map { "/\($0)" } ?? "")
+  }
+
+  func isCalled(_ name: ImageName) -> Bool {
+    names.contains(name.text) || name.digest.map((manifests + [digest]).contains) == true
+  }
+
+  var json: JSONValue {
+    [
+      "digest": .string(digest), "platform": platform.map { .string($0) } ?? .null,
+      "names": JSONValue(strings: names), "manifests": JSONValue(strings: manifests),
+    ]
+  }
+}
+
+extension ImageLabel {
+  init(_ json: JSONValue) {
+    self.init(
+      digest: json["digest"]?.text ?? "", platform: json["platform"]?.text,
+      names: json["names"]?.strings ?? [],
+      manifests: json["manifests"]?.strings ?? [])
+  }
+}
+
+extension [ImageLabel] {
+  /// Those for the supported platform. Throws if there is none.
+  func supported() throws -> [ImageLabel] {
+    let supported = filter { $0.platform == nil }
+    guard supported.isEmpty else { return supported }
+    if isEmpty { throw Problem("it has no image") }
+    throw Problem(
+      "the image is for \(Set(compactMap(\.platform)).sorted().joined(separator: ", ")), and Eddy runs "
+        + "\(ImageLabel.supportedPlatform). Pull or build it with --platform \(ImageLabel.supportedPlatform)")
+  }
+
+  /// The image that is called so, or else the only one.
+  func choose(_ name: ImageName?) throws -> ImageLabel {
+    let called = filter { name.map($0.isCalled) ?? false }
+    let candidates = try (called.isEmpty ? self : called).supported()
+    if candidates.count == 1 || !called.isEmpty { return candidates[0] }
+    let names = candidates.flatMap { $0.names.isEmpty ? [$0.digest] : $0.names }
+    throw Problem("it has several images. Name one of them: \(names.joined(separator: ", "))")
+  }
+}

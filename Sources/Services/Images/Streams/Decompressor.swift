@@ -1,0 +1,70 @@
+import CEddyImages
+import EddyEventLoop
+import EddyProcess
+
+/// A source as one of the machine's programs decompresses it.
+final class Decompressor: ByteSource {
+  /// The programs, with the first bytes of their formats.
+  private static let formats: [(program: String, magic: Bytes)] = [
+    ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
+  ]
+
+  /// The program that reads a source; nil if it is not compressed.
+  static func program(for source: BufferedSource) throws -> String? {
+    let start = try source.peek(10)
+    // A block of bzip2, and a frame that zstd skips.
+    if start.starts(with: "BZh".utf8), start.dropFirst(4).starts(with: "1AY&SY".utf8) { return "bzip2" }
+    if start.dropFirst().starts(with: [0x2A, 0x4D, 0x18]), start[0] >> 4 == 5 { return "zstd" }
+    return formats.first { start.starts(with: $0.magic) }?.program
+  }
+
+  private let program: String
+  private let source: BufferedSource
+  private let child: ChildProcess
+  /// Nil once the source is at its end.
+  private var input: OpenFile?
+  /// The program's end of the input stays open here, so that a write after its exit raises no SIGPIPE.
+  private let farEnd: Descriptor
+  private let output: OpenFile
+  private let errors: OpenFile
+
+  /// - Parameter searchPath: The folders with programs, as in the variable `PATH`.
+  init(_ source: BufferedSource, by program: String, searchPath: String) throws {
+    let candidates = searchPath.split(separator: ":").map { "\($0)/\(program)" }
+    guard let path = candidates.first(where: { (try? FileSystem.checkExecutable($0)) != nil }) else {
+      throw Problem("it is compressed, and the program \(program) that reads it is not installed")
+    }
+    var input = try Pipe()
+    let output = try Pipe()
+    let errors = try Pipe()
+    try input.writeEnd.makeNonBlocking()
+    let child = try ChildProcess(
+      path, ["-dc"], standardInput: input.readEnd, standardOutput: output.writeEnd,
+      standardError: errors.writeEnd)
+    (self.program, self.source, self.child) = (program, source, child)
+    self.input = OpenFile(input.writeEnd)
+    farEnd = input.readEnd
+    self.output = OpenFile(output.readEnd)
+    self.errors = OpenFile(errors.readEnd)
+  }
+
+  func read(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
+    while let input {
+      if try Errno.check(eddy_image_await(output.descriptor.number, input.descriptor.number)) == 1 { break }
+      let bytes = try source.available()
+      if bytes.isEmpty {
+        self.input = nil
+      } else {
+        try source.consume(try input.descriptor.write(bytes) ?? 0)
+      }
+    }
+    let count = try output.read(into: buffer)
+    if count > 0 { return count }
+    input = nil
+    let exit = child.wait()
+    if exit == .code(0) { return 0 }
+    let words = try BufferedSource(errors).bytes(300).text.split(whereSeparator: \.isWhitespace)
+    let reason = words.isEmpty ? "\(program): \(exit)" : words.joined(separator: " ")
+    throw Problem("it is cut off or damaged (\(reason))")
+  }
+}

@@ -1,0 +1,44 @@
+import Foundation
+import Testing
+
+struct ImageCommandTests {
+  /// Runs a script in a new folder that has a root as `root` and `root.tar`.
+  private func run(_ script: String) throws -> (code: Int32, text: String) {
+    let folder = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let start = """
+      export EDDY_IMAGES=images PATH="\(Files.executable("")):$PATH"
+      mkdir -p root/bin; echo text > root/bin/a; tar -C root -cf root.tar .
+      """
+    return try output(of: "/bin/sh", ["-ec", "\(start)\n\(script)"], in: folder)
+  }
+
+  @Test func imagesAreAddedListedAndRemoved() throws {
+    let (code, text) = try run(
+      """
+      eddy image add root.tar; eddy image add root a:1; eddy image add b:2 root; gzip < root.tar | eddy image add - --name c
+      eddy image remove a:1; eddy image list | cut -d ' ' -f 1 | xargs; eddy image remove a:1
+      """)
+    #expect(text.hasPrefix("Added root:latest: 2 files, 1 kB, sha256:"))
+    #expect(text.contains("Removed a:1\nname b:2 c:latest root:latest\n"))
+    #expect(code == 254 && text.contains("there is no image a:1"))
+  }
+
+  @Test func addsAtTheSameTimeAllCount() throws {
+    let result = try run(
+      "for n in 1 2 3 4 5 6; do eddy image add root.tar a:$n > /dev/null & done; wait; eddy image list | wc -l"
+    )
+    #expect(result.text == "7\n")
+  }
+
+  @Test func aKilledAddLeavesNothing() throws {
+    let result = try run(
+      """
+      mkfifo pipe; eddy image add - killed < pipe & exec 3> pipe
+      head -c 2048 root.tar >&3; until [ -e images/.eddy-work/1 ]; do sleep 0.01; done; kill -9 $!; wait 2> /dev/null
+      eddy image add root.tar > /dev/null; eddy image remove root > /dev/null; ls -A images
+      """)
+    #expect(result.text == "catalogue.json\n")
+  }
+}

@@ -1,0 +1,160 @@
+import EddyServices
+import EddyWire
+import Foundation
+import Testing
+
+@testable import EddyImages
+
+struct ArchiveTests {
+  private let app = TestImage(layers: [[.file("a", "the first")], [.file("b", "the second")]])
+  private let arm = TestImage(layers: [[.file("arm")]], tags: ["arm:1"], architecture: "arm64")
+  private let files = ["a=the first", "b=the second"]
+  private static let programs = ["gzip", "zstd", "xz", "bzip2"].filter {
+    FileManager.default.isExecutableFile(atPath: "/usr/bin/\($0)")
+  }
+
+  @Test func anImageKeepsItsConfiguration() throws {
+    let (scene, check) = (
+      try Scene(), ["Test": ["CMD-SHELL", "ping"], "Interval": 2_000_000_000, "Retries": 0] as JSONValue
+    )
+    var image = app
+    image.settings = [
+      "Entrypoint": ["start"], "Cmd": ["-v", "1"], "Env": ["A=1"], "WorkingDir": "/data", "User": "app:app",
+      "Volumes": ["/z/": [:], "/data": [:]], "Healthcheck": check,
+    ]
+    try scene.add(TestImage.saved(image).archive)
+    let found = try scene.find("docker.io/library/app:latest")
+    var expected = Image(root: found.root)
+    (expected.digest, expected.entrypoint, expected.command) = (
+      digest(image.configuration), ["start"], ["-v", "1"]
+    )
+    (expected.environment, expected.workingDirectory, expected.user) = (["A=1"], "/data", "app:app")
+    (expected.volumes, expected.healthCheck) = (["/data", "/z"], HealthCheck(["/bin/sh", "-c", "ping"]))
+    expected.healthCheck?.interval = .seconds(2)
+    #expect(found == expected)
+    let plain = Image(root: "", digest: "", configuration: ["User": "", "Healthcheck": ["Test": ["NONE"]]])
+    #expect(plain.user == nil && plain.healthCheck == nil)
+  }
+
+  @Test func eachImageOfAnArchiveGetsItsTagsUnlessOneIsNamed() throws {
+    let (scene, other) = (try Scene(), TestImage(layers: [[.file("c")]], tags: ["b:1", "ghcr.io/x/b:2"]))
+    let archive = TestImage.saved(app, other, arm).archive
+    #expect(scene.refusal(archive, as: "new").contains("Name one of them: app:latest, b:1"))
+    #expect(scene.refusal(archive, as: "arm:1").contains("linux/arm64"))
+    #expect(try scene.add(archive, as: "b:1") == ["b:1"])
+    let added = try scene.store.add(scene.write("all.tar", archive))
+    #expect(added.entries.map(\.name) == ["app:latest", "b:1", "ghcr.io/x/b:2"])
+    #expect(added.notes == ["arm:1 is passed over: it is for linux/arm64"])
+  }
+
+  @Test func aLayerThatIsThereTwiceIsALink() throws {
+    var archive = TestImage.saved(TestImage(layers: [[.file("a")], [.file("a")]]))
+    archive[2] = .symbolic("twice/layer.tar", to: "../\(archive[1].path)")
+    archive[3] = .json(
+      "manifest.json",
+      [["Config": .string(archive[0].path), "Layers": [.string(archive[1].path), "twice/layer.tar"]]])
+    #expect(try Scene().add(archive.archive) == ["source:latest"])
+  }
+
+  @Test(arguments: programs) func layersAndArchivesMayBeCompressed(program: String) throws {
+    let scene = try Scene()
+    // More than a pipe holds, in both directions.
+    let long = (0..<40_000).map { String($0 &* 2_654_435_761 % 1_000_003) }.joined()
+    var layout = Layout()
+    let image = TestImage(layers: [[.file("long", long)]])
+    let layer = try scene.compressed(image.layers[0].archive, by: program)
+    let manifest = layout.add(image, Layout.named("app:1"), packed: [layer])
+    let packed = try scene.compressed(layout.with(index: manifest).archive, by: program)
+    #expect(scene.refusal(packed.dropLast(4)).contains("cut off or damaged ("))
+    #expect(try scene.add(packed) == ["app:1"])
+    #expect(try listing(scene.find("app:1").root) == ["long=\(long)"])
+    scene.store = ImageStore(variables: ["EDDY_IMAGES": "\(scene.folder)/store", "PATH": scene.folder])
+    #expect(scene.refusal(packed).contains("the program \(program) that reads it is not installed"))
+  }
+
+  @Test func ofSeveralPlatformsTheSupportedOneIsTaken() throws {
+    let scene = try Scene()
+    var layout = Layout()
+    let foreign = layout.add(arm, Layout.platform("linux", "arm64"))
+    let attestation = layout.add(Array("{}".utf8), Layout.platform("unknown", "unknown"))
+    var absent = Layout()
+    let missing = absent.add(app, Layout.platform("linux", "amd64"))
+    let only = layout.add(list: [missing, foreign, attestation])
+    #expect(scene.refusal(layout.with(index: only).archive).contains("the image is for linux/arm64, and"))
+    let own = layout.add(app, Layout.platform("linux", "amd64"))
+    let list = layout.add(list: [foreign, attestation, own], Layout.named("v2"))
+    for file in layout.with(index: list) { try scene.write("layout/\(file.path)", file.content) }
+    #expect(try scene.store.add("\(scene.folder)/layout").entries.map(\.name) == ["layout:v2"])
+    guard case .string(let pinned)? = list["digest"] else { return }
+    #expect(try listing(scene.find("layout:v2@\(pinned)").root) == files)
+  }
+
+  @Test func theNewFormOfDockerHasBothLists() throws {
+    let scene = try Scene()
+    var layout = Layout()
+    let manifest = layout.add(app, Layout.named("latest"))
+    let paths = layout.files.map { JSONValue.string($0.path) }
+    let saved = Tar.json(
+      "manifest.json", [["Config": paths[3], "RepoTags": ["new:1"], "Layers": [paths[1], paths[2]]]])
+    #expect(try scene.add((layout.with(index: manifest) + [saved]).archive) == ["new:1"])
+    #expect(try listing(scene.find("new@\(digest(layout.files[4].content))").root) == files)
+  }
+
+  @Test(arguments: [false, true]) func aChangedByteIsFound(isKnown: Bool) throws {
+    let scene = try Scene()
+    var layout = Layout()
+    let manifest = layout.add(app)
+    if isKnown { try scene.add(TestImage.saved(app).archive) }
+    for (files, indices) in [(TestImage.saved(app), 0...2), (layout.with(index: manifest), 1...4)] {
+      for index in indices {
+        var files = files
+        files[index].content[files[index].content.count > 1024 ? 513 : 3] ^= 1
+        let words = scene.refusal(files.archive)
+        #expect(words.contains(files[index].path) && words.contains("it is damaged"))
+      }
+    }
+  }
+
+  @Test func aCutArchiveIsRefusedWhereverItEnds() throws {
+    let scene = try Scene()
+    for archive in [TestImage.saved(app).archive, app.layers.flatMap { $0 }.archive] {
+      for length in stride(from: 512, through: archive.count - 768, by: 256) {
+        #expect(scene.refusal(Array(archive[..<length])).contains("cut off"), "\(length)")
+      }
+    }
+    #expect(scene.refusal([]).contains("it is empty"))
+    #expect(scene.refusal(Array("services:\n".utf8)).contains("no tar archive"))
+    var damaged = app.layers.flatMap { $0 }.archive
+    damaged[1030] ^= 1
+    #expect(scene.refusal(damaged).contains("damaged at byte 1024"))
+    damaged.replaceSubrange(1024..<1536, with: [UInt8](repeating: 0, count: 512))
+    #expect(scene.refusal(damaged).contains("damaged at byte 1024"))
+  }
+
+  @Test func aManifestCannotNameAFileOutsideItsFolder() throws {
+    let scene = try Scene()
+    try scene.write("secret.json", app.configuration)
+    try scene.write("saved/manifest.json", Array(#"[{"Config": "../secret.json"}]"#.utf8))
+    #expect(problem { try scene.store.add("\(scene.folder)/saved") }.contains("the path leaves the archive"))
+  }
+
+  /// Runs keep the digest, so it must never change.
+  @Test func theDigestOfARootCoversWhatProgramsSee() throws {
+    let scene = try Scene()
+    let roots: [[Tar]] = [
+      [.file("bin/a", "1"), .file("manifest.json", "1")],
+      [.file("manifest.json", "1"), .file("./bin/a", "1")],
+      [.file("bin/a", "2"), .file("manifest.json", "1")],
+      [.file("bin/a", "1"), .hard("manifest.json", to: "bin/a")],
+      [.file("bin/a", "1", owner: 1), .file("manifest.json", "1")],
+    ]
+    let digests = try roots.map { root in
+      try scene.add(root.archive, as: "root")
+      return try scene.find("root").digest
+    }
+    #expect(
+      digests[0] == "sha256:fc3173df7b9e70c90a2a7c3fec7a06227df1d353c62dfbe42b02b3176e794a2c"
+        && digests[1] == digests[0])
+    #expect(Set(digests).count == 4)
+  }
+}

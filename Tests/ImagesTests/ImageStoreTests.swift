@@ -1,0 +1,121 @@
+import EddyServices
+import EddyWire
+import Foundation
+import Testing
+
+@testable import EddyImages
+
+struct ImageStoreTests {
+  private func archive(_ text: String, _ tags: String...) -> [UInt8] {
+    TestImage.saved(TestImage(layers: [[.file("f", text)]], tags: tags)).archive
+  }
+
+  @Test(
+    arguments: [
+      ("redis", "redis:latest"), ("index.docker.io/library/redis:7", "redis:7"),
+      ("library/redis", "redis:latest"),
+      ("docker.io/bitnami/etcd", "bitnami/etcd:latest"), ("localhost:5000/a/b:V1", "localhost:5000/a/b:V1"),
+      ("docker.io/a.b/c", "docker.io/a.b/c:latest"), ("a:1@\(digest([]))", "a@\(digest([]))"),
+      ("", nil), ("Redis", nil), ("a:", nil), ("a//b", nil), ("../a", nil), ("a b", nil), ("a@sha256:1", nil),
+    ] as [(String, String?)])
+  func namesAreCompletedAsInDocker(typed: String, name: String?) { #expect(ImageName(typed)?.text == name) }
+
+  @Test func variablesSayWhereTheStoreIs() throws {
+    func folder(_ variables: [String: String]) throws -> String {
+      try ImageStore(variables: variables).folder
+    }
+    #expect(try folder(["EDDY_IMAGES": "/no/a", "XDG_DATA_HOME": "/no/b"]) == "/no/a")
+    #expect(
+      try folder(["EDDY_IMAGES": "", "XDG_DATA_HOME": "/no/b", "HOME": "/no/c"]) == "/no/b/eddy/images")
+    #expect(try folder(["HOME": "/no/c"]) == "/no/c/.local/share/eddy/images")
+    #expect(problem { try folder([:]) }.contains("set EDDY_IMAGES"))
+  }
+
+  @Test func filesGoWithTheirLastName() throws {
+    let scene = try Scene()
+    try scene.add(archive("1", "a", "b", "c"))
+    let old = try scene.store.list()[0]
+    try scene.add(archive("2", "a"))
+    #expect(try scene.store.remove("docker.io/library/b") == ["b:latest"])
+    #expect(try listing(old.root) == ["f=1"])
+    #expect(try scene.store.remove(String(old.digest.suffix(64).prefix(12))) == ["c:latest"])
+    #expect(scene.storedNames.count == 2)
+    #expect(problem { try scene.store.remove("c") } == "there is no image c. There are: a:latest")
+  }
+
+  @Test func theFilesOfARunStay() throws {
+    let scene = try Scene()
+    scene.store.holdsImages = true
+    try scene.add(archive("1", "a"))
+    let root = try scene.find("a").root
+    try scene.add(archive("2", "a"))
+    #expect(try listing(root) == ["f=1"] && listing(scene.find("a").root) == ["f=2"])
+  }
+
+  @Test func aStoreOfTheFirstFormatOpensAndALaterOneIsLeftAlone() throws {
+    let (scene, name) = (try Scene(), digest([]))
+    try scene.write(
+      "store/\(name.suffix(64))/image.json", Array(#"{"files":0,"bytes":0,"config":{"Cmd":["x"]}}"#.utf8))
+    let label = #"{"digest":"\#(name)","platform":null,"names":[],"manifests":[]}"#
+    try scene.write(
+      "store/catalogue.json", Array(#"{"format":1,"names":{"a:1":\#(label)},"archives":{}}"#.utf8))
+    #expect(try scene.find("a:1").command == ["x"])
+    #expect(try scene.find("a:1").root == "\(scene.folder)/store/\(name.suffix(64))/root")
+    try scene.write("store/catalogue.json", Array(#"{"format":2}"#.utf8))
+    #expect(scene.refusal(archive("1", "a")).contains("of a later release"))
+  }
+
+  @Test func aFolderIsUsedInPlaceUnlessItOnlyHasTheName() throws {
+    let scene = try Scene()
+    for path in ["rootfs/bin/sh", "redis/redis.conf", "app/bin/run", "app/Dockerfile"] {
+      try scene.write(path, [])
+    }
+    for name in ["rootfs", "./rootfs/", "\(scene.folder)/rootfs"] {
+      #expect(try scene.find(name) == Image(root: "\(scene.folder)/rootfs"))
+    }
+    for name in ["redis", "app"] { #expect(problem { try scene.find(name) }.contains("write ./\(name)")) }
+    #expect(problem { try scene.find("./gone") }.contains("gone: No such file"))
+    #expect(problem { try scene.find("gone.tar") }.contains("there is no archive"))
+    #expect(scene.storedNames == [])
+  }
+
+  @Test func aFolderWithTheStoreInItIsCopiedWithoutIt() throws {
+    let scene = try Scene()
+    try scene.write("bin/sh", [])
+    #expect(
+      try listing(scene.store.add(scene.folder, as: "all").entries[0].root) == ["bin/", "bin/sh=", "store/"])
+  }
+
+  @Test func anArchiveIsReadAgainOnlyWhenItHasChanged() throws {
+    let scene = try Scene()
+    try scene.write("x.tgz", scene.compressed([Tar.file("f", "1")].archive, by: "gzip"))
+    let first = try scene.find("x.tgz")
+    let withoutGzip = ImageStore(variables: ["EDDY_IMAGES": "\(scene.folder)/store", "PATH": scene.folder])
+    #expect(try withoutGzip.find("x", from: scene.folder) == first)
+    try scene.write("x.tgz", archive("2"))
+    #expect(try listing(scene.find("./x.tgz").root) == ["f=2"])
+    #expect(try scene.store.list().map(\.name) == ["\(scene.folder)/x.tgz"])
+    #expect(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
+  }
+
+  @Test func anArchiveBesideTheFileIsFoundByTagOrElseByName() throws {
+    let scene = try Scene()
+    try scene.write("redis.tar", archive("6", "redis:6"))
+    try scene.write("saved.tar", archive("7", "redis:7"))
+    try scene.write("owner_app-1.oci", archive("app"))
+    try scene.write("notes.tar", Array("text".utf8))
+    for (name, text) in [("redis:7", "7"), ("redis:6", "6"), ("redis", "6"), ("owner/app:1", "app")] {
+      #expect(try listing(scene.find(name).root) == ["f=\(text)"])
+    }
+    try scene.add(archive("stored", "redis:7", "etcd:3"))
+    #expect(try listing(scene.find("redis:7").root) == ["f=stored"])
+    let advice = problem { try scene.find("redis:8") }
+    for words in [
+      "docker save redis:8 -o", "eddy image add", "x-eddy: {image: host}",
+      "There are: etcd:3, redis:6, redis:7",
+      "notes.tar: it is no tar archive",
+    ] {
+      #expect(advice.contains(words))
+    }
+  }
+}
