@@ -32,6 +32,7 @@ struct ArchiveTests {
     (expected.volumes, expected.healthCheck) = (["/data", "/z"], HealthCheck(["/bin/sh", "-c", "ping"]))
     expected.healthCheck?.interval = .seconds(2)
     #expect(found == expected)
+    #expect(try scene.find(digest(image.configuration)) == expected)
     let plain = Image(root: "", digest: "", configuration: ["User": "", "Healthcheck": ["Test": ["NONE"]]])
     #expect(plain.user == nil && plain.healthCheck == nil)
   }

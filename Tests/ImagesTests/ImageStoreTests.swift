@@ -98,6 +98,22 @@ struct ImageStoreTests {
     #expect(try scene.store.remove("\(scene.folder)/x.tgz").count == 1 && scene.store.list() == [])
   }
 
+  @Test func runsThatAskAtTheSameTimeUnpackOnce() async throws {
+    let scene = try Scene()
+    let folder = scene.folder
+    try scene.write("x.tgz", scene.compressed(archive("1"), by: "gzip"))
+    try scene.write("gzip", Array("#!/bin/sh\necho >> \(folder)/calls; exec gzip -dc".utf8))
+    // A copy, because a fork of this process may still have the written file open.
+    try scene.run("mkdir bin; cp gzip bin; chmod +x bin/gzip")
+    let store = ImageStore(variables: ["EDDY_IMAGES": "\(folder)/store", "PATH": "\(folder)/bin"])
+    let roots = try await withThrowingTaskGroup { group in
+      for _ in 0..<4 { group.addTask { try store.find("x.tgz", from: folder).root } }
+      return try await group.reduce(into: Set<String>()) { $0.insert($1) }
+    }
+    #expect(try roots.map { try listing($0) } == [["f=1"]])
+    #expect(status("\(scene.folder)/calls").st_size == 1)
+  }
+
   @Test func anArchiveBesideTheFileIsFoundByTagOrElseByName() throws {
     let scene = try Scene()
     try scene.write("redis.tar", archive("6", "redis:6"))

@@ -14,7 +14,7 @@ import Synchronization
 ///     .eddy-work/          with its lock, while a process changes the store
 ///
 /// Readers take no lock of the store: the catalogue and an image's folder each appear by one rename.
-package struct ImageStore {
+package struct ImageStore: Sendable {
   package struct Problem: Error, CustomStringConvertible {
     package let description: String
 

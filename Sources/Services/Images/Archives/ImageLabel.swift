@@ -22,7 +22,7 @@ struct ImageLabel {
   }
 
   func isCalled(_ name: ImageName) -> Bool {
-    names.contains(name.text) || name.digest.map((manifests + [digest]).contains) == true
+    (names + [digest]).contains(name.text) || name.digest.map((manifests + [digest]).contains) == true
   }
 
   var json: JSONValue {
