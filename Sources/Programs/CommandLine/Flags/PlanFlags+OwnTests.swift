@@ -24,7 +24,7 @@ extension PlanFlags {
 
   /// Makes the texts of options those of a test of one's own, if the flags ask for one.
   func adaptToOwnTest(_ texts: inout [String: String]) throws {
-    guard composePath != nil || texts[PlanOption.check.name] != nil else { return }
+    guard composePath != nil || texts[PlanOption.judge.name] != nil else { return }
     guard hasPrograms else {
       throw ValidationError(
         "--check judges what programs write: name them with --bin, or give a Compose file")

@@ -61,7 +61,7 @@ struct OwnTestCauses {
     if isNeeded == false { return ([], "This happens without any fault too.") }
     var (needed, open) = ([Int](), [Int]())
     for fault in suspects {
-      // Later faults cannot have caused what came before them.
+      // One fault that is needed is enough: each repetition takes as long as the run.
       let goes: Bool? =
         isNeeded == nil || !needed.isEmpty || faults[fault].fault == .givingUp
         ? nil : suspects.count == 1 ? true : trials.withoutFaults([fault]).map { !recurs($0) }

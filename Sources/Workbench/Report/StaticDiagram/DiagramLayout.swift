@@ -38,6 +38,8 @@ struct DiagramLayout {
   /// messages.
   private let rowHeight: Double
   private static let laneGap = 8.0
+  /// The same before an entry of the record, which has a label.
+  private static let markGap = 13.0
   /// The room for the label of an operation that the picture is about.
   static let citedLabelWidth = 200.0
 
@@ -144,14 +146,15 @@ struct DiagramLayout {
   }
 
   /// The first events, which share a position: those of one instant and depth, up to an invocation on a lane on which
-  /// another operation has just ended. Else its request would touch both boxes.
+  /// another operation has just ended. Else its request would touch both boxes. An entry of the record has a row of its own.
   private static func row(of drawn: ArraySlice<Int>, _ trace: Trace) -> ArraySlice<Int> {
     let first = trace.events[drawn[drawn.startIndex]]
+    if trace.recordMark(at: drawn[drawn.startIndex]) != nil { return drawn.prefix(1) }
     var completed: Set<Int> = []
     return drawn.prefix { index in
       let event = trace.events[index]
       if event.kind == .complete { completed.insert(event.lane) }
-      return (event.time, event.depth) == (first.time, first.depth)
+      return (event.time, event.depth) == (first.time, first.depth) && trace.recordMark(at: index) == nil
         && !(event.kind == .invoke && completed.contains(event.lane))
     }
   }
@@ -160,7 +163,8 @@ struct DiagramLayout {
   /// its message.
   private func minimumY(_ index: Int, _ trace: Trace, _ lastOnLane: [Int: Double]) -> Double {
     let event = trace.events[index]
-    var minimum = lastOnLane[event.lane].map { $0 + Self.laneGap } ?? top
+    let gap = trace.recordMark(at: index) == nil ? Self.laneGap : Self.markGap
+    var minimum = lastOnLane[event.lane].map { $0 + gap } ?? top
     if event.kind == .receive || event.kind == .drop, let sent = eventY[trace.sends[event.subject]] {
       minimum = max(minimum, sent + rowHeight)
     }

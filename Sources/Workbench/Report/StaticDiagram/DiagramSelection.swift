@@ -203,7 +203,7 @@ extension DiagramSelection {
   /// The operations of the time shown; around some, only these and those that have a message in the picture.
   private mutating func findOperations() -> [Int] {
     let history = trace.recording.history
-    let requests = filter.around.isEmpty && !filter.isNarrow ? nil : drawnRequests
+    let requests = filter.around.isEmpty && (scene == nil || !filter.isNarrow) ? nil : drawnRequests
     var kept: [Int] = []
     for index in trace.entries where history.outline(of: index).kind == .invoke {
       let span = history.span(at: index)
