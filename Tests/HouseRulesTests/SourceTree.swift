@@ -29,7 +29,7 @@ enum SourceTree {
   }
 
   /// The folders of `Sources` that contain modules.
-  private static let wings = ["OS", "VirtualPrograms", "Workbench"]
+  private static let wings = ["OS", "Services", "VirtualPrograms", "Workbench"]
 
   /// The folders of the modules, sorted.
   static func modules() throws -> [String] {

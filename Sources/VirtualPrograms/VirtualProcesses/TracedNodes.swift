@@ -2,7 +2,6 @@ import CEddyVirtualProcess
 import EddyEventLoop
 package import EddyHistory
 package import EddyNetwork
-import EddyProcess
 package import EddyRun
 package import EddyServices
 package import EddySimulation
@@ -247,10 +246,10 @@ extension TracedNodes {
     case .gaveUp: diskObserver?.gaveUp(node)
     case .uncertain: audit.add(reason: event.text)
     case .refused: audit.add(remark: event.text)
-    case .executed:
+    case .executed(let length):
       let path = event.text
       guard !audit.executables.contains(where: { $0.path == path }) else { return }
-      audit.executables.append((path, (try? FileSystem.length(of: path)) ?? 0))
+      audit.executables.append((path, length))
     }
   }
 

@@ -16,7 +16,7 @@ struct NodeEvent {
     /// The text says what depends on more than the seed, or what the program was refused.
     case uncertain, refused
     /// The text is the path of an executable that a process runs.
-    case executed
+    case executed(length: Int)
     /// The bytes are a packet with an event of its disk.
     case disk
     /// The program has ended after an error of its disk. The node is down.

@@ -313,8 +313,9 @@ extension TracedNode {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
-    if let path = try? FileSystem.targetOfLink("/proc/\(process.id)/exe") {
-      report(NodeEvent(.executed, path))
+    let executable = "/proc/\(process.id)/exe"
+    if let path = try? FileSystem.targetOfLink(executable) {
+      report(NodeEvent(.executed(length: Int(FileStatus(executable, followsLink: true)?.size ?? 0)), path))
     }
   }
 
