@@ -94,6 +94,14 @@ import Testing
     #expect(try project.log("server").count == 2)
   }
 
+  @Test func anAssertionIsNamedWithItsFileOnTheMachine() throws {
+    let project = try ProjectFolder(services: client, commands: ["singleton_driver_a": "always wrong false"])
+    let (code, text) = try project.simulate("--sarif found.sarif")
+    #expect(code == 1 && text.contains(" test/singleton_driver_a:7"), "\(text)")
+    let report = try String(contentsOf: project.url.appending(path: "found.sarif"), encoding: .utf8)
+    #expect(report.contains("\"test/singleton_driver_a\""), "\(report)")
+  }
+
   @Test func shrinkingLeavesOutCommandsAndFaults() throws {
     let project = try ProjectFolder(
       services: client,

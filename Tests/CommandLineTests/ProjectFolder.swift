@@ -21,7 +21,7 @@ final class ProjectFolder {
     say() { echo "$1" >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"; }
     operation() { say "{\"eddy_operation\": {\"type\": \"$1\", \"f\": \"$2\", \"value\": $3}}"; }
     always() {
-      say "{\"antithesis_assert\": {\"assert_type\": \"always\", \"id\": \"$1\", \"message\": \"$1\", \"condition\": $2, \"hit\": true, \"must_hit\": true}}"
+      say "{\"antithesis_assert\": {\"assert_type\": \"always\", \"id\": \"$1\", \"message\": \"$1\", \"condition\": $2, \"hit\": true, \"must_hit\": true, \"location\": {\"file\": \"$0\", \"begin_line\": 7}}}"
     }
     """#
 

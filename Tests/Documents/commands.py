@@ -76,7 +76,7 @@ def variations(command: Command, section: str) -> Iterator[Command]:
 def readers_files(document: Path) -> dict[str, str]:
     """The files that a reader has: each block after a paragraph "Write `NAME`", and what is graded."""
     text = document.read_text()
-    files = dict(re.findall(r"^Write `([\w.-]+)`[^\n]*\n\n```\w+\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
+    files = dict(re.findall(r"^Write `([\w./-]+)`[^\n]*\n\n```\w+\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
     if document.name == "grading.md":
         plan = next(json.loads(block[2]) for block in BLOCK.finditer(text) if block[1] == "json")
         files["plan.json"] = json.dumps(plan | {"runs": 1})

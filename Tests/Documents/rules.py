@@ -23,6 +23,7 @@ NEEDS = {
     r"/etcd\w*\.py": "etcd",
     r"/redis\.py": "redis-sentinel",
     r"/(redis_)?set\.py": "redis-server",
+    r"--test client:test": "redis-server",
     r"/tarantool\.py": "tarantool",
     r"/zookeeper\.py": "/usr/share/java/zookeeper.jar",
     r"/nats\.py": "nats-server",

@@ -7,6 +7,14 @@ package struct ServiceFiles: Sendable, Equatable {
 
   package init() {}
 
+  /// The path on the machine of a file that is mounted from there; nil for other files.
+  package func source(of path: String) -> String? {
+    guard let mount = mounts.last(where: { path == $0.target || path.hasPrefix($0.target + "/") }),
+      case .path(let source) = mount.source
+    else { return nil }
+    return source + path.dropFirst(mount.target.count)
+  }
+
   package struct Mount: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
       /// A file or a folder of the machine, by its absolute path.

@@ -43,6 +43,7 @@ final class Project {
     }
     test = OwnTest(composition)
     test.until = try flags.project.until.map { try Self.service(named: $0, in: composition) }
+    test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
     test.catalogues = PythonCatalogue.programs(for: composition.services)
     // Commands may as well begin late. Services that are the whole test may be over by then.
     isSetupKnown = !composition.templates.isEmpty

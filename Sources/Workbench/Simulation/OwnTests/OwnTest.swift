@@ -18,6 +18,8 @@ package struct OwnTest {
   package var isOnlySetup = false
   /// Programs that list assertions, by the numbers of their services. They run with the services' first start.
   package var catalogues: [Int: [String]] = [:]
+  /// The folder from which the reader names files.
+  package var workingDirectory = "."
 
   package init(_ composition: Composition) { self.composition = composition }
 
@@ -36,6 +38,17 @@ package struct OwnTest {
     settings.latency = .nanoseconds(Int(options.latency.mean * 1e6))
     (settings.limit, settings.skipped) = (options.operationLimit, options.skippedOperations)
     return CommandSchedule(template, settings, seed: random.next())
+  }
+
+  /// Names the source files of assertions as they are on the machine, where an editor or a reader of SARIF finds them.
+  fileprivate func locateAssertions(in record: inout TestRecord) {
+    for index in record.observations.indices {
+      guard case .assertion(var assertion) = record.observations[index].kind,
+        let path = composition.services[record.observations[index].node].files.source(of: assertion.file)
+      else { continue }
+      assertion.file = String(path.trimmingPrefix(workingDirectory + "/"))
+      record.observations[index].kind = .assertion(assertion)
+    }
   }
 
   package var spared: SparedNodes {
@@ -65,6 +78,7 @@ extension SimulationPlan {
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     let driver = ServiceRun(test, cluster, hosts)
     cluster.runToEnd(by: driver)
+    test.locateAssertions(in: &run.testRecord)
     var outcome = self.outcome(of: cluster, checker: workload.checker)
     (outcome.notes, outcome.isSetupSaid) = (driver.notes, driver.isSetupSaid)
     return outcome
