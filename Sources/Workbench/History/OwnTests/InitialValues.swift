@@ -3,23 +3,23 @@ package import EddyWire
 /// What registers or strings hold before the first operation.
 package struct InitialValues: Sendable {
   private let common: RawJSON?
-  private var byKey: [CanonicalJSON: RawJSON] = [:]
+  private var values: [CanonicalJSON: RawJSON] = [:]
 
   /// - Parameters:
   ///   - common: The value of the keys that have none of their own.
   ///   - byKey: An object or a list of pairs; see ``pairs(of:)``.
   package init(common: RawJSON? = nil, byKey: RawJSON? = nil) {
     self.common = common
-    for (key, value) in byKey.flatMap(Self.pairs) ?? [] { self.byKey[CanonicalJSON(key)] = value }
+    for (key, value) in byKey.flatMap(Self.pairs) ?? [] { values[CanonicalJSON(key)] = value }
   }
 
-  package var isEmpty: Bool { common == nil && byKey.isEmpty }
+  package var isEmpty: Bool { common == nil && values.isEmpty }
 
   /// The value of a key; nil if none is given.
   ///
   /// - Parameter key: Nil for a single register.
   package func value(of key: RawJSON?) -> RawJSON? {
-    byKey.isEmpty ? common : key.flatMap { byKey[CanonicalJSON($0)] } ?? common
+    values.isEmpty ? common : key.flatMap { values[CanonicalJSON($0)] } ?? common
   }
 
   /// The keys and values of `[[key, value], …]` or of an object, where `"7"` names the number 7 too. Nil for other values.

@@ -33,7 +33,7 @@ struct StringSearch {
   }
 
   /// The number of visited states that a new one is compared with.
-  private static let rivalLimit = 1_000
+  private static let rivalLimit = 16
 
   private let trace: StringTrace
   private let events: [(time: Int32, operation: Int, isCompletion: Bool)]
@@ -192,7 +192,7 @@ struct StringSearch {
     var key = state
     key.used = []
     let rivals = visited[key]?.suffix(Self.rivalLimit) ?? []
-    work += rivals.count
+    work += rivals.count * (1 + state.used.count)
     guard !rivals.contains(where: { $0.allSatisfy { state.hasUsed(Int($0)) } }) else { return }
     visited[key, default: []].append(state.used)
     agenda.append(state)
