@@ -49,6 +49,13 @@ import Testing
     #expect(FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline == nil)
   }
 
+  @Test func driversBeginBeforeTheFirstFault() throws {
+    var options = options([.kill], seed: 1)
+    options.workload = TestOptions.ownTest
+    let first = try #require(FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
+    #expect(first > .zero && first <= .zero + options.nemesisInterval)
+  }
+
   @Test func messagesOfASparedNodeAreNotLost() {
     var network = Network(nodes: 3, latency: Latency(mean: 0), random: SeededGenerator(seed: 1))
     (network.loss, network.spared) = (1, [0])

@@ -4,7 +4,8 @@ import EddyWire
 
 /// The nemesis: decides when faults start and end.
 ///
-/// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin.
+/// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin;
+/// in a test of one's own, up to an interval later.
 /// From then on it alternates between stop and start, independently of the others, at intervals drawn
 /// uniformly from 0 to twice the mean. Scripted faults start and end at their given times. Losses of power are
 /// drawn apart from the others: see ``PowerLossSeries``.
@@ -95,6 +96,10 @@ struct FaultInjector {
     script = options.script.map { scripted in
       ScriptedSchedule(
         fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
+    }
+    // The only driver of a test would be killed before it has done anything.
+    for index in schedules.indices where options.isOwnTest && schedules[index].planned == nil {
+      schedules[index].next += .nanoseconds(self.random.below(1 + min(interval, options.timeLimit / 2).nanoseconds))
     }
   }
 
