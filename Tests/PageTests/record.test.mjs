@@ -43,7 +43,7 @@ test("a story without operations is about its failure, and a link leads to the e
 });
 
 const failing = () => simulate("echo", "--bin", join(root, "Tests", "CommandLineTests", "Nodes", "asserting.py"), "--node-count", "1",
-  "--time-limit", "2", "--rate", "5", "--", "4");
+  "--time-limit", "2", "--rate", "5", "--fault", "pause n0 0..0.1", "--", "4");
 
 test("the page opens at a failed assertion, and its table leads to the details", { skip }, async () => {
   const page = await open(failing());
@@ -58,6 +58,8 @@ test("a stored run has its record, and gives the same account and picture", { sk
   const run = failing();
   const printed = (...words) => spawnSync(eddy, words, { encoding: "utf8" }).stdout;
   assert.ok(linesOf(run, "events.jsonl").some(({ message, condition }) => message === "few requests" && condition === false));
-  assert.ok(printed("check", run).includes(JSON.parse(textOf(run, "results.json")).assertions.anomalies[0].examples[0].explanation));
+  const { explanation, circumstances } = JSON.parse(textOf(run, "results.json")).assertions.anomalies[0].examples[0];
+  assert.deepEqual(circumstances, ["This happens without any fault too."]);
+  assert.ok(printed("check", run).includes(`${explanation} ${circumstances[0]}`));
   assert.match(printed("diagram", run, "-o", "-"), />false: few requests</);
 });

@@ -74,7 +74,8 @@ import Testing
         "From 1.000 s to 2.000 s ledger was down (killed), fault 0.",
         "From 1.100 s on, 1 message between till and ledger was lost: `POST /` to ledger (message 0).",
         "At 1.600 s till reached \"again\" (event 1).",
-        "Earlier commands: serial_driver_clean 2 times, last at 0.300 s (command 2); first_fill at -0.900 s (command 0).",
+        "Earlier commands: serial_driver_clean 2 times, last from 0.300 s to 0.400 s (command 2); "
+          + "first_fill from -0.900 s to -0.100 s (command 0).",
         "Still running: parallel_driver_pay since 4.000 s (command 3).",
         "A repetition of the run without fault 0 does not fail in this way.",
       ])
@@ -99,7 +100,7 @@ import Testing
     #expect(
       text.contains("<td>serial_driver_clean in client</td><td>2</td><td>0</td><td><code>&lt;b&gt;said"))
     for link in ["event-2", "event-1", "command-2", "story-0"] { #expect(text.contains("href=\"#\(link)\"")) }
-    for word in ["clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
+    for word in [" clients", ">clients", "operation", "latency"] { #expect(!text.contains(word), "\(word)") }
     #expect(!page.contains("<once>") && !page.contains("<b>said"))
     #expect(files.keys.sorted().filter { !$0.hasPrefix("message") } == ["index.html"])
   }
@@ -136,6 +137,41 @@ import Testing
     #expect(
       page.firstRange(of: "\"command-3899\"".utf8) != nil && page.firstRange(of: "\"command-10\"".utf8) == nil
     )
+  }
+
+  @Test func anAccountHasWhatWaitedAtAPausedNode() {
+    let pause = [(1000, "pause"), (3000, "resume")].map {
+      Operation(
+        time: $0.ms, process: .nemesis, kind: .info, function: $1, value: RawJSON(encoding: ["ledger"]))
+    }
+    var paused = Recording(
+      nodes: Self.nodes, [], [message("till", "ledger", "GET /", 1100, 1101)], nemesis: pause)
+    paused.testRecord = recording.testRecord
+    #expect(
+      judged(paused).explained(by: paused).anomalies[0].examples[0].circumstances[1]
+        == "From 1.100 s on, 1 message between till and ledger reached a paused node: `GET /` to ledger (message 0)."
+    )
+  }
+
+  @Test func operationsWithoutMessagesAreDrawnAndBlameNoMessage() throws {
+    let entries = [Operation.Kind.invoke, .ok].map {
+      Operation(time: 5.ms, process: .client(7), kind: $0, function: "read", value: RawJSON(1))
+    }
+    let recording = Recording(nodes: Self.nodes, concurrency: 1, history: History(entries), messages: [])
+    let results = Results(history: recording.history, workload: Refusal())
+      .including(TestRecord(), nodes: Self.nodes, isOwnTest: true, judge: Refusal()).explained(by: recording)
+    #expect(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
+    #expect(
+      Report(recording, results: results, options: [:], command: "").files[0].text.contains("href=\"#story-0")
+    )
+  }
+
+  private struct Refusal: Checker {
+    func check(_ history: History) -> CheckResult {
+      var anomaly = Anomaly("lost", "It is wrong.", operations: [1])
+      anomaly.examples[0].value = RawJSON(1)
+      return CheckResult(.invalid, anomalies: [anomaly])
+    }
   }
 
   @Test func runsPartAtACommand() {

@@ -62,6 +62,16 @@ import Testing
     #expect("\(read)" == "\(written)")
   }
 
+  @Test func theListOfRunsNamesAProjectAndItsFile() throws {
+    let directory = try RunDirectory(store: store, workload: "shop", time: .seconds(1))
+    try directory.write(
+      #"{"workload":"own-test","project":"shop","program":["a/compose.yaml","--test"]}"#, to: "options.json")
+    try StoreIndex.update(store)
+    #expect(
+      try String(contentsOfFile: "\(store)/index.html", encoding: .utf8).contains(
+        "<td>shop</td><td>compose.yaml</td>"))
+  }
+
   @Test func anEmptyRecordLeavesNoFile() throws {
     try storeRun(hasRecord: false)
     #expect(!FileManager.default.fileExists(atPath: path))

@@ -89,7 +89,7 @@ struct CheckCommand: ParsableCommand {
         "Unknown: \(path) has no operations of clients, so that there is nothing to check. \(reason)")
       throw ExitCode(.unknown)
     }
-    let results = results(of: stored, options, workload.checker)
+    let results = stored.recalling(in: results(of: stored, options, workload.checker))
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
     console.report(String(results.consoleText(notes: notes).dropLast()))

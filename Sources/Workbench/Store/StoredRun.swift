@@ -1,4 +1,4 @@
-import EddyCheckers
+package import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 public import EddyNetwork
@@ -35,6 +35,9 @@ public struct StoredRun: Sendable {
   /// Whether the history was made of `eddy_operation` lines in files.
   package let isOfLines: Bool
 
+  /// The examples in the stored results, by their explanations.
+  private let examples: [String: JSONValue]
+
   /// Reads the directory of a run.
   public init(directory: String) throws(StoredRunError) { try self.init(path: directory) }
 
@@ -64,6 +67,9 @@ public struct StoredRun: Sendable {
     let (results, warning) = location.results()
     if let warning { warnings.append(warning) }
     let summary = results.map { RunSummary($0) }
+    let found = ["workload", "assertions"].flatMap { results?[$0]?["anomalies"]?.elements ?? [] }
+    examples = Dictionary(found.compactMap { $0["examples"]?[0] }.map { ($0["explanation"]?.text ?? "", $0) })
+    { first, _ in first }
     verdict = summary?.validity?.json
     interruption = Self.interruption(options, summary)
     network = results?["net"].flatMap(NetworkStatistics.init)
@@ -77,6 +83,19 @@ public struct StoredRun: Sendable {
     self.recording = recording
     self.warnings = warnings
     proof = summary.flatMap { Self.proof(of: $0.anomalies, recording) }
+  }
+
+  /// The results with the run's own accounts of what no client has seen. Only the run could be repeated without its faults.
+  package func recalling(in results: Results) -> Results {
+    results.mapAnomalies { anomaly in
+      var anomaly = anomaly
+      guard results.isOwnTest || anomaly.examples[0].sighting != nil,
+        let known = examples[anomaly.examples[0].explanation]
+      else { return anomaly }
+      anomaly.examples[0].circumstances = known["circumstances"]?.strings ?? []
+      anomaly.examples[0].messages = known["messages"]?.elements.compactMap(\.integer) ?? []
+      return anomaly
+    }
   }
 
   /// The proof of the first anomaly that operations or the record show.

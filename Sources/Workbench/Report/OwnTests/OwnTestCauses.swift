@@ -7,6 +7,8 @@ import EddyVerdicts
 /// programs have written. Which message served which of them is not known, so the account only tells what came before.
 struct OwnTestCauses {
   private typealias Sentence = (time: Instant, text: String)
+  /// A sentence on messages, and the `id`s of a few of them.
+  private typealias Hindrance = (sentence: Sentence, messages: [Int])
 
   private let recording: Recording
   private let trials: Trials
@@ -31,7 +33,7 @@ struct OwnTestCauses {
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
     let clues = prelude?.events.map { $0.time...$0.time } ?? [span].compactMap(\.self)
     let (named, finding) = examine(suspects(until: time, clues)) { $0.contain(example, of: anomaly.name) }
-    let losses = lostMessages(to: named.map { faults[$0] }, until: time)
+    let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     var told: [Sentence] = named.compactMap { index in
       faults[index].sentence(concerning: recording.nodes, number: numbers[index]).map {
         (faults[index].start, $0)
@@ -82,27 +84,38 @@ struct OwnTestCauses {
     return (named, finding + rest)
   }
 
-  /// What was lost during some faults, for the pairs of nodes that lost most. O(messages).
-  private func lostMessages(to faults: [FaultInterval], until time: Instant) -> [(
-    sentence: Sentence, messages: [Int]
-  )] {
+  /// What some faults have lost, and what had to wait at a paused node. O(messages).
+  private func hinderedMessages(by faults: [FaultInterval], until time: Instant) -> [Hindrance] {
     guard !faults.isEmpty else { return [] }
+    let pauses = faults.filter { $0.fault == .pause }
     let lost = recording.messages.filter { message in
       message.received.isEmpty
         && message.dropped.contains { drop in
           drop.time <= time && faults.contains { $0.overlaps(drop.time...drop.time) }
         }
     }
-    let pairs = Dictionary(grouping: lost) { [$0.source, $0.destination].sorted() }
+    let held = recording.messages.filter { message in
+      guard let arrival = message.received.first, arrival <= time, !DiagramSelection.isRoutine(message.type)
+      else { return false }
+      return pauses.contains {
+        $0.overlaps(arrival...arrival) && arrival != $0.end && $0.record.victims.contains(message.destination)
+      }
+    }
+    return tell(lost) { $0 == 1 ? "was lost" : "were lost" } + tell(held) { _ in "reached a paused node" }
+  }
+
+  /// Sentences on some messages, for the pairs of nodes that have most of them.
+  private func tell(_ messages: [MessageRecord], fate: (_ count: Int) -> String) -> [Hindrance] {
+    let pairs = Dictionary(grouping: messages) { [$0.source, $0.destination].sorted() }
     return pairs.values.sorted { (-$0.count, $0[0].id) < (-$1.count, $1[0].id) }.prefix(Self.limit.pairs).map
     {
-      // A message with data says more than one that only keeps a connection.
-      let (first, named) = ($0[0], $0.first { !$0.type.hasPrefix("tcp ") } ?? $0[0])
+      // A message of a known protocol says most.
+      let (first, named) = ($0[0], $0.first { !$0.type.hasPrefix("tcp") } ?? $0[0])
       let count = "\($0.count.counted("message")) between \(first.source) and \(first.destination)"
       let text =
-        "From \(first.sent.seconds) on, \(count) \($0.count == 1 ? "was lost:" : "were lost, such as") "
+        "From \(first.sent.seconds) on, \(count) \(fate($0.count))\($0.count == 1 ? ":" : ", such as") "
         + "`\(named.type.visible(limit: 60))` to \(named.destination) (message \(named.id))."
-      return ((first.dropped[0].time, text), ([named.id] + $0.prefix(3).map(\.id)).uniqued())
+      return ((first.end, text), ([named.id] + $0.prefix(3).map(\.id)).uniqued())
     }
   }
 

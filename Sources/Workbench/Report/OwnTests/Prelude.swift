@@ -95,7 +95,8 @@ struct Prelude {
     }
     let earlier = list(before) { run in
       let count = counts[run.name] ?? 1
-      return "\(count > 1 ? "\(count.grouped) times, last " : "")at \(run.start.seconds)"
+      return
+        "\(count > 1 ? "\(count.grouped) times, last " : "")from \(run.start.seconds) to \(run.end.seconds)"
     }
     let running = list(beside) { "since \($0.start.seconds)" }
     return (before.isEmpty ? [] : ["Earlier commands: \(earlier)."])

@@ -40,7 +40,7 @@ extension ReportPage {
   /// The options that mean nothing in a test of one's own.
   private static let workloadOptions: Set = [
     "workload", "topology", "key-count", "max-txn-length", "max-writes-per-key", "availability",
-    "event-lines",
+    "event-lines", "receivers", "kafka-start",
   ]
 
   func writeOptions(_ page: inout Markup) {

@@ -6,6 +6,7 @@ import EddyVerdicts
 extension ReportPage {
   var hasMessages: Bool {
     !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty || !trace.recordMarks.isEmpty
+      || isOwnTest && history.invocationCount > 0
   }
 
   func writeWalk(_ page: inout Markup) {
@@ -52,7 +53,7 @@ extension ReportPage {
     .frame{border:1px solid;border-radius:10px;overflow:hidden}\
     .diagram-canvas{display:block;width:100%;height:min(72vh,760px);cursor:grab;touch-action:none}.diagram-canvas.over{cursor:pointer}\
     :focus-visible{outline:3px solid;outline-offset:2px}.diagram-canvas:focus-visible{outline-offset:-3px}\
-    .details{max-height:min(72vh,760px);overflow:auto;font-size:14px}.details h3{margin-top:0;overflow-wrap:anywhere}.details p+p{margin-top:8px}\
+    .details{max-height:min(72vh,760px);overflow:auto;font-size:14px}.anomaly p,.details p{overflow-wrap:anywhere}.details h3{margin-top:0;overflow-wrap:anywhere}.details p+p{margin-top:8px}\
     .details dl div,.keys dl div{display:grid;grid-template-columns:84px 1fr;gap:8px;padding:2px 0}.details dd{overflow-wrap:anywhere}\
     .details pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:8px 0;max-height:260px;overflow:auto}\
     .lanes{display:flex;gap:10px;align-items:center;font-size:14px;margin-bottom:8px}.lanes[hidden]{display:none}\

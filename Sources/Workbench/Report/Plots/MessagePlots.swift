@@ -14,7 +14,8 @@ struct MessagePlots {
 
   /// False in a test of one's own, whose programs are its clients.
   private var hasClients: Bool {
-    recording.testRecord.isEmpty || trace.links.contains { trace.isClient($0.from) || trace.isClient($0.to) }
+    recording.testRecord.isEmpty && recording.project == nil && recording.history.invocationCount == 0
+      || trace.links.contains { trace.isClient($0.from) || trace.isClient($0.to) }
   }
 
   var all: [Picture] { recording.messages.isEmpty ? [] : [types, links] }
