@@ -91,7 +91,7 @@ struct CheckCommand: ParsableCommand {
         "Unknown: \(path) has no operations of clients, so that there is nothing to check. \(reason)")
       throw ExitCode(.unknown)
     }
-    let results = results(of: stored, options, workload.checker)
+    let results = stored.recalling(in: results(of: stored, options, workload.checker))
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
     if let own = stored.ownDirectory, !changesFiles, isKnown(results, of: stored) {
