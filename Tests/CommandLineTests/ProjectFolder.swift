@@ -28,7 +28,8 @@ final class ProjectFolder {
   /// Writes a file that can be executed.
   func write(_ path: String, _ text: String) throws {
     let file = url.appending(path: path)
-    try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+    try FileManager.default.createDirectory(
+      at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
     try Data(text.utf8).write(to: file)
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file.path)
   }
@@ -45,7 +46,9 @@ final class ProjectFolder {
 
   /// The lines of a file of the last run.
   func lines(_ path: String) throws -> [String] {
-    try String(contentsOf: url.appending(path: "store/latest/\(path)"), encoding: .utf8).split(separator: "\n").map(String.init)
+    try String(contentsOf: url.appending(path: "store/latest/\(path)"), encoding: .utf8).split(
+      separator: "\n"
+    ).map(String.init)
   }
 
   /// The lines of a service's log in the last run, each without its time.

@@ -35,7 +35,9 @@ import Testing
         case .order(.kill, let node), .order(.cutPower, let node): ended.insert(node)
         case .order(.pause, let node): paused.insert(node)
         case .setPartition(let partition):
-          for pair in 0..<25 where partition.drops(from: pair / 5, to: pair % 5) { cut.formUnion([pair / 5, pair % 5]) }
+          for pair in 0..<25 where partition.drops(from: pair / 5, to: pair % 5) {
+            cut.formUnion([pair / 5, pair % 5])
+          }
         default: break
         }
       }
@@ -52,8 +54,19 @@ import Testing
   @Test func driversBeginBeforeTheFirstFault() throws {
     var options = options([.kill], seed: 1)
     options.workload = TestOptions.ownTest
-    let first = try #require(FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
+    let first = try #require(
+      FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
     #expect(first > .zero && first <= .zero + options.nemesisInterval)
+  }
+
+  @Test func eachPartitionOfTwoServicesSeparatesThem() {
+    var options = options([.partition], seed: 1)
+    (options.workload, options.spared.byNetwork) = (TestOptions.ownTest, ["n0", "n1", "n2"])
+    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    let changes = directives(&injector, until: 60).count {
+      if case .setPartition = $0.1 { true } else { false }
+    }
+    #expect(changes >= 2 * injector.startedCount - 1 && injector.startedCount > 20)
   }
 
   @Test func messagesOfASparedNodeAreNotLost() {
@@ -77,6 +90,7 @@ import Testing
     #expect(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
     _ = injector.act(at: .zero + .seconds(10))
     #expect(injector.activeFaults.contains(.pause))
-    #expect(directives(&injector, until: 30).contains { if case .order(.kill, _) = $0.1 { true } else { false } })
+    #expect(
+      directives(&injector, until: 30).contains { if case .order(.kill, _) = $0.1 { true } else { false } })
   }
 }

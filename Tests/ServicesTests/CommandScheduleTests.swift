@@ -26,7 +26,9 @@ import Testing
     var running: [(kind: CommandKind, end: Instant)] = []
     var starts: [Start] = []
     schedule.begin(at: .zero, nextFault: faults.first)
-    while let now = Instant.earliest(schedule.nextDeadline, running.map(\.end).min()), now < .zero + .seconds(100) {
+    while let now = Instant.earliest(schedule.nextDeadline, running.map(\.end).min()),
+      now < .zero + .seconds(100)
+    {
       running.removeAll { $0.end <= now }
       let nextFault = faults.first { $0 > now }
       for command in schedule.take(at: now, nextFault: nextFault, running: running.map(\.kind)) {
@@ -68,7 +70,8 @@ import Testing
 
   @Test func commandsThatAreLeftOutMoveNoOther() {
     let all = starts(schedule([.anytime], seed: 5), longest: .nanoseconds(1))
-    let some = starts(schedule([.anytime], seed: 5) { ($0.limit, $0.skipped) = (5, [0, 3]) }, longest: .nanoseconds(1))
+    let some = starts(
+      schedule([.anytime], seed: 5) { ($0.limit, $0.skipped) = (5, [0, 3]) }, longest: .nanoseconds(1))
     #expect(some.map(\.time) == [1, 2, 4].map { all[$0].time })
   }
 

@@ -4,7 +4,8 @@ import Testing
 
 @Suite struct ServiceStartupTests {
   private func service(
-    _ name: String, check: ((inout HealthCheck) -> Void)? = nil, after dependencies: ServiceDefinition.Dependency...
+    _ name: String, check: ((inout HealthCheck) -> Void)? = nil,
+    after dependencies: ServiceDefinition.Dependency...
   ) -> ServiceDefinition {
     var service = ServiceDefinition(name: name, program: ServiceProgram(["program"]))
     service.dependencies = dependencies
@@ -39,7 +40,9 @@ import Testing
   @Test func failuresCountOnlyAfterTheStartPeriod() throws {
     var startup = ServiceStartup([
       service("server") {
-        ($0.interval, $0.retries, $0.startPeriod, $0.startInterval) = (.seconds(10), 2, .seconds(3), .seconds(1))
+        ($0.interval, $0.retries, $0.startPeriod, $0.startInterval) = (
+          .seconds(10), 2, .seconds(3), .seconds(1)
+        )
       }
     ])
     _ = startup.advance(to: .zero)

@@ -80,6 +80,9 @@ struct TestCommand: ParsableCommand {
         "power-loss would only be a kill: in real time the kernel keeps what a node has written; "
           + "run in virtual time, with 'eddy simulate', or use kill")
     }
+    if bins.isEmpty, let path = arguments.first, PlanFlags.isYAML(path) {
+      throw ValidationError("a Compose file runs only in virtual time: eddy simulate \(path)")
+    }
     if !bins.isEmpty { try flags.checkForPrograms() }
     // The parser names unknown flags after this. Until then their values count as flags of Eddy's own nodes.
     if !bins.isEmpty, let problem = try findProgram().problem(for: plan.options.nodes) {

@@ -10,10 +10,13 @@ extension PlanFlags {
   /// The Compose file or its folder; nil if the command has none.
   var composePath: String? {
     guard programs.bin == nil, let path = nodeArguments.first, !path.hasPrefix("-") else { return nil }
-    let isYAML = [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) }
     // The arguments of a workload of one's own are anything.
     let isFolder = ThisProgram.workloads.isEmpty && (try? FileSystem.entries(of: path)) != nil
-    return isYAML || isFolder || !project.words.isEmpty ? path : nil
+    return Self.isYAML(path) || isFolder || !project.words.isEmpty ? path : nil
+  }
+
+  static func isYAML(_ path: String) -> Bool {
+    [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) }
   }
 
   /// Whether the nodes are programs, and not Eddy's own.

@@ -8,6 +8,8 @@ import EddyVirtualKernel
 final class SideExecution {
   private static let lastLineCount = 10
   private static let longestLine = 1 << 20
+  /// The beginning of what the SDK for Python prints in each process. It says nothing of the command.
+  private static let greeting = "Assertion output will be sent to"
 
   let purpose: SideProgram.Purpose
   /// What stands before its lines in the node's log; nil if they are not logged.
@@ -36,7 +38,7 @@ final class SideExecution {
   func drain(isLast: Bool, line: (UnsafeRawBufferPointer) -> Void) -> Bool {
     func take(_ bytes: UnsafeRawBufferPointer) {
       line(bytes)
-      guard !EventFile.isEvent(bytes), !bytes.isEmpty else { return }
+      guard !EventFile.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
       if lastLines.count == Self.lastLineCount { lastLines.removeFirst() }
       lastLines.append(String(decoding: bytes.prefix(2_000), as: UTF8.self))
     }

@@ -10,7 +10,8 @@ package struct InitialValues: Sendable {
   ///   - byKey: An object or a list of pairs; see ``pairs(of:)``.
   package init(common: RawJSON? = nil, byKey: RawJSON? = nil) {
     self.common = common
-    for (key, value) in byKey.flatMap(Self.pairs) ?? [] { values[CanonicalJSON(key)] = value }
+    let pairs = byKey.flatMap(Self.pairs) ?? []
+    for (key, value) in pairs { values[CanonicalJSON(key)] = value }
   }
 
   package var isEmpty: Bool { common == nil && values.isEmpty }

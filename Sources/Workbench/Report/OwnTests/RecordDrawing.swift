@@ -13,11 +13,11 @@ struct RecordDrawing {
   static let labelWidth = 330.0
 
   init(_ trace: Trace, _ selection: DiagramSelection) {
-    (self.trace, self.selection) = (trace, selection)
-    let all = selection.marks.compactMap { event in
-      trace.recordMark(at: event).map { (event: event, mark: $0) }
-    }
-    marks = all.filter { $0.event == selection.failure } + all.filter { $0.event != selection.failure }
+    let failure = selection.failure
+    let events = selection.marks.filter { $0 == failure } + selection.marks.filter { $0 != failure }
+    marks = events.compactMap { event in trace.recordMark(at: event).map { (event: event, mark: $0) } }
+    self.trace = trace
+    self.selection = selection
   }
 
   var count: Int { marks.count }

@@ -81,7 +81,7 @@ struct FaultInjector {
   /// - Parameter start: When operations begin.
   init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
     cluster = RandomFaults(
-      nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
+      nodes: options.nodes, partitions: options.drawnPartitions, target: options.nemesisTarget)
     cluster.spared = options.spared
     interval = options.nemesisInterval
     (origin, end, self.disks) = (start, start + options.timeLimit, disks)
@@ -99,7 +99,8 @@ struct FaultInjector {
     }
     // The only driver of a test would be killed before it has done anything.
     for index in schedules.indices where options.isOwnTest && schedules[index].planned == nil {
-      schedules[index].next += .nanoseconds(self.random.below(1 + min(interval, options.timeLimit / 2).nanoseconds))
+      schedules[index].next += .nanoseconds(
+        self.random.below(1 + min(interval, options.timeLimit / 2).nanoseconds))
     }
   }
 

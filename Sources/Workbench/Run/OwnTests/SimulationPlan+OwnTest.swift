@@ -37,15 +37,25 @@ extension SimulationPlan {
     let certain = random.chance(0.9) ? random.pick(all) : nil
     options.faults = all.filter { random.chance(0.3) || $0 == certain }
     options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
-    // Other kinds separate nothing in a small cluster.
-    if !options.partitions.contains(.majority) {
-      options.partitions = ([.one] + options.partitions).uniqued()
-    }
+    if options.partitions.isEmpty { options.partitions = [.one] }
     options.nemesisInterval = .milliseconds(random.pick([500, 1000, 2000, 4000])!)
     options.latency = Latency(
       mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
     options.concurrency = random.pick([2, 4, 4, 8])!
     if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
     if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
+  }
+}
+
+extension TestOptions {
+  /// The kinds of partition that the nemesis draws. A test of one's own, which often has two or three services, leaves out
+  /// those that would separate none.
+  var drawnPartitions: [Partition.Kind] {
+    guard isOwnTest else { return partitions }
+    let count = spared.targets(of: .partition, among: nodes).count
+    let kinds = partitions.filter {
+      ($0 != .minorityThird || count >= 4) && ($0 != .majoritiesRing || count >= 3)
+    }
+    return kinds.isEmpty ? [.one] : kinds
   }
 }
