@@ -37,6 +37,17 @@ import Testing
     #expect(Set(try project.log()) == ["[parallel_driver_a] begun", "[eventually_b] end"])
   }
 
+  /// The run has timers of the nemesis left then.
+  @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandRunsToItsEndAfterAnyFaults(name: String)
+    throws
+  {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: [data:/data]}",
+      commands: ["parallel_driver_a": "sleep 1", name: "sleep 50; exit 1"])
+    let (code, text) = try project.simulate("--swarm --time-limit 4 --seeds 1..12 --jobs 1")
+    #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
+  }
+
   @Test func finallyDoesNotRunBesideADriverThatNeverEnds() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])

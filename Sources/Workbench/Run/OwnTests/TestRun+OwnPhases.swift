@@ -14,15 +14,12 @@ extension TestRun {
     scheduleNemesis()
   }
 
-  /// Ends all faults for good.
+  /// Ends all faults for good. The run stays in this phase, which no timer of its own ends.
   package func endDrivers() {
     phase = .recovering
     if diskProbe != nil { context.perform(.setDiskFaults(false)) }
     heal()
   }
-
-  /// The last command begins: its operations are final ones.
-  package func beginLastCommand() { phase = .final }
 
   package func finish() { if !isFinished { phase = .finished } }
 

@@ -195,7 +195,6 @@ extension ServiceRun {
   private func recover(before command: TestTemplate.Command, at now: Instant) -> Bool {
     guard now >= deadline || running.isEmpty && startup.isSettled && !isAnyStarting else { return false }
     startup.endChecks()
-    run.beginLastCommand()
     if starts[command.service] == nil {
       notes.append("\(command.name) did not run: \(services[command.service].name) had ended.")
     }
