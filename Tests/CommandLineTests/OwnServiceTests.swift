@@ -60,6 +60,30 @@ import Testing
     #expect(code == 1 && text.contains("service client"), "\(text)")
   }
 
+  @Test func aRunOnAnImageNamesItAndTheVariablesThatItsFileUses() throws {
+    let project = try ProjectFolder(
+      services: "client: {image: small, command: [/probe, '${HOME}', '${NO_SUCH_VARIABLE:-}']}")
+    try project.write(
+      "probe.c",
+      "#include <stdio.h>\nint main(void) { return puts(fopen(\"/etc/os-release\", \"r\") ? \"[machine\" : \"[image\") < 0; }"
+    )
+    let made = try output(
+      of: "/bin/sh", ["-ec", "mkdir root; cc -static -o root/probe probe.c; tar -cf small.tar -C root ."],
+      in: project.url)
+    try #require(made.code == 0, "\(made.text)")
+    let (code, text) = try project.eddy("simulate compose.yaml")
+    #expect(code == 0 && text.contains("depends on: the variable HOME; the image small (sha256:"), "\(text)")
+    #expect(try project.log() == ["[image"])
+  }
+
+  @Test func aProgramThatOnlyAssertsIsToldHowToRun() throws {
+    let project = try ProjectFolder(services: "", commands: ["node": "always wrong false; sleep 1"])
+    let first = try project.eddy("simulate --bin test/node")
+    #expect(first.code == 255 && first.text.contains("or --check none"), "\(first.text)")
+    let second = try project.eddy("simulate --bin test/node --check none")
+    #expect(second.code == 1 && second.text.contains("assertion \"wrong\" failed 5 times"), "\(second.text)")
+  }
+
   @Test func aLossOfPowerTakesWhatAVolumeHasNotSynced() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity, volumes: [data:/data]}",

@@ -36,7 +36,8 @@ final class ProjectFolder {
 
   /// Runs `eddy` here, with the words of a shell's command line.
   func eddy(_ words: String) throws -> (code: Int32, text: String) {
-    try output(of: "/bin/sh", ["-c", "'\(Files.executable("eddy"))' \(words)"], in: url)
+    try output(
+      of: "/bin/sh", ["-c", "EDDY_IMAGES=$PWD/images '\(Files.executable("eddy"))' \(words)"], in: url)
   }
 
   /// Runs the project with its commands in the service `client`.

@@ -80,7 +80,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
         failed   always   1      1         balance
         passed   command  1      0         anytime_sum.py in client
         assertion: "balance" must always hold, but is false at 1.500 s in client (anytime_sum.py). \
-        It stands in bank.py:12, in check. Details: {"sum": 99}
+        It stands in bank.py:12, in check. Details: {"sum": 99}.
         Invalid: 1 anomaly: assertion "balance" failed.
 
         """)

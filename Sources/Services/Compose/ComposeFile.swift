@@ -37,6 +37,7 @@ package struct ComposeFile {
       var composition = Composition(name: project.name, services: search.services)
       composition.templates = try search.templates(choice: template)
       composition.notes = notes.sentences
+      composition.variables = notes.used.sorted().filter { variables[$0] != nil }
       return composition
     } catch {
       throw error as? Problem ?? Problem("\(path): \(error)")

@@ -6,6 +6,8 @@ package struct Composition: Sendable, Equatable {
   package var services: [ServiceDefinition]
   /// Sorted by name. A run uses one; without any the services are the whole test.
   package var templates: [TestTemplate] = []
+  /// The variables of Eddy's environment that the file uses, sorted.
+  package var variables: [String] = []
   /// Sentences on what is passed over.
   package var notes: [String] = []
 

@@ -11,6 +11,8 @@ public struct Reproducibility: Equatable, Sendable {
   public private(set) var remarks: [String] = []
   /// The executables that ran, in the order of their first starts, with their lengths in bytes. With other versions the seed gives another run.
   package var executables: [(path: String, length: Int)] = []
+  /// What else must be the same, in words: images, and variables that a Compose file uses.
+  package var inputs: [String] = []
 
   public init() {}
 
@@ -51,7 +53,8 @@ extension Reproducibility {
   package var dependencies: String? {
     guard !executables.isEmpty else { return nil }
     let names = executables.reversed().map { "\($0.path) (\($0.length.grouped) bytes)" }.enumerated(limit: 4)
-    return "the versions of \(names), of the libraries in use, and of Eddy (\(EddyVersion.current))"
+    return inputs.map { "\($0); " }.joined()
+      + "the versions of \(names), of the libraries in use, and of Eddy (\(EddyVersion.current))"
   }
 
   /// The member `reproducible` of `results.json`.

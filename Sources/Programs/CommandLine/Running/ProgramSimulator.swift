@@ -40,6 +40,7 @@ struct ProgramSimulator {
     if case .project(let project) = subject { learnSetup(of: project, plan, in: directory) }
     guard let (first, lines) = run(plan, in: directory, console) else { return nil }
     var outcome = first
+    if case .project(let project) = subject { outcome.reproducibility?.inputs = project.inputs }
     defer { if let console, outcome.symptom != nil { keep(directory, console) } }
     guard flags.verify, let (_, others) = run(plan, in: directory, console) else { return outcome }
     if let difference = PrintedLine.firstDifference(lines, others, nodes: plan.options.nodes) {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyCompose
 import EddyEventLoop
+import EddyHistory
 import EddyImages
 import EddyProcess
 import EddyRun
@@ -13,6 +14,8 @@ final class Project {
   var test: OwnTest
   /// Whether a run has shown if a program says when the set-up is complete.
   var isSetupKnown: Bool
+  /// What a run depends on beside its command and its files, in words. Values of variables may be secrets.
+  let inputs: [String]
 
   // The workbench has one thread.
   nonisolated(unsafe) private static var known: [[String]: Project] = [:]
@@ -33,14 +36,20 @@ final class Project {
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
     let images = ImageStore(variables: System.environment)
     var composition: Composition
+    var digests: [String] = []
     do throws(ComposeFile.Problem) {
-      composition = try file.read { try images.find($0, from: $1) }
+      composition = try file.read { name, folder in
+        let image = try images.find(name, from: folder)
+        digests.append("the image \(name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
+        return image
+      }
     } catch {
       throw FileProblem("\(error)")
     }
     for index in composition.services.indices {
       Self.add(flags.programs.env, to: &composition.services[index].program)
     }
+    inputs = composition.variables.map { "the variable \($0)" } + digests.uniqued()
     test = OwnTest(composition)
     test.until = try flags.project.until.map { try Self.service(named: $0, in: composition) }
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."

@@ -170,7 +170,21 @@ extension RunConclusion {
       failure, unfinishedLine: outcome.unfinishedLine,
       log: outcome.log.filter { $0.node == node }.map(\.text),
       logPath: "\(directory.nodeLogs)/\(failure.node).log")
-    return explain("\(report)\(disk)", code: .notCarriedOut)
+    return explain("\(report)\(disk)\(advice(after: failure))", code: .notCarriedOut)
+  }
+
+  /// A line for a program that seems to be its own client, and has failed as the node of a workload; else empty.
+  private func advice(after failure: RunFailure) -> String {
+    var writesForTest = !run.testRecord.isEmpty
+    switch failure.cause {
+    case .noAnswer, .ended: break
+    case .malformedLine(let line, _, _), .additionalKey(_, let line, _):
+      writesForTest = line.contains("eddy_operation".utf8)
+    default: return ""
+    }
+    guard writesForTest, !run.options.isOwnTest else { return "" }
+    return
+      "\nA program that is its own client needs --check and no --workload: with a judge, or --check none."
   }
 }
 

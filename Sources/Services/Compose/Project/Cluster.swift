@@ -63,7 +63,7 @@ struct Cluster {
     func profiles(_ service: Project.Service) throws -> [String] {
       try service.value["profiles"]?.items().map { try $0.text() } ?? []
     }
-    let written = project.variables.values["COMPOSE_PROFILES"] ?? ""
+    let written = project.variables.use("COMPOSE_PROFILES") ?? ""
     let chosen = Set(
       try written.split { $0 == "," || $0.isWhitespace }.map(String.init)
         + project.services.filter { targets.contains($0.name) }.flatMap(profiles))

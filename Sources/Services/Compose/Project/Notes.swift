@@ -4,6 +4,10 @@ final class Notes {
   private var missing: [String] = []
   private var missingNames: Set<String> = []
   private var others: [String] = []
+  /// The names of the variables that were asked for.
+  private(set) var used: Set<String> = []
+
+  func use(_ name: String) { used.insert(name) }
 
   func passOver(_ key: String) { passedOver.append(key) }
 

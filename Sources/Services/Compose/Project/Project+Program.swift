@@ -68,7 +68,7 @@ extension Project.Service {
       guard !entry.key.isEmpty, !entry.key.utf8.contains(UInt8(ascii: "=")) else {
         throw entry.keyPlace.problem("\(entry.key.quoted) cannot be the name of a variable")
       }
-      values[entry.key] = entry.isNull ? variables.values[entry.key] : try entry.text()
+      values[entry.key] = entry.isNull ? variables.use(entry.key) : try entry.text()
     }
     let entries = values.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
     try variables.budget.spend(entries.reduce(0) { $0 + $1.utf8.count }, at: value.keyPlace)

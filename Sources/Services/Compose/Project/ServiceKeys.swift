@@ -42,7 +42,8 @@ enum ServiceKeys {
   static func check(_ service: Value, notes: Notes) throws {
     try service.named("the service \(service.key)").allow(read + passedOver + refused.flatMap(\.keys))
     for entry in try service.entries() where !isDefault(entry) {
-      if passedOver.contains(entry.key) { notes.passOver(entry.key) }
+      let isRead = try entry.key == "deploy" && entry.entries().allSatisfy { $0.key == "replicas" }
+      if passedOver.contains(entry.key), !isRead { notes.passOver(entry.key) }
       if let refusal = refused.first(where: { $0.keys.contains(entry.key) }) {
         throw entry.unsupported(refusal.reason)
       }

@@ -19,7 +19,7 @@ struct EnvironmentFile {
     while let name = try file.name() {
       let place = file.place
       guard let sign = file.rest.first, sign != 10, sign != UInt8(ascii: "#") else {
-        if let value = variables.values[name] { values[name] = value }
+        if let value = variables.use(name) { values[name] = value }
         continue
       }
       file.rest.removeFirst()

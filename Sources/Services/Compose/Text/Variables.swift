@@ -4,6 +4,12 @@ struct Variables {
   let budget: Budget
   let notes: Notes
 
+  /// The value of a variable that the project depends on.
+  func use(_ name: String) -> String? {
+    notes.use(name)
+    return values[name]
+  }
+
   /// A value with all texts in it substituted. Keys stay as they are.
   func substitute(_ value: Value) throws -> Value {
     switch value.content {
@@ -69,7 +75,7 @@ private struct Substitution {
     return result
   }
 
-  private func value(of name: String) -> String? { variables.values[name] ?? fallback[name] }
+  private func value(of name: String) -> String? { variables.use(name) ?? fallback[name] }
 
   private func plain(_ name: String, isUsed: Bool) throws -> [UInt8] {
     guard isUsed else { return [] }

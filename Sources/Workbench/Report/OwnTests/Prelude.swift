@@ -50,7 +50,10 @@ struct Prelude {
 
   /// Whether a mark tells that something happened, and not only that all was as it must be.
   private static func isNews(_ mark: RecordMark, _ record: TestRecord) -> Bool {
-    guard case .observation(let index) = mark.entry else { return true }
+    // A service that has done its part of the set-up is no news.
+    guard case .observation(let index) = mark.entry else {
+      return mark.time >= .zero || mark.style == .failed
+    }
     switch record.observations[index].kind {
     case .event(let name, _): return !name.hasPrefix("antithesis_") && !name.hasPrefix("eddy_")
     case .assertion(let assertion):

@@ -54,7 +54,7 @@ extension TestRecord {
     let sentences = [
       "\(assertion.verdict)\(whenAndWhere(observation, nodes)).",
       place.isEmpty ? nil : "It stands in \(place.joined(separator: ", in ")).",
-      assertion.details.map { "Details: \($0.description.excerpt(limit: 600))" },
+      assertion.details.map { "Details: \($0.description.excerpt(limit: 600))." },
     ]
     return sentences.compactMap(\.self).joined(separator: " ").onOneLine
   }

@@ -62,9 +62,12 @@ package enum JudgeRegistry {
       queue("at-least-once", .atLeastOnce, otherNames: ["queue", "total-queue"]),
       queue("at-most-once", .atMostOnce), queue("exactly-once", .exactlyOnce),
       Entry(name: "long-fork", functions: ["txn"], make: { _ in LongForkChecker() }),
+      Entry(name: none),
     ]
   }
 
+  /// For programs that only assert.
+  private static let none = "none"
   private static let locking = ["acquire", "release", "lock", "unlock"]
 
   private static func queue(_ name: String, _ guarantee: QueueChecker.Guarantee, otherNames: [String] = [])
@@ -104,7 +107,7 @@ package enum JudgeRegistry {
 
   /// The checker that the options name.
   package static func checker(_ options: TestOptions) -> any Checker {
-    guard let entry = options.judge.name.flatMap(judge) else { return NoJudge() }
+    guard let entry = options.judge.name.flatMap(judge), entry.name != none else { return NoJudge() }
     var ofWorkload = options
     ofWorkload.workload = entry.name
     guard let checker = entry.make?(options) ?? WorkloadRegistry.workload(ofWorkload)?.checker else {
