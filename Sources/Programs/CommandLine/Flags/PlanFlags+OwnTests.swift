@@ -56,7 +56,9 @@ extension PlanFlags {
   func drawOwnTest(from asked: SimulationPlan, seed: UInt64) -> SimulationPlan {
     var plan = SimulationPlan(asked.options)
     plan.options.seed = seed
-    plan.drawOwnTest(kills: composePath != nil || programs.haveDirectories(nodeArguments))
+    let losesPower = haveDirectories && run.nemesis == nil && !simulation.noDisk
+    plan.drawOwnTest(kills: composePath != nil || haveDirectories, losesPower: losesPower)
+    if asked.disks?.isStrict == true, !asked.losesPower, losesPower { plan.drawPowerLoss(isCertain: true) }
     return plan
   }
 

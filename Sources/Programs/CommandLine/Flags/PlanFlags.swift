@@ -95,12 +95,12 @@ struct PlanFlags: ParsableArguments {
         isDurable: promise.isDurable, isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
     }
     var plan = simulation.search ? .richest(seed: options.seed, draw) : draw(options.seed)
-    let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
-    drawPowerLoss(into: &plan, asked, promise)
     guard !options.isOwnTest else {
       try plan.apply(texts)
       return plan
     }
+    let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
+    drawPowerLoss(into: &plan, asked, promise)
     try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
     // Only Eddy's own nodes are known to take any JSON as a value.
     if programs.bin == nil, options.workload != HandlerRegistry.own?.workload { plan.drawLongValues() }

@@ -119,14 +119,15 @@ struct OwnTestCauses {
     }
   }
 
-  /// What the disks lost when some faults began.
+  /// What each disk lost at the one of some faults that took most.
   private func diskLosses(to faults: [FaultInterval], until time: Instant) -> [Sentence] {
     NodeDisk.all(in: recording.disks, of: recording.nodes).compactMap { disk in
-      let loss = disk.losses.last { loss in
+      let losses = disk.losses.filter { loss in
         loss.time <= time && loss.count > 0 && faults.contains { $0.overlaps(loss.time...loss.time) }
       }
-      guard let loss else { return nil }
-      let file = FileLoss.all(of: loss).first.map { ", such as those of \($0.line)" } ?? ""
+      guard let loss = losses.max(by: { $0.count < $1.count }) else { return nil }
+      let link = loss.count == 1 ? "that of" : "such as those of"
+      let file = FileLoss.all(of: loss).first.map { ", \(link) \($0.line)" } ?? ""
       return (
         loss.time, "On \(disk.name) \(loss.phrase), and its disk lost \(loss.count.counted("change"))\(file)."
       )

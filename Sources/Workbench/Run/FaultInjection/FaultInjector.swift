@@ -82,7 +82,7 @@ struct FaultInjector {
   init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.drawnPartitions, target: options.nemesisTarget)
-    cluster.spared = options.spared
+    (cluster.spared, cluster.prefersOneVictim) = (options.spared, options.isOwnTest)
     interval = options.nemesisInterval
     (origin, end, self.disks) = (start, start + options.timeLimit, disks)
     remaining = options.faultLimit

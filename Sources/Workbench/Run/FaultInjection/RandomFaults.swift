@@ -18,6 +18,9 @@ package struct RandomFaults {
   /// The node that leads; nil if none is known to.
   package var leader: Int?
   package var spared = SparedNodes()
+  /// Whether at least half of the faults of nodes hit only one. Services are seldom replicas of each other, and one shows
+  /// its mistakes while those that it depends on fail.
+  var prefersOneVictim = false
   private let target: NemesisTarget
 
   package init(
@@ -45,7 +48,8 @@ package struct RandomFaults {
       return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
     case .nodes:
       // The draws are the same with and without an aim.
-      let (order, count) = Self.drawVictims(among: names.count, &random)
+      var (order, count) = Self.drawVictims(among: names.count, &random)
+      if prefersOneVictim, random.chance(0.5) { count = 1 }
       return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
     }

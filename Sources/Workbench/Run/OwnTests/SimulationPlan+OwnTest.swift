@@ -30,15 +30,23 @@ extension SimulationPlan {
   /// Draws from the plan's seed the faults and the timing of a test of one's own. Nearly every plan has a fault: a run costs
   /// seconds.
   ///
-  /// - Parameter kills: Whether the nodes are meant to survive kills.
-  package mutating func drawOwnTest(kills: Bool) {
+  /// Each kind of fault is in force for half of the time, so most plans have one or two: with more, nothing would succeed.
+  ///
+  /// - Parameters:
+  ///   - kills: Whether the nodes are meant to survive kills.
+  ///   - losesPower: Whether they have disks. Then half of the plans with kills have losses of power in their place.
+  package mutating func drawOwnTest(kills: Bool, losesPower: Bool) {
     var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
-    let all: [Fault] = [.partition, .pause, .loss] + (kills ? [.kill] : [])
-    let certain = random.chance(0.9) ? random.pick(all) : nil
-    options.faults = all.filter { random.chance(0.3) || $0 == certain }
+    let all: [Fault] = [.partition, .pause] + (kills ? [.kill] : [])
+    let certain = random.chance(0.95) ? random.pick(all) : nil
+    options.faults = (all + [.loss]).filter { random.chance(0.25) || $0 == certain }
+    if random.chance(0.5), losesPower, options.faults.contains(.kill) {
+      options.faults.removeAll { $0 == .kill }
+      drawPowerLoss(isCertain: true)
+    }
     options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
     if options.partitions.isEmpty { options.partitions = [.one] }
-    options.nemesisInterval = .milliseconds(random.pick([500, 1000, 2000, 4000])!)
+    options.nemesisInterval = .milliseconds(random.pick([500, 1000, 1000, 2000, 4000])!)
     options.latency = Latency(
       mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
     options.concurrency = random.pick([2, 4, 4, 8])!
