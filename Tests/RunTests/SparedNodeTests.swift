@@ -69,6 +69,17 @@ import Testing
     #expect(changes >= 2 * injector.startedCount - 1 && injector.startedCount > 20)
   }
 
+  @Test func mostPartitionsLetClientsSeeBothSides() {
+    var (faults, random) = (
+      RandomFaults(nodes: ["a", "b", "client"], partitions: [.one]), SeededGenerator(seed: 1)
+    )
+    faults.spared.byMostPartitions = ["client"]
+    let cut = (0..<300).count { _ in
+      faults.draw(.partition, &random).links.isolated.contains { $0.node == "client" }
+    }
+    #expect((70...130).contains(cut))
+  }
+
   @Test func aSwarmDrawsEveryFaultAndSeldomManyAtOnce() throws {
     let plans = try (UInt64(1)...200).map { seed in
       var plan = try SimulationPlan(["workload": TestOptions.ownTest, "seed": "\(seed)"])

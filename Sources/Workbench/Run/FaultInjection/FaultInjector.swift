@@ -81,8 +81,8 @@ struct FaultInjector {
   /// - Parameter start: When operations begin.
   init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
     cluster = RandomFaults(
-      nodes: options.nodes, partitions: options.drawnPartitions, target: options.nemesisTarget)
-    (cluster.spared, cluster.prefersOneVictim) = (options.spared, options.isOwnTest)
+      nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
+    (cluster.spared, cluster.isOwnTest) = (options.spared, options.isOwnTest)
     interval = options.nemesisInterval
     (origin, end, self.disks) = (start, start + options.timeLimit, disks)
     remaining = options.faultLimit

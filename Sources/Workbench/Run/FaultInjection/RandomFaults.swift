@@ -18,9 +18,8 @@ package struct RandomFaults {
   /// The node that leads; nil if none is known to.
   package var leader: Int?
   package var spared = SparedNodes()
-  /// Whether at least half of the faults of nodes hit only one. Services are seldom replicas of each other, and one shows
-  /// its mistakes while those that it depends on fail.
-  var prefersOneVictim = false
+  /// Whether the nodes are those of a test of one's own: few, and seldom replicas of each other.
+  var isOwnTest = false
   private let target: NemesisTarget
 
   package init(
@@ -39,20 +38,33 @@ package struct RandomFaults {
 
   /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
   package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
-    let targets = spared.targets(of: fault, among: nodes)
+    let targets = drawTargets(of: fault, &random)
     let (names, aim) = (targets.map { nodes[$0] }, aim(of: fault).flatMap(targets.firstIndex))
     switch fault.effect {
     case .links:
-      let kind = random.pick(partitions) ?? .majority
+      var kind = random.pick(partitions) ?? .majority
+      // These kinds would separate nothing.
+      if isOwnTest, names.count < (kind == .minorityThird ? 4 : kind == .majoritiesRing ? 3 : 0) {
+        kind = .one
+      }
       let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
       return FaultRecord(fault, links: CutLinks(kind.rawValue, partition, of: names))
     case .nodes:
       // The draws are the same with and without an aim.
       var (order, count) = Self.drawVictims(among: names.count, &random)
-      if prefersOneVictim, random.chance(0.5) { count = 1 }
+      // A service shows its mistakes while it runs and those that it depends on fail.
+      if isOwnTest, random.chance(0.5) { count = 1 }
       return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
     }
+  }
+
+  /// The numbers of the nodes among which a fault is drawn.
+  private func drawTargets(of fault: Fault, _ random: inout SeededGenerator) -> [Int] {
+    let targets = spared.targets(of: fault, among: nodes)
+    guard fault == .partition, !spared.byMostPartitions.isEmpty else { return targets }
+    let servers = targets.filter { !spared.byMostPartitions.contains(nodes[$0]) }
+    return random.below(3) > 0 && servers.count >= 2 ? servers : targets
   }
 
   /// All nodes in a random order, and how many of them are hit: one, a minority, a majority or all, with equal

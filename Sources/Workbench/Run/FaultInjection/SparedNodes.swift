@@ -1,12 +1,14 @@
 import EddyHistory
 
-/// The nodes that random faults never hit, by their names.
+/// The nodes that random faults spare, by their names.
 package struct SparedNodes: Sendable, Equatable {
   /// Their messages are never dropped, lost or doubled.
   package var byNetwork: Set<String> = []
   /// They are not killed, and keep their power.
   package var byKills: Set<String> = []
   package var byPauses: Set<String> = []
+  /// Two of three partitions leave them out, so that they see both sides: they are the clients.
+  package var byMostPartitions: Set<String> = []
 
   package init() {}
 

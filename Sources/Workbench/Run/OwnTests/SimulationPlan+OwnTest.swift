@@ -54,16 +54,3 @@ extension SimulationPlan {
     if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
   }
 }
-
-extension TestOptions {
-  /// The kinds of partition that the nemesis draws. A test of one's own, which often has two or three services, leaves out
-  /// those that would separate none.
-  var drawnPartitions: [Partition.Kind] {
-    guard isOwnTest else { return partitions }
-    let count = spared.targets(of: .partition, among: nodes).count
-    let kinds = partitions.filter {
-      ($0 != .minorityThird || count >= 4) && ($0 != .majoritiesRing || count >= 3)
-    }
-    return kinds.isEmpty ? [.one] : kinds
-  }
-}

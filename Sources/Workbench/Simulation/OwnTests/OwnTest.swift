@@ -61,6 +61,8 @@ package struct OwnTest {
     var spared = SparedNodes()
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
+    let clients = composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self)
+    spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
     return spared
   }
 }
