@@ -110,7 +110,7 @@ package struct CommandSchedule {
       return
     }
     let mean = Duration.nanoseconds(Int(min(1e9 / settings.rate, 1e15)))
-    evenTime += .nanoseconds(1 + Int(random.unit() * 2 * Double(mean.nanoseconds)))
+    evenTime += .nanoseconds(1 + Int((0.5 + random.unit()) * Double(mean.nanoseconds)))
     // Up to the time of 64 messages, and as often below 8 as above.
     let messages = Double(1 << random.below(7)) * random.unit()
     let offset = Duration.nanoseconds(Int(messages * Double(settings.latency.nanoseconds)))
