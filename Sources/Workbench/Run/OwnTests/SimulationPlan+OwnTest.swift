@@ -11,7 +11,7 @@ extension SimulationPlan {
   static let ownStandard: SimulationPlan = {
     var plan = standard
     plan.options.workload = TestOptions.ownTest
-    (plan.options.timeLimit, plan.options.rate, plan.options.concurrency) = (.seconds(20), 1, 4)
+    (plan.options.timeLimit, plan.options.rate, plan.options.concurrency) = (.seconds(20), 0.75, 4)
     (plan.options.latency, plan.options.nemesisInterval) = (Latency(mean: 1), .seconds(3))
     plan.options.initTimeout = .seconds(30)
     return plan
@@ -52,5 +52,6 @@ extension SimulationPlan {
     options.concurrency = random.pick([2, 4, 4, 8])!
     if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
     if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
+    options.rate = random.pick([0.75, 1, 1.5])!
   }
 }
