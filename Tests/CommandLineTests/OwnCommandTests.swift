@@ -120,7 +120,8 @@ import Testing
         "serial_driver_a":
           "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
       ])
-    let (code, text) = try project.simulate("--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
+    let (code, text) = try project.simulate(
+      "--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
     let replay = try #require(text.firstMatch(of: /replay: .*/)).0
     #expect(
       code == 1 && text.contains("to 1 node, 3 commands, no faults") && !replay.contains("--nemesis "),
