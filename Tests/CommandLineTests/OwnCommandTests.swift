@@ -48,6 +48,15 @@ import Testing
     #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
   }
 
+  @Test func theEndOfAServiceCanBeThatOfTheDrivers() throws {
+    let project = try ProjectFolder(
+      services: "\(client)\njob: {command: sleep 8, healthcheck: {test: 'true', interval: 1s}}",
+      commands: ["anytime_a": "true", "finally_b": "date +%S"])
+    let (code, text) = try project.simulate("--until job")
+    #expect(code == 0, "\(text)")
+    #expect(try project.log() == ["[finally_b] 08"])
+  }
+
   @Test func finallyDoesNotRunBesideADriverThatNeverEnds() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])

@@ -59,9 +59,12 @@ extension ServiceRun {
 
   /// Whether the services that the test consists of have ended.
   private var isOver: Bool {
-    if let until = test.until { return startup.hasCompleted(until) }
-    return schedule == nil && services.indices.allSatisfy(startup.hasCompleted)
+    schedule == nil
+      && (test.until.map(startup.hasCompleted) ?? services.indices.allSatisfy(startup.hasCompleted))
   }
+
+  /// The service of `--until`, unless it has ended.
+  private var awaited: Int? { test.until.flatMap { startup.hasCompleted($0) ? nil : $0 } }
 }
 
 // MARK: - Set-up
@@ -154,7 +157,7 @@ extension ServiceRun {
   private func drive(at now: Instant) -> Bool {
     let isSingletonOver =
       schedule?.singleton != nil && !running.contains { $0.command.kind == .singletonDriver }
-    guard now >= deadline || isSingletonOver else {
+    guard now >= deadline || isSingletonOver || test.until != awaited else {
       let (nextFault, kinds) = (run.nextFault, running.map(\.command.kind))
       for command in schedule?.take(at: now, nextFault: nextFault, running: kinds) ?? [] { start(command) }
       return false
@@ -167,12 +170,12 @@ extension ServiceRun {
     // The nodes get their orders before any command.
     cluster.advance(to: now)
     if schedule?.last?.kind == .eventually { endCommands(as: .killed) }
-    return enter(.settling, for: test.until == nil ? min(patience, Self.waitForDrivers) : patience)
+    return enter(.settling, for: awaited == nil ? min(patience, Self.waitForDrivers) : patience)
   }
 
   private func settle(at now: Instant) -> Bool {
-    guard now >= deadline || running.isEmpty && test.until == nil else { return false }
-    if let until = test.until {
+    guard now >= deadline || running.isEmpty && awaited == nil else { return false }
+    if let until = awaited {
       run.testRecord.endedServices.append(record(of: until, .overdue))
       finish()
       return false
