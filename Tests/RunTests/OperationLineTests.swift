@@ -209,9 +209,10 @@ private struct Written {
   }
 
   @Test func `a judge without operations says how to write them`() throws {
-    for name in JudgeRegistry.names {
+    for name in JudgeRegistry.names where name != "none" {
       #expect(try Written().judged(by: name).reason?.contains("{\"eddy_operation\"") == true)
     }
+    #expect(try Written().judged(by: "none").validity == .valid)
   }
 
   @Test func `what a set lacks is lost only after final reads`() throws {
