@@ -57,6 +57,18 @@ import Testing
     #expect(try project.log() == ["[finally_b] 08"])
   }
 
+  @Test(arguments: [(6, 0), (4, 1)]) func aLeaseOfTheSetUpEndsInTime(wait: Int, expected: Int32) throws {
+    func acquire(_ owner: String) -> String {
+      "for type in invoke ok; do operation $type acquire '[\"lock\", \"\(owner)\"]'; done"
+    }
+    let project = try ProjectFolder(
+      services: client,
+      commands: ["first_a": "\(acquire("a")); sleep \(wait)", "singleton_driver_b": acquire("b")])
+    let (code, text) = try project.simulate("--check lease --lease-duration 5")
+    #expect(code == expected, "\(text)")
+    #expect(try project.eddy("check store/latest").code == expected)
+  }
+
   @Test func finallyDoesNotRunBesideADriverThatNeverEnds() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])

@@ -88,7 +88,8 @@ extension TestRun {
   }
 
   func makeNemesis() {
-    nemesis = FaultInjector(options, random: context.random.split(), start: now, disks: diskProbe)
+    nemesis = FaultInjector(
+      options, random: context.random.split(), start: now, origin: origin, disks: diskProbe)
   }
 
   /// Ends all faults and starts additional clients that ask every node for every function.

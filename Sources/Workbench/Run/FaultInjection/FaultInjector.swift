@@ -54,7 +54,7 @@ struct FaultInjector {
 
   private var cluster: RandomFaults
   private let interval: Duration
-  /// The instant at which operations began: the zero of the history's times.
+  /// The zero of the history's times.
   private let origin: Instant
   /// The instant at which operations end.
   private let end: Instant
@@ -78,13 +78,18 @@ struct FaultInjector {
   /// The instant before which no fault begins.
   private var quietEnd = Instant.zero
 
-  /// - Parameter start: When operations begin.
-  init(_ options: TestOptions, random: SeededGenerator, start: Instant, disks: DiskProbe? = nil) {
+  /// - Parameters:
+  ///   - start: When operations begin.
+  ///   - origin: The zero of the history's times, if it is not `start`.
+  init(
+    _ options: TestOptions, random: SeededGenerator, start: Instant, origin: Instant? = nil,
+    disks: DiskProbe? = nil
+  ) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     (cluster.spared, cluster.isOwnTest) = (options.spared, options.isOwnTest)
     interval = options.nemesisInterval
-    (origin, end, self.disks) = (start, start + options.timeLimit, disks)
+    (self.origin, end, self.disks) = (origin ?? start, start + options.timeLimit, disks)
     remaining = options.faultLimit
     skipped = options.skippedFaults
     self.random = random

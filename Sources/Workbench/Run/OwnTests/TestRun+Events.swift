@@ -55,9 +55,16 @@ extension TestRun {
     return ["eventually_", "finally_"].contains(where: testRecord.commands[command].name.hasPrefix)
   }
 
-  /// The time on the history's clock, which stands still during the set-up.
+  /// Whether the verdict depends on the times of operations, and not only on their order.
+  var judgesTimes: Bool {
+    options.judge.name.flatMap(JudgeRegistry.judge)?.parameters.contains {
+      $0.name == PlanOption.leaseDuration.name
+    } == true
+  }
+
+  /// The time on the history's clock. It has no negative times, so it stands still during the set-up, unless times are judged.
   private var timeOfOperations: Instant {
-    phase == .initializing || phase == .setup ? .zero : context.relativeNow
+    (phase == .initializing || phase == .setup) && !judgesTimes ? .zero : context.relativeNow
   }
 
   /// Sentences on the lines for the test that were not used.

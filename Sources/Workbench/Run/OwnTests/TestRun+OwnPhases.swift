@@ -7,9 +7,11 @@ extension TestRun {
   /// When a fault next begins or ends; nil if none does.
   package var nextFault: Instant? { phase == .running ? nemesis?.nextDeadline : nil }
 
-  /// The set-up is over: faults begin, and times count from here.
+  /// The set-up is over: faults begin. Times count from here, unless the history has some already that must stay.
   package func beginDrivers() {
+    let start = origin
     beginRunning()
+    if judgesTimes, !history.isEmpty { context.origin = start }
     makeNemesis()
     scheduleNemesis()
   }
