@@ -9,6 +9,8 @@ import EddyWire
 /// counters with and without decrements. After Maelstrom's `workload/pn_counter.clj`, but stricter: it judges only
 /// final reads, and an add that failed did not happen (Maelstrom's clients treat every error as an unknown outcome).
 ///
+/// If the run did not heal its faults, a final sum only has to include the adds of its node's connected component.
+///
 /// Where no read is marked as final, the last read of each node is, if it began after every add had ended. The verdict
 /// is unknown if there is no add or no final read.
 public struct CounterChecker: Checker {
@@ -27,13 +29,22 @@ public struct CounterChecker: Checker {
     let adds = Adds(history, function: add)
     let acceptable = adds.acceptable
     let reads = finalReads(of: history)
+    let lasting = LastingFaults(history)
+    let components = lasting?.componentIndices ?? [:]
+    let byComponent = (lasting?.components ?? []).map { Adds(history, function: add, reaching: Set($0)) }
+    let sumsByComponent = byComponent.map(\.acceptable)
+    func expected(of read: Operation) -> (adds: Adds, sums: IntegerRanges) {
+      read.node.flatMap { components[$0] }.map { (byComponent[$0], sumsByComponent[$0]) } ?? (
+        adds, acceptable
+      )
+    }
     let malformed = reads.filter { $0.integer == nil }
     // Without a mark a read may only be the last one before the history was cut: an impossible sum is wrong even then.
     let marked = reads.filter { $0.isFinal || history.invocation(of: $0)?.isFinal == true }
     let impossible = impossibleReads(in: history, besides: Set(marked.map(\.index)))
     let known = Set(impossible.map(\.read.index))
     let wrong = reads.filter { read in
-      !known.contains(read.index) && read.integer.map { !acceptable.contains($0) } ?? false
+      !known.contains(read.index) && read.integer.map { !expected(of: read).sums.contains($0) } ?? false
     }
     let errors = (malformed + wrong + impossible.map(\.read)).sorted { $0.index < $1.index }
     let details: JSONObject = [
@@ -50,7 +61,7 @@ public struct CounterChecker: Checker {
       + Anomaly.group(
         "wrong-sum", wrong,
         "\(wrong.count.grouped) of \(reads.count.grouped) final reads returned a wrong sum."
-      ) { explainWrong($0, adds, acceptable, history) }
+      ) { explainWrong($0, expected(of: $0).adds, expected(of: $0).sums, history) }
       + Anomaly.group(
         "impossible-sum", impossible,
         "\(impossible.count.grouped) reads returned what was not the sum of any adds until then."
@@ -109,7 +120,10 @@ public struct CounterChecker: Checker {
     _ read: Operation, _ adds: Adds, _ acceptable: IntegerRanges, _ history: History
   ) -> Anomaly.Example {
     let unknown = adds.indefinite.count
-    let rest = unknown == 0 ? "" : " and \(unknown) with unknown outcome"
+    let rest =
+      unknown == 0
+      ? ""
+      : " and \(unknown) \(adds.isPartial ? "that need not have reached this node" : "with unknown outcome")"
     let error = Int128(read.integer ?? 0) - adds.definiteSum
     let difference = unknown == 0 ? ", \(error.magnitude) too \(error < 0 ? "low" : "high")" : ""
     let zeros = adds.zeroCount == 0 ? "" : " (in \(adds.zeroCount) the amount is 0)"
@@ -144,9 +158,16 @@ private struct Adds {
 
   var count: Int { definiteCount + indefinite.count + failed.count }
 
-  init(_ history: History, function: String) {
+  /// Whether an acknowledged add counts as indefinite, because its node stayed down or cut off.
+  private(set) var isPartial = false
+
+  /// - Parameter component: The nodes whose acknowledged adds must be in the sum; nil for all nodes.
+  init(_ history: History, function: String, reaching component: Set<String>? = nil) {
     for add in history.clientEntries where add.function == function && add.kind == .invoke {
       switch history.span(at: add.index).outcome {
+      case .ok where component?.contains(add.node ?? "") == false:
+        indefinite.append(add)
+        isPartial = true
       case .ok:
         let amount = add.integer ?? 0
         definiteSum += Int128(amount)

@@ -22,6 +22,9 @@ public struct Network {
   /// The nodes whose messages, in both directions, are never lost or delivered twice.
   package var spared: Set<Int> = []
 
+  /// The queue that limits the network's capacity; nil for no limit.
+  package var queue: SharedQueue?
+
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
@@ -122,6 +125,7 @@ public struct Network {
     first: Instant?, second: Instant?
   ) {
     if envelope.involvesClient { return (now, nil) }
+    let now = queue?.enqueue(at: now) ?? now
     if loss > 0, !isSpared(envelope), random.chance(loss), !changes.deliveries.contains(envelope.id) {
       return (nil, nil)
     }

@@ -37,6 +37,9 @@ package struct ServiceNetwork {
     hasNamesOfClients = endpoints.keys.contains { $0.hasPrefix("c") }
   }
 
+  /// Makes `seq-kv` treat a restarted node as a new client, which may see older states than the node's last process saw.
+  package mutating func forgetSequentialView(of node: Int) { services.forgetSequentialView(of: nodes[node]) }
+
   /// Removes and returns the next message that is due by `now`; nil if there is none. O(log n) in the number
   /// of messages in flight.
   package mutating func nextDelivery(at now: Instant) -> Delivery? {

@@ -15,7 +15,10 @@ struct Overtime {
   var hasExpired = false
 
   init(_ options: TestOptions, steps: Int) {
-    let phases = (options.livenessBound ?? .zero) + TestOptions.recoveryTime
+    // A run with lasting faults goes through both phases twice.
+    let phases =
+      ((ProgressRule(options).livenessBound ?? .zero) + TestOptions.recoveryTime)
+      * (options.keepsFaults ? 2 : 1)
     duration = phases + max(.seconds(120), min(options.timeLimit, .seconds(86_400)) * 10)
     earlierSteps = steps
   }

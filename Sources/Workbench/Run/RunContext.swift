@@ -21,14 +21,16 @@ struct RunContext {
     case restart
     /// The time limit: operations end.
     case endOfOperations
+    /// The end of the silence before the liveness probes of a run with lasting faults.
+    case endOfSilence
     /// The end of recovery.
     case endOfRecovery
     /// A worker's final operation is due.
     case finalOperation(Invocation, worker: Int)
     /// A worker probes its node again.
     case probe(worker: Int)
-    /// The liveness bound has passed.
-    case endOfLiveness
+    /// The liveness bound has passed for the probes after which this many groups of nodes are left.
+    case endOfLiveness(groupsLeft: Int)
     /// Clients should be done by now.
     case endOfOvertime
   }

@@ -56,6 +56,16 @@ public struct TestOptions: Sendable, Equatable {
   /// The time after the end of all faults within which every node must answer every function once; nil if
   /// that is not checked.
   public var livenessBound: Duration?
+  /// Whether partitions, kills and pauses that are in force at the time limit last until the end of the run.
+  public var keepsFaults = false
+  /// The length of the periods in which clients send nothing; nil if there are none.
+  public var idlePeriod: Duration?
+  /// The number of nodes, counted from the last, whose clients only read.
+  public var readOnlyNodes = 0
+  /// The number of messages per second that the network carries between nodes and services; nil for no limit.
+  public var capacity: Int?
+  /// Whether `seq-kv` treats a restarted node as a new client.
+  public var hasStaleRestarts = false
   /// The consistency models that transactions are checked for.
   public var consistencyModels: [ConsistencyModel] = [.strictSerializable]
   /// The largest number of operations generated. This and the next two options are for shrinking a failing

@@ -25,12 +25,13 @@ extension TestRun {
       context.schedule(.endOfOvertime, at: now + overtime.duration)
       self.overtime = overtime
     case .endOfOvertime: overtime?.hasExpired = true
+    case .endOfSilence: beginLiveness()
     case .endOfRecovery:
       phase = .final
-      clients.beginFinalOperations(in: &context)
+      clients.beginFinalOperations(on: requiredNodes.map(Set.init), in: &context)
     case .finalOperation(let invocation, let worker): clients.invoke(invocation, on: worker, in: &context)
     case .probe(let worker): clients.invokeProbe(on: worker, in: &context)
-    case .endOfLiveness: clients.expireProbes()
+    case .endOfLiveness(let groupsLeft): if groupsLeft == probeGroups.count { clients.expireProbes() }
     }
   }
 
@@ -54,10 +55,14 @@ extension TestRun {
       if options.isOwnTest { return }
       if setup.isComplete { beginOperations() } else if setup.isSettingUp { phase = .setup }
     case .draining where clients.isIdle:
-      if let bound = options.livenessBound { beginLiveness(bound) } else { beginRecovery() }
+      if options.keepsFaults { return keepFaults() }
+      guard options.livenessBound != nil else { return beginRecovery() }
+      heal()
+      probeGroups = [Array(options.nodes.indices)]
+      beginLiveness()
     case .liveness where clients.isIdle:
       clients.closeProbes(in: &context)
-      beginRecovery()
+      beginLiveness()
     case .final where clients.isIdle: phase = .finished
     default: if overtime?.isExceeded(bySteps: clients.stepCount) == true { giveUp() }
     }
@@ -92,18 +97,40 @@ extension TestRun {
       options, random: context.random.split(), start: now, origin: origin, disks: diskProbe)
   }
 
-  /// Ends all faults and starts additional clients that ask every node for every function.
+  /// Ends the faults that do not last, records what is left of the cluster, and plans the checks of progress.
   ///
-  /// Their operations are ordinary ones, which all checkers judge. An entry of the nemesis marks the
-  /// beginning; from it ``LivenessChecker`` reads what is demanded.
-  private func beginLiveness(_ bound: Duration) {
-    heal()
+  /// Probes begin after a silence, and with a single node: the requests to other nodes could hide that this node does not
+  /// recover by itself.
+  private func keepFaults() {
+    let rule = ProgressRule(options)
+    guard let (directives, lasting) = nemesis?.keepLastingFaults(at: now, allowsProgress: rule.allowsProgress)
+    else { return beginRecovery() }
+    apply(directives)
+    context.history.append(lasting.entry(at: context.relativeNow))
+    let required = rule.requiredNodes(lasting, among: options.nodes)
+    requiredNodes = required
+    guard rule.livenessBound != nil, let first = context.random.pick(required) else { return beginRecovery() }
+    probeGroups = [[first], required]
+    phase = .recovering
+    context.schedule(.endOfSilence, at: now + TestOptions.recoveryTime)
+  }
+
+  /// Starts additional clients that ask each node of the next group for every function. Begins recovery if no group is left.
+  ///
+  /// Their operations are ordinary ones, which all checkers check. A nemesis entry marks the beginning, and tells
+  /// ``LivenessChecker`` what is required.
+  private func beginLiveness() {
+    guard !probeGroups.isEmpty, let bound = ProgressRule(options).livenessBound else {
+      return beginRecovery()
+    }
+    let nodes = probeGroups.removeFirst()
     phase = .liveness
     let functions = clients.workload.probedFunctions.joined()
     context.history.append(
-      LivenessChecker.demand(functions, of: options.nodes, within: bound, at: context.relativeNow))
-    context.schedule(.endOfLiveness, at: now + bound)
-    clients.openProbes(in: &context)
+      LivenessChecker.demand(
+        functions, of: nodes.map { options.nodes[$0] }, within: bound, at: context.relativeNow))
+    context.schedule(.endOfLiveness(groupsLeft: probeGroups.count), at: now + bound)
+    clients.openProbes(of: nodes, in: &context)
   }
 
   /// Begins recovery before the final operations. Without final operations the run is over.

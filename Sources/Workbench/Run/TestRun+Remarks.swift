@@ -9,7 +9,7 @@ extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
   public var remarks: [String] {
     (oddLines.remarks(onRead: true) + mistakes + [
-      context.replies.repeated, remarkOnForgotten, remarkOnWaiting,
+      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue,
     ]).compactMap(\.self) + remarksOnEvents
   }
 
@@ -50,6 +50,17 @@ extension TestRun {
       For \(waited.short) of \(limit.short) operations were due and all clients were waiting for answers, so fewer were \
       invoked than --rate asks for.
       """
+  }
+
+  /// How full the queue of `--capacity` was; nil if the capacity has no limit.
+  private var remarkOnQueue: String? {
+    network.queue.map { queue in
+      let backlog = queue.backlog(at: now)
+      let end =
+        backlog < .seconds(1)
+        ? "" : " At the end it was still overloaded, with a backlog of \(backlog.short)."
+      return "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)"
+    }
   }
 
   /// Notes how a node's output ends if its last line has no newline. The driver calls it at the end of the run.

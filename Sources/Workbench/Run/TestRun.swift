@@ -13,7 +13,7 @@ package import EddyWire
 ///
 /// The phases are Maelstrom's: `init`, the workload's setup, operations with faults until the time limit,
 /// then all faults end, ten seconds of recovery, and final operations. A liveness bound adds a phase before
-/// recovery: with all faults ended, every node must answer.
+/// recovery: with all faults ended, every node must answer. With `--no-heal` some faults do not end; see `ProgressRule`.
 ///
 /// `Setup` initializes nodes, `ClientPool` invokes operations, and `FaultInjector` chooses faults. Each has
 /// its own state. The run passes events to them and moves from phase to phase.
@@ -55,6 +55,10 @@ public final class TestRun {
   var unfinishedReply: String?
   /// A sentence of the driver about a node, which may explain requests without replies.
   package var hintOnNodes: String?
+  /// The groups of nodes that have yet to be probed for liveness, in order.
+  var probeGroups: [[Int]] = []
+  /// The nodes that must answer after the time limit; nil for all nodes.
+  var requiredNodes: [Int]?
   /// What clients may still do; nil before the time limit.
   @exclusivity(unchecked) var overtime: Overtime?
 
@@ -70,6 +74,7 @@ public final class TestRun {
       nodes: options.nodes.count, latency: options.latency, deliveryOrder: options.deliveryOrder,
       random: random.split())
     network.changes = options.messageChanges
+    network.queue = options.capacity.map(SharedQueue.init)
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)

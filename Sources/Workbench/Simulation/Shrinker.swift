@@ -26,6 +26,7 @@ public struct Shrinker {
     var plan = plan
     // The operations of the liveness phase cannot be skipped one by one.
     if plan.options.livenessBound != nil { _ = attempt(&plan) { $0.options.livenessBound = nil } }
+    _ = attempt(&plan) { $0.options.keepsFaults = false }
     if plan.options.finalReads { _ = attempt(&plan) { $0.options.finalReads = false } }
     var isLighter: Bool
     repeat {
@@ -122,6 +123,7 @@ extension Shrinker {
             !$0.nodes.allSatisfy { ScriptedFault.isName($0, among: nodes) }
           }
           $0.options.concurrency = perNode * count
+          $0.options.readOnlyNodes = min($0.options.readOnlyNodes, count - 1)
           $0.conditions.slowNodes = min($0.conditions.slowNodes, count)
         }
         if isFound { break search }
@@ -227,6 +229,10 @@ extension Shrinker {
   private mutating func shrinkConditions(_ plan: inout SimulationPlan) {
     if plan.conditions != Conditions() { _ = attempt(&plan) { $0.conditions = Conditions() } }
     shrinkDisks(&plan)
+    _ = attempt(&plan) { $0.options.capacity = nil }
+    _ = attempt(&plan) { $0.options.idlePeriod = nil }
+    _ = attempt(&plan) { $0.options.readOnlyNodes = 0 }
+    _ = attempt(&plan) { $0.options.hasStaleRestarts = false }
     _ = attempt(&plan) { $0.options.valueSize = nil }
     _ = attempt(&plan) { $0.options.maximumLineLength = nil }
     if plan.options.latency.distribution != .constant {

@@ -18,6 +18,8 @@ public struct Results: Sendable {
   public private(set) var availability: CheckResult
   /// Whether every node answered after all faults had healed; nil if the history does not demand it.
   public private(set) var liveness: CheckResult?
+  /// What was left of the cluster, and whether connected nodes agree; nil if the run healed its faults.
+  private var lastingFaults: CheckResult?
   /// The nodes that had stopped answering when the run ended; nil if there is none.
   public internal(set) var silence: CheckResult?
   package internal(set) var silent: SilentNodes?
@@ -57,11 +59,14 @@ public struct Results: Sendable {
     self.stats = stats.check(history)
     self.availability = AvailabilityChecker(availability).check(history)
     liveness = LivenessChecker().check(history)
+    lastingFaults = LastingFaultsChecker().check(history)
     let found = SilenceChecker().check(history)
     silence = found?.result
     silent = found?.finding
     self.net = net
     self.workload = workload.check(history)
+    // Without a running node there were no final operations to show what nodes have.
+    if let reason = lastingFaults?.reason { leaveOut(Self.openToTheEnd, because: reason) }
     if let last = history.last, !last.isClient, last.function == Self.earlyEndFunction,
       case .string(let reason)? = last.value?.decoded()
     {
@@ -75,6 +80,7 @@ public struct Results: Sendable {
     let optional: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] =
       (assertions == nil ? [] : [("assertions", \.foundAssertions)])
       + (liveness == nil ? [] : [("liveness", \.demandedLiveness)])
+      + (lastingFaults == nil ? [] : [("lasting-faults", \.foundLastingFaults)])
       + (silence == nil ? [] : [("silence", \.foundSilence)])
     return [
       ("perf", \.perf), ("timeline", \.timeline), ("exceptions", \.exceptions), ("stats", \.stats),
@@ -86,6 +92,12 @@ public struct Results: Sendable {
   private var demandedLiveness: CheckResult {
     get { liveness! }
     set { liveness = newValue }
+  }
+
+  /// ``lastingFaults`` of a run that did not heal its faults.
+  private var foundLastingFaults: CheckResult {
+    get { lastingFaults! }
+    set { lastingFaults = newValue }
   }
 
   /// ``assertions`` of a run that has some.

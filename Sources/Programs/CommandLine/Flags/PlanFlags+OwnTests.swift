@@ -70,6 +70,6 @@ extension PlanOption {
   /// The options that only Eddy's clients heed.
   fileprivate static let ofClients: [PlanOption] = [
     topology, availability, kafkaStart, keyCount, valueSize, uniqueValues, maxTxnLength, maxWritesPerKey,
-    finalReads,
+    finalReads, noHeal, idle, readOnlyNodes, staleSeqKV,
   ]
 }

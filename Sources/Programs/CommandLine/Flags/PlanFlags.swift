@@ -102,8 +102,10 @@ struct PlanFlags: ParsableArguments {
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
     drawPowerLoss(into: &plan, asked, promise)
     try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
-    // Only Eddy's own nodes are known to take any JSON as a value.
-    if programs.bin == nil, options.workload != HandlerRegistry.own?.workload { plan.drawLongValues() }
+    // Only the built-in nodes are known to take any JSON as a value, and to survive lasting faults.
+    let isBuiltIn = programs.bin == nil && options.workload != HandlerRegistry.own?.workload
+    if isBuiltIn { plan.drawLongValues() }
+    if isBuiltIn || run.noHeal { plan.drawLastingFaults { texts[$0.name] != nil } }
     return plan
   }
 }

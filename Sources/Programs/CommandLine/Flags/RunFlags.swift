@@ -26,12 +26,18 @@ struct RunFlags: ParsableArguments {
   @Option(.latency) var latency: PlanArgument?
   @Option(.latencyDistribution) var latencyDist: PlanArgument?
   @Option(.deliveryOrder) var receivers: PlanArgument?
+  @Option(.capacity, without: "no limit") var capacity: PlanArgument?
+  @Flag(name: .customLong(PlanOption.staleSeqKV.name), help: ArgumentHelp(PlanOption.staleSeqKV.help))
+  var staleSeqKv = false
   @Option(.topology) var topology: PlanArgument?
   @Option(.nemesis) var nemesis: PlanArgument?
   @Option(.nemesisTarget) var nemesisTarget: PlanArgument?
   @Option(.nemesisInterval) var nemesisInterval: PlanArgument?
   @Option(.partitions) var partitions: PlanArgument?
   @Option(repeated: .fault) var fault: [PlanArgument] = []
+  @Flag(help: ArgumentHelp(PlanOption.noHeal.help)) var noHeal = false
+  @Option(.idle, without: "no pauses") var idle: PlanArgument?
+  @Option(.readOnlyNodes) var readOnlyNodes: PlanArgument?
   @Option(.availability, without: "not checked") var availability: PlanArgument?
   @Option(.liveness, without: "not checked") var liveness: PlanArgument?
   @Option(.kafkaStart) var kafkaStart: PlanArgument?
@@ -75,9 +81,19 @@ struct RunFlags: ParsableArguments {
     }
   }
 
-  /// Refuses faults of the script that the plan's cluster cannot have.
+  /// Rejects scripted faults that the plan's cluster cannot have, and options that could have no effect.
   static func check(_ plan: SimulationPlan) throws {
     if let conflict = plan.options.conflict { throw ValidationError("--fault \(conflict)") }
+    let options = plan.options
+    guard options.readOnlyNodes > 0 else { return }
+    guard PlanOption.readOnlyNodes.matters(to: plan) else {
+      throw ValidationError("--read-only-nodes is not supported for the workload \(options.workload)")
+    }
+    guard options.readOnlyNodes < options.nodes.count else {
+      throw ValidationError(
+        "--read-only-nodes must be less than the number of nodes, \(options.nodes.count): some client has to write"
+      )
+    }
   }
 
   /// Refuses `--max-line` for the programs of `--bin`, which have limits and flags of their own.

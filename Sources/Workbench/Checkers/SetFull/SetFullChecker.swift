@@ -11,6 +11,9 @@ import EddyWire
 /// - *stable* if it is not lost and the latest-invoked read returned it,
 /// - *never read* otherwise: it is not judged.
 ///
+/// If the run did not heal its faults, an element is lost only if a final read lacks it and the element was acknowledged or
+/// read in the same connected component.
+///
 /// Jepsen's checker does not compare nodes: the last read of all decides, so that an element may be missing on every
 /// other node for ever.
 ///
@@ -69,9 +72,9 @@ struct SetFullReport {
     guard let known = element.known else { return neverRead.append(ClassifiedElement(id: id)) }
     if timelines.absentAtEnd[id] != nil {
       lost.append(ClassifiedElement(id: id, latency: latency(from: known, to: element.lastPresent)))
-    } else if lastAbsent < lastPresent {
+    } else if lastAbsent < lastPresent || timelines.components != nil && lastPresent >= 0 {
       stable.append(ClassifiedElement(id: id, latency: latency(from: known, to: element.lastAbsent)))
-    } else if lastPresent < lastAbsent, known < lastAbsent {
+    } else if lastPresent < lastAbsent, known < lastAbsent, timelines.components == nil {
       lost.append(ClassifiedElement(id: id, latency: latency(from: known, to: element.lastPresent)))
     } else {
       // A read concurrent with the add may take effect before it, so its miss proves nothing.

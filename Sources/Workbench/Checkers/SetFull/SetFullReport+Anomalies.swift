@@ -77,7 +77,8 @@ extension SetFullReport {
   private func explainLost(_ id: Int) -> Anomaly.Example {
     let element = timelines.elements[id]
     let (lacking, having) = timelines.finalReads(of: id, history)
-    guard let known = element.known, let missed = timelines.absentAtEnd[id] ?? element.lastAbsent
+    guard let missed = timelines.absentAtEnd[id] ?? element.lastAbsent,
+      let known = timelines.witness(of: id, forRead: missed, history)
     else { preconditionFailure("a read missed a lost element after it was known") }
     let isAcknowledged = history[known].function == history[element.add].function
     let since = isAcknowledged ? "was acknowledged" : "was first read"
@@ -87,7 +88,11 @@ extension SetFullReport {
       ?? witness.map { "The last read that returned it was invoked \(whereAndWhen($0))." }
       ?? "No read ever returned it."
     let place = having.isEmpty ? "" : " on \(nodes(of: lacking))"
-    let note = element.isReturnedLast && lost.count == 1 ? " \(Self.noteOnMaelstrom)" : ""
+    let isAcrossFaults = timelines.components != nil && history[known].node != history[missed].node
+    let note =
+      isAcrossFaults
+      ? " The lasting faults left a path between \(nodes(of: [known, missed]))."
+      : element.isReturnedLast && lost.count == 1 ? " \(Self.noteOnMaelstrom)" : ""
     return Anomaly.Example(
       "\(name(id)) is lost\(place): it \(since) \(whereAndWhen(known)), but the "
         + "\(timelines.absentAtEnd[id] == nil ? "" : "final ")read invoked \(whereAndWhen(missed)) did not return it. "
@@ -123,7 +128,7 @@ extension SetFullReport {
   /// Sentences on the values that some nodes lack at the end while others have them; empty if there are none.
   private var lostOnSomeNodes: [String] {
     let count = lost.count { timelines.presentAtEnd.contains($0.id) }
-    guard count > 0 else { return [] }
+    guard count > 0, timelines.components == nil else { return [] }
     let which = count == lost.count ? "them" : "\(count.grouped) of them"
     let place = nodes(of: timelines.incompleteReads)
     let sentence =

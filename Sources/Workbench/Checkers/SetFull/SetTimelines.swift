@@ -53,6 +53,8 @@ struct SetTimelines {
   private(set) var connectedLatencies: ConnectedLatencies
   /// By id: the invocation of the first final read that missed an element known at that time.
   private(set) var absentAtEnd: [Int: Int] = [:]
+  /// Where each element was seen; nil if the run healed its faults, so that all nodes are connected.
+  private(set) var components: ComponentWitnesses?
   /// The elements that any final read returned.
   private(set) var presentAtEnd = BitSet()
   /// The invocations of final reads that missed some of them.
@@ -74,6 +76,7 @@ struct SetTimelines {
     let isAdd = history.entryLabels.map { $0.function == add }
     let isRead = history.entryLabels.map { $0.function == read }
     connectedLatencies = ConnectedLatencies(history)
+    components = LastingFaults(history).map(ComponentWitnesses.init)
     for operation in history.entries(of: add, .invoke) {
       _ = interner.id(of: operation.element)
     }
@@ -109,6 +112,7 @@ struct SetTimelines {
   private mutating func acknowledge(_ add: Operation, by completion: Operation) {
     let id = interner.id(of: add.element)
     elements[id].known = elements[id].known ?? completion.index
+    components?.note(CollectionOfOne(id), by: completion)
   }
 
   private mutating func observe(_ read: Operation, since invocation: Operation, _ history: History) {
@@ -127,6 +131,7 @@ struct SetTimelines {
         unexpected[id] = read.index
       }
     }
+    if components != nil, let ids = latestReads[node]?.ids { components?.note(ids, by: read) }
     connectedLatencies.beginRead(invocation)
     present.forEachAbsent(below: elements.count) { id in
       elements[id].absent(since: invocation.index)
@@ -158,9 +163,8 @@ extension SetTimelines {
       for id in ids { _ = (present.insert(id), presentAtEnd.insert(id)) }
       var missed: [Int] = []
       present.forEachAbsent(below: elements.count) { id in
-        let element = elements[id]
-        guard let known = element.known else { return }
-        let hadEnded = history.partner(of: element.add).map { $0 < begin } ?? false
+        guard let known = witness(of: id, forRead: invocation, history) else { return }
+        let hadEnded = history.partner(of: elements[id].add).map { $0 < begin } ?? false
         guard known < invocation || hadEnded else { return }
         absentAtEnd[id] = absentAtEnd[id] ?? invocation
         missed.append(id)
@@ -170,12 +174,20 @@ extension SetTimelines {
     incompleteReads = lacking.filter { $0.ids.contains(where: presentAtEnd.contains) }.map(\.invocation)
   }
 
-  /// The invocations of the final reads without an element, and of those with it.
+  /// The completion that proves that a final read had to return an element; nil if it did not have to.
+  func witness(of id: Int, forRead invocation: Int, _ history: History) -> Int? {
+    guard let components else { return elements[id].known }
+    return components.witness(of: id, for: history[invocation])
+  }
+
+  /// The invocations of the final reads without an element, and of those with it. With lasting faults only the component
+  /// counts in which the element is lost.
   ///
   /// - Complexity: O(length of these reads).
   func finalReads(of id: Int, _ history: History) -> (lacking: [Int], having: [Int]) {
     var (interner, lacking, having) = (interner, [Int](), [Int]())
-    for (invocation, read) in finalReads {
+    let component = absentAtEnd[id].flatMap { components?.component(of: history[$0]) }
+    for (invocation, read) in finalReads where components?.component(of: history[read]) == component {
       guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
       if ids.contains(id) { having.append(invocation) } else { lacking.append(invocation) }
     }

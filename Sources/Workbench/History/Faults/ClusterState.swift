@@ -35,8 +35,7 @@ package struct ClusterState: Equatable, Sendable {
   package func directives(to next: ClusterState, count: Int) -> [FaultDirective] {
     var directives: [FaultDirective] = []
     if partitions != next.partitions {
-      directives.append(
-        .setPartition(next.partitions.reduce(into: Partition(nodes: count)) { $0.formUnion($1) }))
+      directives.append(.setPartition(next.partition(of: count)))
     }
     for fate in MessageFate.allCases where shares[fate] != next.shares[fate] {
       directives.append(.setShare(fate, next.shares[fate] ?? 0))
@@ -48,6 +47,15 @@ package struct ClusterState: Equatable, Sendable {
       directives.append(.order(next.nodes(.paused).contains(node) ? .pause : .resume, node: node))
     }
     return directives
+  }
+
+  /// What is left of a cluster of these nodes if this state never ends.
+  package func lasting(among names: [String]) -> LastingFaults {
+    LastingFaults(partition(of: names.count), down: stopped.union(nodes(.paused)), among: names)
+  }
+
+  private func partition(of count: Int) -> Partition {
+    partitions.reduce(into: Partition(nodes: count)) { $0.formUnion($1) }
   }
 
   /// The nodes that do not run.

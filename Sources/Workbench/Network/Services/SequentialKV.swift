@@ -55,6 +55,9 @@ public struct SequentialKV: Service {
     return ServiceReply(try effect.reply.get())
   }
 
+  /// Treats a client as new, so that its next request may see any kept state.
+  mutating func forget(_ client: String) { views[client] = nil }
+
   private func changesNothing(_ effect: KeyValueRequest.Effect, _ value: RawJSON?) -> Bool {
     guard let written = effect.written else { return true }
     return value?.means(written) ?? false

@@ -84,6 +84,13 @@ package struct Services {
   /// The names of all services, sorted.
   package var names: [String] { services.keys.sorted() }
 
+  /// Makes `seq-kv` treat a client as new.
+  mutating func forgetSequentialView(of client: String) {
+    guard var store = services[SequentialKV.name] as? SequentialKV else { return }
+    store.forget(client)
+    services[SequentialKV.name] = store
+  }
+
   /// Carries out a request that has just been delivered, and sends the reply.
   ///
   /// A request without a `msg_id` is answered, too, as by Maelstrom, unless it is of an unknown type: it may itself be the

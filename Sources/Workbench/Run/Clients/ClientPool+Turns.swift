@@ -6,7 +6,7 @@ import EddyTiming
 extension ClientPool {
   /// Starts the workload's operations.
   mutating func beginOperations(in context: inout RunContext) {
-    pacing = OperationPacing(rate: context.options.rate, start: context.now)
+    pacing = OperationPacing(context.options, start: context.now)
     if context.options.rate > 0 { context.schedule(.nextOperation, at: context.now) }
   }
 
@@ -53,7 +53,9 @@ extension ClientPool {
   }
 
   private mutating func drawOperation(for worker: Int, in context: inout RunContext) -> Invocation? {
-    workload.nextInvocation(for: thread(of: worker), &context.random)
+    let invocation = workload.nextInvocation(for: thread(of: worker), &context.random)
+    let isReader = workers[worker].node >= context.options.nodes.count - context.options.readOnlyNodes
+    return isReader ? invocation?.readOnly : invocation
   }
 
   private mutating func chooseWorker(in context: inout RunContext) -> Int? {
@@ -82,6 +84,7 @@ extension ClientPool {
     guard due < context.now else { return scheduleNext(in: &context) }
     waitingTime += context.now - due
     pacing?.postpone(to: context.now)
+    guard pacing?.due == context.now else { return scheduleNext(in: &context) }
     invokeNext(in: &context)
   }
 }
@@ -95,10 +98,12 @@ extension ClientPool {
   /// Whether the workload has final operations.
   var hasFinalOperations: Bool { finalOperations(of: 0) != nil }
 
-  /// Starts the final operations of every worker.
-  mutating func beginFinalOperations(in context: inout RunContext) {
+  /// Starts the final operations of the workers.
+  ///
+  /// - Parameter nodes: The nodes that get final operations; nil for all nodes.
+  mutating func beginFinalOperations(on nodes: Set<Int>?, in context: inout RunContext) {
     // Assign all workers first: the first one may complete at once.
-    for worker in workers.indices {
+    for worker in workers.indices where nodes?.contains(workers[worker].node) ?? true {
       workers[worker].assignment = finalOperations(of: worker).map { .finalOperations($0) } ?? .operations
     }
     for worker in workers.indices { invokeNextFinal(on: worker, in: &context) }

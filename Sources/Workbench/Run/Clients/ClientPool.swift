@@ -194,11 +194,11 @@ extension ClientPool {
   /// The time between a failed probe and the next attempt.
   private static let probeInterval = Duration.milliseconds(100)
 
-  /// Opens additional workers that ask every node for every probed function.
-  mutating func openProbes(in context: inout RunContext) {
-    processFloor = (workers.map(\.process).max() ?? 0) + 1
+  /// Opens additional workers that ask each of these nodes for every probed function.
+  mutating func openProbes(of nodes: [Int], in context: inout RunContext) {
+    processFloor = max(processFloor, (workers.map(\.process).max() ?? 0) + 1)
     let first = workers.count
-    for node in context.options.nodes.indices {
+    for node in nodes {
       for functions in workload.probedFunctions {
         open(process: takeProcess(), node: node, in: &context)
         workers[workers.count - 1].assignment = .probe(Probe(functions))
@@ -209,7 +209,10 @@ extension ClientPool {
 
   /// Invokes the function that a worker's node must answer next.
   mutating func invokeProbe(on worker: Int, in context: inout RunContext) {
-    guard workers.indices.contains(worker), let function = workers[worker].probe?.next else { return }
+    // The timer of an earlier group's probe may find another probe in this place.
+    guard workers.indices.contains(worker), workers[worker].pending == nil,
+      let function = workers[worker].probe?.next
+    else { return }
     invoke(workload.invocation(of: function, &context.random), on: worker, in: &context)
   }
 

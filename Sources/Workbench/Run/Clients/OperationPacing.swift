@@ -16,10 +16,12 @@ struct OperationPacing {
   private let rate: Double
   /// The fraction cut off the last interval, in nanoseconds.
   private var remainder = 0.0
+  private var idlePeriods: IdlePeriods?
 
-  init(rate: Double, start: Instant) {
-    self.rate = rate
+  init(_ options: TestOptions, start: Instant) {
+    rate = options.rate
     due = start
+    idlePeriods = options.idlePeriod.map { IdlePeriods(length: $0, seed: options.seed, start: start) }
   }
 
   /// Draws the next due time. Intervals are whole nanoseconds; the fraction cut off is added to the next one,
@@ -28,8 +30,37 @@ struct OperationPacing {
     let exact = min(random.unit() * 2e9 / rate + remainder, Self.longestInterval)
     let whole = exact.rounded(.down)
     remainder = exact - whole
-    due += .nanoseconds(Int(whole))
+    postpone(to: due + .nanoseconds(Int(whole)))
   }
 
-  mutating func postpone(to now: Instant) { due = max(due, now) }
+  /// Moves the due time to `time`, or to the end of the idle period in which `time` lies.
+  mutating func postpone(to time: Instant) {
+    due = max(due, time)
+    due = idlePeriods?.nextActiveTime(from: due) ?? due
+  }
+}
+
+/// The periods in which clients send nothing: `--idle`.
+private struct IdlePeriods {
+  private let length: Duration
+  /// A separate generator, so that the operations are the same with and without idle periods.
+  private var random: SeededGenerator
+  /// The start of the next idle period.
+  private var next: Instant
+
+  init(length: Duration, seed: UInt64, start: Instant) {
+    (self.length, random, next) = (length, SeededGenerator(seed: seed ^ 0x1D1E), start)
+    beginActivity(at: start)
+  }
+
+  mutating func nextActiveTime(from time: Instant) -> Instant {
+    guard time >= next else { return time }
+    let resumed = max(time, next + length)
+    beginActivity(at: resumed)
+    return resumed
+  }
+
+  private mutating func beginActivity(at time: Instant) {
+    next = time + .nanoseconds(1 + random.below(length.nanoseconds))
+  }
 }

@@ -58,6 +58,8 @@ struct FaultInjector {
   private let origin: Instant
   /// The instant at which operations end.
   private let end: Instant
+  /// Whether the last fault of each kind stays in force; see ``keepLastingFaults(at:allowsProgress:)``.
+  private let keepsFaults: Bool
   private let disks: DiskProbe?
   private var random: SeededGenerator
   private var schedules: [Schedule]
@@ -90,6 +92,7 @@ struct FaultInjector {
     (cluster.spared, cluster.isOwnTest) = (options.spared, options.isOwnTest)
     interval = options.nemesisInterval
     (self.origin, end, self.disks) = (origin ?? start, start + options.timeLimit, disks)
+    keepsFaults = options.keepsFaults
     remaining = options.faultLimit
     skipped = options.skippedFaults
     self.random = random
@@ -134,14 +137,47 @@ struct FaultInjector {
         directives += follow(draw, of: index, at: now)
         continue
       }
-      if let started = schedules[index].started.take() {
-        directives += stop(started, at: now)
-      } else if remaining > 0 {
+      if schedules[index].started != nil {
+        directives += stopUnlessLast(index, nextStart: now + drawInterval(), at: now)
+        continue
+      }
+      if remaining > 0 {
         directives += start(cluster.draw(schedules[index].fault, &random), of: index, at: now)
       }
       schedules[index].next = now + drawInterval()
     }
     return directives
+  }
+
+  /// Stops the fault of a schedule, unless faults are kept and no other fault would follow it.
+  private mutating func stopUnlessLast(_ index: Int, nextStart: Instant, at now: Instant) -> [FaultDirective]
+  {
+    if keepsFaults, schedules[index].fault.canLast, nextStart >= end || remaining == 0 {
+      schedules[index].next = max(nextStart, end + interval)
+      return []
+    }
+    schedules[index].next = nextStart
+    return schedules[index].started.take().map { stop($0, at: now) } ?? []
+  }
+
+  /// Stops all faults except those that last, and starts no more. Returns what is left of the cluster.
+  ///
+  /// Packet loss, duplication and scripted faults with an end do not last. Random faults do not last if they would leave
+  /// nothing to check.
+  ///
+  /// - Parameter allowsProgress: Whether any node can make progress under some faults.
+  mutating func keepLastingFaults(at now: Instant, allowsProgress: (LastingFaults) -> Bool) -> (
+    [FaultDirective], LastingFaults
+  ) {
+    let random = schedules.compactMap(\.started)
+    let scripted = script.filter { $0.end != nil || !$0.fault.fault.canLast }.compactMap(\.started)
+    let ending = random.filter { !$0.fault.fault.canLast } + scripted + ended.map(\.fault)
+    (schedules, script, ended) = ([], [], [])
+    var directives = ending.flatMap { stop($0, at: now) }
+    for fault in random.reversed() where !allowsProgress(state.lasting(among: cluster.nodes)) {
+      directives += stop(fault, at: now)
+    }
+    return (directives, state.lasting(among: cluster.nodes))
   }
 
   /// Stops every fault in force, for good.
@@ -260,13 +296,10 @@ extension FaultInjector {
   private mutating func follow(_ draw: PowerLossSeries.Draw, of index: Int, at now: Instant)
     -> [FaultDirective]
   {
-    let started = schedules[index].started.take()
-    guard started == nil, remaining > 0 else {
-      if let next = schedules[index].planned?.series.next() {
-        schedules[index].planned?.draw = next
-        schedules[index].next = next.start
-      }
-      return started.map { stop($0, at: now) } ?? []
+    guard schedules[index].started == nil, remaining > 0 else {
+      guard let next = schedules[index].planned?.series.next() else { return [] }
+      schedules[index].planned?.draw = next
+      return stopUnlessLast(index, nextStart: next.start, at: now)
     }
     let record: FaultRecord
     switch draw.subject {
@@ -313,4 +346,9 @@ extension FaultInjector {
     ended.removeAll { $0.restart <= now }
     return due.flatMap { stop($0.fault, at: now) }
   }
+}
+
+extension Fault {
+  /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
+  fileprivate var canLast: Bool { if case .messages = effect { false } else { true } }
 }

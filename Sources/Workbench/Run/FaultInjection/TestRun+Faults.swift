@@ -25,6 +25,7 @@ extension TestRun {
     case .kill, .cutPower: noteEnd(of: node)
     case .start:
       context.network.start(node)
+      if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       oddLines.resumeReading(node)
       if options.isOwnTest {
         context.network.admit(node)

@@ -7,9 +7,9 @@ extension PlanOption {
   public static let all: [PlanOption] =
     [
       workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
-      deliveryOrder,
-      topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, availability, liveness,
-      kafkaStart,
+      deliveryOrder, capacity, staleSeqKV,
+      topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, noHeal, availability, liveness,
+      idle, readOnlyNodes, kafkaStart,
       keyCount, valueSize, maxLine,
       uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
       withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
@@ -19,6 +19,8 @@ extension PlanOption {
     ] + ofJudges + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
+  private static let workloadsWithReads =
+    workloadsWithKeys + ["broadcast", "g-set", "g-counter", "pn-counter"]
   /// The value of a switch.
   private static let presence = OptionFormat<Bool>.word("yes")
   private static let transactional = ["kafka", "txn-list-append", "txn-rw-register"]
@@ -97,6 +99,20 @@ extension PlanOption {
     "topology", \.options.topology, .choice, workloads: ["broadcast"],
     help: "The topology that the broadcast workload suggests to the nodes.")
 
+  package static let capacity = PlanOption(
+    "capacity", \.options.capacity, .optional(.integer(1...1_000_000_000, "messages")),
+    help: """
+      Limit the network to this many messages per second. Messages between nodes and Maelstrom services wait in one \
+      shared queue, so retries can overload it.
+      """)
+
+  package static let staleSeqKV = PlanOption(
+    "stale-seq-kv", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    help:
+      "Treat a restarted node as a new client of seq-kv, which may return older values than the node saw before.",
+    reader: { (text, plan) throws(OptionError) in plan.options.hasStaleRestarts = try presence.parse(text) },
+    writer: { presence.print($0.options.hasStaleRestarts) })
+
   // MARK: Faults
 
   public static let nemesis = PlanOption(
@@ -131,7 +147,26 @@ extension PlanOption {
     reader: { (text, plan) throws(OptionError) in plan.options.script = try OptionFormat.script.parse(text) },
     writer: { OptionFormat.script.print($0.options.script) })
 
+  package static let noHeal = PlanOption(
+    "no-heal", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    help: """
+      Keep the last partition, kill, pause and power loss of --nemesis, and each such --fault without an end, until the \
+      run is over. Nodes that are still connected must make progress.
+      """,
+    reader: { (text, plan) throws(OptionError) in plan.options.keepsFaults = try presence.parse(text) },
+    writer: { presence.print($0.options.keepsFaults) })
+
   // MARK: Expectations and operations
+
+  package static let idle = PlanOption(
+    "idle", \.options.idlePeriod, .optional(.seconds),
+    help:
+      "Let all clients pause for this many seconds, after each random period of activity of up to the same length."
+  )
+
+  package static let readOnlyNodes = PlanOption(
+    "read-only-nodes", \.options.readOnlyNodes, .integer(0...100_000), workloads: workloadsWithReads,
+    onlySimulated: true, help: "The number of nodes, counted from the last, whose clients only read.")
 
   public static let availability = PlanOption(
     "availability", \.options.availability, .optional(.availability),

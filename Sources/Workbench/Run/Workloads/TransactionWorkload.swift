@@ -48,12 +48,15 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
   private var load: TransactionLoad
   private let models: [ConsistencyModel]
   private let hasFinalReads: Bool
+  /// Whether every client reads all keys at the end, so that the nodes can be compared.
+  private let readsEverywhere: Bool
   private let padding: ValuePadding?
 
   public init(_ options: TestOptions) {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
-    hasFinalReads = options.finalReads
+    hasFinalReads = options.finalReads || options.keepsFaults && ProgressRule(options).comparesFinalReads
+    readsEverywhere = options.keepsFaults
     padding = ValuePadding(options)
   }
 
@@ -74,7 +77,8 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
   }
 
   public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
-    hasFinalReads ? FinalTransactions(keyCount: load.keyCount, for: thread) : nil
+    let reader = readsEverywhere ? ClientThread(index: 0, count: 1, process: thread.process) : thread
+    return hasFinalReads ? FinalTransactions(keyCount: load.keyCount, for: reader) : nil
   }
 
   public var checker: any Checker { Data.Judge(models) }

@@ -30,10 +30,14 @@ public struct LivenessChecker {
   ///
   /// - Complexity: O(n) in the operations.
   public func check(_ history: History) -> CheckResult? {
-    let marks = history.entries { !$0.isClient }
-    guard let entry = marks.filter({ $0.function == Self.function }).last,
-      let demand = Demand(entry)
-    else { return nil }
+    let isHealed = LastingFaults(history) == nil
+    let demands = history.entries { !$0.isClient }.filter { $0.function == Self.function }
+      .compactMap { Demand($0, isHealed: isHealed) }
+    let results = demands.map { check(history, $0) }
+    return results.first { $0.validity != .valid } ?? results.last
+  }
+
+  private func check(_ history: History, _ demand: Demand) -> CheckResult {
     let attempts = attempts(in: history, demand)
     let unanswered = demand.questions.filter { attempts[$0]?.isAnswered != true }
     let slowest = attempts.values.compactMap(\.answered).max()
@@ -86,20 +90,23 @@ private struct Demand {
   var bound: Duration
   /// Each node with each function, ordered by node.
   var questions: [Question]
+  /// Whether all faults had ended.
+  var isHealed: Bool
 
   /// The demanded period in words.
   var period: String {
     let seconds = Double(bound.nanoseconds) / 1e9
     let number = seconds == seconds.rounded() ? "\(Int(seconds))" : "\(seconds)"
-    return "within \(number) s after all faults had healed"
+    return "within \(number) s " + (isHealed ? "after all faults had healed" : "under the lasting faults")
   }
 
-  init?(_ entry: Operation) {
+  init?(_ entry: Operation, isHealed: Bool) {
     guard let value = entry.value?.decoded(), let seconds = value["bound"]?.seconds, seconds > 0,
       seconds < 1e9,
       case .array(let nodes)? = value["nodes"], case .array(let functions)? = value["functions"]
     else { return nil }
     index = entry.index
+    self.isHealed = isHealed
     start = entry.time
     bound = .nanoseconds(Int(seconds * 1e9))
     questions = nodes.flatMap { node in

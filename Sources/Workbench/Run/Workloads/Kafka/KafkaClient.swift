@@ -28,6 +28,10 @@ struct KafkaClient: Client {
     switch invocation.function {
     case "crash": return .complete(.info(OperationError(name: "crash")))
     case "assign": return assign(invocation)
+    case "commit-offsets":
+      let offsets = invocation.value ?? .null
+      step = .committing(polled: offsets)
+      return .send(Request("commit_offsets") { $0.field("offsets", offsets) })
     case "send":
       guard case .send(let key, let record) = KafkaMicroOperation.list(invocation.value).first else {
         preconditionFailure("a send has a key and a message")

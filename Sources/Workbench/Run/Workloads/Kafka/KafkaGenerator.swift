@@ -14,6 +14,8 @@ struct KafkaGenerator {
   private static let unseenProbability = 1.0 / 3
   /// The mean time between crashes of a client, in seconds.
   private static let meanTimeToCrash = 30.0
+  /// The number of keys in a commit, at most.
+  private static let committedKeyLimit = 32
 
   private var pool: KeyPool
   private var upcoming: KeyPool.Access?
@@ -40,8 +42,13 @@ struct KafkaGenerator {
     return invocation(access)
   }
 
-  /// Makes a send, a poll, or an assign of one key.
+  /// Makes a send, a poll, an assign of one key, or a commit of the highest offsets of the newest keys.
   mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
+    if function == "commit-offsets" {
+      let offsets = highest.sorted { $0.key < $1.key }.suffix(Self.committedKeyLimit)
+      let object = JSONObject(offsets.map { (String($0.key), JSONValue($0.value)) })
+      return Invocation("commit-offsets", RawJSON(encoding: JSONValue.object(object)))
+    }
     while true {
       let access = pool.next(&random)
       switch (function, access) {

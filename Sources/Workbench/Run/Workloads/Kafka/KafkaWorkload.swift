@@ -19,11 +19,13 @@ public struct KafkaWorkload: Workload {
 
   private var generator: KafkaGenerator
   private let start: KafkaStart
+  private let hasLastingFaults: Bool
   private let padding: ValuePadding?
 
   public init(_ options: TestOptions) {
     generator = KafkaGenerator(options)
     start = options.kafkaStart
+    hasLastingFaults = options.keepsFaults
     padding = ValuePadding(options)
   }
 
@@ -37,7 +39,11 @@ public struct KafkaWorkload: Workload {
     generator.next(&random)
   }
 
-  public var probedFunctions: [[String]] { [["send"], ["assign", "poll"]] }
+  /// With lasting faults a probe first commits offsets that clients have seen on any node, as a consumer does that has
+  /// moved to this node.
+  public var probedFunctions: [[String]] {
+    hasLastingFaults ? [["commit-offsets", "send", "assign", "poll"]] : [["send"], ["assign", "poll"]]
+  }
 
   public mutating func invocation(of function: String, _ random: inout SeededGenerator) -> Invocation {
     generator.invocation(of: function, &random)

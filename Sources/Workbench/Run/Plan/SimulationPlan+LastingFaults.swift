@@ -1,0 +1,102 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+// What a swarm adds to a plan to find bugs that healed faults and busy clients hide.
+
+extension SimulationPlan {
+  /// The share of plans whose faults last, unless `--no-heal` is given.
+  private static let lastingShare = 0.4
+
+  /// Chooses from the plan's seed whether faults last, clients are idle or only read, the network has a limited capacity
+  /// and `seq-kv` forgets restarted nodes.
+  ///
+  /// - Parameter isGiven: Whether the user has set an option. Such an option is not changed.
+  package mutating func drawLastingFaults(isGiven: (PlanOption) -> Bool) {
+    // A separate generator, so that the rest of the run does not depend on these choices.
+    var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
+    let choosesFaults = !isGiven(.nemesis) && !isGiven(.fault)
+    if choosesFaults, random.chance(Self.lastingShare) { options.keepsFaults = true }
+    if kills, random.chance(0.5), ["g-counter", "pn-counter"].contains(options.workload) {
+      options.hasStaleRestarts = true
+    }
+    guard options.keepsFaults else { return }
+    let rule = ProgressRule(options)
+    if rule.comparesFinalReads {
+      if ![.nodeCount, .nodes, .concurrency].contains(where: isGiven), choosesFaults { enlarge(&random) }
+      // Probes are updates too, and would repair what an idle cluster lacks.
+      if !isGiven(.liveness), random.chance(0.7) { options.livenessBound = nil }
+    }
+    drawLoad(isGiven: isGiven, &random)
+    guard choosesFaults else { return }
+    if rule.needsMajority, kills, disks == nil {
+      // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.
+      guard options.livenessBound == nil else {
+        return options.faults.removeAll { $0 == .partition || $0 == .pause }
+      }
+      giveDisks()
+    }
+    for _ in 0..<1 + random.below(3) { addLastingFault(&random) }
+  }
+
+  /// Gives a few plans so many nodes that the tree of the built-in nodes has relays, or that retries can overload the network.
+  private mutating func enlarge(_ random: inout SeededGenerator) {
+    // The topology of a large cluster does not fit into a short line.
+    guard random.chance(0.08), options.maximumLineLength == nil else { return }
+    options.nodes = TestOptions.nodeNames(random.chance(0.2) ? 70 : 25)
+    options.concurrency = options.nodes.count
+  }
+
+  private mutating func drawLoad(isGiven: (PlanOption) -> Bool, _ random: inout SeededGenerator) {
+    let count = options.nodes.count
+    if random.chance(0.5), !isGiven(.idle) {
+      let period = Duration.seconds(random.pick([2, 4, 8])!)
+      options.idlePeriod = period
+      if !isGiven(.timeLimit) { options.timeLimit += period * 2 }
+    }
+    if random.chance(0.3), !isGiven(.readOnlyNodes), PlanOption.readOnlyNodes.matters(to: self) {
+      options.readOnlyNodes = random.below(count)
+    }
+    if random.chance(0.3), !isGiven(.capacity) {
+      // Enough for a few messages per operation and for rounds among all nodes, but not for all nodes to ask all others
+      // again and again.
+      options.capacity = Int(options.rate) * 4 + 50 * count
+    }
+  }
+
+  /// Adds a fault without an end, unless it conflicts with the script, changes nothing or leaves nothing to check.
+  private mutating func addLastingFault(_ random: inout SeededGenerator) {
+    guard options.nodes.count > 1 else { return }
+    // The first node often has a special role.
+    var nodes = random.shuffle(options.nodes)
+    if random.chance(0.4), let first = nodes.firstIndex(of: options.nodes[0]) { nodes.swapAt(0, first) }
+    let split = 1 + random.below(nodes.count - 1)
+    let (some, others) = (Array(nodes[..<split]), Array(nodes[split...]))
+    let effect: ScriptedFault.Effect =
+      switch random.below(6) {
+      case 0: .kill([nodes[0]])
+      case 1: .kill(Array(nodes.prefix(max(1, split / 2))))
+      case 2: .partition([[nodes[0]], [nodes[1]]])
+      // One node reaches both sides.
+      case 3 where others.count > 1: .partition([some, Array(others.dropLast())])
+      case 4: .oneWay(from: some, to: Array(others.prefix(1 + random.below(others.count))))
+      default: .partition([some, others])
+      }
+    let start = Duration.milliseconds(random.below(max(1, options.timeLimit.nanoseconds / 1_000_000)))
+    let before = options.lastingFaultsOfScript
+    options.script.append(ScriptedFault(effect, from: start))
+    let after = options.lastingFaultsOfScript
+    if options.conflict != nil || after == before || !ProgressRule(options).allowsProgress(after) {
+      options.script.removeLast()
+    }
+  }
+}
+
+extension TestOptions {
+  /// What the scripted faults without an end leave of the cluster.
+  fileprivate var lastingFaultsOfScript: LastingFaults {
+    let records = script.filter { $0.end == nil }.compactMap { $0.record(among: nodes, leader: nil) }
+    return records.reduce(into: ClusterState()) { $0.formUnion(ClusterState($1, among: nodes)) }
+      .lasting(among: nodes)
+  }
+}

@@ -1,0 +1,42 @@
+import EddyCheckers
+import EddyHistory
+
+/// Which nodes must make progress after the time limit, and how a run checks that.
+struct ProgressRule {
+  /// The liveness bound of a run with lasting faults, unless `--liveness` is given.
+  private static let standardBound = Duration.seconds(10)
+
+  /// Whether a node can only answer with the help of a majority. Custom workloads are assumed to need one.
+  let needsMajority: Bool
+  /// Whether the final reads show that connected nodes have exchanged their updates.
+  let comparesFinalReads: Bool
+  /// The time within which nodes must answer probes; nil if they are not probed.
+  let livenessBound: Duration?
+
+  init(_ options: TestOptions) {
+    switch options.workload {
+    case BroadcastWorkload.name, GSetWorkload.name, GCounterWorkload.name, PNCounterWorkload.name:
+      (needsMajority, comparesFinalReads) = (false, true)
+    case TxnRWRegisterWorkload.name:
+      // Stronger models cannot be kept while every component answers (Bailis et al., 2013).
+      let isAvailable = options.consistencyModels.allSatisfy { $0.isImplied(by: .causalCerone) }
+      (needsMajority, comparesFinalReads) = (!isAvailable, isAvailable)
+    case EchoWorkload.name, UniqueIDsWorkload.name, KafkaWorkload.name:
+      (needsMajority, comparesFinalReads) = (false, false)
+    default: (needsMajority, comparesFinalReads) = (true, false)
+    }
+    livenessBound =
+      options.livenessBound ?? (options.keepsFaults && !comparesFinalReads ? Self.standardBound : nil)
+  }
+
+  /// Whether any node must answer although these faults last.
+  func allowsProgress(_ faults: LastingFaults) -> Bool {
+    needsMajority ? !faults.nearMajority.isEmpty : !faults.components.isEmpty
+  }
+
+  /// The indices of the nodes that must answer although these faults last.
+  func requiredNodes(_ faults: LastingFaults, among nodes: [String]) -> [Int] {
+    let required = Set(needsMajority ? faults.nearMajority : Array(faults.components.joined()))
+    return nodes.indices.filter { required.contains(nodes[$0]) }
+  }
+}

@@ -1,0 +1,90 @@
+import EddyHistory
+import EddyWire
+
+/// Reports what a run with `--no-heal` required, and checks that connected nodes agree on their final transactions.
+///
+/// The checkers of sets and counters apply the components themselves, and ``LivenessChecker`` checks that nodes answer.
+struct LastingFaultsChecker {
+  /// A key's value in a final transaction.
+  private struct FinalValue {
+    let value: CanonicalJSON
+    let read: Operation
+  }
+
+  /// Two connected nodes whose final values of a key differ.
+  private struct Divergence {
+    let key: CanonicalJSON
+    let first, second: FinalValue
+  }
+
+  /// Returns nil if the run healed its faults.
+  ///
+  /// - Complexity: O(length of the history).
+  func check(_ history: History) -> CheckResult? {
+    guard let faults = LastingFaults(history) else { return nil }
+    guard !faults.components.isEmpty else {
+      return CheckResult(
+        .unknown, details: faults.json,
+        reason: "--no-heal left no node running, so progress was not checked. Let at least one node run.")
+    }
+    let divergences = divergences(in: history, faults)
+    let anomalies = Anomaly.group(
+      "diverged", divergences,
+      "Connected nodes ended with different values for \(divergences.count.counted("key")).", explain: explain
+    )
+    var result = CheckResult(
+      anomalies.isEmpty ? .valid : .invalid, details: faults.json, anomalies: anomalies)
+    result.remark = describe(faults)
+    return result
+  }
+
+  /// The first divergence of each key.
+  private func divergences(in history: History, _ faults: LastingFaults) -> [Divergence] {
+    let indices = faults.componentIndices
+    var values = faults.components.map { _ in [CanonicalJSON: FinalValue]() }
+    var found: [Divergence] = []
+    var divergedKeys: Set<CanonicalJSON> = []
+    for read in history.entries(of: "txn", .ok) where read.isFinal {
+      guard let component = read.node.flatMap({ indices[$0] }), var reader = read.value?.reader,
+        let operations = try? [[RawJSON]](reading: &reader)
+      else { continue }
+      for operation in operations where operation.count == 3 {
+        let key = CanonicalJSON(operation[1])
+        let final = FinalValue(value: CanonicalJSON(operation[2]), read: read)
+        guard let first = values[component][key] else {
+          values[component][key] = final
+          continue
+        }
+        if first.value != final.value, divergedKeys.insert(key).inserted {
+          found.append(Divergence(key: key, first: first, second: final))
+        }
+      }
+    }
+    return found
+  }
+
+  private func explain(_ divergence: Divergence) -> Anomaly.Example {
+    let (first, second) = (divergence.first, divergence.second)
+    return Anomaly.Example(
+      "The final read of key \(divergence.key.json.excerpt) returned \(first.value.json.excerpt) "
+        + "\(first.read.whereAndWhen), but \(second.value.json.excerpt) \(second.read.whereAndWhen). "
+        + "The two nodes were connected, and had time to exchange their writes.",
+      operations: [second.read.index, first.read.index])
+  }
+
+  private func describe(_ faults: LastingFaults) -> String {
+    let left = [
+      faults.down.isEmpty ? nil : "\(faults.down.enumerated(limit: 6)) stayed down",
+      faults.cutLinks == 0 ? nil : "\(faults.cutLinks.counted("link")) stayed cut",
+    ].compactMap(\.self)
+    guard !left.isEmpty else {
+      return "--no-heal kept no fault. It keeps a fault of --nemesis if some nodes can still make progress, "
+        + "and a scripted fault without an end, such as --fault 'kill \(faults.components[0].first ?? "n0") 2..'."
+    }
+    let components = faults.components.prefix(6).map { $0.enumerated(limit: 6) }.joined(separator: " | ")
+    let rest = faults.components.count > 6 ? " | \(faults.components.count - 6) more" : ""
+    let majority = faults.nearMajority.isEmpty ? " No node could reach a majority directly." : ""
+    return
+      "Faults were not healed: \(left.joined(separator: "; ")). Still connected: \(components)\(rest).\(majority)"
+  }
+}
