@@ -42,7 +42,7 @@ extension Node {
 
 extension JSONWriter {
   fileprivate mutating func fields(of object: JSONObject) {
-    for (key, value) in object where !Self.protocolFields.contains(key) {
+    for (key, value) in object where !Self.isProtocolField(key) {
       field(key: key, value)
     }
   }

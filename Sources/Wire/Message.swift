@@ -91,6 +91,9 @@ extension Message {
   /// `type`: what the message asks for or answers, such as `echo`.
   public var type: String { storage.index.type }
 
+  /// Whether ``type`` is `init`.
+  package var isInit: Bool { storage.index.isInit }
+
   /// `msg_id`: the sender's number for the message; of a number beyond 64 bits, its lowest 64.
   public var id: Int? { storage.index.id }
 

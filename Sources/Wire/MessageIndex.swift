@@ -87,6 +87,9 @@ struct MessageIndex: ~Copyable {
     (type, typeWords) = (try scanner.readRaw(nesting: RawJSON.nestingLimit).description, (0, 0))
   }
 
+  /// Whether the type is `init`. Every message is asked, and comparing strings would cost more than writing the type.
+  var isInit: Bool { typeWords.0 == 0 ? type == "init" : typeWords == (0x7469_6E69, 0) }
+
   /// Most messages have the type of the one before; its string is then reused.
   private mutating func readType(_ scanner: inout JSONScanner) throws(JSONError) {
     guard scanner.current == ASCII.quote else { throw scanner.error(.expectedString) }

@@ -49,15 +49,17 @@ extension Node {
 }
 
 extension JSONWriter {
-  /// The fields that a node writes by itself.
-  package static let protocolFields = ["type", "msg_id", "in_reply_to"]
+  /// Whether a node writes this field by itself.
+  package static func isProtocolField(_ key: String) -> Bool {
+    key == "type" || key == "msg_id" || key == "in_reply_to"
+  }
 
   /// Copies the other fields of a message's body.
   fileprivate mutating func fields(of message: Message) {
     var reader = message.rawBody.reader
     try? reader.beginObject()
     while let key = try? reader.nextKey(), let value = try? reader.readRaw() {
-      if !Self.protocolFields.contains(key) { field(key: key, value) }
+      if !Self.isProtocolField(key) { field(key: key, value) }
     }
   }
 }

@@ -279,10 +279,10 @@ extension Node {
   package var nextCallID: Int { calls.nextID }
 
   private func handle(_ message: Message) {
-    if let storageFailure { return refuse(message, storageFailure) }
+    if storageFailure != nil { return refuse(message) }
     if let callID = message.inReplyTo { return complete(callID, with: message) }
-    if message.type == "init" { return initialize(message) }
-    if id.isEmpty {
+    if message.isInit { return initialize(message) }
+    if cluster.isEmpty {
       reject(message, .temporarilyUnavailable("this node has not been initialized"))
       return
     }
@@ -290,6 +290,7 @@ extension Node {
   }
 
   /// Replies with an error, and logs it.
+  @inline(never)
   package func reject(_ message: Message, _ error: RPCError) {
     log(
       .warning, "rejected a message",
@@ -301,12 +302,14 @@ extension Node {
   }
 
   /// Answers nothing but `init`, and that with an error: a node must not start without the disk it should have.
-  private func refuse(_ message: Message, _ reason: String) {
-    guard message.type == "init" else { return }
+  @inline(never)
+  private func refuse(_ message: Message) {
+    guard message.isInit, let reason = storageFailure else { return }
     reject(message, .crash(reason))
     hasRefusedInit = true
   }
 
+  @inline(never)
   private func initialize(_ message: Message) {
     do throws(RPCError) {
       let (name, names, index) = try Self.membership(message)
@@ -341,8 +344,10 @@ extension Node {
     return (name, names, index)
   }
 
+  @inline(never)
   private func complete(_ callID: Int, with message: Message) {
     guard let call = calls.remove(callID) else {
+      calls.timeouts.noteLateReply(to: callID, at: now)
       log(.debug, "ignored a reply to no pending call", ["in_reply_to": "\(callID)", "src": message.source])
       return
     }

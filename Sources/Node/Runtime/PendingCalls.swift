@@ -13,6 +13,8 @@ struct PendingCalls {
   /// its incarnations.
   private(set) var nextID: Int
   private var calls: [Int: Call] = [:]
+  /// How long calls to each service wait for a reply.
+  var timeouts = ServiceTimeouts()
 
   /// - Parameter seed: The node's seed. Ids start at a number of up to 31 bits that follows from it. A node
   ///   that was killed restarts under its name, while replies to the calls of its earlier incarnation may

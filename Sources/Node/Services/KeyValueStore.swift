@@ -11,13 +11,29 @@
 public struct KeyValueStore: Hashable, Sendable {
   /// The name that requests are sent to.
   public var name: String
-  /// The time that each attempt waits for a reply.
-  public var timeout: Duration
+  /// The time that each attempt waits for a reply. If it was never set, it is only the minimum: see ``init(_:)``.
+  public var timeout: Duration { didSet { adapts = false } }
+  /// Whether the timeout follows the round trip.
+  private var adapts = false
 
-  /// A client of the service `name`.
+  /// A client of the service `name` whose timeout follows the network.
+  ///
+  /// An attempt waits twice the measured round trip, and at least one second. After an attempt without a reply the timeout
+  /// doubles, up to four seconds.
+  public init(_ name: String) {
+    self.init(name, timeout: .seconds(1))
+    adapts = true
+  }
+
+  /// A client of the service `name` with a fixed timeout.
   public init(_ name: String, timeout: Duration = .seconds(1)) {
     self.name = name
     self.timeout = timeout
+  }
+
+  /// The time within which a reply can be expected now.
+  package func expectedTimeout(on node: Node) -> Duration {
+    node.calls.timeouts.expected(of: name, atLeast: timeout)
   }
 
   /// `lin-kv`, linearizable: a request sees the effects of all that were answered before it was sent.
@@ -57,7 +73,7 @@ public struct KeyValueStore: Hashable, Sendable {
     _ key: String, as type: Value.Type, attempts: Int = 3, on node: Node,
     then: @escaping (Result<Value?, RPCError>, Node) -> Void
   ) {
-    node.callService(name, type: "read", attempts: attempts, timeout: timeout, isRead: true) {
+    node.callService(name, type: "read", attempts: attempts, timeout: timeout, adapts: adapts, isRead: true) {
       $0.field("key", key)
     } then: { result, node in
       if case .failure(let error) = result, error.code == RPCError.keyDoesNotExist().code {
@@ -81,7 +97,8 @@ public struct KeyValueStore: Hashable, Sendable {
     _ key: String, _ value: some JSONEncodable, attempts: Int = 1, on node: Node,
     then: @escaping (Result<Void, RPCError>, Node) -> Void
   ) {
-    node.callService(name, type: "write", attempts: attempts, timeout: timeout, isRead: false) {
+    node.callService(name, type: "write", attempts: attempts, timeout: timeout, adapts: adapts, isRead: false)
+    {
       $0.field("key", key)
       $0.field("value", value)
     } then: { result, node in
@@ -106,7 +123,7 @@ public struct KeyValueStore: Hashable, Sendable {
     _ key: String, from: some JSONEncodable, to: some JSONEncodable, createIfNotExists: Bool = false,
     on node: Node, then: @escaping (Result<Void, RPCError>, Node) -> Void
   ) {
-    node.callService(name, type: "cas", attempts: 1, timeout: timeout, isRead: false) {
+    node.callService(name, type: "cas", attempts: 1, timeout: timeout, adapts: adapts, isRead: false) {
       $0.field("key", key)
       $0.field("from", from)
       $0.field("to", to)

@@ -6,16 +6,18 @@ extension Node {
   /// says nothing about the earlier attempt. Memory and stack do not depend on the number of attempts.
   ///
   /// - Parameters:
+  ///   - adapts: Whether `timeout` is only the minimum; see ``ServiceTimeouts``.
   ///   - isRead: Whether the request changes nothing, so that the last reply alone counts.
   ///   - body: Writes the request's fields other than `type`, once for each attempt.
   func callService(
-    _ service: String, type: StaticString, attempts: Int, timeout: Duration, isRead: Bool,
+    _ service: String, type: StaticString, attempts: Int, timeout: Duration, adapts: Bool = false,
+    isRead: Bool,
     _ body: @escaping (inout JSONWriter) -> Void,
     then: @escaping (Result<Message, RPCError>, Node) -> Void
   ) {
     precondition(attempts > 0, "a request needs at least one attempt")
     let call = RetriedCall(
-      service: service, type: type, timeout: timeout, isRead: isRead, body: body, then: then,
+      service: service, type: type, timeout: timeout, adapts: adapts, isRead: isRead, body: body, then: then,
       attemptsLeft: attempts)
     call.attempt(on: self)
   }
@@ -26,6 +28,7 @@ private final class RetriedCall {
   private let service: String
   private let type: StaticString
   private let timeout: Duration
+  private let adapts: Bool
   private let isRead: Bool
   private let body: (inout JSONWriter) -> Void
   private let then: (Result<Message, RPCError>, Node) -> Void
@@ -35,17 +38,27 @@ private final class RetriedCall {
   private var hasUnansweredAttempt = false
 
   init(
-    service: String, type: StaticString, timeout: Duration, isRead: Bool,
+    service: String, type: StaticString, timeout: Duration, adapts: Bool, isRead: Bool,
     body: @escaping (inout JSONWriter) -> Void,
     then: @escaping (Result<Message, RPCError>, Node) -> Void, attemptsLeft: Int
   ) {
-    (self.service, self.type, self.timeout, self.isRead) = (service, type, timeout, isRead)
+    (self.service, self.type, self.timeout, self.adapts, self.isRead) = (
+      service, type, timeout, adapts, isRead
+    )
     (self.body, self.then, self.attemptsLeft) = (body, then, attemptsLeft)
   }
 
   func attempt(on node: Node) {
     attemptsLeft -= 1
-    node.call(service, type: type, timeout: timeout, body) { self.take($0, on: $1) }
+    let attempt = node.calls.timeouts.attempt(node.nextCallID, to: service, atLeast: timeout, at: node.now)
+    node.call(service, type: type, timeout: adapts ? attempt.timeout : timeout, body) { result, node in
+      if case .failure(.noReply) = result {
+        if self.adapts { node.calls.timeouts.noteTimeout(of: attempt) }
+      } else {
+        node.calls.timeouts.noteReply(to: attempt, at: node.now)
+      }
+      self.take(result, on: node)
+    }
   }
 
   private func take(_ result: Result<Message, RPCError>, on node: Node) {

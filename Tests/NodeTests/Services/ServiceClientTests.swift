@@ -3,7 +3,7 @@ import EddyTiming
 import Testing
 
 /// A node and the test as the service that it talks to.
-private final class Conversation {
+final class Conversation {
   private final class Nothing: Handler {
     func receive(_ message: Message, on node: Node) throws(RPCError) {}
   }
@@ -121,10 +121,10 @@ struct KeyValueStoreTests {
     let conversation = try Conversation()
     let outcomes = Outcomes<RawJSON?>()
     store.read("x", attempts: 3, on: conversation.node, then: outcomes.note)
-    for _ in 0..<3 {
+    for backoff in [1, 2, 4] {
       _ = try conversation.request()
       #expect(outcomes.all.isEmpty)
-      conversation.pass(store.timeout)
+      conversation.pass(store.timeout * backoff)
     }
     #expect(try conversation.sent().isEmpty)
     #expect(outcomes.all.map { $0.failure?.isDefinite } == [false])
@@ -174,7 +174,7 @@ struct KeyValueStoreTests {
 
     store.write("y", 3, attempts: 2, on: conversation.node, then: outcomes.note)
     _ = try conversation.request()
-    conversation.pass(store.timeout)
+    conversation.pass(store.timeout * 2)
     try conversation.answer(try conversation.request(), #"{"type":"write_ok"}"#)
     #expect(outcomes.all.map { $0.failure == nil } == [false, true])
   }
