@@ -252,6 +252,7 @@ bench: build
 ## budget: counts the instructions and allocations of a message and of simulated operations, and compares them with Benchmarks/budget.json
 .PHONY: budget
 budget: build
+	$(call program,LoopBenchmark)
 	python3 Benchmarks/budget.py $(if $(UPDATE_BUDGET),--update)
 
 ## checkers: measures the checkers on long histories, into docs/figures/checkers.md

@@ -13,7 +13,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from bench import EDDY, NODE, write_messages
+from bench import EDDY, LOOP, NODE, write_messages
 from counted import instructions_and_allocations, without_debug_information
 
 BUDGET = Path(__file__).resolve().parent / "budget.json"
@@ -27,12 +27,12 @@ RUN = "--node-count 3 --concurrency 2n --rate 100 --latency 10 --seed 1".split()
 SHORT, LONG = 2, 12
 
 
-def message(node, directory):
+def message(command, directory):
     """The instructions and allocations of each further message."""
     counts = []
     for lines in (2_000, 12_000):
-        with open(write_messages(directory / f"messages-{lines}", lines)) as file:
-            counts.append((lines, *instructions_and_allocations([node, "echo"], file)[:2]))
+        with open(write_messages(directory / f"messages-{command[-1]}-{lines}", lines)) as file:
+            counts.append((lines, *instructions_and_allocations(command, file)[:2]))
     return each_further(*counts)
 
 
@@ -55,8 +55,11 @@ def each_further(few, many):
 def measure():
     with tempfile.TemporaryDirectory() as name, ThreadPoolExecutor(2) as pool:
         directory = Path(name)
-        node, eddy = (without_debug_information(program, directory) for program in (NODE, EDDY))
-        counts = {"a message through the daemon": pool.submit(message, node, directory)}
+        node, eddy, loop = (without_debug_information(program, directory) for program in (NODE, EDDY, LOOP))
+        counts = {
+            "a message through the daemon": pool.submit(message, [node, "echo"], directory),
+            "a message through a Codable type": pool.submit(message, [loop, "echo", "codable"], directory),
+        }
         for workload in WORKLOADS:
             counts[f"a simulated operation of {workload}"] = pool.submit(operation, eddy, workload, directory)
         return {name: count.result() for name, count in counts.items()}

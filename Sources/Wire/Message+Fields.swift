@@ -149,10 +149,10 @@ extension Message {
     return range
   }
 
-  private func isAbsent(_ field: String) -> Bool {
-    guard let range = range(of: field) else { return true }
-    return storage.bytes(in: range).first == ASCII.n
-  }
+  /// Whether the field is `null`; nil if it is missing.
+  func isNull(_ field: String) -> Bool? { range(of: field).map { storage.bytes(in: $0).first == ASCII.n } }
+
+  private func isAbsent(_ field: String) -> Bool { isNull(field) ?? true }
 
   @inline(__always)
   private func read<Value>(

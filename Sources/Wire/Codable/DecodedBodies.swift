@@ -8,7 +8,14 @@ extension Message {
   ///
   /// Throws an error of code 12 that names the field, if one is missing or of another type. Fields that the type does not
   /// have are ignored.
-  public func decode<Body: Decodable>(_ type: Body.Type) throws(RPCError) -> Body { try body.decode(type) }
+  public func decode<Body: Decodable>(_ type: Body.Type) throws(RPCError) -> Body {
+    guard type != JSONValue.self, type != JSONValue?.self else { return try body.decode(type) }
+    do {
+      return try Body(from: BodyDecoder(message: self))
+    } catch {
+      throw .malformedRequest("\(error)", decoding: error)
+    }
+  }
 }
 
 extension JSONValue {
@@ -34,7 +41,7 @@ extension JSONObject {
   /// Throws an error of code 13 if the value is not an object, or refuses to be encoded.
   public init(encoding value: some Encodable) throws(RPCError) {
     do {
-      guard case .object(let object) = try ValueEncoder.part(of: value, at: []).value else {
+      guard case .object(let object) = try ValueEncoder.encode(value, at: []) else {
         throw RPCError.crash("a \(type(of: value)) is not encoded as an object")
       }
       self = object

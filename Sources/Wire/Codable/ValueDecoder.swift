@@ -5,16 +5,19 @@ struct ValueDecoder: Decoder {
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
   static func read<Value: Decodable>(
-    _ type: Value.Type, from json: JSONValue, at path: [any CodingKey]
+    _ type: Value.Type, from json: JSONValue, at path: @autoclosure () -> [any CodingKey]
   ) throws -> Value {
-    if let value = json as? Value { return value }
+    // Comparing types is much cheaper than a cast.
+    if type == Int.self, case .integer(let integer) = json { return unsafeBitCast(integer, to: type) }
+    if type == String.self, case .string(let string) = json { return unsafeBitCast(string, to: type) }
+    if type == JSONValue.self || type == JSONValue?.self, let value = json as? Value { return value }
     if let scalar = type as? any Scalar.Type {
       guard let value = scalar.init(json: json) as? Value else {
-        throw mismatch(type, scalar.expectation, at: path)
+        throw mismatch(type, scalar.expectation, at: path())
       }
       return value
     }
-    return try Value(from: ValueDecoder(value: json, codingPath: path))
+    return try Value(from: ValueDecoder(value: json, codingPath: path()))
   }
 
   fileprivate static func mismatch(_ type: Any.Type, _ text: String, at path: [any CodingKey])
@@ -48,23 +51,36 @@ extension ValueDecoder: SingleValueDecodingContainer {
 }
 
 /// The members of an object.
-private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
+private struct Members<Key: CodingKey>: DecodedMembers {
   let object: JSONObject
   let codingPath: [any CodingKey]
 
   var allKeys: [Key] { object.keys.compactMap(Key.init(stringValue:)) }
   func contains(_ key: Key) -> Bool { object[key.stringValue] != nil }
+  func value(of key: String) -> JSONValue? { object[key] }
+  func decodeNil(forKey key: Key) throws -> Bool { try requiredValue(of: key) == .null }
+}
 
-  private func child(_ key: any CodingKey) throws -> ValueDecoder {
-    guard let value = object[key.stringValue] else {
+/// A keyed container whose values are decoded from their trees.
+protocol DecodedMembers: KeyedDecodingContainerProtocol {
+  /// Nil if the key is missing.
+  func value(of key: String) -> JSONValue?
+}
+
+extension DecodedMembers {
+  fileprivate func requiredValue(of key: some CodingKey) throws -> JSONValue {
+    guard let value = value(of: key.stringValue) else {
       throw DecodingError.keyNotFound(key, .init(codingPath: codingPath, debugDescription: "missing"))
     }
-    return ValueDecoder(value: value, codingPath: codingPath + [key])
+    return value
   }
 
-  func decodeNil(forKey key: Key) throws -> Bool { try child(key).decodeNil() }
+  func child(_ key: some CodingKey) throws -> ValueDecoder {
+    ValueDecoder(value: try requiredValue(of: key), codingPath: codingPath + [key])
+  }
+
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    try child(key).decode(type)
+    try ValueDecoder.read(type, from: requiredValue(of: key), at: codingPath + [key])
   }
   func nestedContainer<Nested: CodingKey>(
     keyedBy type: Nested.Type, forKey key: Key
@@ -107,7 +123,11 @@ private struct Elements: UnkeyedDecodingContainer {
     return true
   }
   mutating func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
-    try next { try $0.decode(type) }
+    guard !isAtEnd else { return try next { try $0.decode(type) } }
+    let value = try ValueDecoder.read(
+      type, from: elements[currentIndex], at: codingPath + [PathKey(currentIndex)])
+    currentIndex += 1
+    return value
   }
   mutating func nestedContainer<Nested: CodingKey>(
     keyedBy type: Nested.Type
