@@ -46,7 +46,7 @@ final class FileStorage {
   /// Whether the file has bytes that are not durable.
   private var isDirty = false
 
-  /// Opens the disk in the directory `path`, and reads it. Creates the directory, but not its parents.
+  /// Opens the disk in the directory `path`, and reads it. Creates the directory and its missing parents.
   init(_ path: String) throws(Failure) {
     self.path = path
     directory = try Self.openDirectory(path)
@@ -139,15 +139,21 @@ extension FileStorage {
     throw Failure(reason: "another process uses the data directory \(path)")
   }
 
-  /// Creates the directory if there is none, and makes its entry in its parent durable: whoever created it may not have.
+  /// Creates the directory and its parents if they are missing, and makes its entry in its parent durable: whoever created it
+  /// may not have.
   private static func makeDirectory(_ path: String) throws(Errno) {
-    var isNew = true
-    do throws(Errno) { try Errno.check(eddy_storage_make_directory(path)) } catch .fileExists {
-      isNew = false
-    }
     var parent = path[...]
     while parent.last == "/" { parent.removeLast() }
     parent = parent.lastIndex(of: "/").map { parent[...$0] } ?? "."
+    var result = eddy_storage_make_directory(path)
+    if result == -Errno.noSuchFile.code, parent != ".", parent.count < path.count {
+      try makeDirectory(String(parent))
+      result = eddy_storage_make_directory(path)
+    }
+    var isNew = true
+    do throws(Errno) { try Errno.check(result) } catch .fileExists {
+      isNew = false
+    }
     do throws(Errno) {
       let directory = Descriptor(owning: try Errno.check(eddy_storage_open_directory(String(parent))))
       try sync(directory: directory)

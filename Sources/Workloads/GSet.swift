@@ -19,16 +19,14 @@ public final class GSet: Handler, GossipingHandler {
     elements = SharedValues(.init(window: window), acknowledgement: acknowledgement, type: "add_ok")
   }
 
-  public func start(on node: Node) { gossip.start(on: node) }
+  public func start(on node: Node) { elements.start(on: node) }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "add":
       try elements.add("element", of: message, on: node)
     case "read":
-      node.reply(to: message, type: "read_ok") { body in
-        body.field("value") { $0.array { $0.encoded(elements.encoded[...]) } }
-      }
+      try elements.read(message, into: "value", on: node)
     case "gossip":
       try gossip.receive(message, on: node)
     default:

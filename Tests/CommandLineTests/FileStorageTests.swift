@@ -116,13 +116,18 @@ import Testing
     _ = try disk.carryOut(StorageWork(operations: append([1]), sync: 1))
   }
 
-  @Test func aParentThatIsMissingIsAnErrorInWords() {
+  @Test func missingParentsAreCreated() throws {
+    _ = try FileStorage(path + "/a/b")
+    #expect(FileManager.default.fileExists(atPath: path + "/a/b"))
+  }
+
+  @Test func aParentThatIsAFileIsAnErrorInWords() throws {
+    try Data().write(to: directory)
     do {
-      _ = try FileStorage(path + "/a")
+      _ = try FileStorage(path + "/a/b")
       Issue.record("it was opened")
     } catch {
-      #expect(
-        error.reason == "cannot open the data directory \(path)/a: No such file or directory (ENOENT)")
+      #expect(error.reason.contains(path) && error.reason.hasSuffix("Not a directory (ENOTDIR)"))
     }
   }
 

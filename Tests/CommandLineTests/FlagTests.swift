@@ -56,6 +56,15 @@ import Testing
     #expect(refusal(arguments + ["--store", ""]).contains("must not be empty"))
   }
 
+  @Test(arguments: [
+    ("-w broadcast --idle 0", "must be positive"), ("-w broadcast --capacity 0", "must be positive"),
+    ("-w broadcast --read-only-nodes 5", "must be less than the number of nodes"),
+    ("-w echo --read-only-nodes 1", "not supported for the workload echo"),
+  ])
+  func aLoadThatCannotBeAppliedIsRefused(flags: String, reason: String) {
+    #expect(refusal(["simulate"] + flags.split(separator: " ").map(String.init)).contains(reason))
+  }
+
   @Test func anUnknownFlagWithAValueIsNamed() {
     #expect(
       refusal(["simulate", "-w", "echo", "--test-counts", "3"]).contains("Unknown option '--test-counts'"))

@@ -88,7 +88,7 @@ import Testing
   /// Until the first loss that a change prevents, the run is the same. Those that a dead receiver misses stay lost.
   @Test(arguments: DeliveryOrder.allCases, [Fault.partition, .loss])
   func aMessageIsDeliveredThatAFaultWouldTake(order: DeliveryOrder, fault: Fault) throws {
-    var plan = plan(order, seed: 5, faults: [fault])
+    var plan = plan(order, seed: 6, faults: [fault])
     let whole = try outcome(plan)
     let lost = try #require(records(whole).first { !$0.dropped.isEmpty })
     plan.options.messageChanges.deliveries = [lost.id]

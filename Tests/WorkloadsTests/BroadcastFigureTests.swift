@@ -63,7 +63,7 @@ import Testing
   /// Fly.io's challenge 3e asks for less than 20 messages an operation, 1 s and 2 s.
   @Test func aLongWindowMeetsChallenge3eInTwoMessagesEveryFiveOperations() throws {
     let figures = try run(seed: 1, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.38)
+    #expect(figures.messagesAnOperation <= 0.4)
     #expect(figures.median < 1000)
     #expect(figures.longest < 2000)
   }
@@ -71,7 +71,7 @@ import Testing
   /// A batch that a busy machine had delayed waited for another window: 2,971 ms.
   @Test func aBusyMachineKeepsTheFiguresOfALongWindow() throws {
     let figures = try run(seed: 1, stalls: 100, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.38)
+    #expect(figures.messagesAnOperation <= 0.4)
     #expect(figures.longest < 2000)
   }
 

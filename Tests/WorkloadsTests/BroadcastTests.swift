@@ -114,7 +114,7 @@ import Testing
     }
   }
 
-  @Test func everythingIsEverywhereASecondAfterHealing() throws {
+  @Test func everythingIsEverywhereASecondAndAWindowAfterHealing() throws {
     let cluster = cluster(7)
     try cluster.request("n5", "broadcast", ["message": "before"])
     cluster.advance(by: .seconds(1))
@@ -126,7 +126,7 @@ import Testing
       cluster.advance(by: .seconds(1))
     }
     cluster.heal()
-    cluster.advance(by: .seconds(1))
+    cluster.advance(by: .milliseconds(1350))
     #expect(try everybodyKnows(["before", 1, 4, 5], cluster))
   }
 

@@ -155,10 +155,10 @@ struct TestCommand: ParsableCommand {
     guard plan.kills, !bins.isEmpty, program.path.split(separator: "/").last == "eddy-node",
       let workload = arguments.first,
       !arguments.contains(where: { $0.hasPrefix("--data-dir") }),
-      let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable
+      let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable,
+      let loss = promise.lossWhenKilled
     else { return nil }
-    return "nodes are killed and have no disks. Give them some with -- \(workload) --data-dir {dir}; "
-      + (promise.lossWhenKilled ?? "")
+    return "nodes are killed and have no disks. Give them some with -- \(workload) --data-dir {dir}; \(loss)"
   }
 
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
@@ -192,14 +192,15 @@ struct TestCommand: ParsableCommand {
   /// Notes on what the run demands beyond the promises of Eddy's own nodes.
   private func notes(on options: TestOptions) throws -> [String] {
     var plan = SimulationPlan(options)
-    plan.giveDisks()
-    return try ownPromise(options)?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
+    let promise = try ownPromise(options)
+    if promise?.needsDiskWhenKilled == true { plan.giveDisks() }
+    return promise?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
   }
 
   /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.
   private func ownProgram() throws -> Program {
     let plan = try flags.plan()
-    let needsDisk = try ownPromise(plan.options)?.isDurable == true && plan.kills
+    let needsDisk = try ownPromise(plan.options)?.needsDiskWhenKilled == true && plan.kills
     let words =
       [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
       + (plan.options.maximumLineLength.map { ["--max-line", "\($0)"] } ?? [])

@@ -6,7 +6,7 @@ enum AcknowledgementFlag {
     "ack", "when", .choice(Acknowledgement.allCases.map(\.rawValue)),
     standard: Acknowledgement.local.rawValue,
     help: """
-      When a value is acknowledged: local (this node has it in memory) or replicated (another node has it too, so \
+      When a value is acknowledged: local (this node has it, on disk with --data-dir) or replicated (another node has it too, so \
       that it survives the crash of any one node).
       """)
 
@@ -29,6 +29,9 @@ enum AcknowledgementFlag {
         crash of any one node, not of several at once, and kill can stop several at once.
         """
       }
-    return NodePromise(lossWhenKilled: loss)
+    let remedy = " With a disk (--disk, or --data-dir for eddy-node) values survive any crash."
+    var promise = NodePromise(lossWhenKilled: loss + remedy, isDurable: true)
+    promise.isDiskOptional = true
+    return promise
   }
 }

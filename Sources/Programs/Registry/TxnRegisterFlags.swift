@@ -16,7 +16,11 @@ public struct TxnRegisterFlags: WorkloadFlags {
 
   /// A write in memory may be lost with its node, which read-atomic allows. A stronger model is not possible
   /// while every node answers during a partition.
-  public var promise: NodePromise { NodePromise(consistencyModel: "read-atomic") }
+  public var promise: NodePromise {
+    var promise = NodePromise(consistencyModel: "read-atomic", isDurable: true)
+    (promise.isDiskOptional, promise.isSafeWithoutDisk) = (true, true)
+    return promise
+  }
 
   public func makeHandler() -> any Handler { TxnRegister(window: window) }
 }

@@ -20,9 +20,9 @@ enum DaemonFlags {
   private static let dataDir = NodeFlag(
     "data-dir", "directory", .text,
     help: """
-      Directory of the node's disk, for workloads that store data. What the node has promised survives its end. Each \
-      node needs a directory of its own: 'eddy test' and 'eddy simulate --bin' replace {dir} in a node's arguments by \
-      one, and {node} in the directory is replaced by the node's name.
+      Directory in which broadcast, g-set, txn-rw-register, lin-kv and txn-list-append store their data, so that it \
+      survives a crash. It is created if it is missing. Each node needs a separate directory: {node} is replaced by the \
+      node's name, and 'eddy test' and 'eddy simulate --bin' replace {dir} by a new directory.
       """)
 
   static let all = [logLevel, seed, maxLine, dataDir]

@@ -29,22 +29,14 @@ public struct CounterChecker: Checker {
     let adds = Adds(history, function: add)
     let acceptable = adds.acceptable
     let reads = finalReads(of: history)
-    let lasting = LastingFaults(history)
-    let components = lasting?.componentIndices ?? [:]
-    let byComponent = (lasting?.components ?? []).map { Adds(history, function: add, reaching: Set($0)) }
-    let sumsByComponent = byComponent.map(\.acceptable)
-    func expected(of read: Operation) -> (adds: Adds, sums: IntegerRanges) {
-      read.node.flatMap { components[$0] }.map { (byComponent[$0], sumsByComponent[$0]) } ?? (
-        adds, acceptable
-      )
-    }
+    let expected = expectations(in: history, otherwise: (adds, acceptable))
     let malformed = reads.filter { $0.integer == nil }
     // Without a mark a read may only be the last one before the history was cut: an impossible sum is wrong even then.
     let marked = reads.filter { $0.isFinal || history.invocation(of: $0)?.isFinal == true }
     let impossible = impossibleReads(in: history, besides: Set(marked.map(\.index)))
     let known = Set(impossible.map(\.read.index))
     let wrong = reads.filter { read in
-      !known.contains(read.index) && read.integer.map { !expected(of: read).sums.contains($0) } ?? false
+      !known.contains(read.index) && read.integer.map { !expected(read).sums.contains($0) } ?? false
     }
     let errors = (malformed + wrong + impossible.map(\.read)).sorted { $0.index < $1.index }
     let details: JSONObject = [
@@ -61,7 +53,7 @@ public struct CounterChecker: Checker {
       + Anomaly.group(
         "wrong-sum", wrong,
         "\(wrong.count.grouped) of \(reads.count.grouped) final reads returned a wrong sum."
-      ) { explainWrong($0, expected(of: $0).adds, expected(of: $0).sums, history) }
+      ) { explainWrong($0, expected($0).adds, expected($0).sums, history) }
       + Anomaly.group(
         "impossible-sum", impossible,
         "\(impossible.count.grouped) reads returned what was not the sum of any adds until then."
@@ -72,6 +64,20 @@ public struct CounterChecker: Checker {
       reason: reads.isEmpty
         ? "no final read succeeded, so the sum is unknown. See the reads in history.jsonl."
         : "nothing was added.", needsMore: !reads.isEmpty)
+  }
+
+  /// The adds that a final read must count, and their possible sums.
+  private typealias Expectation = (adds: Adds, sums: IntegerRanges)
+
+  /// What each final read must return. If faults last, that depends on the connected component of the read's node.
+  private func expectations(in history: History, otherwise all: Expectation) -> (Operation) -> Expectation {
+    guard let lasting = LastingFaults(history) else { return { _ in all } }
+    let indices = lasting.componentIndices
+    let byComponent = lasting.components.map { nodes -> Expectation in
+      let adds = Adds(history, function: add, reaching: Set(nodes))
+      return (adds, adds.acceptable)
+    }
+    return { read in read.node.flatMap { indices[$0] }.map { byComponent[$0] } ?? all }
   }
 
   /// The completions of all reads marked as final, or else of the last read of each node.

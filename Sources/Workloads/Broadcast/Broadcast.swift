@@ -3,7 +3,7 @@ public import EddyNode
 /// Maelstrom's `broadcast`: every value that any node is given becomes known to all nodes.
 ///
 /// Values spread by ``Gossip``. A broadcast is acknowledged when this node has the value, or another node too
-/// (``Acknowledgement``). Reads are answered from bytes that are encoded already.
+/// (``Acknowledgement``). A node with a disk stores the value first. Reads are answered from bytes that are encoded already.
 public final class Broadcast: Handler, GossipingHandler {
   /// Settings for the spread and the acknowledgement of values.
   public struct Options: Sendable {
@@ -51,16 +51,14 @@ public final class Broadcast: Handler, GossipingHandler {
     values = SharedValues(gossip, acknowledgement: options.acknowledgement, type: "broadcast_ok")
   }
 
-  public func start(on node: Node) { gossip.start(on: node) }
+  public func start(on node: Node) { values.start(on: node) }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "broadcast":
       try values.add("message", of: message, on: node)
     case "read":
-      node.reply(to: message, type: "read_ok") { body in
-        body.field("messages") { $0.array { $0.encoded(values.encoded[...]) } }
-      }
+      try values.read(message, into: "messages", on: node)
     case "topology":
       let graph = try neighbours(message, on: node)
       if options.topology == .given { gossip.take(.spanning(graph), on: node) }

@@ -14,14 +14,20 @@ struct FailureDetector {
     var roundTrip = RoundTripEstimator(initialTimeout: .milliseconds(500))
     /// The lateness of the peer's rounds, if it is the parent.
     var lateness = LatenessEstimator(decay: Ratio(15, 16))
-    /// The stamp of the peer's latest message, and the time at which it arrived.
-    var latest: (stamp: Timestamp, at: Instant)?
+    /// The stamp of the peer's latest message, and the time at which it arrived; nil if it arrived during a long stall.
+    var latest: (stamp: Timestamp, at: Instant?)?
     var lastHeard: Instant?
+    var oneWay = OneWayDelay()
     /// The send time of the latest message that the peer has proved to have.
     var lastProved: Instant?
     /// The start of the suspicion; nil if the peer is not suspected.
     var suspectedAt: Instant?
   }
+
+  /// The shortest timeout. A round through a busy machine or a slow queue takes much longer than a single message.
+  private static let shortestTimeout = Duration.milliseconds(250)
+  /// The length from which a stall of this node is left out of the round trips that it and its peers measure.
+  private static let longStall = Duration.milliseconds(400)
 
   private let options: Gossip.Options
   private var contacts: [Contact]
@@ -29,9 +35,14 @@ struct FailureDetector {
   /// The lateness of this node's own timers: on a busy machine other nodes are late too. In 15 s, it decays to
   /// a tenth.
   private var timers = LatenessEstimator(decay: Ratio(63, 64))
+  private var queueing = CongestionEstimator()
+  /// The delay in the queue of an overloaded network; zero if the network is not overloaded.
+  private(set) var congestion = Duration.zero
   private var lastTick: Instant
-  /// Whether that tick came late.
-  private var wasLastTickLate = false
+  /// The stall before that tick; zero if it came in time.
+  private var lastStall = Duration.zero
+  /// The send time of the latest message that any peer has proved to have.
+  private(set) var lastProved = Instant.zero
 
   init(peers count: Int, options: Gossip.Options, at now: Instant) {
     self.options = options
@@ -52,24 +63,34 @@ extension FailureDetector {
   /// Notes that a message has arrived.
   mutating func noteMessage(_ stamp: Timestamp, from peer: Int, at now: Instant) {
     contacts[peer].lastHeard = now
-    if !isOvertaken(stamp, from: peer) { contacts[peer].latest = (stamp, now) }
+    guard !isOvertaken(stamp, from: peer) else { return }
+    let arrival = isAfterLongStall(at: now) ? nil : now
+    contacts[peer].latest = (stamp, arrival)
+    guard arrival != nil, let delay = contacts[peer].oneWay.measure(stamp, at: now) else { return }
+    queueing.add(delay: delay, at: now)
+    congestion = queueing.delay(at: now)
   }
 
   /// Notes the peer's proof that it has a message of this incarnation, and the round trip that the proof
   /// measures.
   mutating func noteEcho(_ echo: GossipMessage.Echo, from peer: Int, at now: Instant) {
     let sentAt = echo.stamp.instant
-    let sample = now - sentAt - echo.held
+    contacts[peer].lastProved = max(contacts[peer].lastProved ?? .zero, sentAt)
+    lastProved = max(lastProved, sentAt)
+    guard let held = echo.held, !isAfterLongStall(at: now) else { return }
+    let sample = now - sentAt - held
     if let expected = contacts[peer].roundTrip.smoothed {
       jitter.add(max(sample - expected, expected - sample))
     }
     contacts[peer].roundTrip.add(sample)
-    contacts[peer].lastProved = max(contacts[peer].lastProved ?? .zero, sentAt)
+    guard sample >= .zero else { return }
+    queueing.add(roundTrip: sample, at: now)
+    congestion = queueing.delay(at: now)
   }
 
   /// The echo that lets a peer measure the round trip; nil if nothing was heard from it.
   func echo(to peer: Int, at now: Instant) -> GossipMessage.Echo? {
-    contacts[peer].latest.map { .init(stamp: $0.stamp, held: now - $0.at) }
+    contacts[peer].latest.map { .init(stamp: $0.stamp, held: $0.at.map { now - $0 }) }
   }
 
   /// Notes how late a round of the parent was.
@@ -83,7 +104,9 @@ extension FailureDetector {
   }
 
   /// Forgets the stamps and proofs of a peer's previous incarnation.
-  mutating func forgetStamps(of peer: Int) { (contacts[peer].latest, contacts[peer].lastProved) = (nil, nil) }
+  mutating func forgetStamps(of peer: Int) {
+    (contacts[peer].latest, contacts[peer].lastProved, contacts[peer].oneWay) = (nil, nil, OneWayDelay())
+  }
 }
 
 // MARK: - Latencies
@@ -95,11 +118,13 @@ extension FailureDetector {
   func roundTrip(of peer: Int) -> Duration? { contacts[peer].roundTrip.smoothed }
 
   /// The time that a peer may take to answer.
-  func timeout(of peer: Int) -> Duration { contacts[peer].roundTrip.timeout }
+  func timeout(of peer: Int) -> Duration {
+    max(contacts[peer].roundTrip.timeout, Self.shortestTimeout, congestion * 3)
+  }
 
   /// The maximum lateness of a parent's round before the parent is suspected or asked for an answer.
   func tolerance(of peer: Int) -> Duration {
-    max(options.patience, contacts[peer].lateness.tolerance, timers.tolerance)
+    max(options.patience, contacts[peer].lateness.tolerance, timers.tolerance, congestion)
   }
 
   /// The time by which a batch must leave earlier than needed, because this node's timers may be late.
@@ -147,11 +172,12 @@ extension FailureDetector {
   /// input that has arrived meanwhile before it judges its peers.
   mutating func noteTick(at now: Instant) -> Bool {
     timers.add(min(max(now - lastTick - options.tick, .zero), options.halfWindow))
-    (wasLastTickLate, lastTick) = (isTickLate(at: now), now)
-    return wasLastTickLate
+    (lastStall, lastTick) = (stall(at: now), now)
+    if congestion > .zero { congestion = queueing.delay(at: now) }
+    return lastStall > .zero
   }
 
-  private func isTickLate(at now: Instant) -> Bool { stall(at: now) > .zero }
+  private func isAfterLongStall(at now: Instant) -> Bool { max(lastStall, stall(at: now)) >= Self.longStall }
 
   /// The minimum time for which this node was stalled before it read its input now: a tick is overdue for as long.
   func stall(at now: Instant) -> Duration {
@@ -161,7 +187,7 @@ extension FailureDetector {
 
   /// Whether messages that are read now may have arrived during a stall: from a late tick to the next one in
   /// time.
-  func isCatchingUp(at now: Instant) -> Bool { wasLastTickLate || isTickLate(at: now) }
+  func isCatchingUp(at now: Instant) -> Bool { lastStall > .zero || stall(at: now) > .zero }
 }
 
 /// The deadline of an answer that this node awaits.

@@ -62,12 +62,13 @@ extension Gossip {
     let now = node.now
     guard piece.count > 0 else { return carryOut(endFetch(from: peer, at: now), on: node) }
     guard let runs = fetches[peer]?.take(piece, at: now) else { return }
+    let revision = log.revision
     let deliveries = apply(runs, from: peer, at: now)
     // The workload may forget entries when it gets others, and the steps below must see that.
     carryOut(deliveries, on: node)
     var directives = fetches[peer]?.isBurstComplete == true ? requestPieces(from: peer, at: now) : []
     if fetches[peer]?.isComplete == true { directives += endFetch(from: peer, at: now) }
-    if !deliveries.isEmpty {
+    if log.revision != revision {
       if !tree.isNeighbour(peer) { schedule.hasUrgentEntries = true }
       directives += spread(at: now)
     }
@@ -116,6 +117,7 @@ extension Gossip {
   /// Sends the pieces that a peer asks for. Its first request says what it has, and so what the pieces are.
   func answer(_ request: FetchRequest, of peer: Int, at now: Instant) -> [Directive] {
     guard request.receiver == incarnation else { return [] }
+    noteAnswer(of: peer, at: now)
     if let counts = request.known, transfers[peer].map({ $0.name < request.name }) ?? true {
       // If the peer's clock goes back, it must learn of this incarnation: it names its transfers by a later one.
       _ = log.index(of: Origin(node: peer, incarnation: request.name.incarnation))

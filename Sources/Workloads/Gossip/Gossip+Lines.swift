@@ -4,16 +4,19 @@ public import EddyNode
 extension Gossip {
   /// The bytes of entries in one message, if lines are long.
   private static let largestPart = 256 << 10
-  /// The same for a message that is repeated until a peer answers.
-  private static let largestProbe = 64 << 10
+  /// The same for the first probe of a peer that may not hear it, and for repeated probes.
+  private static let largestProbe = (first: 64 << 10, repeated: 1 << 10)
   /// The bytes of a line beside the names and the fields of its body, with what a network may add.
   private static let frame = 96
 
   /// The bytes of entries that one message carries at most.
   var entryRoom: Int { budget.part(atMost: Self.largestPart) }
 
-  /// The same for a message that is repeated until a peer answers.
-  var probeRoom: Int { budget.part(atMost: Self.largestProbe) }
+  /// The same for the first probe of a peer.
+  var probeRoom: Int { budget.part(atMost: Self.largestProbe.first) }
+
+  /// The same for a probe that is repeated until a peer answers.
+  var repeatedProbeRoom: Int { budget.part(atMost: Self.largestProbe.repeated) }
 
   /// Throws a definite error that names the limit if an entry is too long for a message between nodes. Call it before
   /// ``publish(_:on:)`` with what a client gives.
@@ -80,7 +83,7 @@ extension Gossip {
   }
 
   /// The message whose body has these fields.
-  private static func message(of fields: [UInt8]) throws(RPCError) -> Message {
+  static func message(of fields: [UInt8]) throws(RPCError) -> Message {
     do throws(JSONError) {
       return try Message(
         parsing: Array(#"{"src":"","dest":"","body":{"type":"gossip","#.utf8) + fields + "}}".utf8)

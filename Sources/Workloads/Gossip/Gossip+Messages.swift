@@ -14,10 +14,9 @@ extension Gossip {
   ) -> Directive {
     var message = makeMessage(to: peer, at: now)
     message.round = round
-    let named = complete ? log.named : peers[peer].progress.owed.sorted().filter { log.versions[$0] > 0 }
-    message.acknowledgements = counts(of: named)
+    message.acknowledgements = counts(of: originsToAcknowledge(to: peer, complete: complete))
     if complete { message.flags.insert(.complete) }
-    if replyRequested { message.flags.insert(.replyRequested) }
+    if replyRequested { requestReply(to: &message, from: peer) }
     // A peer that does not know this node may have been restarted, without having been given the tree.
     if tree.isTreeGiven, complete || !peers[peer].knowsThisNode { message.tree = tree.tree }
     let hasEntries = withEntries && lacksEntries(peer)
@@ -29,6 +28,34 @@ extension Gossip {
     peers[peer].progress.noteSent(at: now)
     peers[peer].progress.clearOwedAcknowledgements()
     if hasEntries { peers[peer].progress.noteSent(log.offered, at: now, allowance(of: peer)) }
+    return .send(message, to: peer)
+  }
+
+  /// The origins whose entries a peer has sent, or all origins. The peer may have sent an origin that is superseded here.
+  private func originsToAcknowledge(to peer: Int, complete: Bool) -> [Int] {
+    let owed = peers[peer].progress.owed.sorted().filter { log.versions[$0] > 0 }
+    guard complete else { return owed }
+    let named = log.named
+    return named + owed.filter { !named.contains($0) }
+  }
+
+  private func requestReply(to message: inout GossipMessage, from peer: Int) {
+    message.flags.insert(.replyRequested)
+    peers[peer].questions.noteQuestion(at: message.stamp.instant)
+  }
+
+  /// Asks a silent peer again, with a small message. It has entries only if they are few, for a peer that hears this node
+  /// but cannot answer.
+  func repeatProbe(of peer: Int, at now: Instant) -> Directive {
+    var message = makeMessage(to: peer, at: now)
+    requestReply(to: &message, from: peer)
+    let (progress, room) = (peers[peer].progress, repeatedProbeRoom)
+    if let runs = log.runs(beyond: progress.acknowledged, within: room)
+      ?? progress.entries(of: log, within: room)
+    {
+      message.entries = runs
+      peers[peer].progress.noteSent(log.offered, at: now, allowance(of: peer))
+    }
     return .send(message, to: peer)
   }
 
@@ -55,21 +82,30 @@ extension Gossip {
     }
     return peers.indices.filter { $0 != local.index }.map { peer in
       var message = makeMessage(to: peer, at: now)
-      message.flags = .push
+      message.flags.insert(.push)
       message.entries = [run]
       peers[peer].progress.noteSent(at: now)
       return .send(message, to: peer)
     }
   }
 
-  /// A message with this node's identity and its place in the tree only.
+  /// A message with this node's identity, its place in the tree, and what it knows about the spread of its entries.
   private func makeMessage(to peer: Int, at now: Instant) -> GossipMessage {
     let stamp = local.takeStamp(at: now)
     var route = tree.offeredRoute
     if tree.parent == nil { route.rootStamp = stamp }
-    return GossipMessage(
+    var message = GossipMessage(
       incarnation: incarnation, receiver: peers[peer].incarnation, stamp: stamp,
       echo: detector.echo(to: peer, at: now), parent: tree.parent, route: route)
+    let isPending = peer == tree.parent ? !isSubtreeDone : !isSettled
+    if isPending { message.flags = .pending }
+    if peer == tree.parent {
+      message.below = descendants
+      coverage.reported = (message.below, isPending)
+    } else {
+      message.unreached = coverage.unreached
+    }
+    return message
   }
 
   /// Whether something known here has not been sent to a peer. O(origins).

@@ -12,10 +12,10 @@ extension Gossip {
     /// The interval between two checks for unanswered messages. A shorter tick detects silence earlier and
     /// costs more timers.
     public var tick = Duration.milliseconds(100)
-    /// The maximum interval between two attempts to reach a silent peer. After a partition, a peer may learn
+    /// The interval at which a node repeats unanswered probes, before it backs off. After a partition, a node may learn
     /// this much later that it is connected again. A shorter interval costs more messages.
     public var maximumRetryInterval = Duration.milliseconds(400)
-    /// The interval at which a node that has left its place in the configured tree tries to return. Until then
+    /// The time after which a node that has left its place in the configured tree first tries to return. Until then
     /// entries may take more hops.
     public var rejoinInterval = Duration.seconds(2)
     /// The maximum lateness of a timer in normal operation. A node whose timer fires later was stalled, and
@@ -30,8 +30,7 @@ extension Gossip {
     /// The minimum lateness of a parent's round at which the parent is suspected or asked. A shorter timeout
     /// leaves more time for a detour, but mistakes slow processes for dead ones.
     public var suspicionTimeout = Duration.milliseconds(45)
-    /// The number of consecutive rounds after which a root promises the next one, with or without entries.
-    /// Silence then tells something even to a node that has sent nothing.
+    /// Has no effect: a root announces another round until all nodes have its entries.
     public var keepaliveThreshold = 5
 
     public init(window: Duration) { self.window = window }
@@ -47,6 +46,8 @@ extension Gossip {
     static let newRootStamp = Ratio(1, 2)
     /// The time that an election waits for better parents after the first answer, in round trips.
     static let electionSpread = Ratio(1, 4)
+    /// The number of peers that an election asks because of their rank, because they were heard last, and in total.
+    static let candidates = (byRank: 3, byContact: 2, total: 8)
     /// The number of random bits at the end of an incarnation. They distinguish two starts within a
     /// millisecond.
     static let incarnationRandomBits = 8

@@ -18,7 +18,10 @@ extension Gossip {
   /// Updates this node's route from the parent's. An election ends: the parent was only slow.
   private func followParent(at now: Instant) -> [Directive] {
     guard let parent = tree.parent else { return [] }
+    let route = tree.route
     tree.followParent()
+    if tree.route.root != route.root { rejoin.restart(at: now, atOnce: true) }
+    if tree.route.root != route.root || tree.route.isLater(than: route) { coverage.lastSignOfRoot = now }
     guard tree.isElecting else { return [] }
     detector.noteFalseSuspicion(of: parent, at: now)
     return adopt(parent, at: now)
@@ -35,8 +38,8 @@ extension Gossip {
       && !(message.entries.isEmpty && message.backlog.isEmpty)
   }
 
-  /// Suspects the parent: pushes the entries that it has not passed on to all other nodes, and waits a round
-  /// trip for answers.
+  /// Suspects the parent: pushes the entries that it has not passed on to a few candidates, and waits a round trip for
+  /// answers. If no candidate is suitable this node becomes a root, and searches for all others.
   ///
   /// - Parameter silentSince: The send time of the question that the parent has not answered.
   func suspectParent(silentSince: Instant? = nil, at now: Instant) -> [Directive] {
@@ -47,7 +50,8 @@ extension Gossip {
     schedule.forgetParent()
     let due = now + detector.timeout(of: parent) + options.gatheringDelay
     tree.beginElection(at: now, choosingAt: due)
-    let others = peers.indices.filter { $0 != local.index }
+    coverage.settledRevision = nil
+    let others = (candidates(insteadOf: parent) + [parent]).sorted()
     for peer in others where peer != parent {
       // Only entries that the parent has not passed on must be pushed.
       peers[peer].progress.assumeDelivered(tree.passedOn, since: now, allowance(of: peer))
@@ -56,6 +60,28 @@ extension Gossip {
     return [.log(.suspects(parent: parent)), .disarm(.answer), .disarm(.batch)] + pushes + [
       .arm(.election, at: due)
     ]
+  }
+
+  /// The peers that an election asks: the likely next roots, the peers that were heard last, and peers from all over the
+  /// cluster. If every child asked every node, a short pause of the root would flood the network.
+  private func candidates(insteadOf parent: Int) -> [Int] {
+    let limit = Options.candidates
+    let others = tree.peersByRank.filter { $0 != parent && !tree.isNeighbour($0) }
+    guard others.count > limit.total else { return others }
+    let roots = others.lazy.filter { !self.peers[$0].questions.isSilent }.prefix(limit.byRank)
+    let heard = others.compactMap { peer in detector.lastHeard(peer).map { (time: $0, peer: peer) } }
+    let latest = heard.sorted { $0 > $1 }.prefix(limit.byContact).map(\.peer)
+    var chosen = Array(roots) + latest.filter { !roots.contains($0) }
+    let rest = others.filter { !chosen.contains($0) }
+    let count = limit.total - chosen.count
+    chosen += (0..<count).map { rest[(local.index + $0 * rest.count / count) % rest.count] }
+    return chosen
+  }
+
+  /// Becomes a root, because the way up from the parent leads to no root.
+  func leaveTree(at now: Instant) -> [Directive] {
+    tree.abandonRoute()
+    return adopt(nil, at: now)
   }
 
   /// Shortens an election after the first answer: it then waits only for peers that are slightly slower.
@@ -79,14 +105,18 @@ extension Gossip {
 
   /// Makes this node a child of `peer`, or a root.
   private func adopt(_ peer: Int?, at now: Instant) -> [Directive] {
-    let former = tree.parent
+    let (former, formerRoot) = (tree.parent, tree.route.root)
+    let wasElecting = tree.isElecting
     schedule.forgetParent()
+    unsettle()
+    coverage.lastSignOfRoot = now
     var directives: [Directive] = [.disarm(.election), .disarm(.answer), .disarm(.batch)]
     if let peer {
       directives += follow(peer, insteadOf: former, at: now)
     } else {
       directives += becomeRoot(at: now)
     }
+    if former != peer { rejoin.restart(at: now, atOnce: !wasElecting && tree.route.root != formerRoot) }
     if let former, former != peer, !detector.isSuspected(former) {
       directives.append(send(to: former, at: now))
     }
@@ -95,6 +125,8 @@ extension Gossip {
 
   private func follow(_ peer: Int, insteadOf former: Int?, at now: Instant) -> [Directive] {
     detector.trust(peer)
+    // A root's targets are not those of a member.
+    if former == nil { search.setTargets(coverage.unreached, at: now) }
     tree.follow(peer)
     if let former, former != peer {
       peers[peer].progress.assumeDelivered(
@@ -103,11 +135,12 @@ extension Gossip {
     // Tells the parent of its new child and of the child's entries.
     let introduction = ask(peer, complete: true, timeout: detector.timeout(of: peer), at: now)
     tree.noteAdoption(local.lastStamp)
+    coverage.reportStamp = local.lastStamp
     return [.log(.follows(parent: peer, root: tree.route.root))] + introduction
   }
 
   private func becomeRoot(at now: Instant) -> [Directive] {
     tree.becomeRoot()
-    return [.log(.becomesRoot)] + startRound(at: now)
+    return [.log(.becomesRoot)] + startRound(at: now) + probeUnreached(at: now)
   }
 }

@@ -13,10 +13,12 @@ extension Gossip {
     let isOvertaken: Bool
     /// Whether the sender is a neighbour in the tree, from which entries arrive in the normal way.
     let isFromNeighbour: Bool
-    /// Whether an entry was new.
+    /// Whether an entry was new, or was new and is forgotten.
     var hasLearnt = false
     /// Whether the sender has entries that are missing here, or does not know this incarnation.
     var hasToAsk = false
+    /// Whether the message is the first sign that its sender has restarted.
+    var showsRestart = false
   }
 
   func receive(_ message: GossipMessage, from peer: Int, on node: Node) {
@@ -61,6 +63,11 @@ extension Gossip {
   /// Takes incarnations, acknowledgements and entries.
   private func merge(_ turn: inout Turn) -> [Directive] {
     let (message, peer) = (turn.message, turn.peer)
+    turn.showsRestart = log.latestIncarnation(of: peer).map { $0 < message.incarnation } ?? false
+    // Questions to a process that had not started, or has ended, say nothing about this process.
+    if peers[peer].incarnation != message.incarnation, turn.showsRestart || message.receiver == nil {
+      noteAnswer(of: peer, at: turn.now)
+    }
     if peers[peer].noteIncarnation(message.incarnation) {
       detector.forgetStamps(of: peer)
       turn.hasToAsk = true
@@ -89,6 +96,7 @@ extension Gossip {
 
   private func mergeEntries(_ turn: inout Turn) -> [Directive] {
     var deliveries: [Directive] = []
+    let revision = log.revision
     for run in turn.message.entries {
       if turn.message.flags.contains(.push) {
         peers[turn.peer].progress.noteHas(log.index(of: run.origin), run.end)
@@ -100,7 +108,7 @@ extension Gossip {
     for offer in turn.message.backlog {
       noteArrival(of: offer.origin, upTo: offer.count, from: turn.peer, at: turn.now)
     }
-    turn.hasLearnt = !deliveries.isEmpty
+    turn.hasLearnt = log.revision != revision
     return deliveries
   }
 
@@ -146,18 +154,28 @@ extension Gossip {
     detector.noteMessage(message.stamp, from: peer, at: turn.now)
     if let echo = message.echo, message.receiver == incarnation {
       detector.noteEcho(echo, from: peer, at: turn.now)
+      if let asked = peers[peer].questions.openSince, asked <= echo.stamp.instant {
+        noteAnswer(of: peer, at: turn.now)
+      }
     }
     if let round = message.round, !isMistaken(message), peers[peer].noteRound(round.number) {
       turn.hasToAsk = true
     }
-    if let given = message.tree { tree.take(given: given) }
+    if let given = message.tree, !tree.isTreeGiven { changeTree(at: turn.now) { $0.take(given: given) } }
     local.takeIncarnation(in: &log, at: turn.now, &random)
     if isMistaken(message) { turn.hasToAsk = true }
 
     var directives: [Directive] = []
     if !turn.isOvertaken {
-      tree.notePosition(of: peer, parent: message.parent, route: message.route)
+      let hasMoved = tree.notePosition(
+        of: peer, parent: message.parent, route: message.route, below: message.below)
+      if !tree.isNeighbour(peer) { peers[peer].isWatching = false }
       directives += reconsiderParent(after: message, from: peer, at: turn.now)
+      noteCoverage(message, from: peer, hasMoved: hasMoved, at: turn.now)
+      if isSearchedFor(by: message, of: peer, at: turn.now) {
+        setUnreached(message.unreached, at: turn.now)
+        directives += suspectParent(at: turn.now)
+      }
     }
     if hasLostOurParent(message) { directives += suspectParent(at: turn.now) }
     return directives + hastenElection(afterAnswerOf: peer, at: turn.now)
@@ -170,7 +188,7 @@ extension Gossip {
   /// Decides when to pull missing entries and when to forward new ones.
   private func schedule(_ turn: Turn) -> [Directive] {
     let (message, peer, now) = (turn.message, turn.peer, turn.now)
-    comparePeer(peer, pullAt: now + options.acknowledgementDelay)
+    comparePeer(peer, pullAt: now + max(options.acknowledgementDelay, detector.congestion))
     var directives = message.backlog.isEmpty ? [] : considerOffer(message, of: peer, at: now)
     if turn.hasToAsk, !message.flags.contains(.replyRequested) { directives += askForMissing(peer, at: now) }
     if peer == tree.parent, !turn.isOvertaken {
@@ -180,6 +198,7 @@ extension Gossip {
     // Entries that arrive outside of the tree are late: a node has lost its parent or found a new one.
     let isLate = turn.isFromNeighbour ? message.flags.contains(.urgent) : !message.flags.contains(.push)
     if turn.hasLearnt, isLate { schedule.hasUrgentEntries = true }
+    if turn.showsRestart { return directives + callRoll(at: now) }
     if turn.hasLearnt || message.flags.contains(.complete) { directives += spread(at: now) }
     return directives
   }
@@ -211,6 +230,13 @@ extension Gossip {
   /// Answers the pending request of a peer, if there is one.
   func reply(to peer: Int, at now: Instant) -> [Directive] {
     guard let request = peers[peer].progress.request else { return [] }
+    if peer == tree.parent, detector.roundTrip(of: peer) == nil, schedule.answer?.askedAt == nil,
+      !tree.isElecting,
+      request == .entries
+    {
+      // The first batch would have to ask for the round trip anyway.
+      return ask(peer, timeout: detector.timeout(of: peer), at: now)
+    }
     let round = roundUnderWay(for: peer, at: now)
     return [send(to: peer, at: now, round: round, complete: request == .everything)]
   }

@@ -2,17 +2,19 @@ import EddyTiming
 
 /// Rounds down the tree, batches up.
 extension Gossip {
-  /// The nodes that rounds are passed down to, ascending. O(nodes).
-  var children: [Int] { tree.children }
+  /// The nodes that rounds are passed down to, ascending: the children that are not silent. O(nodes).
+  var children: [Int] { tree.children.filter { !peers[$0].questions.isSilent } }
 
   /// Forwards new entries along the tree: a root in rounds, a child in batches.
   ///
-  /// Urgent entries do not wait for the next round, but leave at most once per tick.
+  /// Urgent entries do not wait for the next round, but leave at most once per tick. On an overloaded network nothing is
+  /// urgent.
   func spread(at now: Instant) -> [Directive] {
     guard !tree.isElecting else { return [] }
     guard let parent = tree.parent else { return planRound(at: now) }
     schedule.notePassDown(at: now)
-    schedule.hasUrgentEntries = schedule.hasUrgentEntries && lacksEntries(parent)
+    schedule.hasUrgentEntries =
+      schedule.hasUrgentEntries && lacksEntries(parent) && detector.congestion == .zero
     guard schedule.hasUrgentEntries else { return planBatch(at: now) }
     let due = schedule.urgentDue(after: peers[parent].progress.lastSent, at: now)
     return carryOutBatch(schedule.planBatch(by: due), at: now)
@@ -20,8 +22,9 @@ extension Gossip {
 
   // MARK: Down
 
-  private func planRound(at now: Instant) -> [Directive] {
-    switch schedule.planRound(at: now) {
+  func planRound(at now: Instant) -> [Directive] {
+    if detector.congestion > .zero { schedule.hasUrgentEntries = false }
+    return switch schedule.planRound(at: now) {
     case .none: []
     case .send: [.disarm(.round)] + startRound(at: now)
     case .wait(let due): [.arm(.round, at: due)]
@@ -33,10 +36,11 @@ extension Gossip {
     return tree.parent == nil ? startRound(at: now) : []
   }
 
-  /// Sends a round if there is something to send or if the round was promised.
+  /// Sends a round if there is something to send, or if the tree is not settled.
   func startRound(at now: Instant) -> [Directive] {
-    let announcement = schedule.announceRound(at: now, hasEntries: children.contains { waitsForRound($0) })
-    let messages = sendRound(announcement, batchOffset: .zero, at: now)
+    reviewCoverage(at: now)
+    let announcement = schedule.announceRound(at: now, isSettled: isSettled, congestion: detector.congestion)
+    let messages = sendRound(announcement, batchOffset: .zero, isFromRoot: true, at: now)
     guard !messages.isEmpty else { return [] }
     schedule.noteRoundSent(announcement, at: now)
     return messages + (schedule.isKeepalivePromised ? planRound(at: now) : [])
@@ -49,13 +53,14 @@ extension Gossip {
     guard let parent = tree.parent else { return [] }
     let isNewerContact = tree.notePassedRound(acknowledged: peers[parent].progress.acknowledged)
     // A node that was stalled reads the round late. The next one is due as if the node had not been stalled.
-    let arrival = schedule.takeRound(
-      round, at: now - detector.stall(at: now), isNewerContact: isNewerContact)
+    let arrival = schedule.takeRound(round, at: now - detector.stall(at: now))
     if arrival.hasBatchMissedSlot, detector.stall(at: now) > .zero { schedule.hasUrgentEntries = true }
     if let lateness = arrival.lateness { detector.noteLateness(lateness, of: parent) }
     let announcement = RoundSchedule.Announcement(
       next: round.due, isKeepalivePromised: round.isKeepalivePromised)
-    let messages = sendRound(announcement, batchOffset: passedBatchOffset, at: now)
+    if tree.hasChildren { reviewCoverage(at: now) }
+    let messages = sendRound(
+      announcement, batchOffset: passedBatchOffset, isFromRoot: isNewerContact, at: now)
     return [.disarm(.batch)] + messages + (arrival.hasBatchMissedSlot ? sendBatch(at: now) : [])
   }
 
@@ -65,19 +70,38 @@ extension Gossip {
     return children.filter(lacksEntries).map { send(to: $0, at: now) }
   }
 
+  /// - Parameter isFromRoot: Whether the root has made this round since the last one. Only then do children get a round
+  ///   without entries. Otherwise such a round would circulate in a cycle of parents.
   private func sendRound(
-    _ announcement: RoundSchedule.Announcement, batchOffset: Duration, at now: Instant
+    _ announcement: RoundSchedule.Announcement, batchOffset: Duration, isFromRoot: Bool, at now: Instant
   ) -> [Directive] {
+    schedule.promise(announcement.isKeepalivePromised)
+    defer { coverage.hasNews = false }
+    guard tree.hasChildren else { return [] }
     let children = children
     let target = acknowledgementTarget(among: children)
-    let receivers = children.filter { schedule.isKeepalivePromised || waitsForRound($0) }
-    let isLast = schedule.promise(announcement.isKeepalivePromised)
+    let isPending = !isSettled
+    let receivers = children.filter {
+      waitsForRound($0) || isFromRoot && (isPending || coverage.hasNews || peers[$0].isWatching)
+    }
+    let hasEntries = receivers.contains(where: lacksEntries)
     return receivers.map { child in
       let round = GossipMessage.Round(
         number: peers[child].takeRoundNumber(), due: announcement.next, batchOffset: batchOffset,
         isKeepalivePromised: announcement.isKeepalivePromised)
-      return send(to: child, at: now, round: round, replyRequested: child == target || isLast)
+      let needsReply = child == target || isPending && needsAnswer(from: child, hasEntries: hasEntries)
+      peers[child].isWatching = isPending
+      return send(to: child, at: now, round: round, replyRequested: needsReply)
     }
+  }
+
+  /// Whether a round must ask a child to answer at once: the child would not miss the first round of a series, and after
+  /// the last entries no batch may carry its acknowledgement.
+  ///
+  /// - Parameter hasEntries: Whether the round carries entries for any child.
+  private func needsAnswer(from child: Int, hasEntries: Bool) -> Bool {
+    guard peers[child].questions.openSince == nil else { return false }
+    return !peers[child].isWatching || !hasEntries && !isDone(child)
   }
 
   /// The child that is asked to acknowledge this node's entries at once: the one heard from last, which is
@@ -91,6 +115,7 @@ extension Gossip {
   func roundUnderWay(for child: Int, at now: Instant) -> GossipMessage.Round? {
     let next = tree.parent == nil ? schedule.nextRound : schedule.nextFromParent
     guard let next, next > now, children.contains(child) else { return nil }
+    peers[child].isWatching = !isSettled
     return .init(
       number: peers[child].takeRoundNumber(), due: next - now,
       batchOffset: tree.parent == nil ? .zero : passedBatchOffset,
@@ -110,6 +135,14 @@ extension Gossip {
   /// Plans a batch with the entries that the parent lacks.
   func planBatch(at now: Instant) -> [Directive] {
     guard let parent = tree.parent, !tree.isElecting, lacksEntries(parent) else { return [] }
+    if detector.congestion > .zero, let lastSent = peers[parent].progress.lastSent {
+      let due = max(now, lastSent + schedule.window(under: detector.congestion))
+      return carryOutBatch(schedule.planBatch(by: due), at: now)
+    }
+    if batchDuration == nil, schedule.answer?.askedAt != nil, let next = schedule.nextFromParent {
+      // The answer that measures the round trip is under way. It may come too late to plan a batch for the next round.
+      return now + detector.timeout(of: parent) * 2 < next ? [] : [send(to: parent, at: now)]
+    }
     let action = schedule.planBatch(
       at: now, duration: batchDuration, tolerance: detector.tolerance(of: parent))
     return carryOutBatch(action, at: now)

@@ -1,7 +1,22 @@
 public import EddyNode
 import EddyTiming
 
-/// Spreads each node's entries to all others: rounds along a tree, repair by version vectors.
+/// Spreads each node's entries to all others: rounds along a tree, and a search for the nodes that the tree does not reach.
+///
+/// # Guarantee
+/// An entry that one running node has reaches every node that is connected to it, directly or through other nodes, by links
+/// that work in both directions. That holds whether clients are busy or idle, and whether faults heal or last. It follows from
+/// one rule, invariant 8: **a node stays responsible for its entries until it knows that every other node has them.**
+///
+/// - A node with a new entry is *unsettled*. It expects to hear from its parent at least once a window, until the parent says
+///   that the tree is settled. If the parent falls silent, the node finds another parent or becomes a root.
+/// - A parent asks each child to confirm its entries, and the child confirms for all nodes below it. A child that does not
+///   answer no longer counts as part of the tree.
+/// - A root probes every node outside of its tree. It lists those that do not answer as *unreached* in its rounds, and then
+///   every member of the tree probes them too (`Search`). A node that is found this way joins the tree.
+/// - A root is settled when every node has confirmed its entries or is unreached. It says so in a last round. After that only
+///   the probes continue, rarely, so an idle cluster without faults is silent.
+/// - A restart invalidates what others know about a node. Whoever notices one publishes an empty entry, a *roll call*.
 ///
 /// # Messages
 /// There is one type (`GossipMessage`), and each message may carry entries, acknowledge entries, and measure
@@ -14,21 +29,26 @@ import EddyTiming
 /// A node is a root, a child, or electing a parent (`TreeMembership.Role`).
 ///
 /// The **root** sends a round to its children at most once a window, and at once after idleness; they pass it
-/// down at once. A round says when the next is due. After some consecutive rounds it promises the next one, a
+/// down at once. A round says when the next is due. Until the tree is settled it promises the next one, a
 /// keepalive, so that silence tells something even to a node that has sent nothing.
 ///
 /// A **child** sends its parent a batch one measured round trip before the next round, so that the batches of all
 /// nodes arrive together and just in time: an entry waits one window at most. No synchronized clocks are needed,
-/// and n nodes send at most 2(n − 1) messages a window, however much is published (`RoundSchedule`).
+/// and under steady load n nodes send 2(n − 1) messages a window, however much is published (`RoundSchedule`).
 ///
 /// A round may be late by a part of the window, and by what rounds and this node's own timers have been late before.
 /// Then a child asks the parent for an answer, unless latencies hardly vary: a late round is then a lost one. If no
-/// answer comes the child is **electing**: it pushes to all others what the parent has not passed on, and follows the
+/// answer comes the child is **electing**: it pushes to a few candidates what the parent has not passed on, and follows the
 /// best placed node that answers, or becomes a root. Pushed entries are late already, and therefore urgent: others pass
 /// them on before the next round. When the configured parent is heard again the node returns to it.
 ///
-/// Whatever a peer is known to have and a node lacks, it pulls (`AntiEntropy`). Peers that do not answer are tried
-/// again at intervals as long as they lack something. An idle cluster in which all nodes know all entries is silent.
+/// When delays grow far beyond the usual, the network is overloaded (`CongestionEstimator`). Timeouts then follow those
+/// delays, rounds and batches become rarer and probes are paced, until the queue has drained.
+///
+/// Whatever a neighbour is known to have and a node lacks, it pulls (`AntiEntropy`).
+///
+/// # Disk
+/// A built-in workload on a node with a disk stores the log there, and replies only when it is durable (`GossipJournal`).
 ///
 /// # Long backlogs
 /// No message is longer than the node's `maximumLineLength`. Entries that take more than a part of a line are only offered, and
@@ -45,6 +65,8 @@ import EddyTiming
 /// 5. A timer is set if and only if the state says when it is due, one of each kind.
 /// 6. A tick looks at exactly the peers with something pending.
 /// 7. Another node has every entry that is reported as replicated.
+/// 8. For each entry of a node and each peer: the node is unsettled, or the peer is listed as unreached, or the peer has had
+///    the entry.
 ///
 /// # Sources, and what differs
 /// - Eager push, lazy push, graft: Plumtree (Leitão et al., "Epidemic broadcast trees", 2007). Here pushes along
@@ -53,9 +75,10 @@ import EddyTiming
 ///   message names all that its sender has; what it does not name the sender lacks.
 /// - Root election by lowest rank, and each node's route as its distance vector: the spanning tree of IEEE 802.1D.
 ///   There are no fixed links: any node can become the parent of any other.
-/// - Root stamps: the sequence numbers of DSDV (Perkins and Bhagwat, 1994), because in a circle of parents distance
+/// - Root stamps: the sequence numbers of DSDV (Perkins and Bhagwat, 1994), because in a cycle of parents distance
 ///   vectors count to infinity. A node follows another one only if that one has heard from the root later than
 ///   itself, so the way up does not lead back to it.
+/// - Settling: the echo algorithm (Chang, "Echo algorithms", 1982), whose wave down and up a tree detects termination.
 /// - Round trips from echoed stamps and hold times: LSR and DLSR of RTCP (RFC 3550). Timeouts: RFC 6298.
 /// - Incarnations: SWIM (Das et al., 2002). Here they are ordered by the time at which they began, and what is said
 ///   to one counts for that one only.
@@ -80,6 +103,11 @@ public final class Gossip {
   @exclusivity(unchecked) var tree: TreeMembership
   @exclusivity(unchecked) var schedule: RoundSchedule
   @exclusivity(unchecked) var detector: FailureDetector
+  @exclusivity(unchecked) var coverage = Coverage()
+  @exclusivity(unchecked) var search: Search
+  @exclusivity(unchecked) var rejoin: RejoinProbes
+  /// The log on the node's disk; nil if it is only in memory.
+  @exclusivity(unchecked) var journal: GossipJournal?
   @exclusivity(unchecked) private(set) var budget = LineBudget()
   /// By peer: the latest backlog that it has asked for, and the one that this node is fetching from it.
   var transfers: [Int: Transfer] = [:]
@@ -101,7 +129,9 @@ public final class Gossip {
   init(_ options: Options, deliver: @escaping (Gossip, RawJSON, EntryID) -> Void) {
     self.options = options
     self.deliver = deliver
-    tree = TreeMembership(.star(1), localIndex: 0, options: options, at: .zero)
+    tree = TreeMembership(.star(1), localIndex: 0, options: options)
+    search = Search(options: options, nodeCount: 1)
+    rejoin = RejoinProbes(interval: options.rejoinInterval, at: .zero)
     schedule = RoundSchedule(options)
     detector = FailureDetector(peers: 0, options: options, at: .zero)
   }
@@ -113,20 +143,39 @@ extension Gossip {
   /// Takes this node's place in `tree`, by default ``SpanningTree/balanced(_:)``; call it when the node starts.
   public func start(on node: Node, tree: SpanningTree? = nil) {
     budget = LineBudget(node)
+    let isRestart = node.isRestart || log.originCount > 0
     local = LocalNode(index: node.index)
     local.takeIncarnation(in: &log, at: node.now, &node.random)
     let count = node.cluster.count
     peers = PeerTable(count: count)
-    self.tree = TreeMembership(
-      tree ?? .balanced(count), localIndex: node.index, options: options, at: node.now)
+    self.tree = TreeMembership(tree ?? .balanced(count), localIndex: node.index, options: options)
     detector = FailureDetector(peers: count, options: options, at: node.now)
-    node.every(options.tick) { [unowned self] in carryOut(tick(at: $0.now), on: $0) }
+    search = Search(options: options, nodeCount: count)
+    rejoin = RejoinProbes(interval: options.rejoinInterval, at: node.now)
+    (coverage.reported.below, coverage.lastSignOfRoot) = (descendants, node.now)
+    coverage.lastGrowth.time = node.now
+    node.every(options.tick) { [unowned self] node in
+      carryOut(tick(at: node.now), on: node)
+      journal?.store(log, on: node)
+    }
+    if isRestart, count > 1 { carryOut(callRoll(at: node.now), on: node) }
   }
 
   /// Changes the tree. All nodes must use the same one.
   public func take(_ tree: SpanningTree, on node: Node) {
     precondition(tree.parents.count == peers.count, "a tree has all nodes of the cluster")
-    self.tree.take(tree)
+    changeTree(at: node.now) { $0.take(tree) }
+  }
+
+  /// Replaces the configured tree. What the old tree has confirmed stays true, but all else has to be found out again.
+  func changeTree(at now: Instant, _ change: (inout TreeMembership) -> Void) {
+    change(&tree)
+    coverage.lastSignOfRoot = now
+    guard log.revision > 0 else {
+      coverage.reported.below = descendants
+      return
+    }
+    unsettle()
   }
 
   /// Appends an entry of this node's own and spreads it.

@@ -27,7 +27,7 @@ package final class GossipInvariants {
     return started.flatMap { node in
       let found =
         knowledge(of: node, nodes) + progress(at: node, nodes) + stamps(of: node, nodes) + role(of: node)
-        + timers(of: node) + pending(at: node) + replication(of: node, nodes)
+        + timers(of: node) + pending(at: node) + replication(of: node, nodes) + coverage(of: node, nodes)
       return found.map { "n\(node.local.index) at \(node.local.lastStamp.microseconds) µs: \($0)" }
     }
   }
@@ -131,5 +131,25 @@ extension GossipInvariants {
     let known = nodes.all.filter { $0 !== node }.map { $0.log.count(from: origin) ?? 0 }.max() ?? 0
     return node.local.replicatedCount > known
       ? ["7: reports \(node.local.replicatedCount) entries as replicated, and others have \(known)"] : []
+  }
+
+  /// 8. Every peer has had the entries of a settled node, or is listed as unreached. The entries of earlier incarnations
+  ///    are left out, because peers drop them.
+  private func coverage(of node: Gossip, _ nodes: Nodes) -> [String] {
+    guard node.isSettled else { return [] }
+    let origins = node.log.origins.filter { origin in
+      nodes.all.allSatisfy { $0.log.latestIncarnation(of: origin.node) ?? 0 <= origin.incarnation }
+    }
+    let peers = node.peers.indices.filter { $0 != node.local.index && !node.coverage.unreached.contains($0) }
+    return peers.flatMap { peer -> [String] in
+      let incarnations = nodes.all.filter { $0.local.index == peer }
+      return origins.compactMap { origin in
+        let known = node.log.count(from: origin) ?? 0
+        guard let most = incarnations.map({ $0.log.count(from: origin) ?? 0 }).max(), most < known else {
+          return nil
+        }
+        return "8: is settled with \(known) entries of \(origin), and n\(peer) has had only \(most)"
+      }
+    }
   }
 }

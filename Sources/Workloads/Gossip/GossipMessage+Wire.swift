@@ -27,12 +27,16 @@ extension GossipMessage {
     if message.contains("push") { flags.insert(.push) }
     if message.contains("urgent") { flags.insert(.urgent) }
     if message.contains("reply") { flags.insert(.replyRequested) }
+    if message.contains("pending") { flags.insert(.pending) }
+    below = try message.nodes("below", in: indices)
+    unreached = try message.nodes("unreached", in: indices)
     let numbers = try message.integers("route", in: [indices, Self.counts, Self.times])
     route = RootRoute(
       root: numbers[0], depth: numbers[1], rootStamp: Timestamp(microseconds: numbers[2]))
     if message.contains("echo") {
       let numbers = try message.integers("echo", in: [Self.times, Self.times])
-      echo = Echo(stamp: Timestamp(microseconds: numbers[0]), held: .microseconds(numbers[1]))
+      echo = Echo(
+        stamp: Timestamp(microseconds: numbers[0]), held: numbers[1] < 0 ? nil : .microseconds(numbers[1]))
     }
     if message.contains("round") {
       let numbers = try message.integers("round", in: [Self.counts, Self.times, Self.times])
@@ -84,6 +88,16 @@ extension Message {
     return counts
   }
 
+  /// A field of node indices in ascending order; empty if the field is missing.
+  fileprivate func nodes(_ field: String, in indices: Range<Int>) throws(RPCError) -> [Int] {
+    guard contains(field) else { return [] }
+    let nodes = try value(field, as: [Int].self)
+    guard nodes.allSatisfy(indices.contains), zip(nodes, nodes.dropFirst()).allSatisfy(<) else {
+      throw .malformedRequest("the field \"\(field)\" must list nodes of the cluster in ascending order")
+    }
+    return nodes
+  }
+
   private static func outOfRange(_ field: String) -> RPCError {
     .malformedRequest("the field \"\(field)\" must name nodes and numbers in range")
   }
@@ -127,7 +141,8 @@ extension Message {
 extension GossipMessage {
   /// The bytes that the fields other than entries take at most. O(1).
   var lengthBesideEntries: Int {
-    400 + GossipLog.Run.overhead * (acknowledgements.count + backlog.count) + 8 * (tree?.parents.count ?? 0)
+    let nodes = below.count + unreached.count + (tree?.parents.count ?? 0)
+    return 440 + GossipLog.Run.overhead * (acknowledgements.count + backlog.count) + 8 * nodes
   }
 
   /// Writes the fields beside `type`.
@@ -135,7 +150,7 @@ extension GossipMessage {
     body.field("incarnation", incarnation)
     if let receiver { body.field("to", receiver) }
     body.field("at", stamp.microseconds)
-    if let echo { body.field("echo", [echo.stamp.microseconds, echo.held.microseconds]) }
+    if let echo { body.field("echo", [echo.stamp.microseconds, echo.held?.microseconds ?? -1]) }
     if let parent { body.field("parent", parent) }
     body.field("route", [route.root, route.depth, route.rootStamp.microseconds])
     if let round {
@@ -145,6 +160,9 @@ extension GossipMessage {
     if !acknowledgements.isEmpty { body.field("acks", acknowledgements) }
     if !backlog.isEmpty { body.field("backlog", backlog) }
     if let tree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
+    if !below.isEmpty { body.field("below", below) }
+    if !unreached.isEmpty { body.field("unreached", unreached) }
+    if flags.contains(.pending) { body.field("pending", true) }
     if flags.contains(.complete) { body.field("complete", true) }
     if flags.contains(.push) { body.field("push", true) }
     if flags.contains(.urgent) { body.field("urgent", true) }

@@ -28,7 +28,8 @@ struct GossipMessage: Equatable {
   /// A stamp of the receiver, and for how long the sender has had it.
   struct Echo: Equatable {
     var stamp: Timestamp
-    var held: Duration
+    /// Nil, written as −1, if the sender was stalled and does not know when the stamp arrived.
+    var held: Duration?
   }
 
   /// The number of entries of an origin that the sender has.
@@ -49,6 +50,9 @@ struct GossipMessage: Equatable {
     /// The sender asks for an immediate reply with everything that it lacks. To a complete message the reply
     /// is complete too.
     static let replyRequested = Flags(rawValue: 1 << 3)
+    /// To the parent: a node below the sender may lack entries of the sender. To others: any node may, besides
+    /// ``GossipMessage/unreached``.
+    static let pending = Flags(rawValue: 1 << 4)
   }
 
   /// The sender's incarnation.
@@ -70,6 +74,10 @@ struct GossipMessage: Equatable {
   var backlog: [Acknowledgement] = []
   var acknowledgements: [Acknowledgement] = []
   var flags: Flags = []
+  /// In a message to the parent: the responsive nodes below the sender, ascending.
+  var below: [Int] = []
+  /// In other messages: the nodes that the sender's root cannot reach, ascending.
+  var unreached: [Int] = []
   /// The tree that the sender was given; nil if it was given none.
   var tree: SpanningTree?
 }

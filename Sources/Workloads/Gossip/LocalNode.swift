@@ -29,8 +29,9 @@ struct LocalNode {
     // within one.
     let bits = Gossip.Options.incarnationRandomBits
     let drawn = Int(now.nanoseconds / 1_000_000) << bits | random.below(1 << bits)
-    let incarnation = min(
-      max(drawn, latest.map { $0 + 1 } ?? 0, 0), GossipMessage.incarnations.upperBound - 1)
+    // After a reboot the disk may name an earlier incarnation than the last one that ran. A fixed step could repeat that one.
+    let later = latest.map { $0 < drawn || !origins.isEmpty ? $0 + 1 : $0 + 1 + random.below(1 << 32) }
+    let incarnation = min(max(drawn, later ?? 0, 0), GossipMessage.incarnations.upperBound - 1)
     let origin = log.index(of: Origin(node: index, incarnation: incarnation))
     if origins.last != origin { origins.append(origin) }
   }

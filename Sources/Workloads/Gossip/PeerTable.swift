@@ -6,20 +6,25 @@ struct Peer {
   var knowsThisNode = false
   var progress = PeerProgress()
   var antiEntropy = AntiEntropy()
+  var questions = PeerQuestions()
+  /// Whether the peer is a child, and has said that a node below it may lack entries.
+  var isSpreading = false
+  /// Whether the peer is a child, and was told that the tree is not settled. It then notices if this node falls silent.
+  var isWatching = false
   /// The number of the next round to the peer.
   private var nextRound = 0
   /// The number of the next round expected from it.
   private var expectedRound = 0
 
   /// Whether a tick must look at the peer.
-  var isPending: Bool { progress.isPending || antiEntropy.isPending }
+  var isPending: Bool { progress.isPending || antiEntropy.isPending || questions.isPending }
 
   /// Notes the peer's incarnation, which must not be earlier than the known one. Returns whether the peer was
   /// restarted. If so, forgets everything about the previous incarnation.
   mutating func noteIncarnation(_ incarnation: Int) -> Bool {
     defer { self.incarnation = incarnation }
     guard let known = self.incarnation, incarnation > known else { return false }
-    knowsThisNode = false
+    (knowsThisNode, isSpreading, isWatching) = (false, false, false)
     progress.reset()
     antiEntropy.reset()
     (nextRound, expectedRound) = (0, 0)
@@ -54,6 +59,9 @@ struct PeerTable {
 
   /// The indices of the peers that a tick must look at, ascending. O(k log k), where k is their number.
   var pendingIndices: [Int] { pending.sorted() }
+
+  /// Whether a responsive child waits to hear that the tree is settled. O(nodes).
+  var hasWatcher: Bool { peers.contains { $0.isWatching && !$0.questions.isSilent } }
 
   subscript(peer: Int) -> Peer {
     get { peers[peer] }

@@ -1,32 +1,50 @@
 import EddyTiming
 
-/// Decides when a node probes others although it has nothing to send them. It probes
-/// - its configured parent, to return to it after having left it,
-/// - the neighbours in the configured tree that are not known to know this incarnation: this node may have
-///   been restarted and have everything to learn,
-/// - as long as no peer is known to know this incarnation, one peer after another, because the configured parent
-///   may be down,
-/// - and, as long as it stands in for a lost root, one node of lower rank after another, because another
-///   node may do so too.
+/// Decides when a node contacts its neighbours in the configured tree although it has nothing to send them:
+/// - once after its start, because it may have been restarted and have everything to learn,
+/// - and after it has left its configured parent, to return to that parent.
 struct RejoinProbes {
-  private var lastProbe: Instant
-  /// The number of intervals in which other nodes than neighbours were sought.
-  private var searches = 0
+  /// The longest time between two attempts to return, in intervals.
+  private static let longestBackoff = 16
 
-  /// Starts with a whole interval, because other nodes may still be starting.
-  init(at now: Instant) { lastProbe = now }
+  private let interval: Duration
+  /// The time of the introduction; nil once it has been sent. It waits an interval, because other nodes may still be starting.
+  private var introduction: Instant?
+  /// The time at which the introduction was sent; nil before that, and after its answers have been checked.
+  private var introducedAt: Instant?
+  private var nextReturn: Instant
+  private var backoff = Backoff()
 
-  /// Whether an interval has passed since the last probe. If so, begins the next one.
-  mutating func isDue(at now: Instant, interval: Duration) -> Bool {
-    guard now - lastProbe >= interval else { return false }
-    lastProbe = now
+  init(interval: Duration, at now: Instant) {
+    (self.interval, introduction, nextReturn) = (interval, now + interval, now + interval)
+  }
+
+  /// Whether to introduce this node now. True once.
+  mutating func takeIntroduction(at now: Instant) -> Bool {
+    guard let due = introduction, due <= now else { return false }
+    (introduction, introducedAt) = (nil, now)
     return true
   }
 
-  /// The rank below `count` to probe next; nil if there is none, and the first time, when neighbours may answer.
-  mutating func takeNextRank(below count: Int) -> Int? {
-    guard count > 0 else { return nil }
-    defer { searches += 1 }
-    return searches > 0 ? searches % count : nil
+  /// Whether the neighbours should have answered the introduction by now. True once.
+  mutating func takeIntroductionDeadline(at now: Instant, timeout: Duration) -> Bool {
+    guard let introducedAt, now - introducedAt >= timeout else { return false }
+    self.introducedAt = nil
+    return true
+  }
+
+  /// Whether to try the configured parent now. If so, plans the next attempt.
+  mutating func takeReturn(at now: Instant) -> Bool {
+    guard nextReturn <= now else { return false }
+    nextReturn = now + backoff.next(timeout: interval, longest: interval * Self.longestBackoff)
+    return true
+  }
+
+  /// Starts the attempts to return again.
+  ///
+  /// - Parameter atOnce: Whether the configured parent is likely to be reachable now.
+  mutating func restart(at now: Instant, atOnce: Bool) {
+    backoff.reset()
+    nextReturn = atOnce ? now : now + interval
   }
 }

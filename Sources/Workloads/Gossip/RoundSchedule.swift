@@ -32,6 +32,9 @@ struct RoundSchedule {
     var askedAt: Timestamp?
   }
 
+  /// The time between two rounds on an overloaded network, at most.
+  private static let longestInterval = Duration.seconds(2)
+
   private let options: Gossip.Options
 
   // Down, at a root.
@@ -39,8 +42,8 @@ struct RoundSchedule {
   private(set) var lastRound: Instant?
   /// The send time of the latest round of any kind.
   private var lastSent: Instant?
-  /// The number of consecutive rounds.
-  private var consecutiveRounds = 0
+  /// The time from that due round to the next: the window, or longer on an overloaded network.
+  private var interval = Duration.zero
   private(set) var roundDue: Instant?
 
   // Down, at a child.
@@ -80,7 +83,7 @@ extension RoundSchedule {
   }
 
   /// The time at which the round after the latest is due; nil if there was none.
-  var nextRound: Instant? { lastRound.map { $0 + options.window } }
+  var nextRound: Instant? { lastRound.map { $0 + interval } }
 
   /// The time at which to send urgent entries, after the `latest` message that could have carried them. Others
   /// that become urgent at the same moment go with them, and there is at most one such message per tick.
@@ -94,31 +97,33 @@ extension RoundSchedule {
   /// A root's announcement in the round that it sends now. An early round does not postpone the next one, for
   /// which batches are in transit.
   ///
-  /// - Parameter hasEntries: Whether there is anything to send. The first due round without anything ends the
-  ///   series.
-  mutating func announceRound(at now: Instant, hasEntries: @autoclosure () -> Bool) -> Announcement {
+  /// - Parameters:
+  ///   - isSettled: Whether all nodes have all entries. The first round in that state ends the series.
+  ///   - congestion: The delay in the queue of an overloaded network, or zero. Rarer rounds let its queue drain.
+  mutating func announceRound(at now: Instant, isSettled: Bool, congestion: Duration = .zero) -> Announcement
+  {
     hasUrgentEntries = false
+    let isPromised = options.areRoundsRare && !isSettled
     let next = nextRound ?? now
     guard next <= now else {
-      return Announcement(next: next - now, isKeepalivePromised: isKeepalivePromised, isDue: false)
+      return Announcement(next: next - now, isKeepalivePromised: isPromised, isDue: false)
     }
-    consecutiveRounds = now - next < options.halfWindow ? consecutiveRounds + 1 : 0
-    let isSeries = options.areRoundsRare && consecutiveRounds >= options.keepaliveThreshold
-    return Announcement(next: options.window, isKeepalivePromised: isSeries && hasEntries())
+    return Announcement(next: window(under: congestion), isKeepalivePromised: isPromised)
+  }
+
+  /// The time between two rounds, or two batches, if messages wait so long in the network's queue.
+  func window(under congestion: Duration) -> Duration {
+    max(options.window, min(congestion, Self.longestInterval))
   }
 
   /// Notes that a round was sent to at least one child.
   mutating func noteRoundSent(_ announcement: Announcement, at now: Instant) {
     lastSent = now
-    if announcement.isDue { lastRound = now }
+    if announcement.isDue { (lastRound, interval) = (now, announcement.next) }
   }
 
-  /// Notes whether the round that is sent now, by a root or a child, promises another. Returns whether it
-  /// ends a series: then no later entries carry the acknowledgements of the latest ones.
-  mutating func promise(_ isPromised: Bool) -> Bool {
-    defer { isKeepalivePromised = isPromised }
-    return isKeepalivePromised && !isPromised
-  }
+  /// Notes whether the round that is sent now, by a root or a child, promises another.
+  mutating func promise(_ isPromised: Bool) { isKeepalivePromised = isPromised }
 }
 
 // MARK: - Rounds of a parent
@@ -133,16 +138,12 @@ extension RoundSchedule {
   }
 
   /// Takes a round of the parent, which announces the next one.
-  ///
-  /// - Parameter isNewerContact: Whether the root was heard from since the previous round. Only then is a
-  ///   promised round without entries passed on. Otherwise it would circulate in a cycle of parents.
-  mutating func takeRound(_ round: GossipMessage.Round, at now: Instant, isNewerContact: Bool) -> Arrival {
+  mutating func takeRound(_ round: GossipMessage.Round, at now: Instant) -> Arrival {
     let next = now + round.due
     let arrival = Arrival(lateness: lateness(at: now), hasBatchMissedSlot: isBatchLate(forRoundBefore: next))
     nextFromParent = next
     batchOffset = round.batchOffset
     batchDue = nil
-    isKeepalivePromised = isKeepalivePromised && isNewerContact
     passDownDue = nil
     return arrival
   }

@@ -40,6 +40,8 @@ struct TreeMembership {
     var parent: Int?
     /// Its route as last reported; nil if it has reported none.
     var route: RootRoute?
+    /// The nodes below it, if it is a child of this node: as last reported, initially as configured.
+    var below: [Int] = []
   }
 
   let localIndex: Int
@@ -59,15 +61,15 @@ struct TreeMembership {
   /// The entries that the parent had acknowledged by its latest round, and by the one before. A parent that
   /// passes anything on has passed on the latter.
   private var acknowledged = (byLastRound: VersionVector(), before: VersionVector())
-  private var rejoin: RejoinProbes
+  /// The number of peers that report this node as their parent.
+  private var childCount = 0
 
-  init(_ tree: SpanningTree, localIndex: Int, options: Gossip.Options, at now: Instant) {
+  init(_ tree: SpanningTree, localIndex: Int, options: Gossip.Options) {
     self.localIndex = localIndex
     self.options = options
     self.tree = tree
     positions = tree.parents.map { Position(parent: $0) }
     role = .root
-    rejoin = RejoinProbes(at: now)
     enter(tree)
   }
 }
@@ -129,7 +131,16 @@ extension TreeMembership {
   /// Takes this node's place in a tree. Assumes that the peers take theirs until they report another.
   private mutating func enter(_ tree: SpanningTree) {
     (self.tree, ranks) = (tree, tree.ranks)
-    for peer in positions.indices { positions[peer].parent = tree.parents[peer] }
+    for peer in positions.indices {
+      (positions[peer].parent, positions[peer].below) = (tree.parents[peer], [])
+    }
+    childCount = tree.parents.count { $0 == localIndex }
+    for node in positions.indices where childCount > 0 {
+      let ancestors = sequence(first: node) { tree.parents[$0] }.dropFirst()
+      if let child = ancestors.first(where: { tree.parents[$0] == localIndex }) {
+        positions[child].below.append(node)
+      }
+    }
     guard let parent = configuredParent else {
       child = nil
       return
@@ -140,10 +151,20 @@ extension TreeMembership {
     self.child = child
   }
 
-  /// Notes the place that a peer reports.
-  mutating func notePosition(of peer: Int, parent: Int?, route: RootRoute) {
-    positions[peer] = Position(parent: parent, route: route)
+  /// Notes the place that a peer reports. Returns whether it differs from the known place, apart from the route.
+  @discardableResult
+  mutating func notePosition(of peer: Int, parent: Int?, route: RootRoute, below: [Int] = []) -> Bool {
+    let known = positions[peer]
+    childCount += (parent == localIndex ? 1 : 0) - (known.parent == localIndex ? 1 : 0)
+    positions[peer] = Position(parent: parent, route: route, below: below)
+    return known.parent != parent || known.below != below
   }
+
+  /// The nodes below a child, ascending.
+  func descendants(of child: Int) -> [Int] { positions[child].below }
+
+  /// Whether any peer reports this node as its parent. O(1).
+  var hasChildren: Bool { childCount > 0 }
 
   func parent(of peer: Int) -> Int? { positions[peer].parent }
 
@@ -167,7 +188,7 @@ extension TreeMembership {
   mutating func notePassedRound(acknowledged versions: VersionVector) -> Bool {
     defer { passedRoute = route }
     acknowledged = (versions, acknowledged.byLastRound)
-    return route.isLater(than: passedRoute)
+    return route.root != passedRoute?.root || route.isLater(than: passedRoute)
   }
 
   /// The entries that the parent has passed on, if it passes on anything.
@@ -301,28 +322,16 @@ extension TreeMembership {
   /// Makes this node a root.
   mutating func becomeRoot() { role = .root }
 
-  /// The peers to probe now: see ``RejoinProbes``.
-  ///
-  /// - Parameter knowsThisNode: Whether a peer has shown that it knows this node's incarnation.
-  mutating func takeProbes(at now: Instant, knowsThisNode: (Int) -> Bool) -> [Int] {
-    // A root that is a child in the configured tree has all entries of its component, so it must look for
-    // other components on behalf of all its nodes.
-    let isSubstitute = parent == nil && configuredParent != nil
-    guard
-      rejoin.isDue(at: now, interval: isSubstitute ? options.maximumRetryInterval : options.rejoinInterval)
-    else {
-      return []
-    }
-    let neighbours = configuredParent.map { [$0] } ?? children
-    var probed = neighbours.filter { !knowsThisNode($0) || ($0 == configuredParent && $0 != parent) }
-    let isUnknown = !positions.indices.contains(where: knowsThisNode)
-    // Of two substitutes the one of higher rank looks for the other.
-    let sought = isUnknown ? positions.count : isSubstitute ? ranks[localIndex] : 0
-    if let rank = rejoin.takeNextRank(below: sought), let other = ranks.firstIndex(of: rank),
-      other != localIndex, !probed.contains(other)
-    {
-      probed.append(other)
-    }
-    return probed
+  /// Gives up the route of a child without an election.
+  mutating func abandonRoute() { lostRoute = route }
+
+  /// The other nodes in the order in which they would become the root.
+  var peersByRank: [Int] { ranks.indices.filter { $0 != localIndex }.sorted { ranks[$0] < ranks[$1] } }
+
+  /// The configured parent if this node has left it and it may be in the same tree; otherwise nil. A node that ranks before
+  /// the root is in another tree, and the root searches for it.
+  var parentToReturnTo: Int? {
+    guard let configuredParent, let parent, parent != configuredParent else { return nil }
+    return ranks[route.root] <= ranks[configuredParent] ? configuredParent : nil
   }
 }

@@ -83,6 +83,8 @@ struct GossipLog {
   private(set) var versions = VersionVector()
   /// ``versions`` without origins that are superseded and empty: the entries that others may lack.
   private(set) var offered = VersionVector()
+  /// Grows whenever an entry becomes known, also a forgotten one.
+  private(set) var revision = 0
 }
 
 // MARK: - Origins
@@ -176,6 +178,7 @@ extension GossipLog {
     let number = versions[origin]
     logs[origin]?.entries.append(Entry(number: number, value: value))
     versions.raise(origin, to: number + 1)
+    revision += 1
     updateOffer(of: origin)
     return EntryID(origin: origin, number: number)
   }
@@ -200,6 +203,7 @@ extension GossipLog {
     }
     logs[index]?.entries += new
     versions.raise(index, to: run.end)
+    revision += 1
     updateOffer(of: index)
     return .new(new)
   }

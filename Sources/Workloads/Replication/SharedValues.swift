@@ -13,6 +13,7 @@ final class SharedValues {
   /// The requests that wait for replication, each with the number of this node's entries that must be
   /// replicated.
   private var waiting: [(count: Int, request: Message)] = []
+  private var limit = WaitingLimit()
 
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, acknowledgement: Acknowledgement, type: StaticString) {
@@ -26,8 +27,18 @@ final class SharedValues {
     gossip.replicated = { [unowned self] in acknowledge(upTo: $0, on: $1) }
   }
 
-  /// All values known here, separated by commas.
-  var encoded: [UInt8] { values.encoded }
+  func start(on node: Node) { gossip.start(on: node, storing: .set) }
+
+  /// Answers a read with all values known here, as an array in the field `field`.
+  func read(_ request: Message, into field: StaticString, on node: Node) throws(RPCError) {
+    try gossip.checkDisk(isUpdate: false)
+    // Values that arrive before the reply is sent may not be durable by then.
+    gossip.whenDurable(request, on: node) { [values, length = values.encoded.count] node in
+      node.reply(to: request, type: "read_ok") { body in
+        body.field(field) { $0.array { $0.encoded(values.encoded[..<length]) } }
+      }
+    }
+  }
 
   /// Writes all values known here as a sorted array.
   func writeSorted(to state: inout JSONWriter) { values.writeSorted(to: &state) }
@@ -43,7 +54,10 @@ final class SharedValues {
     let value = try request.raw(field)
     try gossip.checkLength(of: value, called: "the field \"\(field)\"")
     let meaning = CanonicalJSON(value)
-    if !values.contains(meaning) {
+    let isNew = !values.contains(meaning)
+    try gossip.checkDisk(isUpdate: isNew)
+    if acknowledgement == .replicated { try limit.check() }
+    if isNew {
       gossip.publish(value, on: node)
       if acknowledgement == .replicated, node.cluster.count > 1 {
         unreplicated[meaning] = gossip.publishedCount
@@ -51,8 +65,15 @@ final class SharedValues {
     }
     if let count = unreplicated[meaning] {
       waiting.append((count, request))
+      limit.add(request)
     } else {
-      node.reply(to: request, type: acknowledgementType)
+      acknowledge(request, on: node)
+    }
+  }
+
+  private func acknowledge(_ request: Message, on node: Node) {
+    gossip.whenDurable(request, on: node) { [acknowledgementType] in
+      $0.reply(to: request, type: acknowledgementType)
     }
   }
 
@@ -60,7 +81,10 @@ final class SharedValues {
     unreplicated = unreplicated.filter { $0.value > count }
     let due = waiting.filter { $0.count <= count }
     waiting.removeAll { $0.count <= count }
-    for (_, request) in due { node.reply(to: request, type: acknowledgementType) }
+    for (_, request) in due {
+      limit.remove(request)
+      acknowledge(request, on: node)
+    }
   }
 }
 

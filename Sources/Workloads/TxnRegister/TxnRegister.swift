@@ -12,7 +12,7 @@ public import EddyNode
 /// (no G1a, no G1b; read-atomic). Concurrent updates of one key on two nodes are not prevented, which no
 /// available system can do: one of them is lost.
 ///
-/// A transaction is acknowledged when this node has it in its memory. It is kept there, for nodes that lack it,
+/// A transaction is acknowledged when this node has it in its memory, and on its disk if it has one. It is kept, for nodes that lack it,
 /// as long as one of its writes can be read: memory grows with keys, not with transactions.
 public final class TxnRegister: Handler, GossipingHandler {
   private let registers: Registers
@@ -35,14 +35,18 @@ public final class TxnRegister: Handler, GossipingHandler {
 
   public func start(on node: Node) {
     writer = node.random.below(1 << 31)
-    gossip.start(on: node)
+    gossip.start(on: node, storing: .registers)
   }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "txn":
-      let completed = try execute(try operations(message), on: node)
-      node.reply(to: message, type: "txn_ok") { $0.field("txn", completed) }
+      let operations = try operations(message)
+      try gossip.checkDisk(isUpdate: operations.contains(where: \.isWrite))
+      let completed = try execute(operations, on: node)
+      gossip.whenDurable(message, on: node) {
+        $0.reply(to: message, type: "txn_ok") { $0.field("txn", completed) }
+      }
     case "gossip":
       try gossip.receive(message, on: node)
     default:

@@ -115,6 +115,7 @@ import Testing
   @Test func anEchoMeasuresTheRoundTripWithoutTheTimeItWasHeld() {
     var detector = detector()
     #expect(detector.timeout(of: 1) == .milliseconds(500))
+    for tick in 1...5 { _ = detector.noteTick(at: at(100 * tick)) }
     detector.noteEcho(.init(stamp: Timestamp(at(100)), held: .milliseconds(250)), from: 1, at: at(550))
     #expect(detector.roundTrip(of: 1) == .milliseconds(200))
     #expect(detector.hasProved(1, sentSince: at(100)))
@@ -157,14 +158,11 @@ import Testing
 }
 
 @Suite struct RejoinProbesTests {
-  @Test func otherPeersAreProbedInTurnAfterTheNeighbours() {
-    var probes = RejoinProbes(at: .zero)
-    let areDue = [1999, 2000, 3000, 4000].map {
-      probes.isDue(at: .zero + .milliseconds($0), interval: .seconds(2))
-    }
-    #expect(areDue == [false, true, false, true])
-    #expect(probes.takeNextRank(below: 0) == nil)
-    let probed = (0..<5).map { _ in probes.takeNextRank(below: 3) }
-    #expect(probed == [nil, 1, 2, 0, 1])
+  @Test func aNodeIntroducesItselfOnceAndTriesToReturnMoreAndMoreRarely() {
+    var probes = RejoinProbes(interval: .seconds(2), at: .zero)
+    #expect((0...10).filter { probes.takeIntroduction(at: .zero + .seconds($0)) } == [2])
+    #expect((0...100).filter { probes.takeReturn(at: .zero + .seconds($0)) } == [2, 4, 8, 16, 32, 64, 96])
+    probes.restart(at: .zero + .seconds(100), atOnce: true)
+    #expect((100...106).filter { probes.takeReturn(at: .zero + .seconds($0)) } == [100, 102, 106])
   }
 }

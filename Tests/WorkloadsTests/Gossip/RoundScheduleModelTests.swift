@@ -6,13 +6,6 @@ import Testing
 
 /// The schedule beside lists of all that was asked of it, in which everything is looked up.
 private struct Model {
-  private struct Announced {
-    var at: Instant
-    var isDue: Bool
-    /// How much later than a window after the latest round.
-    var lateness: Duration
-  }
-
   static let window = Duration.milliseconds(400)
   static let tick = Duration.milliseconds(100)
   static let gathering = Duration.milliseconds(10)
@@ -21,7 +14,6 @@ private struct Model {
   var now = Instant.zero
   /// The instants for which a round was asked since the timer last came.
   private var roundsAsked: [Instant] = []
-  private var announced: [Announced] = []
   /// Rounds that were sent to somebody.
   private var sent: [(at: Instant, isDue: Bool)] = []
   private var isUrgent = false
@@ -56,18 +48,12 @@ private struct Model {
   mutating func announce(hasEntries: Bool, hasReceivers: Bool) {
     let next = nextRound ?? now
     isUrgent = false
-    var expected = RoundSchedule.Announcement(next: next - now, isKeepalivePromised: isPromised, isDue: false)
-    if next <= now {
-      announced.append(Announced(at: now, isDue: true, lateness: now - next))
-      // Five in a row that came in time, after one that ended a gap or began everything.
-      let series = announced.reversed().prefix { $0.lateness < .milliseconds(200) }.count
-      expected = .init(next: Self.window, isKeepalivePromised: hasEntries && series >= 5)
-    }
-    let announcement = schedule.announceRound(at: now, hasEntries: hasEntries)
+    let expected = RoundSchedule.Announcement(
+      next: next <= now ? Self.window : next - now, isKeepalivePromised: hasEntries, isDue: next <= now)
+    let announcement = schedule.announceRound(at: now, isSettled: !hasEntries)
     #expect(announcement == expected)
     guard hasReceivers else { return }
-    #expect(
-      schedule.promise(announcement.isKeepalivePromised) == (isPromised && !expected.isKeepalivePromised))
+    schedule.promise(announcement.isKeepalivePromised)
     schedule.noteRoundSent(announcement, at: now)
     isPromised = expected.isKeepalivePromised
     sent.append((now, expected.isDue))
@@ -82,7 +68,7 @@ private struct Model {
 
   // MARK: The parent
 
-  mutating func hearParent(next: Duration, offset: Duration, isNewerContact: Bool) {
+  mutating func hearParent(next: Duration, offset: Duration) {
     var expected = RoundSchedule.Arrival(lateness: nil, hasBatchMissedSlot: false)
     if let expectedAt = parentRound?.next {
       if answer != nil, now - expectedAt < .milliseconds(200) { expected.lateness = now - expectedAt }
@@ -90,10 +76,9 @@ private struct Model {
         batchesAsked.min().map { $0 < expectedAt && now + next - expectedAt > .milliseconds(200) } ?? false
     }
     let round = GossipMessage.Round(number: 0, due: next, batchOffset: offset)
-    #expect(schedule.takeRound(round, at: now, isNewerContact: isNewerContact) == expected)
+    #expect(schedule.takeRound(round, at: now) == expected)
     parentRound = (now + next, offset)
     batchesAsked = []
-    isPromised = isPromised && isNewerContact
   }
 
   mutating func forgetParent() {
@@ -173,7 +158,7 @@ private struct Model {
       switch random.below(9) {
       case 0, 1, 2: model.planRound()
       case 3: if random.chance(0.3) { model.noteUrgent() }
-      case 4: model.hearParent(next: draw(500), offset: draw(150), isNewerContact: random.chance(0.8))
+      case 4: model.hearParent(next: draw(500), offset: draw(150))
       case 5: model.planBatch(duration: random.chance(0.9) ? draw(250) : nil, tolerance: draw(60))
       case 6: model.planUrgentBatch(by: model.now + draw(100))
       case 7: model.expectAnswer(by: model.now + draw(300))
@@ -187,7 +172,7 @@ private struct Model {
   @Test func aBatchArrivesJustBeforeTheRoundThatTakesItUp() {
     var schedule = RoundSchedule(.init(window: .milliseconds(400)))
     let round = GossipMessage.Round(number: 0, due: .milliseconds(380), batchOffset: .milliseconds(50))
-    _ = schedule.takeRound(round, at: .zero, isNewerContact: true)
+    _ = schedule.takeRound(round, at: .zero)
     let action = schedule.planBatch(at: .zero, duration: .milliseconds(225), tolerance: .milliseconds(20))
     #expect(action == .wait(until: .zero + .milliseconds(105)))
     #expect(schedule.batchDue == .zero + .milliseconds(105))

@@ -30,11 +30,11 @@ import Testing
   }
 
   /// An answer to each of the questions, and pushes to everybody because of parents that had long been
-  /// heard of, came to thousands of messages.
-  @Test func aLeafThatWasFrozenSendsAMessageAPeer() {
+  /// heard of, came to thousands of messages. Every peer searches for the leaf, and asks again when the leaf has answered.
+  @Test func aLeafThatWasFrozenSendsTwoMessagesAPeer() {
     let messages = thaw(5, after: .seconds(45))
-    #expect(messages.byVictim <= 24)
-    #expect(messages.total <= 8 * 24)
+    #expect(messages.byVictim <= 2 * 24 + 6)
+    #expect(messages.total <= 13 * 24)
   }
 
   @Test(arguments: [Duration.seconds(3), .seconds(45)])

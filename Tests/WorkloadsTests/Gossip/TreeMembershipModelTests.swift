@@ -23,7 +23,7 @@ private struct Model {
 
   init(_ tree: SpanningTree, me: Int) {
     self.me = me
-    membership = TreeMembership(tree, localIndex: me, options: Self.options, at: .zero)
+    membership = TreeMembership(tree, localIndex: me, options: Self.options)
     configured = tree.parents
     parents = tree.parents
     routes = tree.parents.map { _ in nil }
@@ -86,7 +86,7 @@ private struct Model {
   }
 
   mutating func passRound() {
-    let isLater = passed.last.map { $0.root == route.root && $0.rootStamp < route.rootStamp } ?? false
+    let isLater = passed.last.map { $0.root != route.root || $0.rootStamp < route.rootStamp } ?? true
     #expect(membership.notePassedRound(acknowledged: VersionVector()) == isLater)
     passed.append(route)
   }

@@ -37,7 +37,7 @@ extension PlanFlags {
       if isOwn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
         throw OptionError(
           refusal + "Eddy's own nodes of \(plan.options.workload) keep nothing on a disk; "
-            + "use kill, or the workload lin-kv or txn-list-append")
+            + "use kill, or a workload that takes --data-dir, such as lin-kv")
       }
     }
     guard let disks = plan.disks else { return }

@@ -65,7 +65,7 @@ struct PlanFlags: ParsableArguments {
       if simulation.isDrawn { plan = try draw(from: plan, texts, promise) }
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty
-      if promise.isDurable, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
+      if promise.needsDiskWhenKilled, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
       plan.nodeArguments = composePath == nil ? nodeArguments : []
       plan.programFlags = (composePath.map { [$0] } ?? []) + project.words + programs.words
       if let project = try? readProject() { plan.options.spared = project.test.spared }
@@ -88,6 +88,10 @@ struct PlanFlags: ParsableArguments {
     throws(OptionError) -> SimulationPlan
   {
     let options = asked.options
+    // A swarm gives optional disks only for the kills that it draws itself.
+    let areFaultsGiven = run.nemesis != nil || !run.fault.isEmpty
+    let isDiskless = simulation.noDisk || areFaultsGiven && asked.disks == nil && !asked.losesPower
+    let promise = isDiskless ? promise.withoutOptionalDisk : promise
     func draw(_ seed: UInt64) -> SimulationPlan {
       if options.isOwnTest { return drawOwnTest(from: asked, seed: seed) }
       return .swarm(
@@ -105,7 +109,9 @@ struct PlanFlags: ParsableArguments {
     // Only the built-in nodes are known to take any JSON as a value, and to survive lasting faults.
     let isBuiltIn = programs.bin == nil && options.workload != HandlerRegistry.own?.workload
     if isBuiltIn { plan.drawLongValues() }
-    if isBuiltIn || run.noHeal { plan.drawLastingFaults { texts[$0.name] != nil } }
+    if isBuiltIn || run.noHeal {
+      plan.drawLastingFaults(mayGiveDisks: isBuiltIn && !simulation.noDisk) { texts[$0.name] != nil }
+    }
     return plan
   }
 }

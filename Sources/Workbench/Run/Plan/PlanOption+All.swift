@@ -323,7 +323,8 @@ extension PlanOption {
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
       Give each node a simulated disk, which survives the node's kills; a program's is its directory {dir}. Eddy's own \
-      nodes of lin-kv and txn-list-append have one whenever nodes are killed.
+      nodes of lin-kv and txn-list-append have one whenever nodes are killed; those of broadcast, g-set and \
+      txn-rw-register use it if it is given.
       """,
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)

@@ -11,8 +11,10 @@ extension SimulationPlan {
   /// Chooses from the plan's seed whether faults last, clients are idle or only read, the network has a limited capacity
   /// and `seq-kv` forgets restarted nodes.
   ///
-  /// - Parameter isGiven: Whether the user has set an option. Such an option is not changed.
-  package mutating func drawLastingFaults(isGiven: (PlanOption) -> Bool) {
+  /// - Parameters:
+  ///   - mayGiveDisks: Whether nodes that have no disks may get them.
+  ///   - isGiven: Whether the user has set an option. Such an option is not changed.
+  package mutating func drawLastingFaults(mayGiveDisks: Bool, isGiven: (PlanOption) -> Bool) {
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
     let choosesFaults = !isGiven(.nemesis) && !isGiven(.fault)
@@ -31,7 +33,7 @@ extension SimulationPlan {
     guard choosesFaults else { return }
     if rule.needsMajority, kills, disks == nil {
       // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.
-      guard options.livenessBound == nil else {
+      guard options.livenessBound == nil, mayGiveDisks else {
         return options.faults.removeAll { $0 == .partition || $0 == .pause }
       }
       giveDisks()

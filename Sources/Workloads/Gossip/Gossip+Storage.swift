@@ -1,0 +1,40 @@
+import EddyNode
+
+/// The disk of the built-in workloads that keep their data in the log.
+///
+/// A reply waits until the whole log is durable, also the reply to a read: a client must not see a value that a power loss
+/// can still take back.
+extension Gossip {
+  /// Starts with the entries on the node's disk, if the node has one. Stops the node if the disk is not its own.
+  func start(on node: Node, storing content: GossipJournal.Content) {
+    guard let storage = node.storage else { return start(on: node) }
+    let journal = GossipJournal(storage, content: content)
+    do {
+      try journal.read(on: node) { run in
+        var deliveries: [Directive] = []
+        defer { carryOut(deliveries, on: node) }
+        return apply(run, &deliveries)
+      }
+    } catch {
+      return node.stopTakingPart("cannot use its data directory: \(error.text)")
+    }
+    journal.noteRecovered(log)
+    self.journal = journal
+    start(on: node)
+  }
+
+  /// Throws error 11 if the disk is full, or too many replies wait for it. Call it before a request changes anything.
+  ///
+  /// - Parameter isUpdate: Whether the request will publish an entry.
+  func checkDisk(isUpdate: Bool) throws(RPCError) {
+    guard let journal, isUpdate || !journal.isDurable(log) else { return }
+    try journal.checkRoom()
+  }
+
+  /// Runs `reply` when all entries known now are durable; at once on a node without a disk.
+  @inline(__always)
+  func whenDurable(_ request: Message, on node: Node, _ reply: @escaping (Node) -> Void) {
+    guard let journal, !journal.isDurable(log) else { return reply(node) }
+    journal.reply(to: request, whenDurable: log, on: node, reply)
+  }
+}

@@ -1,0 +1,153 @@
+import EddyNode
+
+/// A node's ``GossipLog`` on its disk, and the replies that wait for it to be durable.
+///
+/// The snapshot is a JSON object: a header, and the entries that were kept, in the form of a ``GossipMessage``. Each record is
+/// such an object without the header, and holds what became known since the previous record:
+///
+///     {"format":"eddy-gossip-1","content":"set","node":"n0","nodes":["n0","n1"],"entries":[[0,81726,0,"a"]]}
+///     {"entries":[[1,29181,0,"b"]],"forgotten":[[0,81726,1,1]]}
+///
+/// A record is the difference between two states of the log, so it holds the entries that supersede its forgotten ones.
+final class GossipJournal {
+  /// What the entries are. A node must not take the entries of another workload for its own.
+  enum Content: String {
+    case set, registers
+  }
+
+  private typealias Reply = (revision: Int, request: Message, send: (Node) -> Void)
+
+  private static let format = "eddy-gossip-1"
+  /// The bytes of records after which a snapshot is taken, unless the last snapshot is longer.
+  private static let snapshotInterval = 1 << 20
+  /// The time until a full disk is tried again.
+  private static let fullDiskDelay = Duration.milliseconds(100)
+
+  private let storage: NodeStorage
+  private let content: Content
+  /// The entries that were handed to the disk.
+  private var written = VersionVector()
+  /// The revisions of the log that were handed to the disk, and that are durable.
+  private var revision = (written: 0, durable: 0)
+  /// The bytes of the snapshot, and of the records after it. There is no snapshot before the first write.
+  private var length: (snapshot: Int?, records: Int) = (nil, 0)
+  /// The error of the last sync; nil if that succeeded.
+  private var failure: StorageError?
+  /// The replies that wait for a revision to be durable, oldest first.
+  private var waiting: ArraySlice<Reply> = []
+  private var limit = WaitingLimit()
+
+  init(_ storage: NodeStorage, content: Content) { (self.storage, self.content) = (storage, content) }
+
+  /// Notes that an origin's local index is given to another origin.
+  func reset(_ origin: Int) { written.reset(origin) }
+}
+
+// MARK: - Reading
+
+extension GossipJournal {
+  /// Passes the stored runs to `apply`, in order. Throws if the disk is not this node's, or `apply` rejects a run.
+  func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) {
+    let stored = storage.recovered
+    guard stored.snapshot != nil || !stored.records.isEmpty else { return }
+    guard let snapshot = stored.snapshot, let header = try? Self.fields(of: snapshot),
+      (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
+    else { throw .crash("it holds the data of another workload") }
+    let (name, cluster) = (try header.string("node"), try header.strings("nodes"))
+    guard name == node.id, cluster == node.cluster else {
+      throw .crash("it belongs to node \(name) of the cluster \(cluster.joined(separator: ", "))")
+    }
+    for run in try header.runs(nodes: cluster.count) where !apply(run) { throw Self.gap }
+    for record in stored.records {
+      for run in try Self.fields(of: record).runs(nodes: cluster.count) where !apply(run) { throw Self.gap }
+    }
+    length = (snapshot.count, stored.records.reduce(0) { $0 + $1.count })
+  }
+
+  /// Notes that the log holds exactly what the disk holds.
+  func noteRecovered(_ log: GossipLog) { (written, revision) = (log.offered, (log.revision, log.revision)) }
+
+  private static var gap: RPCError { .crash("a record is missing") }
+
+  private static func fields(of object: [UInt8]) throws(RPCError) -> Message {
+    guard object.count > 2, let fields = try? Gossip.message(of: Array(object.dropFirst().dropLast())) else {
+      throw .crash("a record is malformed")
+    }
+    return fields
+  }
+}
+
+// MARK: - Writing
+
+extension GossipJournal {
+  func isDurable(_ log: GossipLog) -> Bool { revision.durable == log.revision }
+
+  /// Throws error 11 if a request cannot wait for the disk now.
+  func checkRoom() throws(RPCError) {
+    if let failure { throw .temporarilyUnavailable("cannot store the data: \(failure.reason)") }
+    try limit.check()
+  }
+
+  /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
+  func reply(
+    to request: Message, whenDurable log: GossipLog, on node: Node, _ reply: @escaping (Node) -> Void
+  ) {
+    waiting.append((log.revision, request, reply))
+    limit.add(request)
+    store(log, on: node)
+  }
+
+  /// Writes what is new in the log, and asks for a sync. Syncs that are requested in one turn share one fsync.
+  func store(_ log: GossipLog, on node: Node) {
+    guard revision.written < log.revision, failure == nil else { return }
+    if let snapshot = length.snapshot, length.records < max(Self.snapshotInterval, snapshot) {
+      appendRecord(of: log)
+    } else {
+      writeSnapshot(of: log, on: node)
+    }
+    revision.written = log.revision
+    sync(on: node)
+  }
+
+  private func appendRecord(of log: GossipLog) {
+    let runs = log.runs(beyond: written)
+    guard !runs.isEmpty else { return }
+    var writer = JSONWriter()
+    writer.object { runs.write(to: &$0) }
+    storage.append(writer.bytes)
+    written.merge(log.offered)
+    length.records += writer.count
+  }
+
+  private func writeSnapshot(of log: GossipLog, on node: Node) {
+    var writer = JSONWriter()
+    writer.object {
+      $0.field("format", Self.format)
+      $0.field("content", content.rawValue)
+      $0.field("node", node.id)
+      $0.field("nodes", node.cluster)
+      log.runs(beyond: VersionVector()).write(to: &$0)
+    }
+    storage.replaceAll(snapshot: writer.bytes)
+    (written, length) = (log.offered, (writer.count, 0))
+  }
+
+  private func sync(on node: Node) {
+    storage.sync { [unowned self, synced = revision.written] error, node in
+      guard let error else { return noteDurable(synced, on: node) }
+      // The syncs that shared this one fail too, and one retry covers them all.
+      failure = error
+      if synced == revision.written { node.after(Self.fullDiskDelay) { [unowned self] in sync(on: $0) } }
+    }
+  }
+
+  private func noteDurable(_ synced: Int, on node: Node) {
+    (revision.durable, failure) = (max(revision.durable, synced), nil)
+    while waiting.first?.revision ?? .max <= synced, let reply = waiting.popFirst() {
+      limit.remove(reply.request)
+      reply.send(node)
+    }
+    // A slice keeps the elements before its start alive.
+    if waiting.startIndex > waiting.count { waiting = ArraySlice(Array(waiting)) }
+  }
+}

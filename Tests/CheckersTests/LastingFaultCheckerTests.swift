@@ -1,0 +1,64 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import HistoryScripts
+import Testing
+
+/// Histories of runs with `--no-heal`, in which n0 and n1 are connected, n2 is cut off and n3 is down.
+@Suite struct LastingFaultCheckerTests {
+  private func history(components: String = #"[["n0","n1"],["n2"]]"#, _ spans: Span...) -> History {
+    let entry = Operation.nemesis(
+      "no-heal", 100, #"{"components":\#(components),"down":["n3"],"cut-links":2}"#)
+    let operations = History(spans).operations
+    return History(
+      operations.filter { $0.time < entry.time } + [entry] + operations.filter { $0.time >= entry.time })
+  }
+
+  private func finalTransaction(_ value: Int, on node: String) -> Span {
+    var span = op("txn", #"[["r",1,null]]"#, result: #"[["r",1,\#(value)]]"#, 200...201, on: node)
+    span.isFinal = true
+    return span
+  }
+
+  @Test func aSetNeedsOnlyTheElementsOfItsComponent() {
+    let result = SetFullChecker(add: "add").check(
+      history(
+        add("1", 0...1), add("2", 0...1, on: "n2"), add("3", 0...1, on: "n3"), finalRead("[1]", 200...201),
+        finalRead("[1]", 200...201, on: "n1"), finalRead("[2]", 200...201, on: "n2")))
+    #expect(result.validity == .valid, "\(result.explanations)")
+  }
+
+  @Test func anElementThatAConnectedNodeHasAcknowledgedOrReturnedIsRequired() {
+    let result = SetFullChecker(add: "add").check(
+      history(
+        add("1", 0...1), add("3", 0...1, on: "n3"), read("[1,3]", 5...6), finalRead("[1,3]", 200...201),
+        finalRead("[]", 200...201, on: "n1"), finalRead("[]", 200...201, on: "n2")))
+    #expect(result.detail("lost") == "[1,3]")
+    #expect(result.explanations.contains("3 is lost on n1: it was first read on n0"))
+    #expect(result.explanations.contains("The lasting faults left a path between n0 and n1."))
+  }
+
+  @Test(arguments: [(1, true), (11, true), (111, true), (110, false), (0, false)])
+  func aSumMustIncludeTheAddsOfItsComponent(sum: Int, isValid: Bool) {
+    let result = CounterChecker().check(
+      history(
+        add("1", 0...1), add("10", 0...1, on: "n2"), add("100", 0...1, on: "n3"),
+        finalRead("\(sum)", 200...201, on: "n1"), finalRead("10", 200...201, on: "n2")))
+    #expect(result.names == (isValid ? [] : ["wrong-sum"]))
+  }
+
+  @Test(arguments: [1, 2]) func connectedNodesMustAgreeOnRegisters(value: Int) {
+    let history = history(
+      finalTransaction(1, on: "n0"), finalTransaction(value, on: "n1"), finalTransaction(3, on: "n2"))
+    #expect(
+      Results(history: history, workload: NoJudge()).anomalies.map(\.name) == (value == 1 ? [] : ["diverged"])
+    )
+  }
+
+  @Test func withoutARunningNodeTheVerdictIsUnknown() {
+    let history = history(components: "[]", add("1", 0...1), read("[1]", 5...6))
+    let results = Results(history: history, workload: SetFullChecker(add: "add"))
+    #expect(results.validity == .unknown)
+    #expect(results.reason?.contains("left no node running") == true)
+  }
+}

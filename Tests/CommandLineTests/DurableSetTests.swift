@@ -1,0 +1,44 @@
+import EddyProcess
+import Foundation
+import Testing
+
+/// `eddy-node --data-dir` with the workloads that gossip.
+@Suite final class DurableSetTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func start(_ workload: String) throws -> DaemonProcess {
+    try DaemonProcess([workload, "--data-dir", directory.path + "/missing/{node}"])
+  }
+
+  @Test(arguments: [
+    ("broadcast", #""type":"broadcast","message":42"#, #""type":"read""#, "[42]"),
+    ("g-set", #""type":"add","element":42"#, #""type":"read""#, "[42]"),
+    (
+      "txn-rw-register", #""type":"txn","txn":[["w",1,42]]"#, #""type":"txn","txn":[["r",1,null]]"#,
+      #"["r",1,42]"#
+    ),
+  ])
+  func anAcknowledgedValueSurvivesAKill(workload: String, write: String, read: String, value: String) throws {
+    let first = try start(workload)
+    #expect(try first.ask(Line.initialize) == Line.initializeReply)
+    #expect(try first.ask(Line.request(write + #","msg_id":2"#)).contains("_ok"))
+    kill(first.child.id, SIGKILL)
+    let second = try start(workload)
+    #expect(try second.ask(Line.initialize) == Line.initializeReply)
+    #expect(try second.ask(Line.request(read + #","msg_id":3"#)).contains(value))
+  }
+
+  @Test func theDirectoryOfAnotherWorkloadStopsTheNode() throws {
+    let first = try start("g-set")
+    #expect(try first.ask(Line.initialize) == Line.initializeReply)
+    #expect(try first.ask(Line.request(#""type":"add","element":1,"msg_id":2"#)).contains("add_ok"))
+    #expect(try first.finish().exit == .code(0))
+    let second = try start("txn-rw-register")
+    second.write(Line.initialize)
+    let outcome = try second.waitForEnd()
+    #expect(outcome.exit == .code(1))
+    #expect(outcome.log.contains { $0.contains("it holds the data of another workload") }, "\(outcome.log)")
+  }
+}

@@ -1,0 +1,145 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyNode
+import EddyRegistry
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Testing
+
+/// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity` and `--stale-seq-kv`.
+@Suite struct LastingFaultRunTests {
+  private func run(
+    _ workload: String, _ flags: [String: String], handler: (() -> any Handler)? = nil
+  ) throws -> SimulationOutcome {
+    let standard = [
+      "workload": workload, "node-count": "3", "rate": "20", "time-limit": "10", "latency": "20",
+    ]
+    let plan = try SimulationPlan(standard.merging(flags) { $1 })
+    let makeHandler = try handler ?? #require(try HandlerRegistry.factory(workload, arguments: []))
+    return try #require(plan.run { _ in makeHandler() })
+  }
+
+  /// Sends its values straight to all other nodes, again and again, and never relays.
+  private final class DirectSender: Handler {
+    private var (own, all): ([Int], Set<Int>) = ([], [])
+
+    func start(on node: Node) {
+      node.every(.milliseconds(500)) { [unowned self] node in
+        for peer in node.peers { node.send(to: peer, type: "values") { $0.field("values", own) } }
+      }
+    }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      switch message.type {
+      case "values": all.formUnion(try message.value("values", as: [Int].self))
+      case "read": node.reply(to: message, type: "read_ok") { $0.field("value", all.union(own).sorted()) }
+      default:
+        own.append(try message.integer("element"))
+        node.reply(to: message, type: "add_ok")
+      }
+    }
+  }
+
+  @Test(arguments: [
+    ("partition n0|n2 2..", false, true), ("partition n0|n2 2..", true, false),
+    ("partition n0>n2 2..", true, false),
+    ("partition n0|n2 2..99", true, true), ("partition n0,n1|n2 2..", true, true),
+    ("loss 50% 2..", true, true),
+  ])
+  func onlyALastingCutWithADetourShowsThatANodeDoesNotRelay(fault: String, lasts: Bool, isValid: Bool) throws
+  {
+    let outcome = try run("g-set", ["fault": fault].merging(lasts ? ["no-heal": "yes"] : [:]) { $1 }) {
+      DirectSender()
+    }
+    #expect(outcome.results.validity == (isValid ? .valid : .invalid), "\(outcome.results.consoleText)")
+  }
+
+  @Test(arguments: ["partition", "kill", "pause"]) func theLastFaultOfTheNemesisLasts(fault: String) throws {
+    let lasting = try (1...10).filter { seed in
+      let flags = [
+        "nemesis": fault, "nemesis-interval": "1", "no-heal": "yes", "node-count": "5", "seed": "\(seed)",
+      ]
+      let history = try run("echo", flags).run.history
+      #expect(LastingFaults(history)?.components.isEmpty == false)
+      return history.faults.contains { $0.end == nil }
+    }
+    // A fault of all nodes ends.
+    #expect(lasting.count >= (fault == "partition" ? 10 : 6))
+  }
+
+  @Test func onlyNodesThatReachAMajorityMustAnswerUnderConsensus() throws {
+    let outcome = try run("lin-kv", ["fault": "partition n0,n1|n2 2..", "no-heal": "yes"])
+    #expect(outcome.results.liveness?.validity == .valid)
+    let operations = outcome.run.history.operations
+    let probes = operations[try #require(operations.firstIndex { $0.function == "liveness" })...]
+    #expect(Set(probes.compactMap(\.node)) == ["n0", "n1"])
+  }
+
+  @Test func clientsPauseForTheIdlePeriod() throws {
+    let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
+    let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
+    let pauses = zip(times, times.dropFirst()).map { $1 - $0 }.filter { $0 > .milliseconds(100) }
+    #expect(pauses.count >= 4 && pauses.allSatisfy { (.seconds(3) ... .milliseconds(3100)).contains($0) })
+  }
+
+  @Test(arguments: ["broadcast", "pn-counter", "kafka", "lin-kv", "txn-list-append"])
+  func clientsOfReadOnlyNodesDoNotWrite(workload: String) throws {
+    let outcome = try run(workload, ["read-only-nodes": "1", "concurrency": "3n"])
+    let invocations = outcome.run.history.operations.filter { $0.kind == .invoke }
+    let writes = invocations.filter {
+      ["broadcast", "add", "send", "write", "cas"].contains($0.function)
+        || "\($0.value ?? .null)".contains("append")
+    }
+    #expect(Set(writes.compactMap(\.node)) == ["n0", "n1"])
+    #expect(invocations.count { $0.node == "n2" } > 20)
+    #expect(outcome.results.validity == .valid)
+  }
+
+  @Test func aNetworkCarriesNoMoreThanItsCapacity() throws {
+    // The nodes send 12 messages a second.
+    let outcome = try run("g-set", ["capacity": "4", "receivers": "independent"]) { DirectSender() }
+    let arrivals = outcome.run.network.journal.records(since: .zero).filter { $0.type == "values" }.flatMap(
+      \.received)
+    #expect(
+      arrivals.count > 70 && zip(arrivals, arrivals.dropFirst()).allSatisfy { $1 - $0 == .milliseconds(250) })
+    #expect(outcome.results.validity == .invalid)
+    #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
+  }
+
+  @Test(arguments: [
+    (25, 200, "pause n0 5..7"), (25, 200, "partition n0,n1,n2,n3|others 5..8"), (50, 400, "pause n0 5..7"),
+  ])
+  func anOverloadedClusterReturnsToItsNormalRate(nodes: Int, capacity: Int, fault: String) throws {
+    let flags = [
+      "node-count": "\(nodes)", "capacity": "\(capacity)", "fault": fault, "rate": "100", "latency": "0",
+      "time-limit": "55", "receivers": "independent",
+    ]
+    let outcome = try run("broadcast", flags)
+    let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
+      $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
+    }
+    #expect(late.count <= 2 * (nodes - 1) * 11, "two messages per node and window")
+    #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
+  }
+
+  @Test(arguments: [true, false]) func seqKVForgetsARestartedNodeOnRequest(isStale: Bool) throws {
+    let flags = ["node-count": "1", "nemesis": "kill", "nemesis-interval": "0.5", "concurrency": "20"]
+    let outcome = try run("g-counter", flags.merging(isStale ? ["stale-seq-kv": "yes"] : [:]) { $1 })
+    #expect(outcome.run.network.journal.records(since: .zero).contains(where: \.isFromOldState) == isStale)
+    #expect(outcome.results.validity == .valid)
+  }
+
+  @Test(arguments: HandlerRegistry.all.map { $0.workload })
+  func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    for seed in 1...25 as ClosedRange<UInt64> {
+      var plan = try SimulationPlan.promised(workload, seed: seed)
+      plan.options.keepsFaults = true
+      plan.drawLastingFaults(mayGiveDisks: true) { _ in false }
+      let outcome = try #require(plan.run { _ in makeHandler() })
+      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+    }
+  }
+}
