@@ -5,7 +5,8 @@ public import EddyNode
 /// A state-based counter (Shapiro et al., "Conflict-free replicated data types", 2011) with one
 /// `CounterShard` per node. An add goes to the shard of the node that is asked, and is acknowledged when it is
 /// stored, so that no crash undoes it. The states of shards spread by ``Gossip``. A read is answered at once
-/// with the sum of the states that this node knows to be stored.
+/// with the sum of the states that this node knows to be stored. It also makes the node look up the shards of unreachable
+/// nodes, for later reads (`CounterCatchUp`).
 ///
 /// A sum has 64 bits. A node refuses an add that would overflow the sum as it knows it. If several nodes
 /// together overflow it, the sum wraps, and is the same everywhere.
@@ -31,22 +32,20 @@ public final class Counter: Handler, GossipingHandler {
   private let totals: ShardTotals
   let gossip: Gossip
   private let shard: CounterShard
+  private let catchUp: CounterCatchUp
 
   public init(_ options: Options) {
     self.options = options
     let totals = ShardTotals()
     self.totals = totals
-    var gossipOptions = Gossip.Options(window: options.window)
-    // A longer retry interval saves messages during a partition. A node that was cut off may learn a sum
-    // slightly later.
-    gossipOptions.maximumRetryInterval = max(gossipOptions.maximumRetryInterval, options.window)
-    let gossip = Gossip(gossipOptions) { gossip, entry, id in
+    let gossip = Gossip(.init(window: options.window)) { gossip, entry, id in
       if let superseded = totals.learn(entry, from: id) { gossip.forget(superseded) }
     }
     self.gossip = gossip
     shard = CounterShard(flush: options.flush) { state, node in
       gossip.publish(ShardTotals.entry(state, of: node.index), on: node)
     }
+    catchUp = CounterCatchUp(gossip: gossip, shard: shard, totals: totals, window: options.window)
   }
 
   public func start(on node: Node) {
@@ -68,6 +67,7 @@ public final class Counter: Handler, GossipingHandler {
     case "read":
       shard.notice(message.source, on: node)
       node.reply(to: message, type: "read_ok") { $0.field("value", totals.sum) }
+      catchUp.noteRead(on: node)
     case "gossip":
       try gossip.receive(message, on: node)
     default:
@@ -99,6 +99,12 @@ final class ShardTotals {
 
   /// The sum of a node's adds, as far as it is known here; nil if no state of its shard is.
   func total(of node: Int) -> Int? { shards[node]?.state.total }
+
+  /// Whether a state of a node's shard is newer than the known state, and changes the sum.
+  func isNews(_ state: CounterShard.State, of node: Int) -> Bool {
+    let known = shards[node]?.state ?? CounterShard.State()
+    return state.version > known.version && state.total != known.total
+  }
 
   /// The entry that reports a shard to others: `[node, version, total]`.
   static func entry(_ state: CounterShard.State, of node: Int) -> RawJSON {

@@ -7,9 +7,11 @@ import EddyTiming
 /// occurs twice. A request that arrives late, twice, or from a previous incarnation does not find the state
 /// that it expects, and does nothing. This is the purpose of the version: there is no other writer.
 ///
-/// A node that starts reads its shard. `seq-kv` may answer with an old state, so the node then writes the
-/// state with the next version, which succeeds only on the newest one. It does the same after a write without
-/// an answer. It writes to no other key.
+/// A node that starts reads its shard. `seq-kv` may answer with an old state, so the node then writes the same total with
+/// the next version, which succeeds only on the newest state. Only the reply to this write proves that the node has the newest
+/// state: a state does not say who wrote it, and an earlier process may have written the same one. From then on no earlier
+/// process can write, so after a write without an answer a read shows whether the write happened. The node writes to no other
+/// key.
 ///
 /// A value that no node of this counter has written is not replaced, because it may be the damaged sum of
 /// acknowledged adds. Until the key holds a state again, adds are refused with a definite error, and the key
@@ -37,9 +39,11 @@ final class CounterShard {
     var addCount: Int
   }
 
-  private static let store = KeyValueStore.sequential
-  /// The time until the key is read again.
-  private static let retryInterval = Duration.milliseconds(500)
+  static let store = KeyValueStore.sequential
+  /// The time until the key is read again after an error. It doubles while errors continue.
+  private static let retryInterval = (first: Duration.milliseconds(500), longest: Duration.seconds(2))
+  /// The number of consecutive rejected writes that are repeated without a pause. Each shows a newer state of `seq-kv`.
+  private static let immediateRetries = 8
 
   private let flush: Duration
   /// Called with every state that is known to be stored.
@@ -50,7 +54,15 @@ final class CounterShard {
   /// Whether `base` is known to be the newest state.
   private var isCurrent = false
   private var waiting: [Add] = []
+  /// The sum of the waiting adds.
+  private var waitingSum: Int128 = 0
+  private var limit = WaitingLimit()
+  /// The callers of ``synchronize(on:then:)`` that wait for the next write.
+  private var synchronizing: [(Node) -> Void] = []
   private var attempts: [Attempt] = []
+  /// The number of writes that have failed since the last one that succeeded.
+  private var failures = 0
+  private var backoff = Backoff()
   /// Whether a request to the store is pending.
   private var isBusy = false
   /// Whether the last read found a value that is not a state.
@@ -71,17 +83,26 @@ final class CounterShard {
 // MARK: - Gathering
 
 extension CounterShard {
-  /// Adds a number, and acknowledges the request when it is stored. Throws if the key holds no state.
+  /// Adds a number, and acknowledges the request when it is stored. Throws if the key holds no state, or too many adds wait.
   func add(_ delta: Int, for request: Message, on node: Node) throws(RPCError) {
     if isForeign { throw Self.foreign }
+    try limit.check()
     waiting.append(Add(delta: delta, request: request))
+    limit.add(request)
+    waitingSum += Int128(delta)
     notice(request.source, on: node)
     scheduleFlush(on: node)
   }
 
-  /// Whether `sum`, all waiting adds and `delta` together fit into 64 bits. O(waiting adds).
+  /// Whether `sum`, all waiting adds and `delta` together fit into 64 bits.
   func fits(_ delta: Int, onto sum: Int) -> Bool {
-    Int(exactly: waiting.reduce(Int128(sum) + Int128(delta)) { $0 + Int128($1.delta) }) != nil
+    Int(exactly: Int128(sum) + Int128(delta) + waitingSum) != nil
+  }
+
+  /// Runs `then` after the next write. Reads of `seq-kv` then see all that was stored before that write, of any key.
+  func synchronize(on node: Node, then: @escaping (Node) -> Void) {
+    synchronizing.append(then)
+    scheduleFlush(on: node)
   }
 
   /// Notes a client, which may add something soon.
@@ -90,10 +111,11 @@ extension CounterShard {
   /// Writes when ``flush`` has passed since the last write, so that the adds of several clients share a
   /// write; or at once, when every recently heard client waits.
   private func scheduleFlush(on node: Node) {
-    guard !isBusy, !waiting.isEmpty else { return }
+    guard !isBusy, !waiting.isEmpty || !synchronizing.isEmpty else { return }
     let due = lastFlush.map { $0 + flush } ?? node.now
-    let clients = Set(waiting.map(\.request.source))
-    if due <= node.now || changesNothing || groupCommit.isComplete(waiting: clients, at: node.now) {
+    if due <= node.now || changesNothing
+      || groupCommit.isComplete(waiting: Set(waiting.map(\.request.source)), at: node.now)
+    {
       return write(on: node)
     }
     guard timer == nil else { return }
@@ -106,16 +128,18 @@ extension CounterShard {
   /// The numbers that wait to be stored, in the order in which they came.
   var pendingDeltas: [Int] { waiting.map(\.delta) }
 
-  private var pending: Int { waiting.reduce(0) { $0 &+ $1.delta } }
+  private var pending: Int { Int(truncatingIfNeeded: waitingSum) }
 
   /// Whether the waiting adds leave the stored sum as it is.
-  private var changesNothing: Bool { isCurrent && attempts.isEmpty && pending == 0 }
+  private var changesNothing: Bool { isCurrent && attempts.isEmpty && pending == 0 && synchronizing.isEmpty }
 }
 
 // MARK: - Storing
 
 extension CounterShard {
-  private func key(_ node: Node) -> String { "counter/\(node.id)" }
+  static func key(of name: String) -> String { "counter/\(name)" }
+
+  private func key(_ node: Node) -> String { Self.key(of: node.id) }
 
   /// Reads the stored state, and continues from there.
   private func recover(on node: Node) {
@@ -135,8 +159,9 @@ extension CounterShard {
   }
 
   private func recoverLater(_ reason: String, on node: Node) {
-    node.log(.warning, "cannot read its shard", ["key": key(node), "reason": reason])
-    node.after(Self.retryInterval) { self.recover(on: $0) }
+    node.log(.warning, "cannot use its shard", ["key": key(node), "reason": reason])
+    let delay = backoff.next(timeout: Self.retryInterval.first, longest: Self.retryInterval.longest)
+    node.after(delay) { self.recover(on: $0) }
   }
 
   private static var foreign: RPCError {
@@ -147,8 +172,7 @@ extension CounterShard {
   private func refuse(_ value: RawJSON, on node: Node) {
     isForeign = true
     let uncertain = attempts.map(\.addCount).max() ?? 0
-    for add in waiting.dropFirst(uncertain) { node.reply(to: add.request, error: Self.foreign) }
-    waiting = Array(waiting.prefix(uncertain))
+    for add in remove(uncertain..<waiting.count) { node.reply(to: add.request, error: Self.foreign) }
     recoverLater("it holds \(value.description.prefix(120)), which is no state", on: node)
   }
 
@@ -169,10 +193,11 @@ extension CounterShard {
     isBusy = true
     lastFlush = node.now
     let attempt = Attempt(
-      state: State(version: base.version + 1, total: base.total &+ pending), addCount: waiting.count)
+      state: State(version: base.version + 1, total: base.total &+ (isCurrent ? pending : 0)),
+      addCount: isCurrent ? waiting.count : 0)
     // Attempts to store the same state count as one, so there are at most as many attempts as waiting adds.
     attempts.removeAll { $0.state == attempt.state }
-    attempts.append(attempt)
+    if isCurrent { attempts.append(attempt) }
     Self.store.compareAndSet(
       key(node), from: base.version == 0 ? nil : base, to: attempt.state,
       createIfNotExists: base.version == 0,
@@ -182,29 +207,49 @@ extension CounterShard {
       case .success: self.complete(attempt, on: node)
       // Not even a definite error proves that the write did not happen: it may answer a duplicate of the
       // request.
-      case .failure: self.recover(on: node)
+      case .failure(let error): self.retry(after: error, on: node)
       }
     }
   }
 
+  /// Reads the key again after a failed write: at once if the write has waited for its timeout or met a newer state.
+  private func retry(after error: RPCError, on node: Node) {
+    failures += 1
+    let isStale = [RPCError.Code.preconditionFailed, RPCError.Code.keyDoesNotExist].contains(error.code)
+    guard error == .noReply || isStale && failures <= Self.immediateRetries else {
+      return recoverLater("\(error)", on: node)
+    }
+    recover(on: node)
+  }
+
   /// Notes that a write was carried out. No other attempt can be carried out any more.
   private func complete(_ attempt: Attempt, on node: Node) {
-    base = attempt.state
-    isCurrent = true
-    isBusy = false
-    attempts = []
+    // An empty new shard need not be reported, and a new version of the same total only after a start.
+    let isNews = attempt.addCount > 0 || !isCurrent && attempt.state.version > 1
+    if !isCurrent { lastFlush = nil }
+    (base, isCurrent, isBusy, attempts, failures) = (attempt.state, true, false, [], 0)
+    backoff.reset()
     acknowledge(attempt.addCount, on: node)
-    // An empty new shard need not be reported.
-    if attempt.addCount > 0 || attempt.state.version > 1 { stored(attempt.state, node) }
+    if isNews { stored(attempt.state, node) }
+    let callers = synchronizing
+    synchronizing = []
+    for then in callers { then(node) }
     scheduleFlush(on: node)
   }
-}
 
-extension CounterShard {
-  /// Replies to those who have waited longest.
+  /// Replies to the adds that have waited longest.
   private func acknowledge(_ count: Int, on node: Node) {
-    for add in waiting.prefix(count) { node.reply(to: add.request, type: "add_ok") }
-    waiting.removeFirst(count)
+    for add in remove(0..<count) { node.reply(to: add.request, type: "add_ok") }
+  }
+
+  private func remove(_ range: Range<Int>) -> [Add] {
+    let adds = Array(waiting[range])
+    waiting.removeSubrange(range)
+    for add in adds {
+      limit.remove(add.request)
+      waitingSum -= Int128(add.delta)
+    }
+    return adds
   }
 }
 
@@ -212,7 +257,7 @@ extension CounterShard.State: JSONEncodable {
   func encode(into writer: inout JSONWriter) { writer.value([version, total]) }
 
   /// Nil if the value is no state.
-  fileprivate init?(_ value: RawJSON) {
+  init?(_ value: RawJSON) {
     var reader = value.reader
     guard let numbers = try? [Int](reading: &reader),
       numbers.count == 2, Self.versions.contains(numbers[0])

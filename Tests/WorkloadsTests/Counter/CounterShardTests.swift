@@ -38,7 +38,8 @@ import Testing
     node.receive("add", ["delta": 1])
     try node.expectWrite(from: [3, 10], to: [4, 10], answer: .refused)
     node.answer(try #require(node.take("read")), "read_ok", ["value": [5, 30]])
-    try node.expectWrite(from: [5, 30], to: [6, 31], answer: .done)
+    try node.expectWrite(from: [5, 30], to: [6, 30], answer: .done)
+    try node.expectWrite(from: [6, 30], to: [7, 31], answer: .done)
     #expect(node.take("add_ok") != nil)
     #expect(try node.sum() == 31)
   }
@@ -101,9 +102,10 @@ import Testing
     node.receive("add", ["delta": 1])
     node.advance(by: .seconds(30))
     let requests = node.takeAll("read")
-    #expect(requests.count > 20)
+    #expect((8...10).contains(requests.count))
     node.answer(try #require(requests.last), "read_ok", ["value": [3, 10]])
-    try node.expectWrite(from: [3, 10], to: [4, 11], answer: .done)
+    try node.expectWrite(from: [3, 10], to: [4, 10], answer: .done)
+    try node.expectWrite(from: [4, 10], to: [5, 11], answer: .done)
     #expect(node.takeAll("add_ok").count == 1)
   }
 
@@ -115,9 +117,9 @@ import Testing
   func whatIsNoStateIsNeverOverwrittenAndAddsAreRefusedMeanwhile(value: JSONValue) throws {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))
     let early = node.receive("add", ["delta": 3])
-    for _ in 0..<3 {
+    for pause in [500, 1000, 2000] {
       node.answer(try #require(node.take("read")), "read_ok", ["value": value])
-      node.advance(by: .seconds(1))
+      node.advance(by: .milliseconds(pause))
     }
     let refusal = try #require(node.take("error"))
     #expect(refusal.inReplyTo == early)
