@@ -32,6 +32,7 @@ extension Kafka {
     guard batch.origin.node == peer else {
       throw .malformedRequest("a node may append only what it was sent")
     }
+    audience.hear(peer, at: node.now)
     groupCommit.hear(message.source, at: node.now)
     let newCommits = commits.filter { key, offset in offset > logs.committedOffset(of: key.string) ?? -1 }
     // Offsets without records have already waited long enough at the sender.

@@ -23,7 +23,8 @@ extension Kafka {
       owner.appended = .init(
         end: asked.end, since: node.now, isMeasured: false, isFull: asked.isFull, timer: awaitOwner(on: node))
     } else {
-      if asked.isMeasured { owner.answers.add(node.now - asked.since) }
+      // A record that this node has found in lin-kv measures its own timeout, which would grow without end.
+      if asked.isMeasured, owner.isHeard { owner.answers.add(node.now - asked.since) }
       abandonAppend(on: node)
     }
   }

@@ -26,8 +26,11 @@ import EddyTiming
 /// heard again, all nodes follow the one that wrote last.
 ///
 /// **Catching up** means to read lin-kv from the first unknown slot to the first empty one. A node does so after its
-/// start before anything else, when a gap does not close, and when clients poll but no segment has come for a
-/// second. An idle cluster is silent.
+/// start before anything else, when a gap does not close, before it rejects an offset, and when clients read but no
+/// segment has come for a second. An idle cluster is silent.
+///
+/// **Limits.** Requests that wait for lin-kv are bounded (`WaitingLimit`); further requests get error 11. A node that does not
+/// answer the owner gets no segments until it does (`SegmentAudience`).
 ///
 /// **Lines.** An append and a segment hold a part of the longest line, or one record; what is left waits for the next. A
 /// record that would not fit alone is refused. A poll returns what fits into a line.
@@ -60,6 +63,10 @@ public final class Kafka: Handler {
 
   /// Requests that wait for the node to catch up after its start; nil from then on.
   private var earlyRequests: [Message]? = []
+  /// Requests that wait for the next read of lin-kv.
+  var staleReads = StaleReads()
+  var limit = WaitingLimit()
+  var audience = SegmentAudience(nodes: 0)
 
   /// The bytes of records and offsets in one segment, append or chunk.
   var segmentRoom: Int { budget.part(atMost: 4 << 20) }
@@ -77,9 +84,11 @@ public final class Kafka: Handler {
   public func start(on node: Node) {
     localOrigin = Origin(node: node.index, incarnation: node.random.below(1 << 31))
     budget = LineBudget(node)
+    audience = SegmentAudience(nodes: node.cluster.count)
     store.chunkRoom = segmentRoom
     store.catchUp(on: node) { [unowned self] node in
       for request in earlyRequests.take() ?? [] {
+        limit.remove(request)
         do throws(RPCError) { try receive(request, on: node) } catch { node.reply(to: request, error: error) }
       }
     }
@@ -89,19 +98,16 @@ public final class Kafka: Handler {
     switch message.type {
     case "segment": return try receiveSegment(message, on: node)
     case "append": return try receiveAppend(message, on: node)
+    case "ping", "pong": return try receivePing(message, on: node)
     default: break
     }
     guard isReady else {
+      try limit.check()
+      limit.add(message)
       earlyRequests?.append(message)
       return
     }
-    switch message.type {
-    case "send": try send(message, on: node)
-    case "poll": try poll(message, on: node)
-    case "commit_offsets": try commitOffsets(message, on: node)
-    case "list_committed_offsets": try listCommittedOffsets(message, on: node)
-    default: throw .notSupported(type: message.type)
-    }
+    if message.type == "send" { try send(message, on: node) } else { try readOrCatchUp(message, on: node) }
   }
 }
 
@@ -127,6 +133,7 @@ extension Kafka {
       node.reply(to: backlog.sends[number - known].request, type: "send_ok") { $0.field("offset", offset) }
     }
     let stored = logs.count(from: localOrigin) - known
+    for send in backlog.sends.prefix(stored) { limit.remove(send.request) }
     backlog.removeStored(segment, own: stored, logs: logs)
     noteAnswer(stored: stored, on: node)
     // After its start a node asks the last writer, until a node sends a segment.
@@ -139,8 +146,32 @@ extension Kafka {
 // MARK: - Requests
 
 extension Kafka {
-  /// The time without a segment after which a poll makes the node read lin-kv.
+  /// The time without a segment after which a client's read makes the node read lin-kv.
   private static let staleAfter = Duration.seconds(1)
+
+  /// Answers a request other than `send` from this node's memory.
+  func read(_ request: Message, on node: Node) throws(RPCError) {
+    switch request.type {
+    case "poll": try poll(request, on: node)
+    case "commit_offsets": try commitOffsets(request, on: node)
+    case "list_committed_offsets": try listCommittedOffsets(request, on: node)
+    default: throw .notSupported(type: request.type)
+    }
+  }
+
+  /// Answers a request other than `send`, after a read of lin-kv if this node may be too stale to answer it.
+  private func readOrCatchUp(_ request: Message, on node: Node) throws(RPCError) {
+    if request.type == "list_committed_offsets", node.now - store.lastUpToDate > Self.staleAfter {
+      return try holdUntilCaughtUp(request, on: node)
+    }
+    do {
+      try read(request, on: node)
+    } catch {
+      // The client may have seen the offset on another node.
+      guard error.code == RPCError.Code.preconditionFailed else { throw error }
+      try holdUntilCaughtUp(request, on: node)
+    }
+  }
 
   /// Acknowledged when the record is stored. Refused if it is too long for a segment.
   private func send(_ request: Message, on node: Node) throws(RPCError) {
@@ -151,6 +182,8 @@ extension Kafka {
       throw budget.refusal(
         of: "the record, with quotes and backslashes escaped,", length: length, limit: budget.longestValue)
     }
+    try limit.check()
+    limit.add(request)
     let client = request.source
     groupCommit.hear(client, at: node.now)
     backlog.add(.init(request: request, client: client, record: record, arrival: node.now))

@@ -23,6 +23,8 @@ struct KafkaOwner {
   var slot = -1
   /// Whether this node is writing a slot.
   var isWriting = false
+  /// Whether the segments that are being applied have come in a message, and not from lin-kv.
+  var isHeard = false
   /// The pending request; nil if the owner has written everything that it was asked to.
   var appended: Appended?
   /// The time that the owner takes to answer.
@@ -45,8 +47,7 @@ extension Kafka {
         let known = outcome == .taken && segment.slot == store.nextSlot ? 1 : 0
         return store.catchUp(known: known, on: node)
       }
-      let encoded = RawJSON(encoding: segment)
-      for peer in node.peers { node.send(to: peer, type: "segment") { $0.field("segment", encoded) } }
+      announce(segment, on: node)
       follow(node.index, since: segment.slot, on: node)
       store.take(segment, on: node)
       flushIfDue(on: node)
@@ -60,8 +61,11 @@ extension Kafka {
       throw .malformedRequest("a segment must come from another node of the cluster")
     }
     let segment = try message.segment()
+    audience.hear(writer, at: node.now)
     follow(writer, since: segment.slot, on: node)
+    owner.isHeard = true
     store.take(segment, on: node)
+    owner.isHeard = false
     flushIfDue(on: node)
   }
 

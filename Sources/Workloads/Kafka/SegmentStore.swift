@@ -29,7 +29,8 @@ final class SegmentStore {
   private static let minimumChunkRead = 8
   /// The time for which a segment may be missing before it is read from the store: messages can overtake each other.
   private static let gapTimeout = Duration.milliseconds(200)
-  private static let retryInterval = Duration.milliseconds(200)
+  /// The pause after an error of lin-kv. It doubles while errors continue.
+  private static let retryInterval = (first: Duration.milliseconds(200), longest: Duration.seconds(2))
 
   private let store = KeyValueStore.linearizable
   private let reader = SlotReader()
@@ -47,6 +48,7 @@ final class SegmentStore {
   /// Segments that came before an earlier slot's segment.
   private var ahead: [Int: KafkaSegment] = [:]
   private var gapTimer: TimerID?
+  private var backoff = Backoff()
   /// The segments delivered since the last whole chunk.
   private var unchunked: [KafkaSegment] = []
   /// The slot after the last chunk that was read.
@@ -66,13 +68,19 @@ final class SegmentStore {
     // No segment is null, so an existing one is never replaced.
     store.compareAndSet(
       Self.key(of: segment.slot), from: Int?.none, to: segment, createIfNotExists: true, on: node
-    ) { result, node in
+    ) { [unowned self] result, node in
       switch result {
       case .success: then(.stored, node)
       case .failure(let error) where error.code == RPCError.preconditionFailed().code: then(.taken, node)
-      case .failure: node.after(Self.retryInterval) { then(.unknown, $0) }
+      case .failure(let error):
+        // A request without a reply has backed off already.
+        node.after(error == .noReply ? Self.retryInterval.first : nextPause()) { then(.unknown, $0) }
       }
     }
+  }
+
+  private func nextPause() -> Duration {
+    backoff.next(timeout: Self.retryInterval.first, longest: Self.retryInterval.longest)
   }
 
   /// Takes a segment that is known to be stored; delivers it when all before it have been.
@@ -87,6 +95,7 @@ final class SegmentStore {
     let first = nextSlot
     while let segment = ahead.removeValue(forKey: nextSlot) {
       nextSlot += 1
+      backoff.reset()
       addToChunk(segment, on: node)
       deliver(segment, node)
     }
@@ -177,7 +186,7 @@ extension SegmentStore {
         meanLength = bytes / count
         deliverAhead(on: node)
         if failed {
-          node.after(Self.retryInterval) { [unowned self] in read(1, on: $0) }
+          node.after(nextPause()) { [unowned self] in read(1, on: $0) }
         } else if foundEnd {
           finish(on: node)
         } else {

@@ -12,14 +12,17 @@ final class SlotReader {
     /// Nil once it has run.
     var then: ((Result<RawJSON?, RPCError>, Node) -> Void)?
     var timer: TimerID?
+    var backoff = Backoff()
 
     init(_ key: String, attempts: Int, then: @escaping (Result<RawJSON?, RPCError>, Node) -> Void) {
       (self.key, attemptsLeft, self.then) = (key, attempts, then)
     }
   }
 
-  /// The time after which a read is repeated.
+  /// The shortest time after which a read is repeated.
   private static let timeout = KeyValueStore.linearizable.timeout
+  /// The limit of the backoff, unless round trips are longer.
+  private static let longestBackoff = Duration.seconds(4)
   /// The longest wait for the reply behind a long one.
   private static let longestPatience = Duration.seconds(10)
   /// The length from which a reply may delay others.
@@ -47,7 +50,9 @@ final class SlotReader {
       if let timer = read.timer.take() { node.cancel(timer) }
       read.then.take()?(result, node)
     }
-    repeatLater(read, after: Self.timeout, on: node)
+    let timeout = KeyValueStore.linearizable.expectedTimeout(on: node)
+    repeatLater(
+      read, after: read.backoff.next(timeout: timeout, longest: max(timeout, Self.longestBackoff)), on: node)
   }
 
   private func repeatLater(_ read: Read, after delay: Duration, on node: Node) {
