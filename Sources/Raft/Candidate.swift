@@ -52,6 +52,7 @@ extension Raft {
     contact.isQuiet = false
     queue.forgetLogged()
     persist(.vote(term: term, candidate: id))
+    contact.ballot = (term, true, now)
     note(.becameCandidate(term: term))
     let candidate = Candidate(
       isPreliminary: false, term: term, last: log.last, supporters: supporters.union([id]),
@@ -73,10 +74,11 @@ extension Raft {
     }
   }
 
-  /// The time to wait for votes: it doubles after each of the first failures, and differs between nodes.
+  /// The time to wait for votes: it doubles after each of the first failures, covers a round trip, and differs between
+  /// nodes.
   var campaignLength: Duration {
     let failures = contact.failedCampaigns
-    let base = options.electionLease * (1 << min(failures, Self.doublings))
+    let base = max(options.electionLease * (1 << min(failures, Self.doublings)), answerTimeout)
     // A pseudo-random part of the base, so that two candidates do not go on at the same times.
     var mixed = UInt64(truncatingIfNeeded: id &+ 1) &* 0x9E37_79B9_7F4A_7C15
     mixed ^= UInt64(truncatingIfNeeded: failures &+ term &* 31) &* 0xBF58_476D_1CE4_E5B9
@@ -146,6 +148,7 @@ extension Raft {
   mutating func grantVote(_ request: RaftMessage.VoteRequest, to candidate: Int) {
     if vote == nil {
       vote = candidate
+      contact.ballot = (term, false, now)
       persist(.vote(term: term, candidate: candidate))
     }
     // Not as long as another voter waits: two nodes that vote for each other must not do so for ever.

@@ -77,9 +77,12 @@ extension Raft {
 
   func followerDeadline(_ follower: Follower) -> Instant? {
     Instant.earliest(
-      Instant.earliest(campaignTime, reportTime(follower)),
+      Instant.earliest(isLearner ? learnerDeadline : campaignTime, reportTime(follower)),
       Instant.earliest(heldRequestTime, .earliest(matchTime(follower), doubtTime)))
   }
+
+  /// The time at which a learner gives up its leader, or looks for one.
+  private var learnerDeadline: Instant? { contact.leader == nil ? searchTime : contact.suspicion }
 
   /// The time of a report that answers nothing; nil if there is nothing to say, or nobody to say it to.
   ///
@@ -88,7 +91,7 @@ extension Raft {
   private func reportTime(_ follower: Follower) -> Instant? {
     guard contact.leader != nil, queue.hasUnlogged || reads.isWaiting else { return nil }
     guard let lastReport = follower.lastReport else { return .zero }
-    guard follower.hasNews else { return lastReport + options.probeInterval }
+    guard follower.hasNews else { return lastReport + probeInterval }
     if activity.isComplete || contact.isQuiet { return .zero }
     return lastReport + options.window * 5 / 4
   }
@@ -110,9 +113,10 @@ extension Raft {
       // The leader may be silent for ever: expect an answer.
       if contact.suspicion == nil {
         contact.isQuiet = false
-        contact.suspicion = now + contact.patience(options)
+        contact.suspicion = now + max(contact.patience(options), answerTimeout)
       }
     }
+    if let searchTime, searchTime <= now { searchForLeader() }
     if let doubtTime, doubtTime <= now { doubtLeader() }
     if let campaignTime, campaignTime <= now { startCampaign() }
   }
@@ -151,6 +155,7 @@ extension Raft {
   mutating func receive(_ append: RaftMessage.Append, term messageTerm: Int, from sender: Int) {
     guard messageTerm == term, !isLeader else { return refuse(sender) }
     hear(sender, stamp: append.stamp)
+    if append.hasLostLog { becomeLearner() }
     guard agrees(at: append.previous) else {
       if keepIfEarly(append) { return report(.none) }
       let index = log.lastIndex(
@@ -270,6 +275,7 @@ extension Raft {
   private mutating func accept(grant: Int) {
     // Another process of this node may have sent that report, by another clock.
     guard grant >= startStamp, grant <= stamp else { return }
+    contact.roundTrip.add(sent: Self.instant(ofStamp: grant), held: options.window, at: now)
     let expiry = Self.instant(ofStamp: grant) + options.shortened(options.readLease)
     withFollower { $0.grantExpiry = max($0.grantExpiry ?? .zero, expiry) }
   }

@@ -22,6 +22,12 @@ struct Leader {
   var hasGivenUpLease = false
   /// The follower to ask for an election once its log is complete, and the time at which that is given up.
   var transfer: (target: Int, deadline: Instant)?
+  /// The time before which it does not step down for lack of answers.
+  var graceEnd = Instant.zero
+  /// The leader before this one, if it is known.
+  var predecessor: Int?
+  /// The time since which it has reached a majority only by way of other nodes; nil if it reaches one directly.
+  var indirectSince: Instant?
   /// Read requests that wait for a majority to confirm that this is the leader.
   var pendingReads: [PendingRead] = []
 
@@ -56,7 +62,10 @@ extension Raft {
     for node in others where node != candidate.predecessor?.leader {
       progress[node].grantedUntil = now + options.lengthened(options.readLease)
     }
-    let leader = Leader(progress: progress, logged: logged, firstIndex: log.last.index + 1)
+    var leader = Leader(progress: progress, logged: logged, firstIndex: log.last.index + 1)
+    leader.predecessor = candidate.predecessor?.leader
+    // Campaigns may have failed because the network is slow, and no round trip may have been measured yet.
+    if contact.failedCampaigns > 0 { leader.graceEnd = now + quorumTimeout * 2 }
     contact.lead(id, term: term)
     activity.last = now
     role = .leader(leader)
@@ -97,6 +106,7 @@ extension Raft {
     if let due = roundTime(leader), due <= now {
       startRound()
       advanceLeaderCommit()
+      considerHandOver()
     }
   }
 
@@ -121,7 +131,9 @@ extension Raft {
   private func roundTime(_ leader: Leader) -> Instant? {
     guard count > 1 else { return queue.hasUnlogged ? .zero : nil }
     let isAwaited = isAwaited(leader)
-    if leader.isQuiet, !isAwaited, !leader.progress.contains(where: { $0.takesSnapshot(at: now, options) }) {
+    if leader.isQuiet, !isAwaited,
+      !leader.progress.contains(where: { $0.takesSnapshot(at: now, probeInterval: probeInterval) })
+    {
       return nil
     }
     guard let lastRound = leader.lastRound else { return .zero }
@@ -136,7 +148,7 @@ extension Raft {
       || others.contains { node in
         let progress = leader.progress[node]
         guard progress.state == .replicating, progress.next > log.base.index,
-          !progress.isUnresponsive(at: now, options)
+          !progress.isUnresponsive(at: now, probeInterval: probeInterval)
         else { return false }
         // An append tells only of commits among the entries that it or an earlier append carries.
         let tellable = min(commit, progress.lastBatchIndex, progress.next - 1)
@@ -178,7 +190,7 @@ extension Raft {
       && leader.pendingReads.isEmpty && leader.transfer == nil
       && others.allSatisfy { node in
         let progress = leader.progress[node]
-        return progress.isUnresponsive(at: now, options)
+        return progress.isUnresponsive(at: now, probeInterval: probeInterval)
           || progress.match == commit && progress.toldCommit == commit && progress.confirmedRead == nil
       }
   }
@@ -186,8 +198,9 @@ extension Raft {
   private mutating func sendRound(to node: Int, isQuiet: Bool) {
     guard case .leader(let leader) = role else { return }
     let progress = leader.progress[node]
-    if progress.isUnresponsive(at: now, options) {
-      if let lastSent = progress.lastSent, now - lastSent < options.probeInterval { return }
+    if progress.isUnresponsive(at: now, probeInterval: probeInterval) {
+      let interval = probeInterval(afterSilence: now - progress.lastReport)
+      if let lastSent = progress.lastSent, now - lastSent < interval { return }
       withLeader { $0.progress[node].probe(at: $0.progress[node].match + 1) }
     }
     sendAppend(to: node, isQuiet: isQuiet)
@@ -231,9 +244,10 @@ extension Raft {
     progress.toldCommit = told
     progress.lastSent = now
     withLeader { [progress] in $0.progress[node] = progress }
-    let append = RaftMessage.Append(
+    var append = RaftMessage.Append(
       previous: previous, entries: entries, commit: commit, stamp: leader.lastStamp, grant: grant,
       confirmedRead: confirmedRead, isQuiet: isQuiet)
+    append.hasLostLog = progress.hasLostLog
     send(.append(append), to: node)
   }
 
@@ -249,6 +263,7 @@ extension Raft {
 extension Raft {
   mutating func receive(_ report: RaftMessage.Report, term messageTerm: Int, from sender: Int) {
     if report.isLearner { learners.insert(sender) }
+    if answerSearch(report, of: sender) { return }
     guard messageTerm == term, case .leader(let leader) = role else { return }
     // A correct follower echoes only stamps that were sent, and forwards only its own commands.
     guard report.echo <= leader.lastStamp, report.batch.map({ $0.origin == sender }) ?? true else { return }
@@ -256,7 +271,15 @@ extension Raft {
     // A learner may have said more before it lost what it had.
     guard !progress.isLearner || report.stamp >= progress.stamp else { return }
     progress.lastReport = now
-    progress.isLearner = report.isLearner
+    progress.hasLostLog = !report.isLearner && (progress.hasLostLog || progress.showsLostLog(report))
+    progress.isLearner = report.isLearner || progress.hasLostLog
+    if progress.isLearner { learners.insert(sender) }
+    if case .matches(let index) = report.outcome {
+      if index > progress.match { progress.matchedBy = (report.stamp, report.echo) }
+      if report.echo > progress.echo ?? 0 {
+        contact.roundTrip.add(sent: Self.instant(ofStamp: report.echo), held: options.window / 2, at: now)
+      }
+    }
     progress.echo = max(progress.echo ?? report.echo, report.echo)
     progress.stamp = max(progress.stamp, report.stamp)
     if report.isActive || report.batch != nil || report.read > 0 { activity.last = now }
@@ -337,6 +360,6 @@ extension Raft {
     let heard = others.filter { !leader.progress[$0].isLearner }.map { leader.progress[$0].lastReport }
       .sorted(by: >)
     guard majority > 1, heard.count >= majority - 1 else { return nil }
-    return heard[majority - 2] + options.quorumTimeout
+    return max(heard[majority - 2] + quorumTimeout, leader.graceEnd)
   }
 }

@@ -20,6 +20,8 @@ struct LeaderContact {
   private var longestGap = Duration.zero
   /// The number of campaigns of this node that have failed since it last heard a leader.
   var failedCampaigns = 0
+  /// The round trip between a leader and its followers, or between a candidate and its voters.
+  var roundTrip = NetworkRoundTrip()
   /// Requests for a vote that are answered when this node, too, suspects the leader.
   var heldRequests: [HeldRequest] = []
 
@@ -30,6 +32,13 @@ struct LeaderContact {
 
   /// The nodes that hardly hear the leader of the term, as far as this one knows.
   var doubters: Set<Int> = []
+
+  /// This node's latest vote, whether it was for itself, and when it was given; nil once an answer to it has arrived.
+  var ballot: (term: Int, isOwn: Bool, since: Instant)?
+  /// The first and the latest time at which this learner asked for the leader, since it last heard one.
+  var search: (first: Instant, latest: Instant)?
+  /// The last time at which a learner asked this node for the leader.
+  var lastSearchHeard: Instant?
 
   struct HeldRequest {
     var candidate: Int
@@ -77,6 +86,7 @@ struct LeaderContact {
     self.leader = leader
     latest = (leader, term)
     lastHeard = now
+    search = nil
     promisedSince = now
     isQuiet = false
     failedCampaigns = 0

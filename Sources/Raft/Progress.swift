@@ -14,6 +14,8 @@ struct Progress {
   var state = State.replicating
   /// The last index at which the follower's durable log is known to agree.
   var match = 0
+  /// The stamps of the report that last raised ``match``.
+  var matchedBy: (stamp: Int, echo: Int)?
   /// The index of the next entry to send.
   var next: Int
   /// The last index of each append that is not answered.
@@ -36,6 +38,8 @@ struct Progress {
   /// The greatest number of a read request that was noted.
   var notedRead = 0
   var isLearner = false
+  /// Whether the follower has lost its log and does not know that yet.
+  var hasLostLog = false
   /// Whether all clients of the follower wait for what it has asked for.
   var isComplete = false
   /// The time of its last commands, and the index of the last entry that they made.
@@ -54,14 +58,14 @@ struct Progress {
   var hasRoom: Bool { state == .replicating && inFlight.count < Self.inFlightLimit }
 
   /// Whether the follower has not answered for so long that it is only probed.
-  func isUnresponsive(at now: Instant, _ options: RaftOptions) -> Bool {
+  func isUnresponsive(at now: Instant, probeInterval: Duration) -> Bool {
     guard let lastSent, lastSent > lastReport else { return false }
-    return now - lastReport > options.probeInterval * 2
+    return now - lastReport > probeInterval * 2
   }
 
   /// Whether a snapshot is being sent, and the follower answers.
-  func takesSnapshot(at now: Instant, _ options: RaftOptions) -> Bool {
-    if case .snapshot = state { !isUnresponsive(at: now, options) } else { false }
+  func takesSnapshot(at now: Instant, probeInterval: Duration) -> Bool {
+    if case .snapshot = state { !isUnresponsive(at: now, probeInterval: probeInterval) } else { false }
   }
 
   /// Whether the follower's clients may be expected to ask for something.

@@ -13,7 +13,9 @@ extension Raft {
     if case .leader(let leader) = role {
       let earliest = log.index(before: commit, by: 2 * min(snapshotInterval, .max / 2))
       for (node, progress) in leader.progress.enumerated()
-      where node != id && progress.keptIndex >= earliest && !progress.isUnresponsive(at: self.now, options) {
+      where node != id && progress.keptIndex >= earliest
+        && !progress.isUnresponsive(at: self.now, probeInterval: probeInterval)
+      {
         kept = min(kept, progress.keptIndex)
       }
     }

@@ -31,6 +31,9 @@ public import EddyTiming
 /// **One-way cuts.** A node that does not get through to another sends its messages by way of a third one, once it has
 /// noticed; see `RelayRoutes`.
 ///
+/// **Slow networks.** The timeouts for answers follow the measured round trip, and messages to a node that does not answer
+/// back off. The leases do not change.
+///
 /// **Silence.** When nothing has happened for a while the leader says so and sends nothing more. Followers then
 /// do not suspect it until one of them needs it.
 ///
@@ -154,6 +157,8 @@ extension Raft {
     guard sender != id, (0..<count).contains(sender), message.isWellFormed(count: count) else { return }
     self.now = max(self.now, now)
     guard let sender = takeRoute(of: message, from: sender) else { return }
+    measureElection(message)
+    tellLeader(of: message, from: sender)
     if isIgnored(message) { return }
     if acceptEarlyVote(message, from: sender) { return proceed() }
     if message.term > term, !message.isPreliminary { adopt(message) }

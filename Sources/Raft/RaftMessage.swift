@@ -64,6 +64,8 @@ public struct RaftMessage: Hashable, Sendable {
     public var confirmedRead: Int?
     /// Whether the leader falls silent now, as there is nothing to do.
     public var isQuiet: Bool
+    /// Whether the receiver has lost entries that it had reported as stored, so that it must become a learner.
+    package var hasLostLog = false
 
     public init(
       previous: Position, entries: [Entry], commit: Int, stamp: Int, grant: Int?, confirmedRead: Int?,

@@ -15,13 +15,14 @@ public struct RaftOptions: Sendable {
   /// The time after the last command or read for which the leader renews leases. Then the cluster is silent.
   /// For the same time a node that has sent commands is expected to send more, so that a round waits for them.
   public var activityMemory = Duration.seconds(2)
-  /// The time for which a leader that hears no majority remains one (thesis, section 6.2).
+  /// The time for which a leader that hears no majority remains one (thesis, section 6.2). It is longer on a slow network.
   public var quorumTimeout = Duration.seconds(2)
   /// The time between the candidacies of two nodes, so that they do not split the votes.
   public var candidateSlot = Duration.milliseconds(150)
   /// The time before its suspicion of the leader at which a node asks the others whether they would vote for it.
   public var campaignLead = Duration.milliseconds(100)
-  /// The interval of messages to a follower that does not answer.
+  /// The interval of messages to a follower that does not answer. It is longer on a slow network, and grows up to tenfold
+  /// while the follower stays silent.
   public var probeInterval = Duration.milliseconds(400)
   /// The most bytes of commands in one message, and of a piece of a snapshot. A command counts 1 byte more than it has,
   /// and an entry 16 more.

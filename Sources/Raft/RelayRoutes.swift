@@ -70,12 +70,30 @@ struct RelayRoutes {
     return (isDirect, [relay])
   }
 
-  /// Some of the other nodes, in turn.
+  /// The node by way of which `node` and this node have lately talked, in either direction; nil if there is none.
+  func relay(of node: Int, at now: Instant) -> Int? {
+    if case .through(let relay)? = hearing(of: node, isMissed: false, at: now) { return relay }
+    guard let (time, hearing) = complaints[node], now - time <= Self.memory,
+      case .through(let relay) = hearing
+    else {
+      return nil
+    }
+    return relay
+  }
+
+  /// Whether messages have lately gone directly in both directions.
+  func isDirect(_ node: Int, at now: Instant) -> Bool {
+    complaints[node] == nil && direct[node].map { now - $0 <= Self.directMemory } ?? false
+  }
+
+  /// Some of the other nodes, in turn, and the node by way of which `node` was last heard.
   private func relays(from id: Int, to node: Int, at now: Instant) -> [Int] {
     let others = direct.indices.filter { $0 != id && $0 != node }
     guard others.count > Self.relayLimit else { return others }
     let start = now.nanoseconds / 100_000_000 % others.count
-    return (0..<Self.relayLimit).map { others[(start + $0) % others.count] }
+    var chosen = (0..<Self.relayLimit).map { others[(start + $0) % others.count] }
+    if let known = relayed[node]?.relay, others.contains(known), !chosen.contains(known) { chosen[0] = known }
+    return chosen
   }
 }
 
@@ -86,7 +104,7 @@ extension Raft {
     let isMissed = isMissed(receiver)
     message.hearing = reach.hearing(of: receiver, isMissed: isMissed, at: now)
     let (isDirect, relays) = reach.paths(
-      from: id, to: receiver, isMissed: isMissed, at: now, probeInterval: options.probeInterval)
+      from: id, to: receiver, isMissed: isMissed, at: now, probeInterval: probeInterval)
     if isDirect { directives.append(.send(message, to: receiver)) }
     message.route = .init(origin: id, destination: receiver)
     for relay in relays { directives.append(.send(message, to: relay)) }
@@ -107,14 +125,52 @@ extension Raft {
     return route.origin
   }
 
+  /// Passes a request for a vote on to the leader that this node hears. The candidate may not know which node reaches the
+  /// leader, or which node leads.
+  mutating func tellLeader(of message: RaftMessage, from candidate: Int) {
+    guard case .voteRequest(let request) = message.body, request.isPreliminary, message.route == nil,
+      follower != nil,
+      let leader = contact.leader, leader != candidate, reach.isDirect(leader, at: now), !isMissed(leader)
+    else { return }
+    var message = message
+    (message.route, message.hearing) = (.init(origin: candidate, destination: leader), .nothing)
+    directives.append(.send(message, to: leader))
+  }
+
+  /// Hands leadership to the node that relays most, if this leader has reached no majority directly for a while.
+  ///
+  /// Messages take one relay at most. Only a leader that reaches a majority directly is that near to every other node that does.
+  mutating func considerHandOver() {
+    guard case .leader(let leader) = role, leader.transfer == nil else { return }
+    let direct = (0..<count).filter { $0 != id && reach.isDirect($0, at: now) }
+    guard direct.count + 1 < majority, !leader.isQuiet else {
+      if leader.indirectSince != nil { withLeader { $0.indirectSince = nil } }
+      return
+    }
+    let since = leader.indirectSince ?? now
+    let isDue = now - since >= probeInterval * 3
+    withLeader { [now] in $0.indirectSince = isDue ? now : since }
+    guard isDue else { return }
+    let relays = (0..<count).compactMap { reach.relay(of: $0, at: now) }
+    let hubs = direct.filter { relays.contains($0) && $0 != leader.predecessor && !learners.contains($0) }
+    guard let hub = hubs.max(by: { a, b in relays.count { $0 == a } < relays.count { $0 == b } }) else {
+      return
+    }
+    withLeader { [deadline = now + quorumTimeout] in
+      $0.hasGivenUpLease = true
+      $0.transfer = (hub, deadline)
+    }
+  }
+
   /// Whether a node has not answered for so long that messages may not get through.
   private func isMissed(_ node: Int) -> Bool {
     switch role {
-    case .leader(let leader): return now - leader.progress[node].lastReport > options.probeInterval
+    case .leader(let leader): return now - leader.progress[node].lastReport > probeInterval
     case .candidate:
-      return contact.failedCampaigns > 0 && isMissed(node, since: now - options.probeInterval)
+      return contact.failedCampaigns > 0 && isMissed(node, since: now - probeInterval)
     case .follower:
-      return node == contact.leader && !contact.isQuiet && isMissed(node, since: now - options.probeInterval)
+      if contact.leader == nil { return isSearchingAgain }
+      return node == contact.leader && !contact.isQuiet && isMissed(node, since: now - probeInterval)
     }
   }
 

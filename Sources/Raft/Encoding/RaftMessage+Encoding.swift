@@ -70,7 +70,7 @@ extension ByteWriter {
     number(append.stamp)
     optional(append.grant)
     optional(append.confirmedRead)
-    flag(append.isQuiet)
+    number((append.isQuiet ? 1 : 0) + (append.hasLostLog ? 2 : 0))
   }
 
   fileprivate mutating func report(_ report: RaftMessage.Report) {
@@ -116,9 +116,12 @@ extension ByteWriter {
 
 extension ByteReader {
   fileprivate mutating func append() throws(RaftDecodingError) -> RaftMessage.Append {
-    try RaftMessage.Append(
+    var append = try RaftMessage.Append(
       previous: position(), entries: entries(), commit: number(), stamp: number(), grant: optional(),
-      confirmedRead: optional(), isQuiet: flag())
+      confirmedRead: optional(), isQuiet: false)
+    let flags = try choice(of: 4)
+    (append.isQuiet, append.hasLostLog) = (flags & 1 != 0, flags & 2 != 0)
+    return append
   }
 
   fileprivate mutating func report() throws(RaftDecodingError) -> RaftMessage.Report {

@@ -347,7 +347,8 @@ extension ConsensusHost {
     case .fellSilent(let term): node.log(.debug, "falls silent", ["term": "\(term)"])
     case .installedSnapshot(let index): node.log(.info, "has installed a snapshot", ["index": "\(index)"])
     case .hasLostItsVote:
-      node.log(.warning, "has lost its log and its vote: it takes part as a learner")
+      node.log(
+        .warning, "has lost its log and its vote: it takes part as a learner; --data-dir prevents this")
     }
   }
 }

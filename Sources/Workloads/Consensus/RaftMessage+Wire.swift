@@ -155,6 +155,7 @@ extension RaftMessage.Append {
       commit: try message.count("commit"), stamp: try message.count("at"),
       grant: try message.optionalCount("grant"), confirmedRead: try message.optionalCount("confirmed"),
       isQuiet: message.contains("quiet"))
+    hasLostLog = message.contains("lost_log")
   }
 
   fileprivate func write(to body: inout JSONWriter) {
@@ -165,6 +166,7 @@ extension RaftMessage.Append {
     if let grant { body.field("grant", grant) }
     if let confirmedRead { body.field("confirmed", confirmedRead) }
     if isQuiet { body.field("quiet", true) }
+    if hasLostLog { body.field("lost_log", true) }
   }
 }
 

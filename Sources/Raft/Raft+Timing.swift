@@ -1,0 +1,55 @@
+import EddyTiming
+
+/// The round trip of the network, from the answers of any nodes.
+struct NetworkRoundTrip {
+  /// The value to which any sample may raise the estimate.
+  private static let firstLimit = Duration.seconds(2)
+
+  private(set) var estimate = Duration.zero
+  private var raisedAt = Instant.zero
+
+  /// Takes the answer to a message that was sent at `sent`.
+  ///
+  /// A pause of a node delays many answers at once, and says nothing about the network. So the estimate at most doubles per
+  /// round trip, and falls quickly.
+  ///
+  /// - Parameter held: The time for which the other node may have held its answer back.
+  mutating func add(sent: Instant, held: Duration = .zero, at now: Instant) {
+    let sample = max(now - sent - held, .zero)
+    if sample < estimate {
+      estimate = (estimate * 3 + sample) / 4
+    } else if sent >= raisedAt {
+      (estimate, raisedAt) = (min(sample, max(estimate * 2, Self.firstLimit)), now)
+    }
+  }
+}
+
+/// The timeouts that follow the round trip. The leases do not: safety depends on all nodes having the same ones.
+extension Raft {
+  /// The time within which an answer is expected.
+  var answerTimeout: Duration { contact.roundTrip.estimate * 3 / 2 }
+
+  /// The interval of messages to a node that does not answer, before any backoff.
+  var probeInterval: Duration { max(options.probeInterval, answerTimeout) }
+
+  /// The time for which a leader that hears no majority remains one.
+  var quorumTimeout: Duration { max(options.quorumTimeout, answerTimeout * 2) }
+
+  /// The interval of messages to a node that has not answered for so long. It grows to ten probe intervals.
+  func probeInterval(afterSilence silence: Duration) -> Duration {
+    max(probeInterval, min(silence / 4, options.probeInterval * 10))
+  }
+
+  /// Measures the round trip from a vote request to a vote, or from a vote to the first append. The answer counts even if it
+  /// comes too late for its term: on a slow network that is the only way to learn how long to wait.
+  mutating func measureElection(_ message: RaftMessage) {
+    guard let (term, isOwn, since) = contact.ballot, message.term == term else { return }
+    switch message.body {
+    case .vote(let vote) where isOwn && !vote.isPreliminary: break
+    case .append where !isOwn: break
+    default: return
+    }
+    contact.roundTrip.add(sent: since, at: now)
+    contact.ballot = nil
+  }
+}
