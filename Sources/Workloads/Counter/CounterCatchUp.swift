@@ -9,8 +9,8 @@ final class CounterCatchUp {
   /// The time after a read for which unreachable nodes are looked up. A roll call needs a part of it.
   private static let interest = Duration.seconds(5)
   private static let checkInterval = Duration.milliseconds(500)
-  /// The longest time between two reads of the same shards, in windows.
-  private static let longestBackoff = 8
+  /// The first and the longest time between two reads of the same shards, in windows.
+  private static let interval = (first: 1, longest: 3)
 
   private let gossip: Gossip
   private let shard: CounterShard
@@ -49,7 +49,8 @@ final class CounterCatchUp {
     }
     fetched.nodes = unreached
     guard !unreached.isEmpty, outstanding == 0, fetched.next <= node.now else { return }
-    fetched.next = node.now + backoff.next(timeout: window, longest: window * Self.longestBackoff)
+    fetched.next =
+      node.now + backoff.next(timeout: window * Self.interval.first, longest: window * Self.interval.longest)
     outstanding = 1
     shard.synchronize(on: node) { [unowned self] node in
       outstanding = unreached.count
@@ -65,9 +66,6 @@ final class CounterCatchUp {
       guard case .success(let value?) = result, let state = CounterShard.State(value),
         totals.isNews(state, of: peer)
       else { return }
-      // The node is alive behind a partition, or was until just now.
-      backoff.reset()
-      fetched.next = min(fetched.next, node.now + window)
       gossip.publish(ShardTotals.entry(state, of: peer), on: node)
     }
   }

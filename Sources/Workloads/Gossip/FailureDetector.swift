@@ -9,8 +9,7 @@ struct FailureDetector {
   /// The observations of one peer.
   private struct Contact {
     /// The timeout before the first sample is shorter than RFC 6298's second. A false suspicion costs each
-    /// node one message to every other; a timeout of a second would delay everything published in that
-    /// second.
+    /// node a few messages; a timeout of a second would delay everything published in that second.
     var roundTrip = RoundTripEstimator(initialTimeout: .milliseconds(500))
     /// The lateness of the peer's rounds, if it is the parent.
     var lateness = LatenessEstimator(decay: Ratio(15, 16))
@@ -28,6 +27,7 @@ struct FailureDetector {
   private static let shortestTimeout = Duration.milliseconds(250)
   /// The length from which a stall of this node is left out of the round trips that it and its peers measure.
   private static let longStall = Duration.milliseconds(400)
+  private static let longestBurst = Duration.seconds(1)
 
   private let options: Gossip.Options
   private var contacts: [Contact]
@@ -38,6 +38,10 @@ struct FailureDetector {
   private var queueing = CongestionEstimator()
   /// The delay in the queue of an overloaded network; zero if the network is not overloaded.
   private(set) var congestion = Duration.zero
+  /// The time that a message to every child spends in the network's queue; about zero if the network has no queue.
+  private(set) var burst = Duration.zero
+  /// The arrival time of the latest message of any peer.
+  private(set) var lastHeard = Instant.zero
   private var lastTick: Instant
   /// The stall before that tick; zero if it came in time.
   private var lastStall = Duration.zero
@@ -62,7 +66,7 @@ extension FailureDetector {
 
   /// Notes that a message has arrived.
   mutating func noteMessage(_ stamp: Timestamp, from peer: Int, at now: Instant) {
-    contacts[peer].lastHeard = now
+    (contacts[peer].lastHeard, lastHeard) = (now, now)
     guard !isOvertaken(stamp, from: peer) else { return }
     let arrival = isAfterLongStall(at: now) ? nil : now
     contacts[peer].latest = (stamp, arrival)
@@ -93,6 +97,13 @@ extension FailureDetector {
     contacts[peer].latest.map { .init(stamp: $0.stamp, held: $0.at.map { now - $0 }) }
   }
 
+  /// Estimates ``burst``. The messages of a round leave together, so a queue shows in how their round trips differ.
+  mutating func measureBurst(among children: [Int]) {
+    let roundTrips = children.compactMap(roundTrip).sorted()
+    guard let shortest = roundTrips.first else { return }
+    burst = min((roundTrips[(roundTrips.count - 1) / 2] - shortest) * 2, Self.longestBurst)
+  }
+
   /// Notes how late a round of the parent was.
   mutating func noteLateness(_ lateness: Duration, of peer: Int) { contacts[peer].lateness.add(lateness) }
 
@@ -119,7 +130,7 @@ extension FailureDetector {
 
   /// The time that a peer may take to answer.
   func timeout(of peer: Int) -> Duration {
-    max(contacts[peer].roundTrip.timeout, Self.shortestTimeout, congestion * 3)
+    max(max(contacts[peer].roundTrip.timeout, Self.shortestTimeout) + burst, congestion * 3)
   }
 
   /// The maximum lateness of a parent's round before the parent is suspected or asked for an answer.

@@ -117,7 +117,10 @@ extension Gossip {
 
   /// Does what invariant 8 requires at each tick.
   func keepCoverage(at now: Instant) -> [Directive] {
-    if coverage.lastGrowth.revision != log.revision { coverage.lastGrowth = (log.revision, now) }
+    if coverage.lastGrowth.revision != log.revision {
+      if tree.parent == nil, now - coverage.lastGrowth.time > options.window + .seconds(1) { search.hasten() }
+      coverage.lastGrowth = (log.revision, now)
+    }
     coverage.age(log.offered, at: now, interval: options.window + .seconds(2))
     reviewCoverage(at: now)
     guard let parent = tree.parent else {

@@ -2,6 +2,9 @@ import EddyTiming
 
 /// The search for a parent that answers.
 extension Gossip {
+  /// The time after which an election without any answer is not extended again, unless the network is overloaded.
+  private static let longestElection = Duration.seconds(1)
+
   /// Decides after a message whether its sender is a better parent.
   func reconsiderParent(after message: GossipMessage, from peer: Int, at now: Instant) -> [Directive] {
     guard message.parent != local.index, detector.isProved(peer) else { return [] }
@@ -99,6 +102,14 @@ extension Gossip {
     guard let election = tree.election else { return [] }
     let answered = peers.indices.filter {
       $0 != local.index && detector.hasProved($0, sentSince: election.since)
+    }
+    // Messages arrive, but no answer does: the answers may be waiting in a queue, which a new root's probes would lengthen.
+    let waited = now - election.since
+    if answered.isEmpty, detector.lastHeard > election.since,
+      waited < max(Self.longestElection, detector.congestion * 3)
+    {
+      tree.extendElection(to: now + waited)
+      return [.arm(.election, at: now + waited)]
     }
     return adopt(tree.bestParent(among: answered), at: now)
   }

@@ -39,11 +39,22 @@ extension Gossip {
   /// Sends a round if there is something to send, or if the tree is not settled.
   func startRound(at now: Instant) -> [Directive] {
     reviewCoverage(at: now)
-    let announcement = schedule.announceRound(at: now, isSettled: isSettled, congestion: detector.congestion)
+    let announcement = schedule.announceRound(
+      at: now, isSettled: isSettled, congestion: detector.congestion, pause: pauseForAnswers())
     let messages = sendRound(announcement, batchOffset: .zero, isFromRoot: true, at: now)
     guard !messages.isEmpty else { return [] }
     schedule.noteRoundSent(announcement, at: now)
     return messages + (schedule.isKeepalivePromised ? planRound(at: now) : [])
+  }
+
+  /// The time by which the next round is postponed if this round asks all children. Otherwise the next round would queue
+  /// behind their answers, and the children would suspect this node.
+  private func pauseForAnswers() -> Duration {
+    guard !isSettled, options.areRoundsRare else { return .zero }
+    let children = children
+    guard !peers.hasWatcher || !children.contains(where: lacksEntries) else { return .zero }
+    detector.measureBurst(among: children)
+    return detector.burst
   }
 
   private func waitsForRound(_ child: Int) -> Bool { peers[child].progress.waitsForRound(with: log) }

@@ -30,7 +30,11 @@ struct LocalNode {
     let bits = Gossip.Options.incarnationRandomBits
     let drawn = Int(now.nanoseconds / 1_000_000) << bits | random.below(1 << bits)
     // After a reboot the disk may name an earlier incarnation than the last one that ran. A fixed step could repeat that one.
-    let later = latest.map { $0 < drawn || !origins.isEmpty ? $0 + 1 : $0 + 1 + random.below(1 << 32) }
+    // The step includes the time, because a node with a fixed seed draws the same numbers at each start.
+    let later = latest.map {
+      $0 < drawn || !origins.isEmpty
+        ? $0 + 1 : $0 + 1 + (random.below(1 << 32) ^ (now.nanoseconds / 1000) & 0xFFFF_FFFF)
+    }
     let incarnation = min(max(drawn, later ?? 0, 0), GossipMessage.incarnations.upperBound - 1)
     let origin = log.index(of: Origin(node: index, incarnation: incarnation))
     if origins.last != origin { origins.append(origin) }

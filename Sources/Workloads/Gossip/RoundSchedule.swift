@@ -100,15 +100,17 @@ extension RoundSchedule {
   /// - Parameters:
   ///   - isSettled: Whether all nodes have all entries. The first round in that state ends the series.
   ///   - congestion: The delay in the queue of an overloaded network, or zero. Rarer rounds let its queue drain.
-  mutating func announceRound(at now: Instant, isSettled: Bool, congestion: Duration = .zero) -> Announcement
-  {
+  ///   - pause: The time by which the next round is postponed.
+  mutating func announceRound(
+    at now: Instant, isSettled: Bool, congestion: Duration = .zero, pause: Duration = .zero
+  ) -> Announcement {
     hasUrgentEntries = false
     let isPromised = options.areRoundsRare && !isSettled
     let next = nextRound ?? now
     guard next <= now else {
       return Announcement(next: next - now, isKeepalivePromised: isPromised, isDue: false)
     }
-    return Announcement(next: window(under: congestion), isKeepalivePromised: isPromised)
+    return Announcement(next: window(under: congestion) + pause, isKeepalivePromised: isPromised)
   }
 
   /// The time between two rounds, or two batches, if messages wait so long in the network's queue.

@@ -13,6 +13,8 @@ struct Search {
     var since: Instant
     /// Whether the node has not been probed since then.
     var isFresh = true
+    /// Whether the next probe skips the backoff.
+    var isHastened = false
   }
 
   /// A probe that is due.
@@ -51,6 +53,8 @@ struct Search {
   private static let longestRootInterval = Duration.seconds(4)
   /// The time for which the root of a minority does not back off. Maelstrom's partitions last at most this long.
   private static let minorityHaste = Duration.seconds(20)
+  /// After that it probes one node every other retry interval, so that it notices a heal soon, but no node more often than this.
+  private static let shortestMinorityInterval = Duration.seconds(2)
   /// The number of first probes that all members of a tree together send per tick, at most.
   private static let probesPerTick = 2048
 
@@ -77,6 +81,9 @@ struct Search {
   /// Starts all backoffs again, because a link has healed and others may have healed too.
   mutating func restart(at now: Instant) { targets = targets.map { Target(peer: $0.peer, since: now) } }
 
+  /// Lets the next probe of each node skip the backoff, because a new update waits for it.
+  mutating func hasten() { for index in targets.indices { targets[index].isHastened = true } }
+
   /// The nodes to probe now. `isFirst` is false for the repetition of a probe that got no answer. O(targets).
   ///
   /// - Parameter contact: The state of a target; nil if it has all entries of this node.
@@ -97,11 +104,14 @@ struct Search {
       }
     }
     let limit = max(1, Self.probesPerTick / nodeCount) * (place == .member ? 1 : 16)
-    return (prompt.prefix(limit) + takePaced(among: paced, at: now, congestion: network.congestion)).map {
-      probe in
-      if probe.isFirst { (targets[probe.index].isFresh, targets[probe.index].since) = (false, now) }
-      return (targets[probe.index].peer, probe.isFirst)
-    }
+    return
+      (prompt.prefix(limit) + takePaced(among: paced, from: place, at: now, congestion: network.congestion))
+      .map {
+        probe in
+        targets[probe.index].isHastened = false
+        if probe.isFirst { (targets[probe.index].isFresh, targets[probe.index].since) = (false, now) }
+        return (targets[probe.index].peer, probe.isFirst)
+      }
   }
 
   /// The probe that is due for a target; nil if none is.
@@ -118,16 +128,22 @@ struct Search {
       // A node that answers gets new entries about as often as a child does.
       case (true, false): min(options.window, options.maximumRetryInterval)
       case (false, true): contact.timeout
+      case (false, false) where target.isHastened: max(contact.timeout, Self.shortestMinorityInterval / 2)
       case (false, false): max(contact.timeout, interval(after: now - target.since, from: place))
       }
     guard now - lastAsked >= pause else { return nil }
     return Probe(index: index, lastAsked: lastAsked, isFirst: isAnswered || target.isFresh)
   }
 
-  /// Chooses the nodes that have waited longest, at most once per retry interval.
-  private mutating func takePaced(among due: [Probe], at now: Instant, congestion: Duration) -> [Probe] {
-    guard !due.isEmpty else { return [] }
-    if let lastPaced, now - lastPaced < max(options.maximumRetryInterval, congestion) { return [] }
+  /// Chooses the nodes that have waited longest, at most once per retry interval or window.
+  private mutating func takePaced(
+    among due: [Probe], from place: Place, at now: Instant, congestion: Duration
+  ) -> [Probe] {
+    guard let first = due.first else { return [] }
+    let isRelaxed = place == .minorityRoot && now - targets[first.index].since >= Self.minorityHaste
+    // Nobody expects an update sooner than a window, so a long window allows a slower pace.
+    let pace = max(options.maximumRetryInterval * (isRelaxed ? 2 : 1), min(options.window, .seconds(1)))
+    if let lastPaced, now - lastPaced < max(pace, congestion) { return [] }
     lastPaced = now
     let oldest = due.sorted { ($0.lastAsked, $0.index) < ($1.lastAsked, $1.index) }
     // At first the silence may come from a full queue. Later, more probes at a time find a single healed link sooner.
@@ -139,7 +155,8 @@ struct Search {
   private func interval(after silence: Duration, from place: Place) -> Duration {
     switch place {
     case .minorityRoot where silence < Self.minorityHaste: return options.maximumRetryInterval
-    case .root, .minorityRoot:
+    case .minorityRoot: return Self.shortestMinorityInterval
+    case .root:
       return max(options.maximumRetryInterval, min(silence / 4, Self.longestRootInterval))
     case .member:
       // All members together send a dead node less than one probe per second.

@@ -268,6 +268,13 @@ extension TreeMembership {
     return true
   }
 
+  /// Moves the end of the election to a later time.
+  mutating func extendElection(to due: Instant) {
+    guard case .electing(var election) = role else { return }
+    election.deadline = AnswerDeadline(due)
+    role = .electing(election)
+  }
+
   /// The new deadline of an election whose timer fires late, because this node was stalled; nil if the
   /// election is over.
   mutating func postponeElection(at now: Instant) -> Instant? {

@@ -124,6 +124,20 @@ private final class Scene {
     #expect(try scene.lacking(0..<5) == [])
   }
 
+  /// - Parameter isBefore: Whether the isolated node has an update before the heal, or the root has one after it.
+  @Test(arguments: 0..<8, [true, false]) func aHealAfterAMinuteIsNoticedInTime(phase: Int, isBefore: Bool)
+    throws
+  {
+    let scene = try Scene("broadcast", nodes: 5)
+    scene.cluster.partition([[4]])
+    try scene.update(on: isBefore ? 4 : 0)
+    scene.cluster.advance(by: .seconds(60) + .milliseconds(500) * phase)
+    scene.cluster.heal()
+    if !isBefore { try scene.update(on: 0) }
+    scene.wait(extraHops: 1)
+    #expect(try scene.lacking(0..<5) == [])
+  }
+
   /// The running nodes are connected by a random tree of links and few others.
   @Test(arguments: UInt64(1)...40, [true, false])
   func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
