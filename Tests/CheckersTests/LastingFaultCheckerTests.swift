@@ -47,6 +47,16 @@ import Testing
     #expect(result.names == (isValid ? [] : ["wrong-sum"]))
   }
 
+  @Test(arguments: [("100", 1, false), ("100", 101, true), ("-100", -99, true)])
+  func anAddThatAConnectedNodeHasCountedIsRequired(delta: String, sum: Int, isValid: Bool) {
+    let seen = delta == "100" ? "101" : "1"
+    let result = CounterChecker().check(
+      history(
+        add("1", 0...1), add(delta, 0...1, on: "n3"), read(seen, 5...6), finalRead(seen, 200...201),
+        finalRead("\(sum)", 200...201, on: "n1"), finalRead("0", 200...201, on: "n2")))
+    #expect(result.names == (isValid ? [] : ["diverged"]))
+  }
+
   @Test(arguments: [1, 2]) func connectedNodesMustAgreeOnRegisters(value: Int) {
     let history = history(
       finalTransaction(1, on: "n0"), finalTransaction(value, on: "n1"), finalTransaction(3, on: "n2"))

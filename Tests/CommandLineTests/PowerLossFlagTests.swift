@@ -82,6 +82,14 @@ import Testing
     #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
   }
 
+  @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
+    for seed in 1...30 as ClosedRange<UInt64> {
+      #expect(try plan("-w broadcast --swarm --read-only-nodes 2", seed: seed).options.nodes.count > 2)
+      #expect(try plan("-w broadcast --swarm --no-heal", seed: seed).options.livenessBound == nil)
+      #expect(try plan("\(Self.program) --swarm --no-heal", seed: seed).options.capacity == nil)
+    }
+  }
+
   @Test func aStrictSwarmAlwaysLosesPower() throws {
     for seed in 1...10 as ClosedRange<UInt64> {
       #expect(try plan("\(Self.program) --swarm --disk-faults strict -- {dir}", seed: seed).losesPower)

@@ -24,6 +24,13 @@ import Testing
     return said < verdict
   }
 
+  @Test(arguments: ["--no-heal", "--stale-seq-kv"], ["--seed 1", "--seeds 1..2"])
+  func aFlagWithoutEffectIsReported(flag: String, seeds: String) throws {
+    let run = "-w g-counter --time-limit 2 \(flag) \(seeds)"
+    #expect(try simulate(run).contains("Note: \(flag) has no effect"))
+    #expect(try !simulate("\(run) --nemesis kill").contains("has no effect"))
+  }
+
   @Test(arguments: ["broadcast", "g-set"])
   func whatAKillErasesIsSaid(workload: String) throws {
     let run = "-w \(workload) --time-limit 2 --nemesis partition,kill --nemesis-interval 1"

@@ -77,6 +77,34 @@ import Testing
     #expect(Set(probes.compactMap(\.node)) == ["n0", "n1"])
   }
 
+  @Test func withoutAMajorityTheVerdictOfConsensusIsUnknown() throws {
+    let results = try run("lin-kv", ["fault": "kill n0,n1 5..", "no-heal": "yes"]).results
+    #expect(results.validity == .unknown)
+    #expect(results.reason?.contains("no node with direct links to a majority") == true)
+  }
+
+  @Test func theProbesOfKafkaAreFunctionsOfItsHistory() throws {
+    let history = try run("kafka", ["fault": "kill n0 5..", "no-heal": "yes"]).run.history
+    let functions = Set(history.operations.filter(\.isClient).map(\.function))
+    #expect(functions.contains("commit-offsets"))
+    #expect(functions.isSubset(of: WorkloadRegistry.functions(of: "kafka")))
+  }
+
+  @Test func anIdlePeriodLongerThanTheRunBeginsInItsFirstHalf() throws {
+    let history = try run("echo", ["idle": "1000"]).run.history
+    #expect(try #require(history.operations.last { $0.kind == .invoke }).time <= .zero + .seconds(5))
+  }
+
+  /// Each round alone waits a quarter of a second in the queue, which is as long as the shortest timeout.
+  @Test func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
+    let outcome = try run("broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"])
+    #expect(outcome.results.validity == .valid)
+    #expect(
+      outcome.run.network.journal.records(since: .zero).count {
+        !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")
+      } < 100 * 185)
+  }
+
   @Test func clientsPauseForTheIdlePeriod() throws {
     let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
     let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
@@ -137,7 +165,7 @@ import Testing
     for seed in 1...25 as ClosedRange<UInt64> {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       plan.options.keepsFaults = true
-      plan.drawLastingFaults(mayGiveDisks: true) { _ in false }
+      plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
     }

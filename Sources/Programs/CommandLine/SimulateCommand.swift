@@ -239,14 +239,15 @@ struct SimulateCommand: ParsableCommand {
     return ExitCode(outcome.results.validity)
   }
 
-  /// Notes on what the run demands beyond the promises of Eddy's own nodes.
+  /// Notes on flags without effect, and on what the run requires beyond the guarantees of the built-in nodes.
   private func notes(on plan: SimulationPlan) -> [String] {
     if let project = try? flags.readProject() {
       return project.notes(on: plan, isDrawn: flags.simulation.isDrawn)
     }
-    guard !flags.hasPrograms else { return [] }
+    let unused = flags.simulation.isDrawn ? [] : plan.notesOnUnusedFlags
+    guard !flags.hasPrograms else { return unused }
     let promise = flags.promise(of: plan.options.workload)
-    return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
+    return unused + promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
   }
 
   /// A note on the numbers given with --without that no operation of the run has; nil if there are none.

@@ -38,7 +38,10 @@ public struct CounterChecker: Checker {
     let wrong = reads.filter { read in
       !known.contains(read.index) && read.integer.map { !expected(read).sums.contains($0) } ?? false
     }
-    let errors = (malformed + wrong + impossible.map(\.read)).sorted { $0.index < $1.index }
+    let shortfalls = CounterWitnesses(add: add, read: read).shortfalls(of: reads, in: history)
+      .filter { shortfall in !wrong.contains { $0.index == shortfall.read.index } }
+    let failed = malformed + wrong + impossible.map(\.read) + shortfalls.map(\.read)
+    let errors = failed.sorted { $0.index < $1.index }
     let details: JSONObject = [
       "errors": .array(
         errors.map { ["operation": JSONValue($0.index), "value": $0.value?.decoded() ?? .null] }),
@@ -58,6 +61,7 @@ public struct CounterChecker: Checker {
         "impossible-sum", impossible,
         "\(impossible.count.grouped) reads returned what was not the sum of any adds until then."
       ) { explainImpossible($0, history) }
+      + CounterWitnesses.anomalies(shortfalls)
     let isKnown = !reads.isEmpty && adds.count > 0
     return CheckResult(
       !errors.isEmpty ? .invalid : isKnown ? .valid : .unknown, details: details, anomalies: anomalies,

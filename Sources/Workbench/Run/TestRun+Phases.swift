@@ -103,9 +103,11 @@ extension TestRun {
   /// recover by itself.
   private func keepFaults() {
     let rule = ProgressRule(options)
-    guard let (directives, lasting) = nemesis?.keepLastingFaults(at: now, allowsProgress: rule.allowsProgress)
+    guard let (directives, kept) = nemesis?.keepLastingFaults(at: now, allowsProgress: rule.allowsProgress)
     else { return beginRecovery() }
     apply(directives)
+    var lasting = kept
+    lasting.needsMajority = rule.needsMajority
     context.history.append(lasting.entry(at: context.relativeNow))
     let required = rule.requiredNodes(lasting, among: options.nodes)
     requiredNodes = required

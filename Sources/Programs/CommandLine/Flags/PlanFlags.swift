@@ -105,12 +105,18 @@ struct PlanFlags: ParsableArguments {
     }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
     drawPowerLoss(into: &plan, asked, promise)
-    try plan.apply(texts.merging([PlanOption.concurrency.name: "\(perNode)n"]) { given, _ in given })
+    var defaults = [PlanOption.concurrency.name: "\(perNode)n"]
+    if options.readOnlyNodes >= plan.options.nodes.count, texts[PlanOption.nodes.name] == nil {
+      defaults[PlanOption.nodeCount.name] = "\(options.readOnlyNodes + 1)"
+    }
+    try plan.apply(texts.merging(defaults) { given, _ in given })
     // Only the built-in nodes are known to take any JSON as a value, and to survive lasting faults.
     let isBuiltIn = programs.bin == nil && options.workload != HandlerRegistry.own?.workload
     if isBuiltIn { plan.drawLongValues() }
     if isBuiltIn || run.noHeal {
-      plan.drawLastingFaults(mayGiveDisks: isBuiltIn && !simulation.noDisk) { texts[$0.name] != nil }
+      plan.drawLastingFaults(isBuiltIn: isBuiltIn, mayGiveDisks: isBuiltIn && !simulation.noDisk) {
+        texts[$0.name] != nil
+      }
     }
     return plan
   }

@@ -28,6 +28,9 @@ extension SimulateCommand {
     sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
+    if !flags.simulation.isDrawn {
+      for note in try flags.plan().notesOnUnusedFlags { console.report("Note: \(note)") }
+    }
     console.report(sweep.summary)
     var table = sweep.table(areDrawn: flags.simulation.isDrawn)
     (table.title, table.summary) = (ThisProgram.command(ThisProgram.arguments), sweep.summary)

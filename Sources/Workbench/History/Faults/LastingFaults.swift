@@ -15,6 +15,8 @@ package struct LastingFaults: Equatable, Sendable {
   package let nearMajority: [String]
   /// The number of links that stay cut in at least one direction.
   package let cutLinks: Int
+  /// Whether only the nodes of ``nearMajority`` must make progress.
+  package var needsMajority = false
 
   /// O(nodes²).
   init(_ partition: Partition, down: Set<Int>, among nodes: [String]) {
@@ -41,6 +43,7 @@ package struct LastingFaults: Equatable, Sendable {
     down = value["down"]?.strings ?? []
     nearMajority = value["near-majority"]?.strings ?? []
     cutLinks = if case .integer(let count)? = value["cut-links"] { count } else { 0 }
+    needsMajority = value["needs-majority"] == true
   }
 
   /// By node name: the index of its component. Nodes that are down have none.
@@ -53,6 +56,7 @@ package struct LastingFaults: Equatable, Sendable {
     [
       "components": .array(components.map { JSONValue(strings: $0) }), "down": JSONValue(strings: down),
       "near-majority": JSONValue(strings: nearMajority), "cut-links": JSONValue(cutLinks),
+      "needs-majority": .bool(needsMajority),
     ]
   }
 

@@ -21,7 +21,7 @@ struct OperationPacing {
   init(_ options: TestOptions, start: Instant) {
     rate = options.rate
     due = start
-    idlePeriods = options.idlePeriod.map { IdlePeriods(length: $0, seed: options.seed, start: start) }
+    idlePeriods = options.idlePeriod.map { IdlePeriods(length: $0, options, start: start) }
   }
 
   /// Draws the next due time. Intervals are whole nanoseconds; the fraction cut off is added to the next one,
@@ -43,13 +43,16 @@ struct OperationPacing {
 /// The periods in which clients send nothing: `--idle`.
 private struct IdlePeriods {
   private let length: Duration
+  /// The longest period of activity. It is short enough for every run to have an idle period.
+  private let longestActivity: Duration
   /// A separate generator, so that the operations are the same with and without idle periods.
   private var random: SeededGenerator
   /// The start of the next idle period.
   private var next: Instant
 
-  init(length: Duration, seed: UInt64, start: Instant) {
-    (self.length, random, next) = (length, SeededGenerator(seed: seed ^ 0x1D1E), start)
+  init(length: Duration, _ options: TestOptions, start: Instant) {
+    (self.length, random, next) = (length, SeededGenerator(seed: options.seed ^ 0x1D1E), start)
+    longestActivity = min(length, options.timeLimit / 2)
     beginActivity(at: start)
   }
 
@@ -61,6 +64,6 @@ private struct IdlePeriods {
   }
 
   private mutating func beginActivity(at time: Instant) {
-    next = time + .nanoseconds(1 + random.below(length.nanoseconds))
+    next = time + .nanoseconds(1 + random.below(max(1, longestActivity.nanoseconds)))
   }
 }

@@ -12,9 +12,12 @@ extension SimulationPlan {
   /// and `seq-kv` forgets restarted nodes.
   ///
   /// - Parameters:
+  ///   - isBuiltIn: Whether the nodes are built in. Other programs get no large cluster and no capacity: it is not known
+  ///     how many messages they need.
   ///   - mayGiveDisks: Whether nodes that have no disks may get them.
   ///   - isGiven: Whether the user has set an option. Such an option is not changed.
-  package mutating func drawLastingFaults(mayGiveDisks: Bool, isGiven: (PlanOption) -> Bool) {
+  package mutating func drawLastingFaults(isBuiltIn: Bool, mayGiveDisks: Bool, isGiven: (PlanOption) -> Bool)
+  {
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
     let choosesFaults = !isGiven(.nemesis) && !isGiven(.fault)
@@ -25,11 +28,14 @@ extension SimulationPlan {
     guard options.keepsFaults else { return }
     let rule = ProgressRule(options)
     if rule.comparesFinalReads {
-      if ![.nodeCount, .nodes, .concurrency].contains(where: isGiven), choosesFaults { enlarge(&random) }
-      // Probes are updates too, and would repair what an idle cluster lacks.
-      if !isGiven(.liveness), random.chance(0.7) { options.livenessBound = nil }
+      if isBuiltIn, ![.nodeCount, .nodes, .concurrency].contains(where: isGiven), choosesFaults {
+        enlarge(&random)
+      }
+      // Probes are updates too, and would repair what an idle cluster lacks. And a node that is left alone cannot
+      // acknowledge them if it waits for a replica.
+      if !isGiven(.liveness) { options.livenessBound = nil }
     }
-    drawLoad(isGiven: isGiven, &random)
+    drawLoad(isGiven: { isGiven($0) || !isBuiltIn && $0.name == PlanOption.capacity.name }, &random)
     guard choosesFaults else { return }
     if rule.needsMajority, kills, disks == nil {
       // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.

@@ -26,7 +26,8 @@ public enum WorkloadRegistry {
     case "broadcast": ["broadcast", "read"]
     case "echo": ["echo"]
     case "g-set", "g-counter", "pn-counter": ["add", "read"]
-    case "kafka": ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"]
+    case "kafka":
+      ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions", "commit-offsets"]
     case "lin-kv": ["read", "write", "cas"]
     case "txn-list-append", "txn-rw-register": ["txn"]
     case "unique-ids": ["generate"]

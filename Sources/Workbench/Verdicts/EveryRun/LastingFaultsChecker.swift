@@ -27,6 +27,12 @@ struct LastingFaultsChecker {
         .unknown, details: faults.json,
         reason: "--no-heal left no node running, so progress was not checked. Let at least one node run.")
     }
+    guard !faults.needsMajority || !faults.nearMajority.isEmpty else {
+      return CheckResult(
+        .unknown, details: faults.json,
+        reason: "--no-heal left no node with direct links to a majority, so progress was not checked. "
+          + "Keep a majority running and connected.")
+    }
     let divergences = divergences(in: history, faults)
     let anomalies = Anomaly.group(
       "diverged", divergences,
@@ -78,13 +84,12 @@ struct LastingFaultsChecker {
       faults.cutLinks == 0 ? nil : "\(faults.cutLinks.counted("link")) stayed cut",
     ].compactMap(\.self)
     guard !left.isEmpty else {
-      return "--no-heal kept no fault. It keeps a fault of --nemesis if some nodes can still make progress, "
-        + "and a scripted fault without an end, such as --fault 'kill \(faults.components[0].first ?? "n0") 2..'."
+      return
+        "--no-heal kept no fault. It keeps the last partition, kill, pause or power loss of --nemesis if some nodes "
+        + "can still make progress, and such a --fault without an end. Packet loss and duplication always end."
     }
     let components = faults.components.prefix(6).map { $0.enumerated(limit: 6) }.joined(separator: " | ")
     let rest = faults.components.count > 6 ? " | \(faults.components.count - 6) more" : ""
-    let majority = faults.nearMajority.isEmpty ? " No node could reach a majority directly." : ""
-    return
-      "Faults were not healed: \(left.joined(separator: "; ")). Still connected: \(components)\(rest).\(majority)"
+    return "Faults were not healed: \(left.joined(separator: "; ")). Still connected: \(components)\(rest)."
   }
 }

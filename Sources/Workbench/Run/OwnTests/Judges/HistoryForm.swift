@@ -159,6 +159,7 @@ struct KafkaForm: HistoryForm {
     [
       "send": "send", "poll": "poll", "txn": "txn", "assign": "assign", "subscribe": "subscribe",
       "crash": "crash", "debug-topic-partitions": "debug-topic-partitions",
+      "commit-offsets": "commit-offsets",
     ]
   }
   var expected: String {
