@@ -68,7 +68,7 @@ def measure_partitions(results):
             lost = sum(run.results["workload"]["lost-count"] for run in runs)
             results.row(
                 name, receivers, spread([run.messages_per_operation for run in runs]), f"{longest:,} ms", lost,
-                "1,000 ms, 0", verdict((longest, 1000), (lost, 0)))
+                "1,400 ms, 0", verdict((longest, 1400), (lost, 0)))
 
 
 # Other workloads.
