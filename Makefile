@@ -165,12 +165,12 @@ tutorial: build
 doc-tests: build
 	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/Documents/commands.py $(DOCUMENTS)
 
-## simulate: ten thousand swarm seeds of every workload
+## simulate: ten thousand swarm seeds of every workload; with SIMULATE_FLAGS=--no-heal all faults last
 SEEDS = 1..10000
 .PHONY: simulate
 simulate: build
 	@for workload in $(WORKLOADS); do echo "$$workload:"; \
-	  $(EDDY) simulate -w $$workload --swarm --seeds $(SEEDS) || exit; done
+	  $(EDDY) simulate -w $$workload --swarm --seeds $(SEEDS) $(SIMULATE_FLAGS) || exit; done
 
 ## search-figures: the runs until bugs are found, planted ones, races and those of servers, into docs/figures/search.md
 .PHONY: search-figures
