@@ -83,9 +83,15 @@ import Testing
   }
 
   @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
+    #expect(
+      try (1...30).contains {
+        try plan("-w broadcast --swarm --no-heal", seed: $0).options.livenessBound != nil
+      })
     for seed in 1...30 as ClosedRange<UInt64> {
       #expect(try plan("-w broadcast --swarm --read-only-nodes 2", seed: seed).options.nodes.count > 2)
-      #expect(try plan("-w broadcast --swarm --no-heal", seed: seed).options.livenessBound == nil)
+      #expect(
+        try plan("-w broadcast --swarm --no-heal -- --ack replicated", seed: seed).options.livenessBound
+          == nil)
       #expect(try plan("\(Self.program) --swarm --no-heal", seed: seed).options.capacity == nil)
     }
   }

@@ -103,7 +103,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(outcome.digest == 3_441_441_818_870_576_169)
+    #expect(outcome.digest == 10_499_090_608_533_239_955)
   }
 
   @Test func sameSeedGivesTheSameHistoryToTheByte() throws {

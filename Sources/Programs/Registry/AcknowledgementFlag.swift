@@ -31,7 +31,7 @@ enum AcknowledgementFlag {
       }
     let remedy = " With a disk (--disk, or --data-dir for eddy-node) values survive any crash."
     var promise = NodePromise(lossWhenKilled: loss + remedy, isDurable: true)
-    promise.isDiskOptional = true
+    (promise.isDiskOptional, promise.waitsForReplica) = (true, ack == .replicated)
     return promise
   }
 }

@@ -16,12 +16,17 @@ public struct NodePromise: Sendable, Equatable {
   /// Whether durable nodes get a disk only if a run asks for one. Otherwise they get one whenever they are killed.
   package var isDiskOptional = false
 
+  /// Whether an acknowledgement waits for a second node, so that a node that is left alone gives none.
+  package var waitsForReplica = false
+
   /// Whether nodes get disks in every run that kills them.
   package var needsDiskWhenKilled: Bool { isDurable && !isDiskOptional }
 
   /// The promise in a run that does not ask for an optional disk.
   package var withoutOptionalDisk: NodePromise {
-    isDiskOptional ? NodePromise(lossWhenKilled: lossWhenKilled, consistencyModel: consistencyModel) : self
+    var promise = self
+    if isDiskOptional { (promise.isDurable, promise.isSafeWithoutDisk) = (false, false) }
+    return promise
   }
 
   /// Whether nodes that are killed without their disks make the others wait at most, and never make them wrong.

@@ -24,7 +24,9 @@ struct CounterWitnesses {
       guard let node = witness.node, let component = components[node], let sum = witness.integer,
         sum > largest[component]?.sum ?? .min,
         // A node that is killed later may forget what it has learned from others.
-        !kills.contains(where: { $0.start >= witness.time && $0.record.victims.contains(node) })
+        !kills.contains(where: {
+          $0.start >= (history.invocation(of: witness) ?? witness).time && $0.record.victims.contains(node)
+        })
       else { continue }
       largest[component] = (sum, witness)
     }

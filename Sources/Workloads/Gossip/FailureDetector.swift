@@ -97,11 +97,20 @@ extension FailureDetector {
     contacts[peer].latest.map { .init(stamp: $0.stamp, held: $0.at.map { now - $0 }) }
   }
 
-  /// Estimates ``burst``. The messages of a round leave together, so a queue shows in how their round trips differ.
+  /// Estimates ``burst``. The messages of a round leave together, so in a queue the later ones take longer than the earlier
+  /// ones. Links that merely differ show no such trend.
+  ///
+  /// - Parameter children: In the order in which a round is sent; empty if this node sends no rounds.
   mutating func measureBurst(among children: [Int]) {
-    let roundTrips = children.compactMap(roundTrip).sorted()
-    guard let shortest = roundTrips.first else { return }
-    burst = min((roundTrips[(roundTrips.count - 1) / 2] - shortest) * 2, Self.longestBurst)
+    let roundTrips = children.compactMap(roundTrip)
+    let half = roundTrips.count / 2
+    guard half >= 4 else {
+      burst = .zero
+      return
+    }
+    // The medians of the first and the last half are half a burst apart. The third half is a margin for noise.
+    let (early, late) = (roundTrips.prefix(half).sorted(), roundTrips.suffix(half).sorted())
+    burst = min(max(late[half / 2] - early[half / 2], .zero) * 3, Self.longestBurst)
   }
 
   /// Notes how late a round of the parent was.

@@ -136,6 +136,7 @@ extension Gossip {
 
   private func follow(_ peer: Int, insteadOf former: Int?, at now: Instant) -> [Directive] {
     detector.trust(peer)
+    detector.measureBurst(among: [])
     // A root's targets are not those of a member.
     if former == nil { search.setTargets(coverage.unreached, at: now) }
     tree.follow(peer)

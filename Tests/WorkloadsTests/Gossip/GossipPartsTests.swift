@@ -122,6 +122,16 @@ import Testing
     #expect(!detector.hasProved(1, sentSince: at(101)))
   }
 
+  @Test(arguments: [([10, 20, 30, 40, 50, 60, 70, 80], 120), ([80, 10, 60, 30, 20, 70, 40, 50], 0)])
+  func onlyRoundTripsThatGrowInTheOrderOfSendingShowAQueue(roundTrips: [Int], burst: Int) {
+    var detector = FailureDetector(peers: 8, options: .init(window: .milliseconds(400)), at: .zero)
+    for (peer, roundTrip) in roundTrips.enumerated() {
+      detector.noteEcho(.init(stamp: Timestamp(at(1)), held: .zero), from: peer, at: at(1 + roundTrip))
+    }
+    detector.measureBurst(among: Array(0..<8))
+    #expect(detector.burst == .milliseconds(burst))
+  }
+
   /// That the peer is heard does not show that it hears.
   @Test func aSuspectedPeerIsProvedByWhatWasSentSince() {
     var detector = detector()

@@ -118,6 +118,9 @@ struct PlanFlags: ParsableArguments {
         texts[$0.name] != nil
       }
     }
+    if plan.options.keepsFaults, promise.waitsForReplica, texts[PlanOption.liveness.name] == nil {
+      plan.options.livenessBound = nil
+    }
     return plan
   }
 }

@@ -31,9 +31,8 @@ extension SimulationPlan {
       if isBuiltIn, ![.nodeCount, .nodes, .concurrency].contains(where: isGiven), choosesFaults {
         enlarge(&random)
       }
-      // Probes are updates too, and would repair what an idle cluster lacks. And a node that is left alone cannot
-      // acknowledge them if it waits for a replica.
-      if !isGiven(.liveness) { options.livenessBound = nil }
+      // Probes are updates too, and would repair what an idle cluster lacks.
+      if !isGiven(.liveness), random.chance(0.7) { options.livenessBound = nil }
     }
     drawLoad(isGiven: { isGiven($0) || !isBuiltIn && $0.name == PlanOption.capacity.name }, &random)
     guard choosesFaults else { return }
