@@ -130,6 +130,7 @@ extension Raft {
     guard !isLearner else { return refuse(candidate) }
     if request.isPreliminary {
       guard candidateTerm > term else { return refuseVote(request, candidate) }
+      if request.last < log.last { noteSearch() }
       contact.heldRequests.removeAll { $0.candidate == candidate }
       contact.heldRequests.append(
         .init(candidate: candidate, term: candidateTerm, request: request, arrival: now))

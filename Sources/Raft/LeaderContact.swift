@@ -37,7 +37,7 @@ struct LeaderContact {
   var ballot: (term: Int, isOwn: Bool, since: Instant)?
   /// The first and the latest time at which this learner asked for the leader, since it last heard one.
   var search: (first: Instant, latest: Instant)?
-  /// The last time at which a learner asked this node for the leader.
+  /// The last time at which a learner, or a candidate with a shorter log, asked this node for the leader.
   var lastSearchHeard: Instant?
 
   struct HeldRequest {

@@ -30,18 +30,19 @@ extension Raft {
   /// Handles a learner's search for the leader. Returns false for any other report.
   mutating func answerSearch(_ report: RaftMessage.Report, of learner: Int) -> Bool {
     guard report.isLearner, report.isActive, report.echo == 0, report.outcome == .none else { return false }
-    if isLeader {
-      answerAsLeader(learner)
-    } else if contact.isQuiet, let last = contact.lastSearchHeard,
-      now - last <= probeInterval * Self.searchMemory
-    {
-      // Copies of one search arrive together, by way of other nodes.
-      if now - last >= options.probeInterval / 2 {
-        contact.suspicion = contact.suspicion ?? now + options.campaignLead
-      }
-    }
-    contact.lastSearchHeard = now
+    if isLeader { answerAsLeader(learner) } else { noteSearch() }
     return true
+  }
+
+  /// Notes that a node that cannot be elected is looking for the leader. If it has to ask again, the silent leader may be gone.
+  mutating func noteSearch() {
+    defer { contact.lastSearchHeard = now }
+    guard contact.isQuiet, let last = contact.lastSearchHeard, now - last <= probeInterval * Self.searchMemory
+    else { return }
+    // Copies of one search arrive together, by way of other nodes.
+    if now - last >= options.probeInterval / 2 {
+      contact.suspicion = contact.suspicion ?? now + options.campaignLead
+    }
   }
 
   /// Gives up the vote, because the leader has seen that this node has lost entries that it had stored.

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
@@ -39,6 +40,21 @@ import Testing
     let cluster = try quietCluster(nodes: 5)
     cluster.restart(2)
     if isKilled { cluster.kill(0) } else { cluster.cut(0, 2) }
+    cluster.advance(by: .seconds(10))
+    #expect(read(on: "n2", cluster, attempts: 3) == 1)
+  }
+
+  /// n2 cannot be elected, and n1 has no reason of its own to suspect the silent leader.
+  @Test func aNodeWithAShorterLogMakesAQuietFollowerReplaceALostLeader() throws {
+    let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 20), disks: DiskConditions()) {
+      LinKV()
+    }
+    try cluster.request("n0", "write", ["key": 1, "value": 0])
+    cluster.kill(2)
+    try cluster.request("n0", "write", ["key": 1, "value": 1])
+    cluster.advance(by: .seconds(10))
+    cluster.kill(0)
+    cluster.restart(2)
     cluster.advance(by: .seconds(10))
     #expect(read(on: "n2", cluster, attempts: 3) == 1)
   }
