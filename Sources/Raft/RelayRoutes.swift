@@ -86,12 +86,18 @@ struct RelayRoutes {
     complaints[node] == nil && direct[node].map { now - $0 <= Self.directMemory } ?? false
   }
 
-  /// Some of the other nodes, in turn, and the node by way of which `node` was last heard.
+  /// Some of the other nodes, in turn, and the node by way of which `node` was last heard. Nodes that were heard lately come
+  /// first, because nearly half of the cluster may be dead.
   private func relays(from id: Int, to node: Int, at now: Instant) -> [Int] {
     let others = direct.indices.filter { $0 != id && $0 != node }
     guard others.count > Self.relayLimit else { return others }
-    let start = now.nanoseconds / 100_000_000 % others.count
-    var chosen = (0..<Self.relayLimit).map { others[(start + $0) % others.count] }
+    let turn = now.nanoseconds / 100_000_000
+    func inTurn(_ nodes: [Int], limit: Int) -> [Int] {
+      (0..<min(limit, nodes.count)).map { nodes[(turn + $0) % nodes.count] }
+    }
+    let heard = others.filter { other in direct[other].map { now - $0 <= Self.memory * 4 } ?? false }
+    var chosen = inTurn(heard, limit: Self.relayLimit - 1)
+    chosen += inTurn(others.filter { !chosen.contains($0) }, limit: Self.relayLimit - chosen.count)
     if let known = relayed[node]?.relay, others.contains(known), !chosen.contains(known) { chosen[0] = known }
     return chosen
   }

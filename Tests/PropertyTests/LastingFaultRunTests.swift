@@ -77,6 +77,19 @@ import Testing
     #expect(Set(probes.compactMap(\.node)) == ["n0", "n1"])
   }
 
+  /// Five of nine nodes run, and only n7 reaches them all. Most relays that a candidate could choose are dead.
+  @Test func aBareMajorityAroundOneHubElectsALeaderQuickly() throws {
+    for seed in [13, 30, 66, 90] {
+      let flags = [
+        "node-count": "9", "concurrency": "9", "rate": "5", "latency": "200", "latency-dist": "exponential",
+        "receivers": "independent", "fault": "kill n0,n2,n4,n8 9..; partition n1,n3|n5,n6 9..",
+        "no-heal": "yes",
+        "liveness": "6", "seed": "\(seed)",
+      ]
+      #expect(try run("lin-kv", flags).results.liveness?.validity == .valid, "seed \(seed)")
+    }
+  }
+
   @Test func withoutAMajorityTheVerdictOfConsensusIsUnknown() throws {
     let results = try run("lin-kv", ["fault": "kill n0,n1 5..", "no-heal": "yes"]).results
     #expect(results.validity == .unknown)
