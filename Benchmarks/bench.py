@@ -168,7 +168,7 @@ def count_echo(results, directory, rust):
     results.row(f"instructions per message over {MESSAGES:,} messages, start included", f"{each + start / MESSAGES:,.0f}")
     if rust is not None:
         results.row("instructions per message, Rust with serde_json", f"{instructions(rust, 'echo')[0]:,.0f}")
-    ways = {"fields": "a handler of one's own, field by field", "codable": "by a Codable type", "async": "by an AsyncHandler"}
+    ways = {"fields": "a custom handler, field by field", "codable": "by a Codable type", "async": "by an AsyncHandler"}
     loops = without_debug_information(LOOP, directory)
     for way, words in ways.items():
         results.row(f"instructions per message, {words}", f"{instructions(loops, 'echo', way)[0]:,.0f}")
