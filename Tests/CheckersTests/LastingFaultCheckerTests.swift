@@ -14,6 +14,14 @@ import Testing
       operations.filter { $0.time < entry.time } + [entry] + operations.filter { $0.time >= entry.time })
   }
 
+  @Test func aNodeWhoseFinalReadsFailMakesTheVerdictUnknown() {
+    var failed = op("txn", #"[["r",1,null]]"#, 200...201, on: "n1", .fail)
+    failed.isFinal = true
+    let results = Results(history: history(finalTransaction(1, on: "n0"), failed), workload: StatsChecker())
+    #expect(results.validity == .unknown)
+    #expect(results.reason?.contains("No final read of n1 succeeded") == true)
+  }
+
   private func finalTransaction(_ value: Int, on node: String) -> Span {
     var span = op("txn", #"[["r",1,null]]"#, result: #"[["r",1,\#(value)]]"#, 200...201, on: node)
     span.isFinal = true

@@ -24,11 +24,11 @@ import Testing
     return said < verdict
   }
 
-  @Test(arguments: ["--no-heal", "--stale-seq-kv"], ["--seed 1", "--seeds 1..2"])
-  func aFlagWithoutEffectIsReported(flag: String, seeds: String) throws {
-    let run = "-w g-counter --time-limit 2 \(flag) \(seeds)"
-    #expect(try simulate(run).contains("Note: \(flag) has no effect"))
-    #expect(try !simulate("\(run) --nemesis kill").contains("has no effect"))
+  @Test(arguments: ["--seed 1", "--seeds 1..2", "--swarm --seeds 1..2"])
+  func staleRestartsWithoutKillsAreReported(seeds: String) throws {
+    let run = "-w g-counter --time-limit 2 --stale-seq-kv \(seeds)"
+    #expect(try simulate("\(run) --nemesis pause").contains("--stale-seq-kv had no effect"))
+    #expect(try !simulate("\(run) --nemesis kill").contains("had no effect"))
   }
 
   @Test(arguments: ["broadcast", "g-set"])
@@ -38,7 +38,7 @@ import Testing
     let note =
       "Note: \(workload) keeps values in memory, and kill erases them: a value that no other node has is lost. "
       + "With -- --ack replicated a value survives the crash of any one node. "
-      + "With a disk (--disk, or --data-dir for eddy-node) values survive any crash."
+      + "Values survive any crash with 'eddy simulate --disk' or 'eddy-node --data-dir'."
     #expect(isSaidBeforeTheVerdict(note, local), "\(local)")
     #expect(try page().contains(note))
     let replicated = try simulate("\(run) -- --ack replicated")

@@ -45,8 +45,7 @@ import Testing
   @Test(arguments: [
     ("partition n0|n2 2..", false, true), ("partition n0|n2 2..", true, false),
     ("partition n0>n2 2..", true, false),
-    ("partition n0|n2 2..99", true, true), ("partition n0,n1|n2 2..", true, true),
-    ("loss 50% 2..", true, true),
+    ("partition n0,n1|n2 2..", true, true),
   ])
   func onlyALastingCutWithADetourShowsThatANodeDoesNotRelay(fault: String, lasts: Bool, isValid: Bool) throws
   {
@@ -56,17 +55,44 @@ import Testing
     #expect(outcome.results.validity == (isValid ? .valid : .invalid), "\(outcome.results.consoleText)")
   }
 
-  @Test(arguments: ["partition", "kill", "pause"]) func theLastFaultOfTheNemesisLasts(fault: String) throws {
-    let lasting = try (1...10).filter { seed in
+  @Test(arguments: [
+    [:], ["fault": "partition n0|n2 2..99"], ["fault": "loss 50% 2.."], ["nemesis": "duplicate"],
+    ["nemesis": "pause", "node-count": "1"],
+  ])
+  func withoutALastingFaultTheVerdictIsUnknown(flags: [String: String]) throws {
+    let results = try run("g-set", flags.merging(["no-heal": "yes"]) { $1 }) { DirectSender() }.results
+    #expect(results.validity == .unknown)
+    #expect(results.reason?.contains("--no-heal kept no fault") == true)
+  }
+
+  @Test func aNodeWithoutClientsIsReadAtTheEnd() throws {
+    let flags = ["fault": "partition n0|n2 2..", "no-heal": "yes", "concurrency": "1"]
+    #expect(try run("g-set", flags) { DirectSender() }.results.validity == .invalid)
+  }
+
+  /// A fault of all nodes, or of a majority under consensus, is replaced by a smaller fault.
+  @Test(arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
+  func aFaultOfTheNemesisAlwaysLasts(fault: String, workload: String) throws {
+    for seed in 1...10 {
       let flags = [
         "nemesis": fault, "nemesis-interval": "1", "no-heal": "yes", "node-count": "5", "seed": "\(seed)",
+        "disk": "yes",
       ]
-      let history = try run("echo", flags).run.history
-      #expect(LastingFaults(history)?.components.isEmpty == false)
-      return history.faults.contains { $0.end == nil }
+      let outcome = try run(workload, flags)
+      let lasting = try #require(LastingFaults(outcome.run.history))
+      #expect(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
+      #expect(outcome.results.liveness?.validity == .valid, "seed \(seed)")
     }
-    // A fault of all nodes ends.
-    #expect(lasting.count >= (fault == "partition" ? 10 : 6))
+  }
+
+  @Test(arguments: [("stale-seq-kv", "yes", "g-counter"), ("capacity", "1000", "g-set")])
+  func aFlagThatTheNodesDoNotNoticeIsReported(flag: String, value: String, affected: String) throws {
+    func isReported(_ workload: String) throws -> Bool {
+      let remarks = try run(workload, [flag: value, "fault": "kill n0 2..3"]).run.remarks
+      return remarks.contains { $0.hasPrefix("--\(flag) had no effect") }
+    }
+    #expect(try isReported("echo"))
+    #expect(try !isReported(affected))
   }
 
   @Test func onlyNodesThatReachAMajorityMustAnswerUnderConsensus() throws {
@@ -161,6 +187,7 @@ import Testing
     let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
       $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
     }
+    #expect(!late.isEmpty)
     #expect(late.count <= 2 * (nodes - 1) * 11, "two messages per node and window")
     #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
   }
@@ -181,6 +208,7 @@ import Testing
       plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+      #expect(LastingFaults(outcome.run.history)?.isEmpty == false, "seed \(seed)")
     }
   }
 }

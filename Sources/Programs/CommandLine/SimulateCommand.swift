@@ -239,15 +239,14 @@ struct SimulateCommand: ParsableCommand {
     return ExitCode(outcome.results.validity)
   }
 
-  /// Notes on flags without effect, and on what the run requires beyond the guarantees of the built-in nodes.
+  /// Notes on what the run requires beyond the guarantees of the built-in nodes.
   private func notes(on plan: SimulationPlan) -> [String] {
     if let project = try? flags.readProject() {
       return project.notes(on: plan, isDrawn: flags.simulation.isDrawn)
     }
-    let unused = flags.simulation.isDrawn ? [] : plan.notesOnUnusedFlags
-    guard !flags.hasPrograms else { return unused }
+    guard !flags.hasPrograms else { return [] }
     let promise = flags.promise(of: plan.options.workload)
-    return unused + promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
+    return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
   }
 
   /// A note on the numbers given with --without that no operation of the run has; nil if there are none.

@@ -194,8 +194,7 @@ struct TestCommand: ParsableCommand {
     var plan = SimulationPlan(options)
     let promise = try ownPromise(options)
     if promise?.needsDiskWhenKilled == true { plan.giveDisks() }
-    return plan.notesOnUnusedFlags
-      + (promise?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? [])
+    return promise?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
   }
 
   /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.

@@ -29,7 +29,7 @@ enum AcknowledgementFlag {
         crash of any one node, not of several at once, and kill can stop several at once.
         """
       }
-    let remedy = " With a disk (--disk, or --data-dir for eddy-node) values survive any crash."
+    let remedy = " Values survive any crash with 'eddy simulate --disk' or 'eddy-node --data-dir'."
     var promise = NodePromise(lossWhenKilled: loss + remedy, isDurable: true)
     (promise.isDiskOptional, promise.waitsForReplica) = (true, ack == .replicated)
     return promise

@@ -24,6 +24,8 @@ package struct ServiceNetwork {
   package let endpoints: [String: Network.Endpoint]
   /// Whether a node or service may have the name of a client.
   package let hasNamesOfClients: Bool
+  /// Whether ``forgetSequentialView(of:)`` has met a node that had used `seq-kv`.
+  package private(set) var hasForgottenView = false
 
   /// - Parameters:
   ///   - nodes: The nodes' names. A node's name hides a service of the same name.
@@ -38,7 +40,9 @@ package struct ServiceNetwork {
   }
 
   /// Makes `seq-kv` treat a restarted node as a new client, which may see older states than the node's last process saw.
-  package mutating func forgetSequentialView(of node: Int) { services.forgetSequentialView(of: nodes[node]) }
+  package mutating func forgetSequentialView(of node: Int) {
+    if services.forgetSequentialView(of: nodes[node]) { hasForgottenView = true }
+  }
 
   /// Removes and returns the next message that is due by `now`; nil if there is none. O(log n) in the number
   /// of messages in flight.

@@ -31,8 +31,13 @@ struct ProgressRule {
 
   /// Whether any node must answer although these faults last.
   func allowsProgress(_ faults: LastingFaults) -> Bool {
-    needsMajority ? !faults.nearMajority.isEmpty : !faults.components.isEmpty
+    var faults = faults
+    faults.needsMajority = needsMajority
+    return faults.allowsProgress
   }
+
+  /// The smallest cluster that can make progress under a fault.
+  var fewestNodes: Int { needsMajority ? 3 : 2 }
 
   /// The indices of the nodes that must answer although these faults last.
   func requiredNodes(_ faults: LastingFaults, among nodes: [String]) -> [Int] {

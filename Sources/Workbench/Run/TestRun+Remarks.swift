@@ -9,7 +9,7 @@ extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
   public var remarks: [String] {
     (oddLines.remarks(onRead: true) + mistakes + [
-      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue,
+      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue, remarkOnStaleRestarts,
     ]).compactMap(\.self) + remarksOnEvents
   }
 
@@ -55,12 +55,21 @@ extension TestRun {
   /// How full the queue of `--capacity` was; nil if the capacity has no limit.
   private var remarkOnQueue: String? {
     network.queue.map { queue in
+      guard queue.longestWait > .zero else {
+        return
+          "--capacity had no effect, because the nodes sent no messages to each other or to a Maelstrom service."
+      }
       let backlog = queue.backlog(at: now)
       let end =
         backlog < .seconds(1)
         ? "" : " At the end it was still overloaded, with a backlog of \(backlog.short)."
       return "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)"
     }
+  }
+
+  private var remarkOnStaleRestarts: String? {
+    options.hasStaleRestarts && !context.serviceNetwork.hasForgottenView
+      ? "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv." : nil
   }
 
   /// Notes how a node's output ends if its last line has no newline. The driver calls it at the end of the run.

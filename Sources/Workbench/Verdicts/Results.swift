@@ -66,7 +66,11 @@ public struct Results: Sendable {
     self.net = net
     self.workload = workload.check(history)
     // Without a running node there were no final operations to show what nodes have.
-    if let reason = lastingFaults?.reason { leaveOut(Self.openToTheEnd, because: reason) }
+    if lastingFaults != nil,
+      let reason = LastingFaults(history).flatMap(LastingFaultsChecker.reasonForNoProgress)
+    {
+      leaveOut(Self.openToTheEnd, because: reason)
+    }
     if let last = history.last, !last.isClient, last.function == Self.earlyEndFunction,
       case .string(let reason)? = last.value?.decoded()
     {

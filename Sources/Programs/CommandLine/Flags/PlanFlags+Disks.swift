@@ -36,7 +36,7 @@ extension PlanFlags {
       // Of the nodes of a program with a workload of its own nothing is known.
       if isOwn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
         throw OptionError(
-          refusal + "Eddy's own nodes of \(plan.options.workload) keep nothing on a disk; "
+          refusal + "the built-in nodes of \(plan.options.workload) keep nothing on a disk; "
             + "use kill, or a workload that takes --data-dir, such as lin-kv")
       }
     }

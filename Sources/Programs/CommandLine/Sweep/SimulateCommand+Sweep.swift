@@ -28,8 +28,9 @@ extension SimulateCommand {
     sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
-    if !flags.simulation.isDrawn {
-      for note in try flags.plan().notesOnUnusedFlags { console.report("Note: \(note)") }
+    let choosesFaults = flags.simulation.isDrawn && flags.run.nemesis == nil && flags.run.fault.isEmpty
+    if flags.run.staleSeqKv, !choosesFaults, try !flags.plan().kills {
+      console.report("Note: --stale-seq-kv had no effect, because no node was killed. Add --nemesis kill.")
     }
     console.report(sweep.summary)
     var table = sweep.table(areDrawn: flags.simulation.isDrawn)

@@ -46,6 +46,12 @@ package struct LastingFaults: Equatable, Sendable {
     needsMajority = value["needs-majority"] == true
   }
 
+  /// Whether no fault has lasted.
+  package var isEmpty: Bool { down.isEmpty && cutLinks == 0 }
+
+  /// Whether any node must make progress.
+  package var allowsProgress: Bool { needsMajority ? !nearMajority.isEmpty : !components.isEmpty }
+
   /// By node name: the index of its component. Nodes that are down have none.
   package var componentIndices: [String: Int] {
     let pairs = components.enumerated().flatMap { index, members in members.map { ($0, index) } }

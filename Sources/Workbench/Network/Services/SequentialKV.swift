@@ -55,8 +55,8 @@ public struct SequentialKV: Service {
     return ServiceReply(try effect.reply.get())
   }
 
-  /// Treats a client as new, so that its next request may see any kept state.
-  mutating func forget(_ client: String) { views[client] = nil }
+  /// Treats a client as new, so that its next request may see any kept state. Returns whether the client was known.
+  mutating func forget(_ client: String) -> Bool { views.removeValue(forKey: client) != nil }
 
   private func changesNothing(_ effect: KeyValueRequest.Effect, _ value: RawJSON?) -> Bool {
     guard let written = effect.written else { return true }

@@ -84,11 +84,11 @@ package struct Services {
   /// The names of all services, sorted.
   package var names: [String] { services.keys.sorted() }
 
-  /// Makes `seq-kv` treat a client as new.
-  mutating func forgetSequentialView(of client: String) {
-    guard var store = services[SequentialKV.name] as? SequentialKV else { return }
-    store.forget(client)
+  /// Makes `seq-kv` treat a client as new. Returns whether the client had used `seq-kv`.
+  mutating func forgetSequentialView(of client: String) -> Bool {
+    guard var store = services[SequentialKV.name] as? SequentialKV, store.forget(client) else { return false }
     services[SequentialKV.name] = store
+    return true
   }
 
   /// Carries out a request that has just been delivered, and sends the reply.

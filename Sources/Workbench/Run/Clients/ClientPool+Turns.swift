@@ -100,8 +100,12 @@ extension ClientPool {
 
   /// Starts the final operations of the workers.
   ///
-  /// - Parameter nodes: The nodes that get final operations; nil for all nodes.
+  /// - Parameter nodes: The nodes that must get final operations, also if they had no client; nil for the nodes of all
+  ///   workers.
   mutating func beginFinalOperations(on nodes: Set<Int>?, in context: inout RunContext) {
+    for node in nodes?.sorted() ?? [] where !workers.contains(where: { $0.node == node }) {
+      openWorker(on: node, in: &context)
+    }
     // Assign all workers first: the first one may complete at once.
     for worker in workers.indices where nodes?.contains(workers[worker].node) ?? true {
       workers[worker].assignment = finalOperations(of: worker).map { .finalOperations($0) } ?? .operations

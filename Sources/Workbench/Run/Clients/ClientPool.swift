@@ -72,6 +72,12 @@ extension ClientPool {
     workers[worker] = old.running(process: process, node: node, client: client, session: session)
   }
 
+  /// Adds a worker with a process number that no worker has had.
+  mutating func openWorker(on node: Int, in context: inout RunContext) {
+    processFloor = max(processFloor, (workers.map(\.process).max() ?? 0) + 1)
+    open(process: takeProcess(), node: node, in: &context)
+  }
+
   private mutating func takeProcess() -> Int {
     defer { processFloor += 1 }
     return processFloor
@@ -196,11 +202,10 @@ extension ClientPool {
 
   /// Opens additional workers that ask each of these nodes for every probed function.
   mutating func openProbes(of nodes: [Int], in context: inout RunContext) {
-    processFloor = max(processFloor, (workers.map(\.process).max() ?? 0) + 1)
     let first = workers.count
     for node in nodes {
       for functions in workload.probedFunctions {
-        open(process: takeProcess(), node: node, in: &context)
+        openWorker(on: node, in: &context)
         workers[workers.count - 1].assignment = .probe(Probe(functions))
       }
     }

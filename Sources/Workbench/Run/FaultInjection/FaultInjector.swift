@@ -162,8 +162,8 @@ struct FaultInjector {
 
   /// Stops all faults except those that last, and starts no more. Returns what is left of the cluster.
   ///
-  /// Packet loss, duplication and scripted faults with an end do not last. Random faults do not last if they would leave
-  /// nothing to check.
+  /// Packet loss, duplication and scripted faults with an end do not last. A random fault that would leave nothing to
+  /// check is replaced by a smaller fault.
   ///
   /// - Parameter allowsProgress: Whether any node can make progress under some faults.
   mutating func keepLastingFaults(at now: Instant, allowsProgress: (LastingFaults) -> Bool) -> (
@@ -175,9 +175,24 @@ struct FaultInjector {
     (schedules, script, ended) = ([], [], [])
     var directives = ending.flatMap { stop($0, at: now) }
     for fault in random.reversed() where !allowsProgress(state.lasting(among: cluster.nodes)) {
+      guard fault.isInForce else { continue }
       directives += stop(fault, at: now)
+      if inForce.isEmpty { directives += replace(fault.fault.fault, at: now, allowsProgress: allowsProgress) }
     }
     return (directives, state.lasting(among: cluster.nodes))
+  }
+
+  /// Starts a random fault of a kind under which nodes can make progress. Does nothing if the cluster is too small for that.
+  private mutating func replace(_ kind: Fault, at now: Instant, allowsProgress: (LastingFaults) -> Bool)
+    -> [FaultDirective]
+  {
+    // At least a quarter of the random faults hit a single node.
+    for _ in 0..<64 {
+      let fault = cluster.draw(kind, &random)
+      let left = ClusterState(fault, among: cluster.nodes).lasting(among: cluster.nodes)
+      if !left.isEmpty, allowsProgress(left) { return begin(fault, at: now).1 }
+    }
+    return []
   }
 
   /// Stops every fault in force, for good.

@@ -176,8 +176,10 @@ extension PlanOption {
 
   public static let liveness = PlanOption(
     "liveness", \.options.livenessBound, .optional(.seconds),
-    help:
-      "The number of seconds after the end of all faults within which every node must answer every function once."
+    help: """
+      The number of seconds after the end of all faults within which every node must answer every function once. With \
+      --no-heal it applies to the nodes that can make progress, and is 10 for workloads without final reads.
+      """
   )
 
   public static let kafkaStart = PlanOption(
@@ -322,9 +324,9 @@ extension PlanOption {
   public static let disk = PlanOption(
     "disk", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
-      Give each node a simulated disk, which survives the node's kills; a program's is its directory {dir}. Eddy's own \
-      nodes of lin-kv and txn-list-append have one whenever nodes are killed; those of broadcast, g-set and \
-      txn-rw-register use it if it is given.
+      Give each node a simulated disk, which survives the node's kills; a program's is its directory {dir}. The built-in \
+      nodes of lin-kv and txn-list-append have a disk whenever nodes are killed. For broadcast, g-set and \
+      txn-rw-register, use this flag.
       """,
     reader: { (text, plan) throws(OptionError) in
       _ = try presence.parse(text)

@@ -21,16 +21,21 @@ extension SimulationPlan {
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
     let choosesFaults = !isGiven(.nemesis) && !isGiven(.fault)
-    if choosesFaults, random.chance(Self.lastingShare) { options.keepsFaults = true }
+    let rule = ProgressRule(options)
+    if choosesFaults, random.chance(Self.lastingShare), options.nodes.count >= rule.fewestNodes {
+      options.keepsFaults = true
+    }
     if kills, random.chance(0.5), ["g-counter", "pn-counter"].contains(options.workload) {
       options.hasStaleRestarts = true
     }
     guard options.keepsFaults else { return }
-    let rule = ProgressRule(options)
+    let choosesNodes = ![.nodeCount, .nodes, .concurrency].contains(where: isGiven)
+    if choosesNodes, options.nodes.count < rule.fewestNodes {
+      options.concurrency = max(1, options.concurrency / options.nodes.count) * rule.fewestNodes
+      options.nodes = TestOptions.nodeNames(rule.fewestNodes)
+    }
     if rule.comparesFinalReads {
-      if isBuiltIn, ![.nodeCount, .nodes, .concurrency].contains(where: isGiven), choosesFaults {
-        enlarge(&random)
-      }
+      if isBuiltIn, choosesNodes, choosesFaults { enlarge(&random) }
       // Probes are updates too, and would repair what an idle cluster lacks.
       if !isGiven(.liveness), random.chance(0.7) { options.livenessBound = nil }
     }
@@ -44,6 +49,7 @@ extension SimulationPlan {
       giveDisks()
     }
     for _ in 0..<1 + random.below(3) { addLastingFault(&random) }
+    for _ in 0..<64 where options.lastingFaultsOfScript.isEmpty { addLastingFault(&random) }
   }
 
   /// Gives a few plans so many nodes that the tree of the built-in nodes has relays, or that retries can overload the network.

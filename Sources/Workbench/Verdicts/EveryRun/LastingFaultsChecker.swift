@@ -22,26 +22,46 @@ struct LastingFaultsChecker {
   /// - Complexity: O(length of the history).
   func check(_ history: History) -> CheckResult? {
     guard let faults = LastingFaults(history) else { return nil }
-    guard !faults.components.isEmpty else {
-      return CheckResult(
-        .unknown, details: faults.json,
-        reason: "--no-heal left no node running, so progress was not checked. Let at least one node run.")
-    }
-    guard !faults.needsMajority || !faults.nearMajority.isEmpty else {
-      return CheckResult(
-        .unknown, details: faults.json,
-        reason: "--no-heal left no node with direct links to a majority, so progress was not checked. "
-          + "Keep a majority running and connected.")
+    if let reason = Self.reasonForNoProgress(faults) {
+      return CheckResult(.unknown, details: faults.json, reason: reason)
     }
     let divergences = divergences(in: history, faults)
     let anomalies = Anomaly.group(
       "diverged", divergences,
       "Connected nodes ended with different values for \(divergences.count.counted("key")).", explain: explain
     )
+    if anomalies.isEmpty, let reason = missingEvidence(in: history, faults) {
+      return CheckResult(.unknown, details: faults.json, reason: reason)
+    }
     var result = CheckResult(
       anomalies.isEmpty ? .valid : .invalid, details: faults.json, anomalies: anomalies)
-    result.remark = describe(faults)
+    if !faults.isEmpty { result.remark = describe(faults) }
     return result
+  }
+
+  /// Why no node had to make progress; nil if some node had to.
+  static func reasonForNoProgress(_ faults: LastingFaults) -> String? {
+    guard !faults.allowsProgress else { return nil }
+    return faults.components.isEmpty
+      ? "--no-heal left no node running, so progress was not checked. Let at least one node run."
+      : "--no-heal left no node with direct links to a majority, so progress was not checked. "
+        + "Keep a majority running and connected."
+  }
+
+  /// Why the run does not show that nodes make progress while a fault lasts; nil if it does.
+  private func missingEvidence(in history: History, _ faults: LastingFaults) -> String? {
+    guard !faults.isEmpty else {
+      return
+        "--no-heal kept no fault. Add a partition, kill, pause or power loss: to --nemesis, or as a --fault "
+        + "without an end, such as 'kill n0 5..'. The cluster must be large enough to survive that fault."
+    }
+    let finals = history.clientEntries.filter(\.isFinal)
+    let answered = Set(finals.filter { $0.kind == .ok }.compactMap(\.node))
+    let asked = Set(finals.compactMap(\.node))
+    let unread = faults.components.joined().filter { asked.contains($0) && !answered.contains($0) }
+    guard !unread.isEmpty else { return nil }
+    return
+      "No final read of \(unread.enumerated(limit: 6)) succeeded, so progress under --no-heal was not checked there."
   }
 
   /// The first divergence of each key.
@@ -83,11 +103,6 @@ struct LastingFaultsChecker {
       faults.down.isEmpty ? nil : "\(faults.down.enumerated(limit: 6)) stayed down",
       faults.cutLinks == 0 ? nil : "\(faults.cutLinks.counted("link")) stayed cut",
     ].compactMap(\.self)
-    guard !left.isEmpty else {
-      return
-        "--no-heal kept no fault. It keeps the last partition, kill, pause or power loss of --nemesis if some nodes "
-        + "can still make progress, and such a --fault without an end. Packet loss and duplication always end."
-    }
     let components = faults.components.prefix(6).map { $0.enumerated(limit: 6) }.joined(separator: " | ")
     let rest = faults.components.count > 6 ? " | \(faults.components.count - 6) more" : ""
     return "Faults were not healed: \(left.joined(separator: "; ")). Still connected: \(components)\(rest)."
