@@ -65,7 +65,7 @@ public struct RaftMessage: Hashable, Sendable {
     /// Whether the leader falls silent now, as there is nothing to do.
     public var isQuiet: Bool
     /// Whether the receiver has lost entries that it had reported as stored, so that it must become a learner.
-    package var hasLostLog = false
+    public var hasLostLog = false
 
     public init(
       previous: Position, entries: [Entry], commit: Int, stamp: Int, grant: Int?, confirmedRead: Int?,

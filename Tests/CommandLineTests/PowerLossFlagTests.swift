@@ -23,7 +23,7 @@ import Testing
       "{dir} among its arguments"
     ),
     ("test \(program) --nemesis kill,power-loss -- {dir}", "only be a kill: in real time"),
-    ("simulate -w kafka --nemesis power-loss", "own nodes of kafka keep nothing on a disk"),
+    ("simulate -w kafka --nemesis power-loss", "built-in nodes of kafka keep nothing on a disk"),
     ("simulate -w lin-kv --nemesis power-loss --no-disk", "--no-disk takes the disks away"),
     ("simulate \(program) --disk-faults fail", "{dir} among its arguments"),
     (

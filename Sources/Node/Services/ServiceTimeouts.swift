@@ -7,8 +7,10 @@ struct ServiceTimeouts {
     let service: String
     let callID: Int
     let sentAt: Instant
-    /// The time that it waits for a reply, and that time without backoff.
-    let timeout, expected: Duration
+    /// The time that it waits for a reply.
+    let timeout: Duration
+    /// The longest round trip that its reply can measure.
+    let longestSample: Duration
   }
 
   private struct Estimate {
@@ -34,16 +36,15 @@ struct ServiceTimeouts {
   }
 
   func attempt(_ callID: Int, to service: String, atLeast minimum: Duration, at now: Instant) -> Attempt {
-    let expected = expected(of: service, atLeast: minimum)
-    return Attempt(
+    Attempt(
       service: service, callID: callID, sentAt: now,
-      timeout: max(expected, estimates[service]?.backoff ?? .zero),
-      expected: expected)
+      timeout: max(expected(of: service, atLeast: minimum), estimates[service]?.backoff ?? .zero),
+      longestSample: expected(of: service, atLeast: .seconds(1)) * 2)
   }
 
   /// Measures a round trip. One pause of this node, however long, raises the timeout by a bounded factor.
   mutating func noteReply(to attempt: Attempt, at now: Instant) {
-    let sample = min(now - attempt.sentAt, attempt.expected * 2)
+    let sample = min(now - attempt.sentAt, attempt.longestSample)
     let previous = estimates[attempt.service]?.samples?.latest ?? sample
     estimates[attempt.service] = Estimate(samples: (sample, previous))
   }

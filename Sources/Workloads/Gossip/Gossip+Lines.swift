@@ -18,8 +18,8 @@ extension Gossip {
   /// The same for a probe that is repeated until a peer answers.
   var repeatedProbeRoom: Int { budget.part(atMost: Self.largestProbe.repeated) }
 
-  /// Throws a definite error that names the limit if an entry is too long for a message between nodes. Call it before
-  /// ``publish(_:on:)`` with what a client gives.
+  /// Throws a definite error that names the limit if an entry is too long, or nests too deep, for a message between nodes.
+  /// Call it before ``publish(_:on:)`` with what a client gives.
   ///
   /// - Parameters:
   ///   - entry: The entry.
@@ -28,6 +28,10 @@ extension Gossip {
     // Lines that hardly hold an envelope still carry short values, in fragments.
     let (length, limit) = (entry.bytes.count, max(budget.longestValue, budget.room(beside: 0) / 8))
     if length > limit { throw budget.refusal(of: subject(), length: length, limit: limit) }
+    var reader = entry.reader
+    if length > 2 * RawJSON.nestingLimit, (try? reader.readRaw()) == nil {
+      throw .malformedRequest("\(subject()) nests more than \(RawJSON.nestingLimit) levels deep")
+    }
   }
 
   // MARK: Sending

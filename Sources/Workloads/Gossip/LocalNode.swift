@@ -53,8 +53,10 @@ struct LocalNode {
   mutating func noteReplication(in log: GossipLog, acknowledged: VersionVector) -> Bool {
     var count = 0
     for origin in origins {
-      count += min(acknowledged[origin], log.versions[origin])
-      if acknowledged[origin] < log.versions[origin] { break }
+      // An abandoned incarnation that holds only roll calls is not offered, so no peer acknowledges it.
+      let replicated = log.offered[origin] == 0 ? log.versions[origin] : acknowledged[origin]
+      count += min(replicated, log.versions[origin])
+      if replicated < log.versions[origin] { break }
     }
     guard count > replicatedCount else { return false }
     replicatedCount = count

@@ -38,6 +38,15 @@ import Testing
     #expect(try pauses(.linearizable, attempts: 2, talk) == [12, 12])
   }
 
+  @Test func aPauseDuringARequestWithALongTimeoutRaisesOtherTimeoutsOnlyALittle() throws {
+    let talk = try Conversation()
+    KeyValueStore("lin-kv", timeout: .seconds(60)).read("k", attempts: 1, on: talk.node) { _, _ in }
+    let request = try talk.request()
+    talk.pass(.seconds(30))
+    try talk.answer(request, #"{"type":"read_ok","value":1}"#)
+    #expect(try pauses(.linearizable, attempts: 1, talk) == [4])
+  }
+
   @Test func aTimeoutThatWasSetIsFixed() throws {
     var changed = KeyValueStore.linearizable
     changed.timeout = .seconds(3)

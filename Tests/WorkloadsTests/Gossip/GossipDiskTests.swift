@@ -108,6 +108,18 @@ private final class DiskNode {
       values == [.string("500\(padding)"), "new"], "a write after a reboot wins although the clock went back")
   }
 
+  /// The stored form of a transaction nests deeper than its keys and values.
+  @Test(arguments: 253...256, [1, 2]) func aDeeplyNestedWriteIsStoredOrRejected(depth: Int, position: Int) {
+    var write: [JSONValue] = ["w", 1, 1]
+    for _ in 0..<depth { write[position] = [write[position]] }
+    let node = DiskNode(TxnRegister())
+    node.send("txn", ["txn": [.array(write)]])
+    node.sync()
+    let reply = node.replies().first
+    #expect(depth <= 254 ? reply?["type"] == "txn_ok" : reply?["code"] == 12)
+    #expect(DiskNode(TxnRegister(), disk: node.disk).node.storageFailure == nil)
+  }
+
   @Test func aFullDiskHoldsAcceptedUpdatesAndRejectsNewOnes() {
     let node = DiskNode(Broadcast())
     node.send("broadcast", ["message": 1])

@@ -85,6 +85,26 @@ import Testing
     #expect(later.contains { $0.description.contains("early") }, "what it was given before is sent still")
   }
 
+  /// The node gives up its first incarnation, which holds only a roll call. No peer ever acknowledges that entry.
+  @Test func aRollCallOfAnAbandonedIncarnationDoesNotBlockAcknowledgements() throws {
+    let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
+    let first = try #require(messages(to: "n0", node).first).integer("incarnation")
+    func hear(_ receiver: Int, at stamp: Int, acks: JSONValue) {
+      node.receive(
+        "gossip",
+        [
+          "incarnation": 7, "to": JSONValue(receiver), "at": JSONValue(stamp), "route": [0, 0, 1],
+          "acks": acks,
+        ],
+        from: "n0")
+    }
+    hear(first + 1000, at: 1, acks: [])
+    node.receive("broadcast", ["message": "after the reboot"])
+    let later = try #require(messages(to: "n0", node, within: 1).last).integer("incarnation")
+    hear(later, at: 2, acks: [[1, JSONValue(later), 1]])
+    #expect(node.take("broadcast_ok") != nil)
+  }
+
   /// A peer that has taught this node nothing must not be taken for one that lacks nothing.
   @Test func aMessageToAFormerIncarnationPassesOverNothing() throws {
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)
