@@ -1,15 +1,15 @@
 import CEddyProcess
-public import EddyEventLoop
-public import EddyTiming
+package import EddyEventLoop
+package import EddyTiming
 
 /// A running program in a process group of its own, which ends no later than its parent.
 ///
 /// The kernel kills it when the thread that started it ends, even by SIGKILL. What is left of its group is
 /// killed when it ends, when this object is released, and when this process ends. So a grandchild survives
 /// only if it has left the group.
-public final class ChildProcess {
+package final class ChildProcess {
   /// The end of a program.
-  public enum Exit: Hashable, Sendable {
+  package enum Exit: Hashable, Sendable {
     /// It exited with this code, 0 for success.
     case code(Int32)
     /// This signal ended it.
@@ -19,7 +19,7 @@ public final class ChildProcess {
   }
 
   /// The process id, which is the process group's too.
-  public var id: Int32 { process.pid }
+  package var id: Int32 { process.pid }
 
   private let process: eddy_process
 
@@ -27,7 +27,7 @@ public final class ChildProcess {
   private let pidfd: Descriptor
 
   /// The end of the process; nil until it is known.
-  public private(set) var exit: Exit?
+  package private(set) var exit: Exit?
 
   /// Runs the program `path` (PATH is not searched) with `path` as its name and these `arguments`.
   ///
@@ -37,7 +37,7 @@ public final class ChildProcess {
   ///
   /// - Parameter workingDirectory: The directory in which the program starts and a relative `path` begins; nil for
   ///   this process's own.
-  public convenience init(
+  package convenience init(
     _ path: String, _ arguments: [String] = [], workingDirectory: String? = nil,
     standardInput: borrowing Descriptor, standardOutput: borrowing Descriptor,
     standardError: borrowing Descriptor
@@ -63,7 +63,7 @@ public final class ChildProcess {
 
   /// The time that a release waits for the killed process to end. One that waits for a device (state D) ends
   /// only when the device answers, which may be never.
-  public static let endLimit = Duration.seconds(5)
+  package static let endLimit = Duration.seconds(5)
 
   /// Whether a wait for its end has met its deadline, so that another would be in vain.
   private var isAbandoned = false
@@ -74,20 +74,20 @@ public final class ChildProcess {
   }
 
   /// Sends a signal to the process alone. Does nothing once it has ended.
-  public func signal(_ signal: Signal) {
+  package func signal(_ signal: Signal) {
     // Fails only when the process has ended, or for a number that is no signal.
     _ = withUnsafePointer(to: process) { eddy_process_signal($0, signal.rawValue) }
   }
 
   /// Sends a signal to the process's group. Does nothing once ``exit`` is known.
-  public func signalGroup(_ signal: Signal) {
+  package func signalGroup(_ signal: Signal) {
     guard exit == nil else { return }
     _ = withUnsafePointer(to: process) { eddy_process_group_signal($0, signal.rawValue) }
   }
 
   /// Waits for the process to end, and kills what is left of its group.
   @discardableResult
-  public func wait() -> Exit {
+  package func wait() -> Exit {
     while true {
       if let exit = reap(timeout: -1) { return exit }
     }
@@ -97,7 +97,7 @@ public final class ChildProcess {
   ///
   /// Returns nil if it has not ended. Then a release of this object does not wait for it either.
   @discardableResult
-  public func wait(until deadline: Instant) -> Exit? {
+  package func wait(until deadline: Instant) -> Exit? {
     while true {
       let left = max(0, (deadline - System.monotonicNow).millisecondsRoundedUp)
       if let exit = reap(timeout: Int32(clamping: left)) { return exit }
@@ -109,7 +109,7 @@ public final class ChildProcess {
 
   /// Calls `handler` once, when the process has ended and what is left of its group has been killed. The
   /// loop retains this object until then.
-  public func onExit(on loop: EventLoop, _ handler: @escaping (Exit) -> Void) throws(Errno) {
+  package func onExit(on loop: EventLoop, _ handler: @escaping (Exit) -> Void) throws(Errno) {
     var source: SourceID?
     source = try loop.add(pidfd.number, interest: .readable) { [unowned loop] _ in
       guard let exit = self.reap(timeout: 0) else { return }
@@ -137,7 +137,7 @@ public final class ChildProcess {
 
 extension ChildProcess.Exit: CustomStringConvertible {
   /// Such as `exit status 3` or `killed by signal 11 (SIGSEGV)`.
-  public var description: String {
+  package var description: String {
     switch self {
     case .code(let code): "exit status \(code)"
     case .signal(let signal): "killed by signal \(signal)"

@@ -1,11 +1,11 @@
 import CEddyProcess
-public import EddyEventLoop
+package import EddyEventLoop
 
 /// Operations on files. Paths are the kernel's, in UTF-8 and without NUL. Each operation is one system
 /// call, or a few, and may wait for the device.
-public enum FileSystem {
+package enum FileSystem {
   /// The purpose for which a file is opened.
-  public enum Mode {
+  package enum Mode {
     /// Reading a file that exists.
     case read
     /// Writing over a file or device that exists.
@@ -26,7 +26,7 @@ public enum FileSystem {
   }
 
   /// Opens a file.
-  public static func open(_ path: String, for mode: Mode) throws(Errno) -> Descriptor {
+  package static func open(_ path: String, for mode: Mode) throws(Errno) -> Descriptor {
     Descriptor(owning: try Errno.check(eddy_open(path, mode.flag)))
   }
 
@@ -45,13 +45,13 @@ public enum FileSystem {
 
   /// Opens a file, created if missing, and locks it. Throws ``EddyEventLoop/Errno/wouldBlock`` if another process has
   /// locked it so. The lock ends with the descriptor, or with the process.
-  public static func lock(_ path: String) throws(Errno) -> Descriptor {
+  package static func lock(_ path: String) throws(Errno) -> Descriptor {
     Descriptor(owning: try Errno.check(eddy_lock(path)))
   }
 
   /// Removes a directory and the file of a lock once this process has ended, however that happens, or when the object
   /// is released.
-  public final class Removal {
+  package final class Removal {
     private let directory: String
     private let lockPath: String
     private let lock: Descriptor
@@ -61,7 +61,7 @@ public enum FileSystem {
     ///   - directory: It may be missing.
     ///   - lockPath: The path of the file that is locked.
     ///   - lock: The descriptor that ``FileSystem/lock(_:)`` has returned.
-    public init(of directory: String, _ lockPath: String, _ lock: consuming Descriptor) {
+    package init(of directory: String, _ lockPath: String, _ lock: consuming Descriptor) {
       self.directory = directory
       self.lockPath = lockPath
       process = eddy_remove_at_end(directory, lockPath, lock.number)
@@ -76,12 +76,12 @@ public enum FileSystem {
   }
 
   /// A file's length in bytes.
-  public static func length(of path: String) throws(Errno) -> Int {
+  package static func length(of path: String) throws(Errno) -> Int {
     try open(path, for: .read).seek(backFromEnd: 0)
   }
 
   /// Creates a directory and its missing parents. Does nothing if it exists.
-  public static func makeDirectories(_ path: String) throws(Errno) {
+  package static func makeDirectories(_ path: String) throws(Errno) {
     do {
       try Errno.check(eddy_make_directory(path))
     } catch .fileExists {
@@ -96,17 +96,17 @@ public enum FileSystem {
   }
 
   /// Removes a file or a symbolic link.
-  public static func remove(_ path: String) throws(Errno) {
+  package static func remove(_ path: String) throws(Errno) {
     try Errno.check(eddy_remove_file(path))
   }
 
   /// Removes a directory with everything in it.
-  public static func removeTree(_ path: String) throws(Errno) {
+  package static func removeTree(_ path: String) throws(Errno) {
     try Errno.check(path.withCString { eddy_remove_tree($0) })
   }
 
   /// The names of the files in a directory, sorted. O(n log n).
-  public static func entries(of path: String) throws(Errno) -> [String] {
+  package static func entries(of path: String) throws(Errno) -> [String] {
     final class Names { var list: [String] = [] }
     let names = Names()
     try Errno.check(
@@ -117,7 +117,7 @@ public enum FileSystem {
   }
 
   /// Writes a text over a file, or to a new one, in one step; see ``replace(_:by:)``.
-  public static func replace(
+  package static func replace(
     _ path: String, with text: String, isSynchronized: Bool = true
   ) throws(Errno) {
     try replace(path, isSynchronized: isSynchronized) { (file) throws(Errno) in try file.writeAll(text) }
@@ -128,7 +128,7 @@ public enum FileSystem {
   ///
   /// - Parameter isSynchronized: Whether to wait for the disk. A file that can be made again need not: after a power loss
   ///   it may be empty.
-  public static func replace(
+  package static func replace(
     _ path: String, isSynchronized: Bool = true, by write: (borrowing Descriptor) throws(Errno) -> Void
   ) throws(Errno) {
     let new = "\(path).\(System.processID)"
@@ -144,13 +144,13 @@ public enum FileSystem {
   }
 
   /// Renames a file; replaces any file at `newPath`. Both must be on one file system.
-  public static func rename(_ path: String, to newPath: String) throws(Errno) {
+  package static func rename(_ path: String, to newPath: String) throws(Errno) {
     try Errno.check(eddy_rename(path, newPath))
   }
 
   /// Makes `path` a symbolic link to `target`. Replaces a link that exists in one step, so that no reader
   /// finds it missing.
-  public static func link(_ path: String, to target: String) throws(Errno) {
+  package static func link(_ path: String, to target: String) throws(Errno) {
     let new = "\(path).\(System.processID)"
     try Errno.check(eddy_link(target, new))
     do {
@@ -162,27 +162,27 @@ public enum FileSystem {
   }
 
   /// The target of the symbolic link `path`.
-  public static func targetOfLink(_ path: String) throws(Errno) -> String {
+  package static func targetOfLink(_ path: String) throws(Errno) -> String {
     try string { eddy_read_link(path, $0) }
   }
 
   /// The absolute path of an existing file, without symbolic links.
-  public static func realPath(_ path: String) throws(Errno) -> String {
+  package static func realPath(_ path: String) throws(Errno) -> String {
     try string { eddy_real_path(path, $0) }
   }
 
   /// This process's working directory.
-  public static func workingDirectory() throws(Errno) -> String {
+  package static func workingDirectory() throws(Errno) -> String {
     try string { eddy_working_directory($0) }
   }
 
   /// Throws the reason if this process may not execute the file.
-  public static func checkExecutable(_ path: String) throws(Errno) {
+  package static func checkExecutable(_ path: String) throws(Errno) {
     try Errno.check(eddy_may_execute(path))
   }
 
   /// Lets everybody who may read a file execute it.
-  public static func makeExecutable(_ path: String) throws(Errno) {
+  package static func makeExecutable(_ path: String) throws(Errno) {
     try Errno.check(eddy_make_executable(path))
   }
 
@@ -197,12 +197,12 @@ public enum FileSystem {
 
 extension Descriptor {
   /// Waits until the device has what was written to the file.
-  public borrowing func synchronize() throws(Errno) { try Errno.check(eddy_sync(number)) }
+  package borrowing func synchronize() throws(Errno) { try Errno.check(eddy_sync(number)) }
 
   /// Moves the file's offset to `count` bytes before its end, or to its beginning if it is shorter. Returns
   /// that offset, in bytes.
   @discardableResult
-  public borrowing func seek(backFromEnd count: Int) throws(Errno) -> Int {
+  package borrowing func seek(backFromEnd count: Int) throws(Errno) -> Int {
     Int(try Errno.check(eddy_seek_back(number, Int64(count))))
   }
 

@@ -1,11 +1,11 @@
-public import EddyNode
+package import EddyNode
 import EddyWorkloads
 
 /// The flags of `eddy-node broadcast`.
-public struct BroadcastFlags: WorkloadFlags {
-  public static let workload = "broadcast"
-  public static let abstract = "Broadcasts every value to all nodes."
-  public static let example = "--window 1000 --ack replicated"
+package struct BroadcastFlags: WorkloadFlags {
+  package static let workload = "broadcast"
+  package static let abstract = "Broadcasts every value to all nodes."
+  package static let example = "--window 1000 --ack replicated"
 
   private static let standard = Broadcast.Options()
 
@@ -33,11 +33,11 @@ public struct BroadcastFlags: WorkloadFlags {
       given (shortest paths within the topology that the nodes receive).
       """)
 
-  public static let flags = [window, direct, topology, AcknowledgementFlag.flag]
+  package static let flags = [window, direct, topology, AcknowledgementFlag.flag]
 
   private let options: Broadcast.Options
 
-  public init(_ values: FlagValues) {
+  package init(_ values: FlagValues) {
     let isDirect = values.isOn(Self.direct)
     options = Broadcast.Options(
       window: values.duration(Self.window) ?? (isDirect ? Self.directWindow : Self.standard.window),
@@ -45,27 +45,27 @@ public struct BroadcastFlags: WorkloadFlags {
       acknowledgement: AcknowledgementFlag.value(values), isDirect: isDirect)
   }
 
-  public var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, options.acknowledgement) }
-  public func makeHandler() -> any Handler { Broadcast(options) }
+  package var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, options.acknowledgement) }
+  package func makeHandler() -> any Handler { Broadcast(options) }
 }
 
 /// The flags of `eddy-node g-set`.
-public struct GSetFlags: WorkloadFlags {
-  public static let workload = "g-set"
-  public static let abstract = "Grow-only set."
-  public static let example = "--ack replicated"
+package struct GSetFlags: WorkloadFlags {
+  package static let workload = "g-set"
+  package static let abstract = "Grow-only set."
+  package static let example = "--ack replicated"
 
   private static let window = NodeFlag.window(GSet.defaultWindow)
-  public static let flags = [window, AcknowledgementFlag.flag]
+  package static let flags = [window, AcknowledgementFlag.flag]
 
   private let window: Duration
   private let acknowledgement: Acknowledgement
 
-  public init(_ values: FlagValues) {
+  package init(_ values: FlagValues) {
     window = values.duration(Self.window) ?? GSet.defaultWindow
     acknowledgement = AcknowledgementFlag.value(values)
   }
 
-  public var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, acknowledgement) }
-  public func makeHandler() -> any Handler { GSet(window: window, acknowledgement: acknowledgement) }
+  package var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, acknowledgement) }
+  package func makeHandler() -> any Handler { GSet(window: window, acknowledgement: acknowledgement) }
 }

@@ -1,36 +1,36 @@
-public import EddyNode
+package import EddyNode
 import EddyWorkloads
 
 /// The flags of `eddy-node lin-kv`.
-public struct LinKVFlags: WorkloadFlags {
-  public static let workload = "lin-kv"
-  public static let abstract = "Linearizable key-value store, replicated by Raft."
-  public static let example = "--data-dir /var/lib/eddy"
+package struct LinKVFlags: WorkloadFlags {
+  package static let workload = "lin-kv"
+  package static let abstract = "Linearizable key-value store, replicated by Raft."
+  package static let example = "--data-dir /var/lib/eddy"
 
-  public static let flags = ConsensusFlags.flags
+  package static let flags = ConsensusFlags.flags
 
   private let consensus: ConsensusFlags
 
-  public init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
-  public var promise: NodePromise { consensus.promise(Self.workload) }
-  public func makeHandler() -> any Handler { LinKV(consensus.options) }
+  package init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
+  package var promise: NodePromise { consensus.promise(Self.workload) }
+  package func makeHandler() -> any Handler { LinKV(consensus.options) }
 }
 
 /// The flags of `eddy-node txn-list-append`.
-public struct TxnListAppendFlags: WorkloadFlags {
-  public static let workload = "txn-list-append"
-  public static let abstract = "Strict serializable transactions on lists, replicated by Raft."
-  public static let example = "--data-dir /var/lib/eddy"
+package struct TxnListAppendFlags: WorkloadFlags {
+  package static let workload = "txn-list-append"
+  package static let abstract = "Strict serializable transactions on lists, replicated by Raft."
+  package static let example = "--data-dir /var/lib/eddy"
 
-  public static let flags = ConsensusFlags.flags
+  package static let flags = ConsensusFlags.flags
 
   private let consensus: ConsensusFlags
 
-  public init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
-  public var promise: NodePromise {
+  package init(_ values: FlagValues) { consensus = ConsensusFlags(values) }
+  package var promise: NodePromise {
     consensus.promise(Self.workload, consistencyModel: "strict-serializable")
   }
-  public func makeHandler() -> any Handler { TxnListAppend(consensus.options) }
+  package func makeHandler() -> any Handler { TxnListAppend(consensus.options) }
 }
 
 /// The flags of both replicated state machines.

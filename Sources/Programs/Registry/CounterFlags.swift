@@ -1,32 +1,32 @@
-public import EddyNode
+package import EddyNode
 import EddyWorkloads
 
 /// The flags of `eddy-node g-counter`.
-public struct GCounterFlags: WorkloadFlags {
-  public static let workload = "g-counter"
-  public static let abstract = "Counter with increments only, durable in seq-kv."
-  public static let example = "--flush 100"
+package struct GCounterFlags: WorkloadFlags {
+  package static let workload = "g-counter"
+  package static let abstract = "Counter with increments only, durable in seq-kv."
+  package static let example = "--flush 100"
 
-  public static let flags = CounterFlags.flags
+  package static let flags = CounterFlags.flags
 
   private let counter: CounterFlags
 
-  public init(_ values: FlagValues) { counter = CounterFlags(values) }
-  public func makeHandler() -> any Handler { counter.makeCounter(growsOnly: true) }
+  package init(_ values: FlagValues) { counter = CounterFlags(values) }
+  package func makeHandler() -> any Handler { counter.makeCounter(growsOnly: true) }
 }
 
 /// The flags of `eddy-node pn-counter`.
-public struct PNCounterFlags: WorkloadFlags {
-  public static let workload = "pn-counter"
-  public static let abstract = "Counter with increments and decrements, durable in seq-kv."
-  public static let example = "--flush 100"
+package struct PNCounterFlags: WorkloadFlags {
+  package static let workload = "pn-counter"
+  package static let abstract = "Counter with increments and decrements, durable in seq-kv."
+  package static let example = "--flush 100"
 
-  public static let flags = CounterFlags.flags
+  package static let flags = CounterFlags.flags
 
   private let counter: CounterFlags
 
-  public init(_ values: FlagValues) { counter = CounterFlags(values) }
-  public func makeHandler() -> any Handler { counter.makeCounter(growsOnly: false) }
+  package init(_ values: FlagValues) { counter = CounterFlags(values) }
+  package func makeHandler() -> any Handler { counter.makeCounter(growsOnly: false) }
 }
 
 /// The flags of both counters.

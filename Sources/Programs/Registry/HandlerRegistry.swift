@@ -1,10 +1,10 @@
-public import EddyNode
+package import EddyNode
 import EddyWorkloads
 
 /// The flags of one of Eddy's own workloads, from which its nodes are made.
 ///
 /// The daemon has a command for each; a simulation accepts the same flags.
-public protocol WorkloadFlags: Sendable {
+package protocol WorkloadFlags: Sendable {
   /// The workload's name in Maelstrom.
   static var workload: String { get }
   /// A sentence that says what the workload does.
@@ -22,15 +22,15 @@ public protocol WorkloadFlags: Sendable {
 }
 
 extension WorkloadFlags {
-  public static var example: String { "" }
-  public static var flags: [NodeFlag] { [] }
-  public var promise: NodePromise { NodePromise() }
+  package static var example: String { "" }
+  package static var flags: [NodeFlag] { [] }
+  package var promise: NodePromise { NodePromise() }
 }
 
 /// Eddy's own workloads, by their names.
-public enum HandlerRegistry {
+package enum HandlerRegistry {
   /// The flags of each workload, in groups for the daemon's help. A workload is added by a line here.
-  public static let groups: [(title: String, workloads: [any WorkloadFlags.Type])] = [
+  package static let groups: [(title: String, workloads: [any WorkloadFlags.Type])] = [
     ("Basic", [EchoFlags.self, UniqueIDsFlags.self]),
     ("Set", [BroadcastFlags.self, GSetFlags.self]),
     ("Counter", [GCounterFlags.self, PNCounterFlags.self]),
@@ -42,12 +42,12 @@ public enum HandlerRegistry {
   nonisolated(unsafe) package static var own: (workload: String, makeHandler: ([String]) -> any Handler)?
 
   /// The flags of each workload.
-  public static let all = groups.flatMap(\.workloads)
+  package static let all = groups.flatMap(\.workloads)
 
   /// The flags of a workload, from its name and arguments; nil if no workload has that name.
   ///
   /// Throws the reason if the arguments are refused.
-  public static func flags(_ name: String, arguments: [String]) throws(FlagError) -> (any WorkloadFlags)? {
+  package static func flags(_ name: String, arguments: [String]) throws(FlagError) -> (any WorkloadFlags)? {
     guard let type = all.first(where: { $0.workload == name }) else { return nil }
     return type.init(try FlagValues(arguments, of: type.flags))
   }
@@ -56,7 +56,7 @@ public enum HandlerRegistry {
   /// has that name.
   ///
   /// Throws the reason if the arguments are refused.
-  public static func factory(_ name: String, arguments: [String]) throws(FlagError) -> (() -> any Handler)? {
+  package static func factory(_ name: String, arguments: [String]) throws(FlagError) -> (() -> any Handler)? {
     if let own, own.workload == name { return { own.makeHandler(arguments) } }
     guard let flags = try flags(name, arguments: arguments) else { return nil }
     return { flags.makeHandler() }
@@ -64,19 +64,19 @@ public enum HandlerRegistry {
 }
 
 /// The flags of `eddy-node echo`: none.
-public struct EchoFlags: WorkloadFlags {
-  public static let workload = "echo"
-  public static let abstract = "Echoes the payload of each request."
+package struct EchoFlags: WorkloadFlags {
+  package static let workload = "echo"
+  package static let abstract = "Echoes the payload of each request."
 
-  public init(_ values: FlagValues) {}
-  public func makeHandler() -> any Handler { Echo() }
+  package init(_ values: FlagValues) {}
+  package func makeHandler() -> any Handler { Echo() }
 }
 
 /// The flags of `eddy-node unique-ids`: none.
-public struct UniqueIDsFlags: WorkloadFlags {
-  public static let workload = "unique-ids"
-  public static let abstract = "Generates cluster-wide unique IDs."
+package struct UniqueIDsFlags: WorkloadFlags {
+  package static let workload = "unique-ids"
+  package static let abstract = "Generates cluster-wide unique IDs."
 
-  public init(_ values: FlagValues) {}
-  public func makeHandler() -> any Handler { UniqueIDs() }
+  package init(_ values: FlagValues) {}
+  package func makeHandler() -> any Handler { UniqueIDs() }
 }

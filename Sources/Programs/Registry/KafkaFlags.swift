@@ -1,11 +1,11 @@
-public import EddyNode
+package import EddyNode
 import EddyWorkloads
 
 /// The flags of `eddy-node kafka`.
-public struct KafkaFlags: WorkloadFlags {
-  public static let workload = "kafka"
-  public static let abstract = "Append-only logs, durable in lin-kv before a record is acknowledged."
-  public static let example = "--window 20"
+package struct KafkaFlags: WorkloadFlags {
+  package static let workload = "kafka"
+  package static let abstract = "Append-only logs, durable in lin-kv before a record is acknowledged."
+  package static let example = "--window 20"
 
   /// At most twice the time after which a client of Maelstrom's gives up.
   private static let window = NodeFlag.milliseconds(
@@ -14,13 +14,13 @@ public struct KafkaFlags: WorkloadFlags {
       Maximum time that a record waits for others to share a write, in milliseconds. A batch is written earlier \
       once every known client waits in it.
       """)
-  public static let flags = [window]
+  package static let flags = [window]
 
   private let options: Kafka.Options
 
-  public init(_ values: FlagValues) {
+  package init(_ values: FlagValues) {
     options = values.duration(Self.window).map { Kafka.Options(window: $0) } ?? Kafka.Options()
   }
 
-  public func makeHandler() -> any Handler { Kafka(options) }
+  package func makeHandler() -> any Handler { Kafka(options) }
 }

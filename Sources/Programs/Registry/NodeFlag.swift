@@ -1,9 +1,9 @@
 /// A flag of a node's command line.
 ///
 /// The daemon parses its flags itself: a library would double its size and the time that it takes to start.
-public struct NodeFlag: Sendable {
+package struct NodeFlag: Sendable {
   /// What may follow the flag.
-  public enum Value: Sendable {
+  package enum Value: Sendable {
     /// Nothing: it is on or off.
     case none
     /// A whole number in a range; the text says which, in an error.
@@ -17,18 +17,18 @@ public struct NodeFlag: Sendable {
   }
 
   /// The name without dashes.
-  public let name: String
+  package let name: String
   /// What stands for the value in the help.
-  public let valueName: String
+  package let valueName: String
   /// What may follow.
-  public let value: Value
+  package let value: Value
   /// The default, as it would be given; nil if there is none, or the help explains it.
-  public let standard: String?
+  package let standard: String?
   /// What it does, in sentences.
-  public let help: String
+  package let help: String
 
   /// A flag of any kind.
-  public init(
+  package init(
     _ name: String, _ valueName: String, _ value: Value, standard: String? = nil, help: String
   ) {
     (self.name, self.valueName, self.value, self.standard, self.help) = (
@@ -56,7 +56,7 @@ public struct NodeFlag: Sendable {
   }
 
   /// The flag as the help has it, such as `--window <ms>`.
-  public var usage: String { "--\(name)" + (valueName.isEmpty ? "" : " <\(valueName)>") }
+  package var usage: String { "--\(name)" + (valueName.isEmpty ? "" : " <\(valueName)>") }
 
   /// Throws the reason if the flag does not take a value.
   func check(_ text: String) throws(FlagError) {
@@ -77,18 +77,18 @@ public struct NodeFlag: Sendable {
 }
 
 /// The reason why a command line is refused, in a sentence without a full stop.
-public struct FlagError: Error, Equatable, CustomStringConvertible {
-  public let description: String
+package struct FlagError: Error, Equatable, CustomStringConvertible {
+  package let description: String
   /// An error with this reason.
-  public init(_ description: String) { self.description = description }
+  package init(_ description: String) { self.description = description }
 }
 
 /// The values of a command line's flags.
-public struct FlagValues: Sendable {
+package struct FlagValues: Sendable {
   private var texts: [String: String] = [:]
 
   /// Reads `--flag value` and `--flag=value`. Where a flag is given twice, the last one counts.
-  public init(_ arguments: some Sequence<String>, of flags: [NodeFlag]) throws(FlagError) {
+  package init(_ arguments: some Sequence<String>, of flags: [NodeFlag]) throws(FlagError) {
     var rest = Array(arguments)[...]
     // `--` ends the flags, and nothing may follow.
     if rest.last == "--" { rest.removeLast() }
@@ -116,10 +116,10 @@ public struct FlagValues: Sendable {
   }
 
   /// The text given for a flag, or else its default.
-  public subscript(flag: NodeFlag) -> String? { texts[flag.name] ?? flag.standard }
+  package subscript(flag: NodeFlag) -> String? { texts[flag.name] ?? flag.standard }
 
   /// Whether a flag without a value is given.
-  public func isOn(_ flag: NodeFlag) -> Bool { texts[flag.name] != nil }
+  package func isOn(_ flag: NodeFlag) -> Bool { texts[flag.name] != nil }
 
   /// A time; nil if it is not given and has no default.
   func duration(_ flag: NodeFlag) -> Duration? { self[flag].flatMap { Int($0) }.map { .milliseconds($0) } }

@@ -1,17 +1,17 @@
 /// Which faults nodes survive and which consistency they keep, depending on their flags.
 ///
 /// A run that demands more can be invalid although the nodes are correct, so the workbench warns about it.
-public struct NodePromise: Sendable, Equatable {
+package struct NodePromise: Sendable, Equatable {
   /// Which acknowledged values are lost when a node is killed, in a sentence or two, with the flag that
   /// prevents it; nil if no value is lost that the workload's checker demands.
-  public var lossWhenKilled: String?
+  package var lossWhenKilled: String?
   /// The strongest consistency model that transactions keep under all faults, by its name in Maelstrom; nil
   /// if the workload has no transactions.
-  public var consistencyModel: String?
+  package var consistencyModel: String?
 
   /// Whether a node keeps on its disk what it promises, if it has one: it takes `--data-dir`, and swarms give it
   /// disks.
-  public var isDurable: Bool
+  package var isDurable: Bool
 
   /// Whether durable nodes get a disk only if a run asks for one. Otherwise they get one whenever they are killed.
   package var isDiskOptional = false
@@ -30,17 +30,17 @@ public struct NodePromise: Sendable, Equatable {
   }
 
   /// Whether nodes that are killed without their disks make the others wait at most, and never make them wrong.
-  public var isSafeWithoutDisk = false
+  package var isSafeWithoutDisk = false
 
   /// By default, the promise to survive every fault, without transactions and without a disk.
-  public init(lossWhenKilled: String? = nil, consistencyModel: String? = nil, isDurable: Bool = false) {
+  package init(lossWhenKilled: String? = nil, consistencyModel: String? = nil, isDurable: Bool = false) {
     self.isDurable = isDurable
     self.lossWhenKilled = lossWhenKilled
     self.consistencyModel = consistencyModel
   }
 
   /// The loss under a fault, given by its name in `--nemesis`; nil if the nodes survive it.
-  public func loss(under fault: String) -> String? {
+  package func loss(under fault: String) -> String? {
     fault == "kill" || fault == "power-loss" ? lossWhenKilled : nil
   }
 }

@@ -1,11 +1,11 @@
 import EddyTiming
-public import EddyWire
+package import EddyWire
 
 // MARK: - Processes and threads
 
 extension Kernel {
   /// Adds the process of the node's program with its first thread.
-  public func addProgram(id: Int32, innerID: Int32, random: SeededGenerator) -> VirtualProcess {
+  package func addProgram(id: Int32, innerID: Int32, random: SeededGenerator) -> VirtualProcess {
     let process = VirtualProcess(
       id: id, innerID: innerID, parent: nil, memory: takeMemory(), start: now, random: random)
     process.threads = [VirtualThread(id: id, process: process)]
@@ -13,7 +13,7 @@ extension Kernel {
   }
 
   /// Adds a thread that a thread has just started.
-  public func addThread(id: Int32, startedBy thread: VirtualThread) -> VirtualThread {
+  package func addThread(id: Int32, startedBy thread: VirtualThread) -> VirtualThread {
     let new = VirtualThread(id: id, process: thread.process)
     new.clearAddress = thread.cloning.clearAddress
     thread.cloning = (0, 0)
@@ -24,7 +24,7 @@ extension Kernel {
   /// Adds a process that a thread has just started.
   ///
   /// - Parameter isVFork: Whether the parent waits until the child executes a program or ends.
-  public func addChild(id: Int32, innerID: Int32, startedBy thread: VirtualThread, isVFork: Bool)
+  package func addChild(id: Int32, innerID: Int32, startedBy thread: VirtualThread, isVFork: Bool)
     -> VirtualProcess
   {
     let parent = thread.process
@@ -49,7 +49,7 @@ extension Kernel {
   }
 
   /// The process executes another program. Only the thread that called goes on, with the first one's id: returns it.
-  public func execute(_ process: VirtualProcess, by caller: VirtualThread) -> VirtualThread {
+  package func execute(_ process: VirtualProcess, by caller: VirtualThread) -> VirtualThread {
     process.memory = takeMemory()
     process.times.start = now
     process.hasClockPage = false
@@ -66,13 +66,13 @@ extension Kernel {
 
   /// Clears the id of a thread that has not really ended, as the real kernel does at a thread's end: it writes
   /// zero for those who wait.
-  public func clearThreadID(of thread: VirtualThread) {
+  package func clearThreadID(of thread: VirtualThread) {
     if thread.clearAddress != 0 { machine.store(Int32(0), at: thread.clearAddress, of: thread.process) }
   }
 
   /// Forgets the ended children of a process that ignores their ends. Returns how many others have ended that it has
   /// not waited for.
-  public func forgetChildren(of process: VirtualProcess) -> Int {
+  package func forgetChildren(of process: VirtualProcess) -> Int {
     guard let thread = process.threads.first, process.children.contains(where: \.hasEnded) else { return 0 }
     let childHasEnded: UInt64 = 1 << 16
     if machine.signals(of: thread).ignored & childHasEnded != 0 {
@@ -82,7 +82,7 @@ extension Kernel {
   }
 
   /// A thread has ended, and its process has not: who waits for it goes on.
-  public func threadEnded(_ thread: VirtualThread) {
+  package func threadEnded(_ thread: VirtualThread) {
     release(thread)
     thread.process.threads.removeAll { $0 === thread }
     wakeAtAbandonedLocks()
@@ -92,7 +92,7 @@ extension Kernel {
   }
 
   /// A process has ended: its timers end, and its parent learns of it.
-  public func processEnded(_ process: VirtualProcess) {
+  package func processEnded(_ process: VirtualProcess) {
     for thread in process.threads {
       release(thread)
       // A child made by vfork shares memory with those who wait for its thread.
@@ -131,7 +131,7 @@ extension Kernel {
   }
 
   /// Whether the thread is about to start a thread, and not a process.
-  public func isStartingThread(_ thread: VirtualThread) -> Bool {
+  package func isStartingThread(_ thread: VirtualThread) -> Bool {
     thread.cloning.flags & CloneFlags.thread != 0
   }
 

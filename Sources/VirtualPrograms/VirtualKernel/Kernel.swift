@@ -1,4 +1,4 @@
-public import EddyTiming
+package import EddyTiming
 
 /// The kernel as a node's programs in virtual time see it: clocks, sleeping, futexes, waiting for descriptors, timers, random
 /// numbers, threads and children.
@@ -15,9 +15,9 @@ public import EddyTiming
 ///    descriptors that it waits for may be ready; then the call is decided again.
 ///
 /// Only one thread of the node runs at a time.
-public final class Kernel {
+package final class Kernel {
   /// A decision on a system call.
-  public enum Decision: Equatable, Sendable {
+  package enum Decision: Equatable, Sendable {
     /// The call returns this value without being made.
     case complete(Int)
     /// The call returns this value without being made, and other threads run first.
@@ -39,7 +39,7 @@ public final class Kernel {
   }
 
   /// The way in which a held thread goes on.
-  public enum Resumption: Equatable, Sendable {
+  package enum Resumption: Equatable, Sendable {
     /// Its call returns this.
     case complete(Int)
     /// Its call is decided again.
@@ -60,52 +60,52 @@ public final class Kernel {
 
   unowned let machine: any Machine
   /// Called when a thread that was held may go on: it waits for its turn.
-  public var enqueue: (VirtualThread) -> Void = { _ in }
+  package var enqueue: (VirtualThread) -> Void = { _ in }
   /// Called when a process may have sent a signal to another thread of the node.
-  public var signalled: () -> Void = {}
+  package var signalled: () -> Void = {}
   /// Called when a program asks for something that is refused, or that makes a run hard to repeat.
-  public var remark: (String) -> Void = { _ in }
+  package var remark: (String) -> Void = { _ in }
   /// Called when a run depends on more than its seed.
-  public var doubt: (String) -> Void = { _ in }
+  package var doubt: (String) -> Void = { _ in }
   /// Whether the real network of the programs is one of their own, from which nothing leaves.
-  public var hasOwnNetwork = true
+  package var hasOwnNetwork = true
   /// Whether the driver has a simulated disk, which answers syncs.
-  public var hasDisk = false
+  package var hasDisk = false
   /// The addresses outside of the cluster that programs have tried.
   var outsiders: [SocketAddress] = []
   /// The threads whose attempts have failed, in the order of their first ones. Some wait no more.
   var contenders: [VirtualThread] = []
 
-  public internal(set) var now = Instant.zero
+  package internal(set) var now = Instant.zero
   var events = TimerQueue<Event>()
   var futexes = FutexTable()
   /// The node's clocks.
-  public var clock = NodeClock()
+  package var clock = NodeClock()
   /// The number of address spaces so far.
   var memories = 0
   var sockets: SocketTable
   /// Whether data has moved between sockets since a driver last set this to false: threads that wait may find something.
-  public var hasMovedData = false
+  package var hasMovedData = false
   /// Called with a line for another node: a message from this host to that one, and whether the network may lose it
   /// silently. Otherwise ``receive(_:)`` gets the line back if it is lost.
-  public var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
+  package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
   /// - Parameters:
   ///   - node: The node's number in the cluster.
   ///   - hosts: The hosts of the cluster.
-  public init(machine: any Machine, node: Int = 0, hosts: Hosts = Hosts(names: ["n0"])) {
+  package init(machine: any Machine, node: Int = 0, hosts: Hosts = Hosts(names: ["n0"])) {
     self.machine = machine
     sockets = SocketTable(node: node, hosts: hosts)
   }
 
   /// The time of the next event; nil if there is none.
-  public var nextDeadline: Instant? { events.nextDeadline }
+  package var nextDeadline: Instant? { events.nextDeadline }
 
   /// Handles all events that are due by `now`.
   ///
   /// - Returns: Whether descriptors may have become ready. Then ``recheck(_:besides:)`` is due for all processes.
   @discardableResult
-  public func advance(to now: Instant) -> Bool {
+  package func advance(to now: Instant) -> Bool {
     self.now = max(self.now, now)
     var hasChangedDescriptors = false
     while let due = events.popDue(at: now) {
@@ -125,7 +125,7 @@ public final class Kernel {
   }
 
   /// Decides what becomes of a call that a running thread is about to make, or made when it was held.
-  public func decide(_ call: Call, by thread: VirtualThread) -> Decision {
+  package func decide(_ call: Call, by thread: VirtualThread) -> Decision {
     if thread.hold == nil { thread.lastCalls.add(call.number) }
     if sockets.isBusy, call.number.looksAtSockets { carryData() }
     let before = thread.fruitlessCalls
@@ -188,7 +188,7 @@ public final class Kernel {
   }
 
   /// A call that was to be observed has returned.
-  public func returned(_ call: Call, _ result: Int, by thread: VirtualThread) {
+  package func returned(_ call: Call, _ result: Int, by thread: VirtualThread) {
     guard result >= 0 else {
       thread.readsStatistics = false
       return
@@ -246,7 +246,7 @@ extension Kernel {
   }
 
   /// A held thread that nothing will wake though its deadline has come; nil if there is none, as should be.
-  public func overdueThread(of process: VirtualProcess) -> VirtualThread? {
+  package func overdueThread(of process: VirtualProcess) -> VirtualThread? {
     process.threads.first { thread in
       guard let hold = thread.hold, let deadline = hold.deadline else { return false }
       return deadline <= now && hold.timer == nil && !thread.isQueued
@@ -254,7 +254,7 @@ extension Kernel {
   }
 
   /// Resumes an overdue thread.
-  public func wake(_ thread: VirtualThread) { endWait(of: thread) }
+  package func wake(_ thread: VirtualThread) { endWait(of: thread) }
 
   /// Whether the deadline of the call that is decided again has come.
   func isOver(_ thread: VirtualThread) -> Bool { thread.hold?.isOver ?? false }

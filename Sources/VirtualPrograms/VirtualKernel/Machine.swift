@@ -1,7 +1,7 @@
 /// The model's access to the real kernel: the memory, the descriptors and the signals of a process.
 ///
 /// One implementation traces real programs; unit tests have another in memory.
-public protocol Machine: SocketMachine {
+package protocol Machine: SocketMachine {
   /// Fills the buffer from a process's memory. Returns false if an address is not mapped.
   func read(_ process: VirtualProcess, at address: UInt64, into buffer: UnsafeMutableRawBufferPointer) -> Bool
 
@@ -48,14 +48,14 @@ public protocol Machine: SocketMachine {
 }
 
 /// A place in a mapping that processes share: a file's, or one without a name that children inherit.
-public struct SharedPlace: Hashable, Sendable {
+package struct SharedPlace: Hashable, Sendable {
   /// The device and the inode of what is mapped.
-  public var device: UInt64
-  public var file: UInt64
+  package var device: UInt64
+  package var file: UInt64
   /// In bytes.
-  public var offset: UInt64
+  package var offset: UInt64
 
-  public init(device: UInt64, file: UInt64, offset: UInt64) {
+  package init(device: UInt64, file: UInt64, offset: UInt64) {
     self.device = device
     self.file = file
     self.offset = offset
@@ -63,8 +63,8 @@ public struct SharedPlace: Hashable, Sendable {
 }
 
 /// The open file behind a descriptor.
-public struct OpenFile: Equatable, Sendable {
-  public enum Kind: Equatable, Sendable {
+package struct OpenFile: Equatable, Sendable {
+  package enum Kind: Equatable, Sendable {
     /// A file or directory, which never waits.
     case file
     /// A pipe, a socket, an event counter, a terminal.
@@ -81,7 +81,7 @@ public struct OpenFile: Equatable, Sendable {
   }
 
   /// What a stream carries.
-  public enum Channel: Equatable, Sendable {
+  package enum Channel: Equatable, Sendable {
     case pipe
     /// A socket of bytes, or of packets.
     case bytes, packets
@@ -89,13 +89,13 @@ public struct OpenFile: Equatable, Sendable {
     case other
   }
 
-  public var kind: Kind
-  public var channel = Channel.other
-  public var isNonBlocking: Bool
+  package var kind: Kind
+  package var channel = Channel.other
+  package var isNonBlocking: Bool
   /// Timeout of a read or write of a socket, in nanoseconds (SO_RCVTIMEO, SO_SNDTIMEO); nil for none.
-  public var timeout: Int?
+  package var timeout: Int?
 
-  public init(_ kind: Kind, isNonBlocking: Bool = false, timeout: Int? = nil) {
+  package init(_ kind: Kind, isNonBlocking: Bool = false, timeout: Int? = nil) {
     self.kind = kind
     self.isNonBlocking = isNonBlocking
     self.timeout = timeout
@@ -103,39 +103,39 @@ public struct OpenFile: Equatable, Sendable {
 }
 
 /// The lists of a host's sockets in /proc/net.
-public enum SocketList: Equatable, Sendable {
+package enum SocketList: Equatable, Sendable {
   case internet(isStream: Bool, isV6: Bool)
   case unix
 }
 
 /// One entry of poll(2).
-public struct PollRequest: Equatable, Sendable {
+package struct PollRequest: Equatable, Sendable {
   /// Ignored if negative.
-  public var descriptor: Int32
-  public var events: Int16
-  public var found: Int16 = 0
+  package var descriptor: Int32
+  package var events: Int16
+  package var found: Int16 = 0
 
-  public init(_ descriptor: Int32, _ events: Int16) {
+  package init(_ descriptor: Int32, _ events: Int16) {
     self.descriptor = descriptor
     self.events = events
   }
 
-  public static let readable: Int16 = 0x1
-  public static let urgent: Int16 = 0x2
-  public static let writable: Int16 = 0x4
-  public static let failed: Int16 = 0x8
-  public static let hungUp: Int16 = 0x10
-  public static let notOpen: Int16 = 0x20
+  package static let readable: Int16 = 0x1
+  package static let urgent: Int16 = 0x2
+  package static let writable: Int16 = 0x4
+  package static let failed: Int16 = 0x8
+  package static let hungUp: Int16 = 0x10
+  package static let notOpen: Int16 = 0x20
 }
 
 /// The signal of a POSIX timer or of an alarm.
-public struct TimerSignal: Equatable, Sendable {
-  public var number: Int32
-  public var value: UInt64 = 0
+package struct TimerSignal: Equatable, Sendable {
+  package var number: Int32
+  package var value: UInt64 = 0
   /// The thread's own id for itself; nil if any thread of the process may get it.
-  public var thread: Int32?
+  package var thread: Int32?
 
-  public init(number: Int32, value: UInt64 = 0, thread: Int32? = nil) {
+  package init(number: Int32, value: UInt64 = 0, thread: Int32? = nil) {
     self.number = number
     self.value = value
     self.thread = thread
@@ -143,24 +143,24 @@ public struct TimerSignal: Equatable, Sendable {
 }
 
 /// A process's action at a signal: the kernel's struct sigaction.
-public struct SignalAction: BitwiseCopyable, Equatable, Sendable {
-  public var handler: UInt64
-  public var flags: UInt64
-  public var restorer: UInt64
-  public var mask: UInt64
+package struct SignalAction: BitwiseCopyable, Equatable, Sendable {
+  package var handler: UInt64
+  package var flags: UInt64
+  package var restorer: UInt64
+  package var mask: UInt64
 
   /// SIGSEGV, which an instruction raises that is not permitted.
-  public static let fault: Int32 = 11
+  package static let fault: Int32 = 11
 }
 
 /// Sets of signals: bit n − 1 stands for signal n.
-public struct SignalSets: Equatable, Sendable {
-  public var pending: UInt64 = 0
-  public var blocked: UInt64 = 0
-  public var ignored: UInt64 = 0
-  public var caught: UInt64 = 0
+package struct SignalSets: Equatable, Sendable {
+  package var pending: UInt64 = 0
+  package var blocked: UInt64 = 0
+  package var ignored: UInt64 = 0
+  package var caught: UInt64 = 0
 
-  public init() {}
+  package init() {}
 
   /// The lowest signal that waits for the thread and runs a handler.
   func caughtSignal(blocked: UInt64) -> Int? {

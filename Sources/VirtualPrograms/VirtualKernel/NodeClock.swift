@@ -1,16 +1,16 @@
-public import EddyTiming
+package import EddyTiming
 
 /// A node's clocks, as functions of virtual time.
-public struct NodeClock: Sendable {
+package struct NodeClock: Sendable {
   /// The monotonic clock's difference from virtual time.
-  public var monotonic = SkewedClock()
+  package var monotonic = SkewedClock()
   /// Wall minus monotonic time, in nanoseconds.
-  public var wall = NodeClock.defaultDate
+  package var wall = NodeClock.defaultDate
 
-  public init() {}
+  package init() {}
 
   /// 2026-01-01T00:00:00Z, in nanoseconds since 1970.
-  public static let defaultDate = 1_767_225_600_000_000_000
+  package static let defaultDate = 1_767_225_600_000_000_000
 }
 
 /// The clock of a process, as its page has it. A read within the process returns `now`, advances it by `step`, and
@@ -19,23 +19,23 @@ public struct NodeClock: Sendable {
 /// Computation takes no virtual time, and a read of the clock next to none: a program's start reads it some hundred times,
 /// and how often depends on what else is installed. A process that reads it thousands of times at one instant waits for
 /// a time in a loop. For this process reads take longer, or the loop would never end.
-public struct ClockPage: BitwiseCopyable, Equatable, Sendable {
+package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
   /// Nanoseconds of the monotonic clock.
-  public var now = 0
+  package var now = 0
   /// Wall minus monotonic time, in nanoseconds.
-  public var wall = 0
-  public var limit = 0
-  public var step = ClockPage.step
+  package var wall = 0
+  package var limit = 0
+  package var step = ClockPage.step
 
-  public init() {}
+  package init() {}
 
   /// The nanoseconds of a read: two reads differ.
-  public static let step = 1
+  package static let step = 1
   /// Nanoseconds by which a process's reads may be ahead of its node before they take longer.
-  public static let patience = 10_000
+  package static let patience = 10_000
   /// The nanoseconds of a read of a process that waits for a time in a loop. Not 100: a program that looks for the moment
   /// at which the microsecond changes would never see it between two reads.
-  public static let longStep = 101
+  package static let longStep = 101
   /// Nanoseconds by which such a process may be ahead before it waits for the others.
-  public static let lead = 100_000
+  package static let lead = 100_000
 }

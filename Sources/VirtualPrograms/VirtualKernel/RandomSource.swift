@@ -1,14 +1,14 @@
-public import EddyWire
+package import EddyWire
 
 /// The source of what is random in a process.
 ///
 /// Requests of each length have a sequence of their own. So what a program draws does not change if a package that is
 /// installed beside it draws others before, as Python's do that are loaded at each start.
-public struct RandomSource {
+package struct RandomSource {
   private let seed: UInt64
   private var sequences: [Int: SeededGenerator] = [:]
   /// For what the process does not ask for.
-  public var generator: SeededGenerator
+  package var generator: SeededGenerator
 
   init(_ generator: SeededGenerator) {
     self.generator = generator

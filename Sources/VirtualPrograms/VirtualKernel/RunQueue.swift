@@ -1,9 +1,9 @@
 import EddyWire
 
 /// The order in which threads run: first in first out, or drawn from a seed.
-public struct RunQueue {
+package struct RunQueue {
   /// The rule by which the next thread is chosen.
-  public enum Order: Hashable, Sendable {
+  package enum Order: Hashable, Sendable {
     /// The thread that has waited longest.
     case fair
     /// A thread drawn from the seed, so that other seeds show other schedules.
@@ -14,26 +14,26 @@ public struct RunQueue {
 
   private var entries: [VirtualThread] = []
   private var first = 0
-  public let order: Order
+  package let order: Order
   private var random: SeededGenerator
   /// Nil in any other order.
   private var priorities: ThreadPriorities?
 
-  public init(_ order: Order, seed: UInt64) {
+  package init(_ order: Order, seed: UInt64) {
     self.order = order
     random = SeededGenerator(seed: seed)
     if order == .priorities { priorities = ThreadPriorities(seed: seed) }
   }
 
-  public var isEmpty: Bool { first == entries.count }
+  package var isEmpty: Bool { first == entries.count }
 
-  public mutating func add(_ thread: VirtualThread) {
+  package mutating func add(_ thread: VirtualThread) {
     priorities?.assign(to: thread)
     entries.append(thread)
   }
 
   /// Takes the next thread; nil if there is none.
-  public mutating func next() -> VirtualThread? {
+  package mutating func next() -> VirtualThread? {
     guard !isEmpty else { return nil }
     switch order {
     case .fair: break
@@ -62,30 +62,30 @@ public struct RunQueue {
 
   /// The number of stops after which a thread lets others run. Drawn ones are short as often as long: a race shows when
   /// several threads in a row are interrupted within a few calls. By priority, the same one may go on.
-  public mutating func quantum() -> Int {
+  package mutating func quantum() -> Int {
     order == .random ? 1 + random.below(1 << random.below(7)) : Self.stops
   }
 
   /// Notes that the thread that runs has stopped. Returns whether one of higher priority waits.
-  public mutating func isOutranked(atStopOf thread: VirtualThread) -> Bool {
+  package mutating func isOutranked(atStopOf thread: VirtualThread) -> Bool {
     guard priorities != nil, !isEmpty else { return false }
     priorities?.countStop(of: thread)
     return entries[first...].contains { $0.outranks(thread) }
   }
 
   /// Notes that a thread offers its turn to others: they come first, whatever their priorities.
-  public mutating func yielded(_ thread: VirtualThread) { priorities?.demote(thread) }
+  package mutating func yielded(_ thread: VirtualThread) { priorities?.demote(thread) }
 
-  public static let stops = 32
+  package static let stops = 32
 
   /// Takes out all threads. Returns them in their order.
-  public mutating func removeAll() -> [VirtualThread] {
+  package mutating func removeAll() -> [VirtualThread] {
     defer { (entries, first) = ([], 0) }
     return Array(entries[first...])
   }
 
   /// Takes out the threads of a process, which ends.
-  public mutating func remove(_ process: VirtualProcess) {
+  package mutating func remove(_ process: VirtualProcess) {
     entries = entries[first...].filter { $0.process !== process }
     first = 0
   }

@@ -5,7 +5,7 @@
 /// threads, by their numbers on x86-64 Linux (`arch/x86/entry/syscalls/syscall_64.tbl`).
 ///
 /// All others run at full speed, because they neither wait nor show the machine's state to the program.
-public enum SystemCall: Int32, CaseIterable, Sendable {
+package enum SystemCall: Int32, CaseIterable, Sendable {
   // Reading. The data may not be there yet.
   case read = 0
   case readv = 19
@@ -171,16 +171,16 @@ public enum SystemCall: Int32, CaseIterable, Sendable {
 }
 
 /// A system call that is about to be made.
-public struct Call: Equatable, Sendable {
-  public var number: SystemCall
-  public var arguments: [6 of UInt64]
+package struct Call: Equatable, Sendable {
+  package var number: SystemCall
+  package var arguments: [6 of UInt64]
 
-  public init(_ number: SystemCall, _ arguments: [6 of UInt64]) {
+  package init(_ number: SystemCall, _ arguments: [6 of UInt64]) {
     self.number = number
     self.arguments = arguments
   }
 
-  public static func == (a: Call, b: Call) -> Bool {
+  package static func == (a: Call, b: Call) -> Bool {
     a.number == b.number && a.arguments.indices.allSatisfy { a.arguments[$0] == b.arguments[$0] }
   }
 
@@ -212,7 +212,7 @@ extension SystemCall {
   }
 
   /// Calls that write into a descriptor. They may wait if it is a socket or a pipe.
-  public static let output: [SystemCall] = [.write, .writev]
+  package static let output: [SystemCall] = [.write, .writev]
 
   /// Whether it stops only for a simulated disk.
   var isForDisk: Bool {
@@ -227,7 +227,7 @@ extension SystemCall {
   }
 
   /// Whether it may change a file, or wait for a disk.
-  public var mayConcernDisk: Bool {
+  package var mayConcernDisk: Bool {
     switch self {
     case .write, .writev, .sendfile, .splice, .fsync, .fdatasync, .sync, .syncfs: true
     default: isForDisk
@@ -237,7 +237,7 @@ extension SystemCall {
   /// The calls that always stop. Output into the standard streams needs no decision. Where the order of threads is drawn it
   /// stops nevertheless: programs give up locks around it, so that is where a race between threads shows. With a disk it stops
   /// as the streams may be files.
-  public static func stopping(_ order: RunQueue.Order, hasDisk: Bool = false) -> [SystemCall] {
+  package static func stopping(_ order: RunQueue.Order, hasDisk: Bool = false) -> [SystemCall] {
     allCases.filter { call in
       guard ![.ioctl, .flock, .fcntl, .open, .openat, .mmap].contains(call) else { return false }
       return hasDisk || !call.isForDisk && (order != .fair || !output.contains(call))

@@ -1,39 +1,39 @@
-public import EddyTiming
+package import EddyTiming
 import EddyWire
 
 /// A process of a node in virtual time: the program itself, or a child of it.
-public final class VirtualProcess {
+package final class VirtualProcess {
   /// The machine's id of the process.
-  public let id: Int32
+  package let id: Int32
   /// The process's own id for itself.
-  public let innerID: Int32
-  public let parent: VirtualProcess?
+  package let innerID: Int32
+  package let parent: VirtualProcess?
 
   /// The address space, which a child made by vfork shares with its parent until it executes a program.
   var memory: Int
   /// Its threads, in the order of their starts.
-  public internal(set) var threads: [VirtualThread] = []
+  package internal(set) var threads: [VirtualThread] = []
   var children: [VirtualProcess] = []
   /// Whether it has ended. Its parent has not asked for that yet.
   var hasEnded = false
 
   /// Whether its clock page is mapped.
-  public var hasClockPage = false
+  package var hasClockPage = false
   /// The page, if it can be reached without a call.
-  public var sharedClock: SharedClock?
+  package var sharedClock: SharedClock?
   /// The virtual time that the page was last set to; nil if it has not been.
-  public var synchronized: Instant?
+  package var synchronized: Instant?
   /// The clock, if there is no page.
-  public var clock = ClockPage()
+  package var clock = ClockPage()
   var times: Times
 
-  public var random: RandomSource
+  package var random: RandomSource
   /// The signals whose handlers do not interrupt a call.
   var restartingSignals: UInt64 = 0
   /// The program's action at SIGSEGV; nil if it has not set one.
-  public var faultAction: SignalAction?
+  package var faultAction: SignalAction?
   /// Whether it may have descriptors of signalfd(2).
-  public internal(set) var hasSignalDescriptors = false
+  package internal(set) var hasSignalDescriptors = false
 
   var alarm = RepeatingTimer()
   var timers: [Int32: PosixTimer] = [:]
@@ -64,18 +64,18 @@ extension VirtualProcess {
   }
 
   /// Removes a thread that has ended together with its process.
-  public func drop(_ thread: VirtualThread) { threads.removeAll { $0 === thread } }
+  package func drop(_ thread: VirtualThread) { threads.removeAll { $0 === thread } }
 }
 
 /// A clock page in memory that a program and this process have in common.
 ///
 /// Children that execute no program have their parent's.
-public final class SharedClock {
-  public let page: UnsafeMutablePointer<ClockPage>
+package final class SharedClock {
+  package let page: UnsafeMutablePointer<ClockPage>
   private let free: () -> Void
 
   /// - Parameter free: Called when no process has the page any more.
-  public init(_ page: UnsafeMutablePointer<ClockPage>, free: @escaping () -> Void) {
+  package init(_ page: UnsafeMutablePointer<ClockPage>, free: @escaping () -> Void) {
     self.page = page
     self.free = free
   }

@@ -1,10 +1,10 @@
-public import EddyTiming
+package import EddyTiming
 
 /// A thread of a program in virtual time.
-public final class VirtualThread {
+package final class VirtualThread {
   /// The machine's id of the thread.
-  public let id: Int32
-  public let process: VirtualProcess
+  package let id: Int32
+  package let process: VirtualProcess
 
   /// The address at which the kernel writes zero when the thread ends, and wakes the threads that wait there.
   var clearAddress: UInt64 = 0
@@ -15,22 +15,22 @@ public final class VirtualThread {
   var priority: Int?
 
   /// Whether it waits for its turn.
-  public var isQueued = false
+  package var isQueued = false
   /// The way in which it goes on at its next turn; nil if it has stopped between two calls.
-  public var resumption: Kernel.Resumption?
+  package var resumption: Kernel.Resumption?
 
   /// The call that holds the thread; nil while it runs or may run.
-  public internal(set) var hold: Hold?
+  package internal(set) var hold: Hold?
   /// The number of calls in a row that returned without having found anything.
   var fruitlessCalls = 0
   /// Whether the last decision may rest on a look at a descriptor.
   var hasFoundReady = false
   /// The number of times in a row that it was found waiting in the real kernel.
-  public var kernelWaits = 0
+  package var kernelWaits = 0
   /// Whether its present call reads statistics of a process in /proc.
   var readsStatistics = false
   /// The last calls, for a report.
-  public internal(set) var lastCalls = RecentCalls()
+  package internal(set) var lastCalls = RecentCalls()
 
   init(id: Int32, process: VirtualProcess) {
     self.id = id
@@ -41,7 +41,7 @@ public final class VirtualThread {
 }
 
 /// A call that waits.
-public struct Hold {
+package struct Hold {
   enum Cause: Equatable {
     case sleep
     case futex(FutexKey)
@@ -60,10 +60,10 @@ public struct Hold {
   }
 
   /// The call as it was made.
-  public var call: Call
+  package var call: Call
   var cause: Cause
   /// The virtual time at which it ends by itself.
-  public var deadline: Instant?
+  package var deadline: Instant?
   /// The wall time of the deadline in nanoseconds, if the call waits for that. A jump of the clock moves the deadline.
   var wallReading: Int?
   /// The signals that are blocked while it waits, if the call names them; otherwise those of its thread.
@@ -86,12 +86,12 @@ public struct Hold {
 }
 
 /// The last calls of a thread, as many as help to see what it was doing.
-public struct RecentCalls: Sendable {
+package struct RecentCalls: Sendable {
   private static let capacity = 8
   private var calls: [SystemCall] = []
   private var next = 0
 
-  public init() {}
+  package init() {}
 
   mutating func add(_ call: SystemCall) {
     if calls.count < Self.capacity {
@@ -102,8 +102,8 @@ public struct RecentCalls: Sendable {
     }
   }
 
-  public var last: SystemCall? { next == 0 ? calls.last : calls[next - 1] }
+  package var last: SystemCall? { next == 0 ? calls.last : calls[next - 1] }
 
   /// From the oldest to the newest.
-  public var list: [SystemCall] { Array(calls[next...] + calls[..<next]) }
+  package var list: [SystemCall] { Array(calls[next...] + calls[..<next]) }
 }

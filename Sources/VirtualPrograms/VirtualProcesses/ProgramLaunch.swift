@@ -1,18 +1,18 @@
 import CEddyVirtualProcess
 
 /// The program that each node runs in virtual time.
-public struct ProgramLaunch: Sendable {
+package struct ProgramLaunch: Sendable {
   /// The absolute path of the executable.
-  public var path: String
+  package var path: String
   /// The executables of single nodes that run another one, by number.
-  public var otherPaths: [Int: String] = [:]
+  package var otherPaths: [Int: String] = [:]
   /// Makes the arguments of a node; called for each start. Throws a reason for people.
-  public var arguments: @Sendable (_ node: Int) throws(CannotStart) -> [String]
+  package var arguments: @Sendable (_ node: Int) throws(CannotStart) -> [String]
   /// The whole environment: each entry is `NAME=VALUE`.
-  public var environment: [String]
+  package var environment: [String]
 
   /// A program with these arguments on each node.
-  public init(
+  package init(
     path: String, environment: [String],
     arguments: @escaping @Sendable (_ node: Int) throws(CannotStart) -> [String]
   ) {
@@ -22,13 +22,13 @@ public struct ProgramLaunch: Sendable {
   }
 
   /// Whether programs can run in virtual time on this machine: its processor must be an x86-64 one.
-  public static var isSupported: Bool { eddy_trace_is_supported() }
+  package static var isSupported: Bool { eddy_trace_is_supported() }
 
   /// The error of a node that cannot be started.
-  public struct CannotStart: Error {
-    public var reason: String
+  package struct CannotStart: Error {
+    package var reason: String
 
-    public init(reason: String) { self.reason = reason }
+    package init(reason: String) { self.reason = reason }
   }
 }
 
@@ -88,7 +88,7 @@ extension ProgramLaunch {
   /// - Parameters:
   ///   - inherited: This process's variables.
   ///   - given: Entries `NAME=VALUE`, or `NAME` for this process's value.
-  public static func environment(inherited: [String: String], given: [String]) -> [String] {
+  package static func environment(inherited: [String: String], given: [String]) -> [String] {
     var variables = inherited.filter { name, _ in
       kept.contains(name) || keptPrefixes.contains { name.hasPrefix($0) }
     }
@@ -104,4 +104,4 @@ extension ProgramLaunch {
 }
 
 @available(*, deprecated, renamed: "ProgramLaunch")
-public typealias NodeProgram = ProgramLaunch
+package typealias NodeProgram = ProgramLaunch

@@ -23,7 +23,7 @@ extension Kernel {
   }
 
   /// Whether a call that writes does not wait, and concerns no internet socket. It then needs no decision.
-  public func writesAtOnce(_ call: Call, by thread: VirtualThread) -> Bool {
+  package func writesAtOnce(_ call: Call, by thread: VirtualThread) -> Bool {
     defer { machine.forgetCall(of: thread) }
     guard let file = localStream(of: call, for: PollRequest.writable, thread) else {
       return socket(of: call, thread) == nil
@@ -32,7 +32,7 @@ extension Kernel {
   }
 
   /// Takes over a call that has begun to write without a decision, and has found no more room.
-  public func continueWriting(_ call: Call, after count: Int, by thread: VirtualThread) {
+  package func continueWriting(_ call: Call, after count: Int, by thread: VirtualThread) {
     _ = hold(call, thread, .descriptors)
     thread.hold?.movedCount = count
     thread.hold?.wantedCount = regions(of: call, thread).reduce(0) { $0 + $1.count }
@@ -189,12 +189,12 @@ extension Kernel {
   }
 
   /// Whether a thread waits for something that only another attempt shows.
-  public var hasContenders: Bool { contenders.contains { $0.hold?.cause == .others } }
+  package var hasContenders: Bool { contenders.contains { $0.hold?.cause == .others } }
 
   /// Lets such threads try again, the one that has waited longest first.
   ///
   /// - Parameter isUnprompted: Whether no thread of the node has run since they last tried.
-  public func retryContenders(isUnprompted: Bool) {
+  package func retryContenders(isUnprompted: Bool) {
     contenders.removeAll { $0.hold?.cause != .others }
     for thread in contenders where !thread.isQueued {
       thread.hold?.isUnprompted = isUnprompted
@@ -214,7 +214,7 @@ extension Kernel {
   }
 
   /// The next decision on a thread's call, after an attempt has returned `result`.
-  public func attempted(_ result: Int, by thread: VirtualThread) -> Decision {
+  package func attempted(_ result: Int, by thread: VirtualThread) -> Decision {
     guard let hold = thread.hold else { return .complete(result) }
     let decision = conclude(hold, result, thread)
     if case .complete = decision { release(thread) }
@@ -256,7 +256,7 @@ extension Kernel {
 
   /// Prepares a thread to let others run before its call is made. Returns whether the call must then be decided again,
   /// because they may take what it has found.
-  public func postpone(_ decision: Decision, of thread: VirtualThread) -> Bool {
+  package func postpone(_ decision: Decision, of thread: VirtualThread) -> Bool {
     guard case .attempt = decision else { return decision == .make && thread.hasFoundReady }
     release(thread)
     return true

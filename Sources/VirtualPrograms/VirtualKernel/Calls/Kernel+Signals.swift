@@ -59,7 +59,7 @@ extension Kernel {
   /// Resumes the threads that a signal interrupts. The first thread that does not block it runs its handler.
   ///
   /// For a process that may have got a signal while its threads were held.
-  public func deliverSignals(to process: VirtualProcess) {
+  package func deliverSignals(to process: VirtualProcess) {
     // A signal of the process is taken by one thread.
     var taken: UInt64 = 0
     for thread in process.threads {
@@ -137,7 +137,7 @@ extension Kernel {
 
   /// Ends the held calls that do not survive when their process is stopped and continued, as signal(7) lists them. A call
   /// that has moved some of its bytes returns their number.
-  public func interruptByStop(_ process: VirtualProcess) {
+  package func interruptByStop(_ process: VirtualProcess) {
     for thread in process.threads where !thread.isQueued {
       guard let hold = thread.hold else { continue }
       if case .fruitless = hold.cause { continue }

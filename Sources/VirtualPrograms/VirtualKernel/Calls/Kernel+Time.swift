@@ -70,7 +70,7 @@ extension Kernel {
   /// The page of a process's clock at this instant. A clock that is ahead stays where it is.
   ///
   /// - Parameter before: The reading that the process has had.
-  public func clockPage(of process: VirtualProcess, before: Int) -> ClockPage {
+  package func clockPage(of process: VirtualProcess, before: Int) -> ClockPage {
     var page = clockPage(of: process)
     page.now = max(page.now, before)
     return page
@@ -89,7 +89,7 @@ extension Kernel {
   }
 
   /// Writes the time into the process's clock page, if it shows another.
-  public func synchronizeClock(of process: VirtualProcess) {
+  package func synchronizeClock(of process: VirtualProcess) {
     guard process.hasClockPage, process.synchronized != now else { return }
     process.synchronized = now
     let page = clockPage(of: process, before: reading(of: process))
@@ -101,7 +101,7 @@ extension Kernel {
   }
 
   /// Address of the clock page in each process.
-  public static let clockPageAddress: UInt64 = 0x6FFF_0000_0000
+  package static let clockPageAddress: UInt64 = 0x6FFF_0000_0000
 
   /// Whether the process reads the clock in a loop at this instant.
   private func isReadingInLoop(_ process: VirtualProcess) -> Bool { process.times.loopingSince == now }
@@ -122,7 +122,7 @@ extension Kernel {
   }
 
   /// The time stamp counter, which counts the nanoseconds of the monotonic clock.
-  public func readCounter(of process: VirtualProcess) -> Int {
+  package func readCounter(of process: VirtualProcess) -> Int {
     // Each costs a signal, so a loop of such reads must end after few.
     let reading = localNow(process) + ClockPage.longStep
     setLocalNow(reading, process)
@@ -159,7 +159,7 @@ extension Kernel {
   }
 
   /// Moves the wall clock. Threads and timers that wait for a wall time become due earlier or later.
-  public func moveWallClock(by nanoseconds: Int, of processes: [VirtualProcess]) {
+  package func moveWallClock(by nanoseconds: Int, of processes: [VirtualProcess]) {
     clock.wall += nanoseconds
     for process in processes {
       // The page shows the old time.

@@ -76,7 +76,7 @@ extension Kernel {
   /// Resumes every waiting thread that may find something: its call is decided again.
   ///
   /// - Parameter last: A thread that has looked since anything changed.
-  public func recheck(_ process: VirtualProcess, besides last: VirtualThread? = nil) {
+  package func recheck(_ process: VirtualProcess, besides last: VirtualThread? = nil) {
     let waiting = process.threads.filter { $0.hold?.cause == .descriptors && !$0.isQueued && $0 !== last }
     guard !waiting.isEmpty else { return }
     for (thread, isReady) in zip(waiting, machine.areReady(waiting)) where isReady { resume(thread, .decide) }

@@ -1,5 +1,5 @@
 /// The hosts of a run. Each node is one, whose name is the node's.
-public struct Hosts: Sendable {
+package struct Hosts: Sendable {
   /// The host of a service.
   package struct Service: Sendable {
     /// What `hostname` prints, and other names beside that and the node's.
@@ -13,13 +13,13 @@ public struct Hosts: Sendable {
     }
   }
 
-  public let names: [String]
+  package let names: [String]
   /// One for each node, or none.
   private var services: [Service] = []
   /// The address of IPv4 of each node; empty if they follow from the nodes' numbers.
   private var addresses: [UInt32] = []
 
-  public init(names: [String]) { self.names = names }
+  package init(names: [String]) { self.names = names }
 
   /// Services without an address get the free ones from the second of the /24 in which the first given one is.
   package init(names: [String], services: [Service]) {
@@ -39,7 +39,7 @@ public struct Hosts: Sendable {
   static func address(of node: Int) -> InternetAddress { InternetAddress(number(of: node)) }
 
   /// The usual address of IPv4 of a node, as a number.
-  public static func number(of node: Int) -> UInt32 { 10 << 24 | UInt32(node + 1) }
+  package static func number(of node: Int) -> UInt32 { 10 << 24 | UInt32(node + 1) }
 
   func address(of node: Int) -> InternetAddress { InternetAddress(number(of: node)) }
 
@@ -75,7 +75,7 @@ public struct Hosts: Sendable {
   package func hostName(of node: Int) -> String { areServices ? services[node].name : names[node] }
 
   /// The file /etc/hosts of each node. Names lead to IPv4, which every server listens on.
-  public var file: String { file(of: Array(names.indices)) }
+  package var file: String { file(of: Array(names.indices)) }
 
   /// The file /etc/hosts of a service. Its own line is the first: of a name that several have, programs take that one.
   package func file(of node: Int) -> String { file(of: [node] + names.indices.filter { $0 != node }) }

@@ -1,5 +1,5 @@
 /// The address of a host. One of IPv4 is kept as IPv6 writes it, ::ffff:a.b.c.d.
-public struct InternetAddress: Hashable, Sendable {
+package struct InternetAddress: Hashable, Sendable {
   var high: UInt64
   var low: UInt64
 
@@ -27,7 +27,7 @@ public struct InternetAddress: Hashable, Sendable {
 }
 
 extension InternetAddress: CustomStringConvertible {
-  public var description: String {
+  package var description: String {
     if let v4 { return (0..<4).map { String(v4 >> (24 - 8 * UInt32($0)) & 0xFF) }.joined(separator: ".") }
     let words = [high, low].flatMap { half in (0..<4).map { half >> (48 - 16 * UInt64($0)) & 0xFFFF } }
     // The longest row of zeros is left out.
@@ -41,11 +41,11 @@ extension InternetAddress: CustomStringConvertible {
 }
 
 /// The address of a socket.
-public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
+package struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
   var host: InternetAddress
   var port: UInt16
 
-  public var description: String { host.v4 == nil ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  package var description: String { host.v4 == nil ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }
 
 // MARK: - In a program's memory

@@ -1,13 +1,13 @@
 import EddyWire
 
 /// A packet of IPv4, as a message between the nodes that are its sender and its receiver.
-public struct InternetPacket {
+package struct InternetPacket {
   private let bytes: [UInt8]
   private let segment: Segment
   private let hosts: Hosts
 
   /// Reads a packet; nil if it is none, or not from one node to another.
-  public init?(_ bytes: [UInt8], among hosts: Hosts) {
+  package init?(_ bytes: [UInt8], among hosts: Hosts) {
     guard bytes.count >= 20, bytes[0] >> 4 == 4, case let start = Int(bytes[0] & 15) * 4,
       bytes.count >= start + 8
     else {
@@ -44,16 +44,16 @@ public struct InternetPacket {
     return isEnd ? .end : .window(0)
   }
 
-  public var source: Int { hosts.node(at: segment.from.host)! }
-  public var destination: Int { hosts.node(at: segment.to.host)! }
+  package var source: Int { hosts.node(at: segment.from.host)! }
+  package var destination: Int { hosts.node(at: segment.to.host)! }
 
   /// The line of a message, without newline, which has the whole packet.
-  public var line: [UInt8] {
+  package var line: [UInt8] {
     segment.line(from: hosts.names[source], to: hosts.names[destination], packet: bytes)
   }
 
   /// The packet in such a line.
-  public static func bytes(in line: [UInt8]) -> [UInt8]? {
+  package static func bytes(in line: [UInt8]) -> [UInt8]? {
     guard let message = try? Message(parsing: line), let text = try? message.string("packet") else {
       return nil
     }

@@ -20,7 +20,7 @@ extension Kernel {
 
   /// Takes a line from another host, or one of this host that was lost. To be followed by ``recheck(_:besides:)``, as threads
   /// may wait for the data.
-  public func receive(_ line: [UInt8]) {
+  package func receive(_ line: [UInt8]) {
     guard let segment = Segment(line), let node = sockets.hosts.node(at: segment.from.host) else { return }
     guard node != sockets.node else { return noteLoss(of: segment) }
     take(segment, from: node)
@@ -120,7 +120,7 @@ extension Kernel {
 
 extension Kernel {
   /// Moves data between programs' sockets and the other ends, as far as there is room. Called after each turn.
-  public func carryData() {
+  package func carryData() {
     while sockets.isBusy {
       if let segment = sockets.ownSegments.popFirst() {
         take(segment, from: sockets.node)

@@ -95,4 +95,4 @@ extension Socket {
 }
 
 /// A socket's inode.
-public typealias SocketID = UInt64
+package typealias SocketID = UInt64

@@ -1,7 +1,7 @@
 /// The socket model's access to the real kernel, in which each internet socket is a Unix socket.
 ///
 /// This process has the other end of a connected socket: see ``Link``.
-public protocol SocketMachine: AnyObject {
+package protocol SocketMachine: AnyObject {
   /// The socket that a descriptor is open on; nil if it is none.
   func socket(_ descriptor: Int32, of process: VirtualProcess) -> SocketID?
 
@@ -81,7 +81,7 @@ extension SocketMachine {
 }
 
 /// The result of reading from a link.
-public enum LinkInput: Equatable, Sendable {
+package enum LinkInput: Equatable, Sendable {
   case data([UInt8])
   case nothing
   /// The program writes no more.
