@@ -348,7 +348,8 @@ extension ConsensusHost {
     case .installedSnapshot(let index): node.log(.info, "has installed a snapshot", ["index": "\(index)"])
     case .hasLostItsVote:
       node.log(
-        .warning, "has lost its log and its vote: it takes part as a learner; a --data-dir that is kept prevents this")
+        .warning,
+        "has lost its log and its vote: it takes part as a learner; a --data-dir that is kept prevents this")
     }
   }
 }

@@ -52,7 +52,7 @@ struct Cluster {
     }
     try link()
     for (number, service) in definitions.enumerated() {
-      definitions[number].host.aliases = service.host.aliases.distinct.filter {
+      definitions[number].host.aliases = service.host.aliases.uniqued().filter {
         $0 != service.name && $0 != service.host.name
       }
     }

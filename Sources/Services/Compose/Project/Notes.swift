@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// What a user should know about a project that is read all the same.
 final class Notes {
   private var passedOver: [String] = []
@@ -22,10 +24,10 @@ final class Notes {
     var sentences: [String] = []
     if !passedOver.isEmpty {
       let reason = passedOver.contains("restart") ? " (a killed service always comes back)" : ""
-      let keys = passedOver.distinct.sorted().map { $0 == "restart" ? $0 + reason : $0 }
+      let keys = passedOver.uniqued().sorted().map { $0 == "restart" ? $0 + reason : $0 }
       sentences.append("passed over: " + keys.joined(separator: ", "))
     }
     if !missing.isEmpty { sentences.append("not set, and so empty: \(missing.listed)") }
-    return sentences + others.distinct
+    return sentences + others.uniqued()
   }
 }

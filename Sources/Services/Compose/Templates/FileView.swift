@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyProcess
 import EddyServices
 
@@ -30,10 +31,10 @@ struct FileView {
       Paths.parts($0.target)[depth]
     }
     guard let folder = locate(path), Paths.isFolder(folder) else {
-      return mounted.isEmpty ? nil : mounted.distinct.sorted()
+      return mounted.isEmpty ? nil : mounted.uniqued().sorted()
     }
     do {
-      return (try FileSystem.entries(of: folder) + mounted).distinct.sorted()
+      return (try FileSystem.entries(of: folder) + mounted).uniqued().sorted()
     } catch {
       throw Problem("cannot read \(folder): \(error)")
     }

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyServices
 
 /// Finds the test templates of a cluster: those that `--test` names, or else those that its services have.
@@ -15,7 +16,7 @@ struct TemplateSearch {
   /// - Parameter tests: The values of `--test`.
   init(_ project: Project, _ cluster: Cluster, tests: [String]) throws {
     (self.project, numbers, services) = (project, cluster.numbers, cluster.definitions)
-    for test in tests.distinct { try add(test) }
+    for test in tests.uniqued() { try add(test) }
     for number in services.indices where tests.isEmpty {
       found += try TemplateFolder.all(
         in: TemplateFolder.root, of: number, view: FileView(services[number].files))
@@ -82,7 +83,7 @@ struct TemplateSearch {
       + named.map {
         TemplateFolder(name: choice == nil ? named[0].name : $0.name, service: $0.service, path: $0.path)
       }
-    let names = folders.map(\.name).distinct.sorted()
+    let names = folders.map(\.name).uniqued().sorted()
     if let choice, !names.contains(choice) {
       let others =
         names.isEmpty ? "no service has one in \(TemplateFolder.root)" : "there are \(names.listed)"

@@ -150,12 +150,6 @@ extension UInt8 {
 }
 
 extension [String] {
-  /// Each once, in the order in which they first occur.
-  var distinct: [String] {
-    var seen: Set<String> = []
-    return filter { seen.insert($0).inserted }
-  }
-
   /// The first few for a message.
   var listed: String { prefix(12).joined(separator: ", ") + (count > 12 ? " and \(count - 12) more" : "") }
 }
