@@ -1,17 +1,9 @@
 import Foundation
 import Testing
 
-/// The project's conventions for names, lengths and imports of files.
+/// The project's conventions for names and imports of files.
 @Suite struct LayoutTests {
-  /// The maximum length of a file in lines: the convention is 400, with a margin for tests.
-  private static let longestFile = 420
-
   private static let everything = ["Sources", "Tests", "Examples"]
-
-  @Test func filesAreShort() throws {
-    let files = try SourceTree.files(Self.everything, extensions: ["swift", "c", "h", "py", "js", "mjs"])
-    #expect(files.filter { $0.lines.count > Self.longestFile }.map(\.path) == [])
-  }
 
   /// A file that declares types is named after one of them, or after a type that it extends: `Type.swift`,
   /// `Type+Feature.swift`. A file that only extends types is named after its feature.

@@ -17,7 +17,7 @@ enum SourceTree {
     for folder in folders {
       let paths = FileManager.default.enumerator(atPath: root.appending(path: folder).path)
       while let name = paths?.nextObject() as? String {
-        // The examples are packages, with build folders of their own.
+        // Nested packages have separate build directories.
         guard !name.contains("/.build"), extensions.contains(URL(filePath: name).pathExtension) else {
           continue
         }
