@@ -95,8 +95,10 @@ struct EncodingTests {
   /// The bytes cut off, with another byte, and with the greatest number, at each place.
   private func damaged(_ bytes: [UInt8]) -> [[UInt8]] {
     let replacements: [[UInt8]] = [[], [0], [1], [2], [127], [128], Array(repeating: 255, count: 8) + [63]]
-    return bytes.indices.flatMap { place in
-      [Array(bytes[..<place])] + replacements.map { Array(bytes[..<place] + $0 + bytes[(place + 1)...]) }
+    return bytes.indices.flatMap { place -> [[UInt8]] in
+      let (before, after) = (Array(bytes[..<place]), Array(bytes[(place + 1)...]))
+      let replaced: [[UInt8]] = replacements.map { before + $0 + after }
+      return [before] + replaced
     }
   }
 

@@ -60,7 +60,8 @@ import Testing
       return [first, fixture.kernel.nextDeadline]
     }
     if few > 0 { #expect(ends[0] == ends[1]) }
-    #expect(ends[1] == [.zero + .microseconds(23_050), .zero + .microseconds(13_050)])
+    let expected: [Instant?] = [Instant(nanoseconds: 23_050_000), Instant(nanoseconds: 13_050_000)]
+    #expect(ends[1] == expected)
   }
 
   /// Each pushes the clock on while the other waits, so that the other finds it ahead again when its time has come.

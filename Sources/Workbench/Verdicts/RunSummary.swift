@@ -43,11 +43,13 @@ public struct RunSummary: Sendable {
     let parts: JSONObject = if case .object(let parts) = results { parts } else { [:] }
     reason = parts.compactMap { $0.value["reason"]?.text }.first
     let ordered = parts.filter { $0.key == "workload" } + parts.filter { $0.key != "workload" }
-    anomalies = ordered.flatMap { $0.value["anomalies"]?.elements ?? [] }.map {
-      Finding(
-        name: $0["name"]?.text ?? "", explanation: $0["explanation"]?.text,
-        operations: $0["operations"]?.elements.compactMap(\.integer) ?? [],
-        messages: $0["examples"]?[0]?["messages"]?.elements.compactMap(\.integer) ?? [])
+    let found: [JSONValue] = ordered.flatMap { $0.value["anomalies"]?.elements ?? [] }
+    anomalies = found.map { anomaly in
+      let operations: [JSONValue] = anomaly["operations"]?.elements ?? []
+      let messages: [JSONValue] = anomaly["examples"]?[0]?["messages"]?.elements ?? []
+      return Finding(
+        name: anomaly["name"]?.text ?? "", explanation: anomaly["explanation"]?.text,
+        operations: operations.compactMap(\.integer), messages: messages.compactMap(\.integer))
     }
     (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
     messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number

@@ -29,7 +29,8 @@ package struct InternetAddress: Hashable, Sendable {
 extension InternetAddress: CustomStringConvertible {
   package var description: String {
     if let v4 { return (0..<4).map { String(v4 >> (24 - 8 * UInt32($0)) & 0xFF) }.joined(separator: ".") }
-    let words = [high, low].flatMap { half in (0..<4).map { half >> (48 - 16 * UInt64($0)) & 0xFFFF } }
+    let shifts: [UInt64] = [48, 32, 16, 0]
+    let words: [UInt64] = [high, low].flatMap { (half: UInt64) in shifts.map { half >> $0 & 0xFFFF } }
     // The longest row of zeros is left out.
     let zeros = words.indices.map { start in start..<(words[start...].firstIndex { $0 != 0 } ?? words.count) }
     func text(_ part: ArraySlice<UInt64>) -> String {

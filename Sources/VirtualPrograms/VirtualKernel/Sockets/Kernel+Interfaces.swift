@@ -75,8 +75,9 @@ extension SocketTable {
         Self.hex(UInt64(state), width: 2), zeros, "\(socket.id) 1 0000000000000000 0",
       ].joined(separator: " ")
     }
-    return ([header] + lines).flatMap { line in
-      Array(line.utf8) + [UInt8](repeating: UInt8(ascii: " "), count: max(0, 149 - line.utf8.count)) + [10]
+    return ([header] + lines).flatMap { (line: String) -> [UInt8] in
+      let padding = String(repeating: " ", count: max(0, 149 - line.utf8.count))
+      return Array("\(line)\(padding)\n".utf8)
     }
   }
 
