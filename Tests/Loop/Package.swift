@@ -1,0 +1,23 @@
+// swift-tools-version: 6.2
+import PackageDescription
+
+// The event loop, the timers and their tests, without the rest of Eddy: `swift test --package-path Tests/Loop`.
+// `swift test` in the root compiles every test before it runs any. The directories here are links to the real ones.
+let package = Package(
+  name: "loop",
+  targets: [
+    .target(name: "EddyTiming", linkerSettings: [.linkedLibrary("m")]),
+    .target(name: "CEddyEventLoop"),
+    .target(name: "EddyEventLoop", dependencies: ["CEddyEventLoop", "EddyTiming"]),
+    .target(name: "CEddyProcess", dependencies: ["CEddyEventLoop"]),
+    .target(name: "EddyProcess", dependencies: ["CEddyProcess", "EddyEventLoop"]),
+    .target(name: "PipeTesting", dependencies: ["EddyProcess"]),
+    .testTarget(name: "TimingTests", dependencies: ["EddyTiming"]),
+    .testTarget(name: "EventLoopTests", dependencies: ["PipeTesting"]),
+  ],
+  cLanguageStandard: .c11
+)
+
+for target in package.targets where !target.name.hasPrefix("C") {
+  target.swiftSettings = [.enableUpcomingFeature("InternalImportsByDefault")]
+}
