@@ -15,9 +15,18 @@ NODE_FLAGS =
 
 WORKLOADS = echo unique-ids broadcast g-set g-counter pn-counter kafka txn-rw-register lin-kv txn-list-append
 
-BUILD_DIR = .build/release
+# Changing the compiler's flags recompiles everything, so each kind of build has a separate directory:
+#   .build        the programs, fully optimized
+#   .build/quick  an unoptimized eddy, for the first challenge
+#   .build/tests  the tests, and the optimized modules that they test
+SCRATCH   = .build
+BUILD_DIR = $(SCRATCH)/release
 NODE      = $(BUILD_DIR)/eddy-node
 EDDY      = $(BUILD_DIR)/eddy
+
+RELEASE = -c release --scratch-path $(SCRATCH)
+QUICK   = -c release --scratch-path $(SCRATCH)/quick -debug-info-format none -Xswiftc -Onone
+TESTS   = -c release --scratch-path $(abspath $(SCRATCH))/tests -debug-info-format none -Xswiftc -enable-testing
 
 # What runs the cluster: MAELSTROM=/path/to/maelstrom, else a `maelstrom` on PATH, else `eddy`.
 MAELSTROM ?= $(shell command -v maelstrom 2>/dev/null)
@@ -25,48 +34,68 @@ RUNNER    = $(if $(MAELSTROM),$(MAELSTROM),$(EDDY))
 
 .DEFAULT_GOAL := help
 
-# The programs, the tests and the packages in Examples/ share what is compiled with these flags.
-OPTIMIZED = -c release -Xswiftc -enable-testing
-export EDDY_MAKE = 1
+# On a terminal, Swift's progress takes one line. Elsewhere it would take hundreds.
+swift_build = swift build $$([ -t 1 ] || echo --quiet)
 
-# $(call program,PRODUCT) builds a program with the runtimes of Swift and C++ linked in. The linker takes the archive that
-# it finds in the folder. To load the shared library would take a fifth of a small program's start.
+# $(call program,PRODUCT[,FLAGS]) builds a program with the runtimes of Swift and C++ linked in. Loading them as shared
+# libraries would take a fifth of a small program's start. The linker uses the archive that it finds in CXX_RUNTIME.
 #
-# Of Yams only the parser in C is used, but its one product has the Swift module too, which would bring in Foundation and
-# 40 MB of Unicode data. The variable has clang leave that module's objects out of the link.
-CXX_RUNTIME = .build/c++
-program = mkdir -p $(CXX_RUNTIME) && \
-  ln -sf "$$($(CC) -print-file-name=libstdc++.a)" $(CXX_RUNTIME)/libstdc++.a && \
-  CCC_OVERRIDE_OPTIONS='\# s/^.*.Yams[.]build..*[.]o//' \
-  EDDY_STATIC_RUNTIME=$(CXX_RUNTIME) swift build $(OPTIMIZED) --product $(1)
+# Eddy uses only the C parser of Yams. The only product of Yams also has the Swift module, which would bring in Foundation
+# and 40 MB of Unicode data. CCC_OVERRIDE_OPTIONS makes clang leave that module out of the link, and
+# .ci/check-programs checks that it did.
+CXX_RUNTIME = $(SCRATCH)/c++
+program = CCC_OVERRIDE_OPTIONS='\# s/^.*.Yams[.]build..*[.]o//' EDDY_STATIC_RUNTIME=$(CXX_RUNTIME) \
+  $(swift_build) $(or $(2),$(RELEASE)) --product $(1)
 
-## build: the daemon and the workbench, in release mode, Swift's runtime linked in
+$(CXX_RUNTIME)/libstdc++.a:
+	@mkdir -p $(@D) && ln -sf "$$($(CC) -print-file-name=libstdc++.a)" $@
+
+# SwiftPM would print twenty lines per build directory while it fetches the dependencies.
+%/checkouts:
+	@output=$$(swift package --scratch-path $* resolve 2>&1) || { echo "$$output" >&2; rm -rf $@; exit 1; }
+
+## build: eddy and eddy-node, fully optimized, in .build/release
 .PHONY: build
-build:
-	$(call program,eddy)
-	$(call program,eddy-node)
+build: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts
+	@$(call program,eddy)
+	@$(call program,eddy-node)
 
-## test: all tests, of the code that `make build` builds
+## build-node: only eddy-node, fully optimized
+.PHONY: build-node
+build-node: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts
+	@$(call program,eddy-node)
+
+## build-quick: eddy-node fully optimized and eddy not optimized, in .build/release
+.PHONY: build-quick
+build-quick: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts $(SCRATCH)/quick/checkouts
+	@$(call program,eddy,$(QUICK)) --quiet & eddy=$$!; \
+	  $(call program,eddy-node) || { kill $$eddy; exit 1; }; wait $$eddy
+	@cp -f $(SCRATCH)/quick/release/eddy $(EDDY)
+
+## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
+.PHONY: build-times
+build-times:
+	@rm -rf $(SCRATCH)/times
+	@python3 Benchmarks/build_times.py $(MAKE) --no-print-directory $(or $(TARGET),build) SCRATCH=$(SCRATCH)/times
+	@rm -rf $(SCRATCH)/times
+
+## test: all tests, or the tests whose names match the regular expression FILTER; the log is .build/tests.log
 .PHONY: test
 test: test-build
-	@$(MAKE) --no-print-directory -j3 test-group-programs test-group-commands test-group-others
+	@python3 Tests/run.py --log $(SCRATCH)/tests.log $(if $(value FILTER),--filter '$(value FILTER)') -- $(run_tests)
 
-# Side by side, because the tests of the first two groups wait for programs, and hold a thread meanwhile, of which the test
-# library has one for each processor.
-programs = --filter '^VirtualProcessesTests\.'
-commands = --filter '^CommandLineTests\.'
-others   = $(subst --filter,--skip,$(programs) $(commands))
-test-group-%:
-	@$(run_tests) --ignore-lock $($*)
+# EDDY_TEST_BUILD leaves the modules unoptimized in which tests spend little time; see Package.swift.
+build_tests = EDDY_TEST_BUILD=1 $(swift_build) $(TESTS) --build-tests
+run_tests   = env EDDY_TEST_BUILD=1 swift test $(TESTS) --skip-build
 
 ## test-build: compiles the tests, and all that they test
 .PHONY: test-build
 test-build:
-	swift build $(OPTIMIZED) --build-tests $(CHECK)
+	@echo "Building the tests. The first build takes about 4 minutes on two cores."
+	@$(MAKE) --silent $(SCRATCH)/tests/checkouts
+	@$(build_tests) $(CHECK)
 
-run_tests = swift test -c release --skip-build
-
-## examples: builds and tests the packages in Examples/, and one of them in a folder elsewhere
+## examples: builds and tests the packages in Examples/, and one of them outside of the repository
 EXAMPLES = Bank Greeter Lock Register Tickets
 .PHONY: examples
 examples:
@@ -78,13 +107,12 @@ examples:
 	  $(call test_package,"$$elsewhere/Lock")
 	@$(forget_plan)
 
-# Tests a package. All share the build of Eddy that `make test` has made.
-test_package = echo "== "$(1) && $(forget_plan) && \
-  swift build $(OPTIMIZED) --build-tests --package-path $(1) --scratch-path $(CURDIR)/.build && \
-  $(run_tests) --package-path $(1) --scratch-path $(CURDIR)/.build
+# Tests a package. All packages share the build of Eddy that `make test` has made.
+test_package = echo "== "$(1) && $(forget_plan) && $(build_tests) --package-path $(1) && \
+  python3 Tests/run.py --log $(SCRATCH)/examples.log --filter . -- $(run_tests) --package-path $(1)
 
-# The plan of the last package would be taken for that of the next. What is compiled stays.
-forget_plan = rm -f .build/release.yaml .build/workspace-state.json .build/*/release/description.json
+# The build plan of the last package would be taken for the plan of the next. What is compiled stays.
+forget_plan = rm -f $(addprefix $(SCRATCH)/tests/,release.yaml workspace-state.json */release/description.json)
 
 ## docs: builds the reference of the libraries, into .build/plugins/Swift-DocC; a warning is an error
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
@@ -98,7 +126,7 @@ docs:
 MANUAL = .build/manual
 .PHONY: manual
 manual: build
-	swift build $(OPTIMIZED) --product generate-manual
+	$(call program,generate-manual)
 	@rm -rf $(MANUAL) && mkdir -p $(MANUAL)
 	@for program in $(EDDY) $(NODE); do \
 	  $(BUILD_DIR)/generate-manual $$program --multi-page --output-directory $(MANUAL) || exit; done
@@ -293,14 +321,39 @@ ext4: build
 figures: build
 	python3 Benchmarks/figures.py
 
-## lint: the formatter's rules
+## lint: Swift's formatter, and the linters of the other languages for the files that are not in .ci/unlinted-files
 .PHONY: lint
 lint:
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Fuzz
+	.ci/lint
 
-# What every challenge prints first: what runs it.
+## api: checks that the libraries still offer the public declarations of earlier versions
+.PHONY: api
+api: build
+	@$(swift_build) $(RELEASE) --target EddyWorkbench
+	@$(swift_build) $(RELEASE) --target EddySimulationTesting
+	@$(swift_build) $(RELEASE) --target Eddy
+	python3 .ci/api.py $(BUILD_DIR)
+
+# What a challenge builds. It keeps an optimized eddy up to date, but does not wait for the first optimized build.
+ifneq ($(filter maelstrom-all,$(MAKECMDGOALS)),)
+  CHALLENGE_BUILD = build
+  BUILD_NOTE      = eddy-node and eddy. The first build takes about 5 minutes on two cores.
+else ifneq ($(MAELSTROM),)
+  CHALLENGE_BUILD = build-node
+  BUILD_NOTE      = eddy-node. The first build takes about a minute on two cores.
+else ifneq ($(shell $(EDDY) --version 2>/dev/null | grep -v 'not optimized'),)
+  CHALLENGE_BUILD = build
+  BUILD_NOTE      = eddy-node and eddy. That takes seconds if the sources have not changed.
+else
+  CHALLENGE_BUILD = build-quick
+  BUILD_NOTE      = eddy-node, and eddy without optimization. The first build takes about 2 minutes on two cores.
+endif
+
+# What every challenge prints first: what is built, and what runs the cluster.
 .PHONY: runner
 runner:
+	@echo "Building $(BUILD_NOTE)"
 	@echo "run by $(RUNNER)"
 
 # $(call option,FLAG,VARIABLE,VALUE) is the flag with the variable's value if it is set, even to
@@ -318,67 +371,67 @@ endef
 
 ## maelstrom-echo: challenge 1, one node that echoes
 .PHONY: maelstrom-echo
-maelstrom-echo: runner build
+maelstrom-echo: runner $(CHALLENGE_BUILD)
 	$(call challenge,echo,1,,,10)
 
 ## maelstrom-unique-ids: challenge 2, ids under partitions
 .PHONY: maelstrom-unique-ids
-maelstrom-unique-ids: runner build
+maelstrom-unique-ids: runner $(CHALLENGE_BUILD)
 	$(call challenge,unique-ids,3,1000,,30,partition,,--availability total)
 
 ## maelstrom-broadcast: 25 nodes, 100 operations per second, 100 ms between nodes, 20 s
 .PHONY: maelstrom-broadcast
-maelstrom-broadcast: runner build
+maelstrom-broadcast: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,25,100,100,20)
 
 ## maelstrom-broadcast-3a: one node
 .PHONY: maelstrom-broadcast-3a
-maelstrom-broadcast-3a: runner build
+maelstrom-broadcast-3a: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,1,10,,20)
 
 ## maelstrom-broadcast-3b: five nodes
 .PHONY: maelstrom-broadcast-3b
-maelstrom-broadcast-3b: runner build
+maelstrom-broadcast-3b: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,5,10,,20)
 
 ## maelstrom-broadcast-3c: five nodes under partitions
 .PHONY: maelstrom-broadcast-3c
-maelstrom-broadcast-3c: runner build
+maelstrom-broadcast-3c: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,5,10,,20,partition)
 
 ## maelstrom-broadcast-3d: 25 nodes, median below 400 ms, longest below 600 ms
 .PHONY: maelstrom-broadcast-3d
-maelstrom-broadcast-3d: runner build
+maelstrom-broadcast-3d: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,25,100,100,20)
 
 ## maelstrom-broadcast-3e: 25 nodes, fewer messages; median below 1 s, longest below 2 s
 .PHONY: maelstrom-broadcast-3e
-maelstrom-broadcast-3e: runner build
+maelstrom-broadcast-3e: runner $(CHALLENGE_BUILD)
 	$(call challenge,broadcast,25,100,100,20,,--window 1550)
 
 ## maelstrom-g-set: a set that only grows, five nodes under partitions
 .PHONY: maelstrom-g-set
-maelstrom-g-set: runner build
+maelstrom-g-set: runner $(CHALLENGE_BUILD)
 	$(call challenge,g-set,5,100,100,20,partition)
 
 ## maelstrom-g-counter: challenge 4, a counter that only grows, under partitions
 .PHONY: maelstrom-g-counter
-maelstrom-g-counter: runner build
+maelstrom-g-counter: runner $(CHALLENGE_BUILD)
 	$(call challenge,g-counter,3,100,,20,partition)
 
 ## maelstrom-pn-counter: a counter that also shrinks, under partitions
 .PHONY: maelstrom-pn-counter
-maelstrom-pn-counter: runner build
+maelstrom-pn-counter: runner $(CHALLENGE_BUILD)
 	$(call challenge,pn-counter,3,100,,20,partition)
 
 ## maelstrom-kafka-5a: the log on one node
 .PHONY: maelstrom-kafka-5a
-maelstrom-kafka-5a: runner build
+maelstrom-kafka-5a: runner $(CHALLENGE_BUILD)
 	$(call challenge,kafka,1,1000,,20,,,--concurrency 2n)
 
 ## maelstrom-kafka-5b: the log on two nodes
 .PHONY: maelstrom-kafka-5b
-maelstrom-kafka-5b: runner build
+maelstrom-kafka-5b: runner $(CHALLENGE_BUILD)
 	$(call challenge,kafka,2,1000,,20,,,--concurrency 2n)
 
 ## maelstrom-kafka-5c: the same; efficient, below 0.5 messages per operation
@@ -387,7 +440,7 @@ maelstrom-kafka-5c: maelstrom-kafka-5b
 
 ## maelstrom-txn-6a: transactions on one node
 .PHONY: maelstrom-txn-6a
-maelstrom-txn-6a: runner build
+maelstrom-txn-6a: runner $(CHALLENGE_BUILD)
 	$(call challenge,txn-rw-register,1,1000,,20,,,--concurrency 2n --consistency-models read-uncommitted --availability total)
 
 ## maelstrom-txn-6b: transactions on two nodes, first without and then under partitions
@@ -396,27 +449,27 @@ maelstrom-txn-6b: maelstrom-txn-6b-healthy maelstrom-txn-6b-partition
 
 ## maelstrom-txn-6b-healthy: read uncommitted, nothing fails
 .PHONY: maelstrom-txn-6b-healthy
-maelstrom-txn-6b-healthy: runner build
+maelstrom-txn-6b-healthy: runner $(CHALLENGE_BUILD)
 	$(call challenge,txn-rw-register,2,1000,,20,,,--concurrency 2n --consistency-models read-uncommitted)
 
 ## maelstrom-txn-6b-partition: read uncommitted, total availability under partitions
 .PHONY: maelstrom-txn-6b-partition
-maelstrom-txn-6b-partition: runner build
+maelstrom-txn-6b-partition: runner $(CHALLENGE_BUILD)
 	$(call challenge,txn-rw-register,2,1000,,20,partition,,--concurrency 2n --consistency-models read-uncommitted --availability total)
 
 ## maelstrom-txn-6c: read committed, total availability under partitions
 .PHONY: maelstrom-txn-6c
-maelstrom-txn-6c: runner build
+maelstrom-txn-6c: runner $(CHALLENGE_BUILD)
 	$(call challenge,txn-rw-register,2,1000,,20,partition,,--concurrency 2n --consistency-models read-committed --availability total)
 
 ## maelstrom-lin-kv: Maelstrom's linearizable store as in its guide to Raft, under partitions
 .PHONY: maelstrom-lin-kv
-maelstrom-lin-kv: runner build
+maelstrom-lin-kv: runner $(CHALLENGE_BUILD)
 	$(call challenge,lin-kv,3,30,,60,partition,,--concurrency 4n)
 
 ## maelstrom-txn-list-append: strict serializable transactions on lists, under partitions
 .PHONY: maelstrom-txn-list-append
-maelstrom-txn-list-append: runner build
+maelstrom-txn-list-append: runner $(CHALLENGE_BUILD)
 	$(call challenge,txn-list-append,3,100,,30,partition,,--concurrency 4n)
 
 # Every run of the challenges: what each asks for, and for 6b two.

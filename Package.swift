@@ -10,12 +10,11 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
-/// Tests are never optimized: their macros compile faster, and a value lives to the end of its scope. What they
-/// test is optimized by `make test`.
+/// Tests are never optimized: their macros compile faster, and a value lives to the end of its scope.
 let unoptimized = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 
-/// `make build` links Swift's runtime into the programs. With `--static-swift-stdlib` the compiler would name the
-/// libraries that a static Foundation consists of, but the tests could not use what it has compiled.
+/// `make build` links Swift's runtime into the programs. Unlike `--static-swift-stdlib`, these flags do not change how
+/// modules are compiled.
 let runtime: [LinkerSetting] =
   Context.environment["EDDY_STATIC_RUNTIME"].map { folder in
     [
@@ -27,35 +26,45 @@ let runtime: [LinkerSetting] =
     ]
   } ?? []
 
+typealias Dependencies = [Target.Dependency]
+
 /// A module in `Sources/FOLDER`, or in a folder of several modules there, is named `EddyFOLDER`: no name collides in the
 /// graph of a package that depends on this one, and no module is hidden by a type of its own name.
 ///
 /// `Double.rounded()` and its like call libm, which nothing else links in a program without Foundation.
 func library(
-  _ folder: String, in parent: String = "", named name: String? = nil,
-  _ dependencies: [Target.Dependency] = []
+  _ folder: String, in parent: String = "", named name: String? = nil, _ dependencies: Dependencies...
 ) -> Target {
   .target(
-    name: "Eddy" + (name ?? folder), dependencies: dependencies, path: "Sources/" + parent + folder,
-    swiftSettings: strict,
-    linkerSettings: [.linkedLibrary("m")])
+    name: "Eddy" + (name ?? folder), dependencies: Array(dependencies.joined()),
+    path: "Sources/" + parent + folder, swiftSettings: strict, linkerSettings: [.linkedLibrary("m")])
 }
 
-func program(_ name: String, folder: String, _ dependencies: [Target.Dependency]) -> Target {
+func program(_ name: String, folder: String, _ dependencies: Dependencies) -> Target {
   .executableTarget(
     name: name, dependencies: dependencies, path: folder, swiftSettings: strict, linkerSettings: runtime)
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-  .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: unoptimized)
+func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = []) -> Target {
+  .testTarget(
+    name: name, dependencies: Array(dependencies.joined()), exclude: exclude, swiftSettings: unoptimized)
 }
 
-/// What several test targets share.
-func testHelper(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+/// A module that several test targets share.
+func testHelper(_ name: String, _ dependencies: Dependencies = []) -> Target {
   .target(name: name, dependencies: dependencies, path: "Tests/" + name, swiftSettings: unoptimized)
 }
 
+// Modules that are usually needed together. CI checks every import against the lists below.
+let base: Dependencies = ["EddyTiming", "EddyWire"]
+let histories: Dependencies = base + ["EddyHistory"]
+let system: Dependencies = ["EddyEventLoop", "EddyProcess"]
+let simulator: Dependencies =
+  histories + ["EddyCheckers", "EddyNetwork", "EddyNode", "EddyRun", "EddySimulation"]
+
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
+let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
+let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 
 let package = Package(
   name: "eddy",
@@ -76,14 +85,15 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+    // Eddy imports the module CYaml, which is no product of Yams, so a minor version could remove it.
+    .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.2")),
   ],
   targets: [
     // What a node is, without IO.
     library("Timing"),
     // JSON, the messages that are made of it, and seeded random numbers: all that the workbench needs of a node.
     library("Wire"),
-    library("Node", ["EddyTiming", "EddyWire"]),
+    library("Node", base),
     // Consensus, without IO and without Maelstrom.
     library("Raft", ["EddyTiming"]),
     library("Workloads", ["EddyNode", "EddyRaft", "EddyTiming"]),
@@ -99,14 +109,9 @@ let package = Package(
     library("Daemon", ["CEddyStorage", "EddyEventLoop", "EddyNode", "EddyTiming"]),
     // One import for whoever writes a node.
     .target(
-      name: "Eddy",
-      dependencies: [
-        "EddyDaemon", "EddyEventLoop", "EddyNode", "EddyTiming", "EddyWire",
-        .product(name: "Logging", package: "swift-log"),
-      ],
-      path: "Sources/Eddy",
-      swiftSettings: strict),
-    // Eddy's own workloads with their flags: what the daemon and the simulator offer.
+      name: "Eddy", dependencies: base + ["EddyDaemon", "EddyEventLoop", "EddyNode", logging],
+      path: "Sources/Eddy", swiftSettings: strict),
+    // The built-in workloads with their flags: what the daemon and the simulator offer.
     library("Registry", in: "Programs/", ["EddyNode", "EddyWorkloads"]),
     program(
       "EddyNodeTool", folder: "Sources/Programs/eddy-node",
@@ -114,104 +119,66 @@ let package = Package(
 
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
-    library("History", in: "Workbench/", ["EddyWire", "EddyTiming"]),
+    library("History", in: "Workbench/", base),
     // What checkers find and reports show, so that neither waits for the other to compile.
-    library("Verdicts", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
-    library("Linearizability", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
-    library("Transactions", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
-    // The checkers of histories that no workload of Eddy's makes.
-    library("Judges", in: "Workbench/", ["EddyVerdicts", "EddyHistory", "EddyWire", "EddyTiming"]),
+    library("Verdicts", in: "Workbench/", histories),
+    library("Linearizability", in: "Workbench/", histories, ["EddyVerdicts"]),
+    library("Transactions", in: "Workbench/", histories, ["EddyVerdicts"]),
+    // The checkers of histories that no built-in workload makes.
+    library("Judges", in: "Workbench/", histories, ["EddyVerdicts"]),
     library(
-      "Checkers", in: "Workbench/",
-      [
-        "EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts", "EddyHistory", "EddyWire",
-        "EddyTiming",
-      ]),
-    library("Network", in: "Workbench/", ["EddyHistory", "EddyWire", "EddyTiming"]),
-    library(
-      "Run", in: "Workbench/", ["EddyCheckers", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
+      "Checkers", in: "Workbench/", histories,
+      ["EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts"]),
+    library("Network", in: "Workbench/", histories),
+    library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork"]),
     // Watches the code of simulated nodes in real time.
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
     library(
-      "Simulation", in: "Workbench/",
-      [
-        "CEddySteps", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddyServices",
-        "EddyTiming",
-      ]),
-    // Tests of one's own: services and commands without IO, the Compose files that describe them, and their images.
-    library("Services", in: "Services/", ["EddyTiming", "EddyWire"]),
-    // Of Yams it imports only the parser, the module CYaml, which is no product: see `program` in the Makefile.
-    library(
-      "Compose", in: "Services/",
-      [
-        "EddyServices", "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork",
-        .product(name: "Yams", package: "Yams"),
-      ]),
-    library(
-      "Images", in: "Services/",
-      [
-        "CEddyImages", "EddyDigest", "EddyServices", "EddyEventLoop", "EddyHistory", "EddyProcess",
-        "EddyWire",
-      ]),
+      "Simulation", in: "Workbench/", histories,
+      ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRun", "EddyServices"]),
+    // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
+    library("Services", in: "Services/", base),
+    // Of Yams it imports only the parser; see `program` in the Makefile.
+    library("Compose", in: "Services/", histories, system, ["EddyNetwork", "EddyServices", yams]),
+    library("Images", in: "Services/", histories, system, ["CEddyImages", "EddyDigest", "EddyServices"]),
     .target(name: "CEddyImages", dependencies: ["CEddyEventLoop"], path: "Sources/Services/CImages"),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
       path: "Sources/VirtualPrograms/CVirtualProcess"),
-    library("VirtualKernel", in: "VirtualPrograms/", ["EddyWire", "EddyTiming"]),
+    library("VirtualKernel", in: "VirtualPrograms/", base),
     library(
-      "VirtualProcesses", in: "VirtualPrograms/",
-      [
-        "CEddyVirtualProcess", "EddyEventLoop", "EddyHistory", "EddyWire", "EddyProcess", "EddyRun",
-        "EddyServices", "EddySimulation", "EddyTiming", "EddyVirtualKernel",
-      ]),
-    // SHA-256, for pages, grades and images.
+      "VirtualProcesses", in: "VirtualPrograms/", histories, system,
+      ["CEddyVirtualProcess", "EddyRun", "EddyServices", "EddySimulation", "EddyVirtualKernel"]),
+    // SHA-256, for reports, grades and images.
     .target(name: "CEddyDigest", path: "Sources/Workbench/CDigest"),
     library("Digest", in: "Workbench/", ["CEddyDigest"]),
-    // The scripts of its pages, as they are embedded: JavaScript in a C module.
+    // The scripts of the HTML reports, as they are embedded: JavaScript in a C module.
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
     library(
-      "Report", in: "Workbench/",
-      ["CEddyPage", "EddyDigest", "EddyVerdicts", "EddyHistory", "EddyNetwork", "EddyWire", "EddyTiming"]),
+      "Report", in: "Workbench/", histories, ["CEddyPage", "EddyDigest", "EddyNetwork", "EddyVerdicts"]),
     library(
-      "ProcessCluster", in: "Workbench/",
-      [
-        "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork", "EddyWire", "EddyRun", "EddyTiming",
-        "EddyVirtualKernel",
-      ]),
+      "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
     library(
-      "Store", in: "Workbench/",
-      [
-        "EddyCheckers", "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork", "EddyWire",
-        "EddyReport", "EddyRun", "EddyTiming",
-      ]),
-    // For other packages' tests: what a failing one was about, drawn.
+      "Store", in: "Workbench/", histories, system, ["EddyCheckers", "EddyNetwork", "EddyReport", "EddyRun"]),
+    // For the tests of other packages: a diagram of each failure.
     library(
-      "SimulationTesting", in: "Workbench/",
-      [
-        "EddyEventLoop", "EddyProcess", "EddyHistory", "EddyNetwork", "EddyNode", "EddyReport",
-        "EddySimulation",
-        "EddyTiming",
-      ]),
-    // One import for whoever runs a workload of their own.
+      "SimulationTesting", in: "Workbench/", histories, system,
+      ["EddyNetwork", "EddyNode", "EddyReport", "EddySimulation"]),
+    // One import for whoever runs a custom workload.
     library(
-      "Import", in: "Workbench/", named: "Workbench",
-      [
-        "EddyCheckers", "EddyEventLoop", "EddyHistory", "EddyNetwork", "EddyNode", "EddyProcessCluster",
-        "EddyReport", "EddyRun", "EddySimulation", "EddyStore", "EddyTiming",
-      ]),
+      "Import", in: "Workbench/", named: "Workbench", simulator,
+      ["EddyEventLoop", "EddyProcessCluster", "EddyReport", "EddyStore"]),
     // The nodes that `eddy new` writes, as they are embedded.
     .target(name: "CEddyTemplates", path: "Sources/Programs/CTemplates"),
-    // The commands of `eddy`, which a workload of one's own gets by one call.
+    // The commands of `eddy`, which a custom workload gets by one call.
     library(
-      "CommandLine", in: "Programs/",
+      "CommandLine", in: "Programs/", simulator, system,
       [
-        "CEddyTemplates", "EddyEventLoop", "EddyProcess", "EddyProcessCluster", "EddyStore", "EddyCheckers",
-        "EddyHistory", "EddyNetwork", "EddyVirtualKernel", "EddyVirtualProcesses",
-        "EddyServices", "EddyCompose", "EddyImages", "EddyDigest",
-        "EddyReport", "EddyRun", "EddySimulation", "EddyRegistry", "EddyNode",
-        "EddyTiming", "EddyWire", argumentParser,
+        "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
+        "EddyReport", "EddyServices", "EddyStore", "EddyVirtualKernel", "EddyVirtualProcesses",
+        argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
 
@@ -224,123 +191,80 @@ let package = Package(
       "CheckerBenchmark", folder: "Benchmarks/CheckerBenchmark",
       ["EddyCheckers", "EddyHistory", "EddyNode", "EddyTiming"]),
 
-    // Checks the sources, the documents and the Makefile against the project's conventions.
-    tests("HouseRulesTests", []),
-    // A node with a disk as a program, for tests that kill it; no product.
-    program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "StorageTesting"]),
-    // A workload of one's own whose handlers hang, print or leave their thread; no product.
-    program(
-      "MistakenHandler", folder: "Tests/MistakenHandler", ["Eddy", "EddyCommandLine", "EddyWorkbench"]),
-    tests("TimingTests", ["EddyTiming"]),
-    tests("EventLoopTests", ["EddyEventLoop", "CEddyEventLoop", "EddyProcess", "EddyTiming", "PipeTesting"]),
-    tests("ProcessTests", ["EddyEventLoop", "EddyProcess", "EddyTiming", "PipeTesting"]),
-    // Pipes for the tests of both.
-    testHelper("PipeTesting", ["EddyEventLoop", "EddyProcess"]),
-    tests("RaftTests", ["EddyRaft", "EddyTiming", "GoldenFiles"], exclude: ["Transcripts", "mistakes.py"]),
+    // Pipes for the tests of the loop and of processes.
+    testHelper("PipeTesting", system),
     // Transcripts as they were when a person last read them.
     testHelper("GoldenFiles"),
-    tests("WireTests", ["EddyWire"]),
-    tests("NodeTests", ["EddyNode", "EddyTiming"]),
-    tests(
-      "EddyTests",
-      [
-        "Eddy", "EddyHistory", "EddyNetwork", "EddySimulation", "EddyTiming", "EddyWire",
-        .product(name: "Logging", package: "swift-log"),
-      ]),
-    tests(
-      "WorkloadsTests",
-      [
-        "EddyWorkloads", "EddyRegistry", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyRaft",
-        "EddyReport",
-        "EddyRun", "EddySimulation", "EddySimulationTesting", "EddyNode", "EddyTiming", "GoldenFiles",
-      ],
-      exclude: ["Transcripts"]),
     // Histories as tests write them: a line per operation.
-    testHelper("HistoryScripts", ["EddyCheckers", "EddyHistory", "EddyNode", "EddyTiming"]),
-    tests(
-      "HistoryTests", ["EddyHistory", "EddyNode", "EddyRun", "EddyStore", "EddyTiming", "HistoryScripts"]),
-    tests(
-      "CheckersTests",
-      [
-        "EddyLinearizability", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun",
-        "EddyStore", "EddyTiming", "HistoryScripts",
-      ]),
-    tests("JudgesTests", ["EddyJudges", "EddyHistory", "EddyTiming", "EddyVerdicts", "EddyWire"]),
-    tests("NetworkTests", ["EddyHistory", "EddyNetwork", "EddyNode", "EddyTiming"]),
-    tests(
-      "RunTests",
-      [
-        "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddySimulation", "EddyTiming",
-        "EddyWorkloads", "HistoryScripts",
-      ]),
-    tests(
-      "SimulationTests",
-      [
-        "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyRun", "EddySimulation", "EddyTiming",
-        "HistoryScripts", "StorageTesting",
-      ]),
+    testHelper("HistoryScripts", histories + ["EddyCheckers", "EddyNode"]),
     // A node with a disk, for tests of disks.
     testHelper("StorageTesting", ["EddyNode", "EddyTiming"]),
+    // Reports a test case as skipped.
+    testHelper("Skipping"),
+    // A node with a disk as a program, for tests that kill it.
+    program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "StorageTesting"]),
+    // A custom workload whose handlers hang, print or leave their thread.
+    program(
+      "MistakenHandler", folder: "Tests/MistakenHandler", ["Eddy", "EddyCommandLine", "EddyWorkbench"]),
+    // A program that makes each system call in every way.
+    .executableTarget(name: "SystemCallProbe", path: "Tests/SystemCallProbe"),
+
+    // Checks the sources, the documents and the Makefile against the project's conventions.
+    tests("HouseRulesTests"),
+    // Tests/Loop/Package.swift builds the next two targets without the rest of this package.
+    tests("TimingTests", ["EddyTiming"]),
+    tests("EventLoopTests", system, ["EddyTiming", "PipeTesting"]),
+    tests("ProcessTests", system, ["EddyTiming", "PipeTesting"]),
+    tests("RaftTests", ["EddyRaft", "EddyTiming", "GoldenFiles"], exclude: ["Transcripts", "mistakes.py"]),
+    tests("WireTests", ["EddyWire"]),
+    tests("NodeTests", ["EddyNode", "EddyTiming"]),
+    tests("EddyTests", simulator, ["Eddy", logging]),
     tests(
-      "ReportTests",
-      [
-        "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyNode", "EddyReport", "EddyRun", "EddySimulation",
-        "EddyStore", "EddyTiming", "EddyWorkloads", "HistoryScripts",
-      ]),
-    tests("ServicesTests", ["EddyServices", "EddyTiming", "EddyWire"]),
+      "WorkloadsTests", simulator,
+      ["EddyRaft", "EddyRegistry", "EddyReport", "EddySimulationTesting", "EddyWorkloads", "GoldenFiles"],
+      exclude: ["Transcripts"]),
+    tests("HistoryTests", simulator, ["EddyStore", "HistoryScripts"]),
+    tests("CheckersTests", simulator, ["EddyLinearizability", "EddyStore", "HistoryScripts"]),
+    tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts"]),
+    tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
+    tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
+    tests("SimulationTests", simulator, ["HistoryScripts", "StorageTesting"]),
+    tests("ReportTests", simulator, ["EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
+    tests("ServicesTests", base, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyServices"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
-    // Programs in virtual time. One of them makes each system call in every way; no product.
-    .executableTarget(name: "SystemCallProbe", path: "Tests/SystemCallProbe"),
+    // Programs in virtual time.
     tests(
-      "VirtualProcessesTests",
-      [
-        "EddyCheckers", "EddyEventLoop", "EddyHistory", "EddyNode", "EddyProcess", "EddyRun",
-        "EddySimulation",
-        "EddyServices", "EddyTiming", "EddyVirtualKernel", "EddyVirtualProcesses", "SystemCallProbe",
-      ]),
+      "VirtualProcessesTests", simulator, system,
+      ["EddyServices", "EddyVirtualKernel", "EddyVirtualProcesses", "Skipping", "SystemCallProbe"]),
     tests(
-      "StoreTests",
-      [
-        "EddyStore", "EddyEventLoop", "EddyProcess", "EddyCheckers", "EddyHistory", "EddyNetwork",
-        "EddyReport", "EddyRun",
-        "EddySimulation", "EddyWorkloads", "EddyNode", "EddyTiming",
-      ], exclude: ["EarlierRuns"]),
-    tests("ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire"]),
-    // Histories that Maelstrom recorded and judged, judged anew.
+      "StoreTests", simulator, system, ["EddyReport", "EddyStore", "EddyWorkloads"], exclude: ["EarlierRuns"]),
     tests(
-      "ParityTests",
-      [
-        "EddyStore", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
-        "EddyNode", "EddyTransactions",
-      ], exclude: ["Runs"]),
+      "ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire", "Skipping"]),
+    // Histories that Maelstrom recorded and checked, checked again.
+    tests("ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"], exclude: ["Runs"]),
     // Every workload under every fault it survives, over hundreds of seeds.
-    tests(
-      "PropertyTests",
-      [
-        "EddyRegistry", "EddyCheckers", "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun",
-        "EddySimulation", "EddyWorkloads", "EddyNode", "EddyTiming",
-      ]),
+    tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
     // Drives the built executables as their users do, through pipes.
     tests(
-      "CommandLineTests",
-      [
-        "EddyTool", "EddyCommandLine", "EddyNodeTool", "DurableNode", "MistakenHandler", "EddyEventLoop",
-        "EddyProcess",
-        "EddyDaemon", "EddyProcessCluster", "EddyCheckers", "EddyStore",
-        "EddyHistory", "EddyNetwork", "EddyReport", "EddyRun", "EddySimulation",
-        "EddyNode", "EddyTiming",
-      ],
-      exclude: ["EarlierDisks", "Nodes"]),
+      "CommandLineTests", simulator, system,
+      ["EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyStore", "Skipping"],
+      ["EddyTool", "EddyNodeTool", "DurableNode", "MistakenHandler"],
+      exclude: ["EarlierDisks", "Nodes", "Stored-f4a7f49"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11
 )
 
-// The commands only parse flags and print, and are the last module that a build waits for: `make` does not optimize them.
-if Context.environment["EDDY_MAKE"] != nil {
-  package.targets.first { $0.name == "EddyCommandLine" }?.swiftSettings = unoptimized
+// `make test` does not optimize the modules in which tests spend less time than the optimizer would.
+if Context.environment["EDDY_TEST_BUILD"] != nil {
+  let modules = [
+    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyProcessCluster", "EddyReport",
+    "EddyStore",
+    "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark", "LoopBenchmark",
+  ]
+  for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }
 }
 
 // `make docs` needs the plugin; whoever builds or depends on the package does not.

@@ -40,6 +40,10 @@ import Testing
   @Test(arguments: ["eddy", "eddy-node"])
   func bothProgramsPrintThePackagesVersion(program: String) throws {
     let result = try output(of: Files.executable(program), ["--version"])
-    #expect(result.code == 0 && result.text == EddyVersion.current + "\n")
+    #expect(result.code == 0)
+    #expect([true, false].map { EddyVersion.text(isOptimized: $0) + "\n" }.contains(result.text))
+    #if DEBUG
+      #expect(result.text == EddyVersion.current + " (not optimized)\n")
+    #endif
   }
 }

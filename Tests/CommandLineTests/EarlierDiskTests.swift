@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-/// Disks that earlier versions wrote, in the formats EDDYLOG1 and EDDYLOG2 with records of JSON. Each has the numbers from 0 to
-/// 39, written or appended to their remainder by 5.
+/// Disks that earlier versions wrote: 1 is EDDYLOG1, 2 is EDDYLOG2 with records of JSON, and 3 has the Raft encoding of
+/// f4a7f49. Each disk has the numbers from 0 to 39, written or appended to their remainder by 5.
 @Suite final class EarlierDiskTests {
   private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
 
@@ -23,7 +23,7 @@ import Testing
     try FileManager.default.copyItem(at: disk, to: directory.appending(path: "log"))
   }
 
-  @Test(arguments: [1, 2]) func registersAreKeptAndWrittenFurther(format: Int) throws {
+  @Test(arguments: [1, 2, 3]) func registersAreKeptAndWrittenFurther(format: Int) throws {
     try copy("lin-kv-\(format)")
     _ = try ask("lin-kv", [#""type":"write","key":5,"value":40"#])
     #expect(
@@ -31,7 +31,7 @@ import Testing
         == (35...40).map { Line.reply(#""type":"read_ok","in_reply_to":2,"value":\#($0)"#) })
   }
 
-  @Test(arguments: [1, 2]) func listsAreKeptAndAppendedTo(format: Int) throws {
+  @Test(arguments: [1, 2, 3]) func listsAreKeptAndAppendedTo(format: Int) throws {
     try copy("txn-list-append-\(format)")
     _ = try ask("txn-list-append", (0..<5).map { #""type":"txn","txn":[["append",\#($0),\#(40 + $0)]]"# })
     let replies = try ask("txn-list-append", (0..<5).map { #""type":"txn","txn":[["r",\#($0),null]]"# })

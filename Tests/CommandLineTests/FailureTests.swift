@@ -5,10 +5,10 @@ import Testing
 /// A run that cannot be carried out ends with 255 and says why in plain words.
 @Suite struct FailureTests {
   /// Runs an echo node that breaks in the given way. The run ends when it does, long before the time limit.
-  private func broken(_ fault: String) async throws -> WorkbenchRun {
+  private func broken(_ fault: String, initTimeout: Int = 10) async throws -> WorkbenchRun {
     let run = try WorkbenchRun(
       "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "2", "--rate", "50",
-      "--time-limit", "20", "--quiet")
+      "--time-limit", "20", "--init-timeout", "\(initTimeout)", "--quiet")
     #expect(try await run.exitCode() == 255)
     #expect(try run.results()["valid?"] == "unknown")
     return run
@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test func silenceIsExplained() async throws {
-    #expect(try await broken("is_silent").errors.contains("did not answer \"init\" in time"))
+    #expect(try await broken("is_silent", initTimeout: 1).errors.contains("did not answer \"init\" in time"))
   }
 
   // jepsen-io/maelstrom issue 59.

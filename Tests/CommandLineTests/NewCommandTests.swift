@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -47,7 +48,9 @@ import Testing
     ("shell", "sh"),
   ])
   func theNodeInEachLanguagePassesItsTest(language: String, tool: String) throws {
-    guard try output(of: "/usr/bin/env", ["sh", "-c", "command -v \(tool)"]).code == 0 else { return }
+    guard try output(of: "/usr/bin/env", ["sh", "-c", "command -v \(tool)"]).code == 0 else {
+      return try skip("\(tool) is not installed")
+    }
     #expect(try new("3a", "--language", language).code == 0)
     let tested = try test("1..1")
     #expect(tested.code == 0, "\(tested.text)")

@@ -1,5 +1,6 @@
 import EddyHistory
 import Foundation
+import Skipping
 import Testing
 
 /// Faults and the end of `eddy test` reach every process of a node.
@@ -10,13 +11,11 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
-  /// Whether hosts can be made here.
-  private static let hasHosts =
-    (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
-  private static let hostFlags = hasHosts ? [[], ["--hosts"]] : [[String]()]
+  private static let hostFlags = [[], ["--hosts"]]
 
   private func family(_ flags: [String], _ arguments: [String] = []) throws -> WorkbenchRun {
-    try WorkbenchRun(
+    if flags.contains("--hosts"), !hasHosts { try skip("no user namespaces or no /dev/net/tun") }
+    return try WorkbenchRun(
       ["-w", "echo", "--bin", Files.node("family"), "--node-count", "1", "--rate", "20"] + flags,
       nodeArguments: [directory.path] + arguments)
   }
@@ -86,7 +85,9 @@ import Testing
     #expect(isGone)
   }
 
-  @Test(.enabled(if: hasHosts), arguments: [["test", "--hosts"], ["simulate"]])
+  @Test(
+    .enabled(if: hasHosts, "no user namespaces or no /dev/net/tun"),
+    arguments: [["test", "--hosts"], ["simulate"]])
   func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
     // A directory there stays visible: this one has the program.
     let folder = "/dev/shm/\(directory.lastPathComponent)"

@@ -109,11 +109,12 @@ import Testing
     #expect(try JSONValue(parsing: run.stored("options.json"))["seed"] == .string(String(seed.1)))
   }
 
-  @Test func everyMessageIsOnRecord() async throws {
+  @Test func aCorrectBroadcastNodeIsValidAndEveryMessageIsOnRecord() async throws {
     let run = try WorkbenchRun(
-      "broadcast", on: "broadcast", "--node-count", "3", "--rate", "20", "--time-limit", "1", "--latency",
+      "broadcast", on: "broadcast", "--node-count", "5", "--rate", "50", "--time-limit", "1", "--latency",
       "30")
     #expect(try await run.exitCode() == 0)
+    #expect(try run.results()["workload"]?["lost-count"] == 0)
     let gossip = try run.messages().filter { $0.type == "gossip" }
     #expect(!gossip.isEmpty)
     #expect(gossip.allSatisfy { $0.received.count == 1 })

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// Programs that talk to each other by sockets, and whole servers, in virtual time.
@@ -181,10 +182,14 @@ import Testing
 
   private static let servers = ["etcd": "/usr/bin/etcd", "redis": "/usr/bin/redis-sentinel"]
 
+  private static let etcdVersion = try? output(of: "/usr/bin/etcd", ["--version"]).text
+
   /// Servers of Debian's packages, where they are installed.
   @Test(arguments: ["etcd", "redis"]) func aServerKeepsItsPromisesWithoutFaults(_ name: String) throws {
     defer { remove() }
-    guard let path = Self.servers[name], FileManager.default.isExecutableFile(atPath: path) else { return }
+    guard let path = Self.servers[name], FileManager.default.isExecutableFile(atPath: path) else {
+      return try skip("\(name) is not installed")
+    }
     let flags = ["--rate", "20", "--time-limit", "4", "--latency", "5", "--seed", "1", "--verify"]
     let run = try simulate("lin-kv", Self.adapter(name), flags, ["{dir}"])
     #expect(run.code == 0, "\(run.text)")
@@ -193,9 +198,9 @@ import Testing
 
   /// The adapter's start takes another course with each environment, and etcd's garbage collector would run at other times
   /// if it got the variables.
-  @Test func aServersRunDoesNotDependOnVariablesAndFilesOfTheUser() throws {
+  @Test(.enabled(if: etcdVersion != nil, "etcd is not installed"))
+  func aServersRunDoesNotDependOnVariablesAndFilesOfTheUser() throws {
     defer { remove() }
-    guard FileManager.default.isExecutableFile(atPath: "/usr/bin/etcd") else { return }
     let environments = [[], ["PYTHONDONTWRITEBYTECODE=1", "NVM_DIR=/nowhere", "HOME=\(directory.path)"]]
     let digests = try environments.map { variables in
       let run = try output(
@@ -248,12 +253,9 @@ import Testing
 
   /// The run of Examples/Servers/README.md: the leader was paused, and answers a read as if nobody had written meanwhile.
   /// Versions of etcd from 3.4.37 on do not have the fault.
-  @Test func aStaleReadOfEtcdIsFound() throws {
+  @Test(.enabled(if: etcdVersion?.contains("Version: 3.4.23") == true, "etcd 3.4.23 is not installed"))
+  func aStaleReadOfEtcdIsFound() throws {
     defer { remove() }
-    let etcd = "/usr/bin/etcd"
-    guard FileManager.default.isExecutableFile(atPath: etcd),
-      try output(of: etcd, ["--version"]).text.contains("Version: 3.4.23")
-    else { return }
     let flags = [
       "--concurrency", "40n", "--rate", "100", "--latency", "10", "--time-limit", "4", "--key-count", "3",
       "--max-txn-length", "1", "--max-writes-per-key", "1000", "--fault",
@@ -265,7 +267,8 @@ import Testing
   }
 
   /// In real time too, what nodes send each other passes through Eddy's network.
-  @Test func nodesOfRealRunsHaveHostsToo() throws {
+  @Test(.enabled(if: hasHosts, "no user namespaces or no /dev/net/tun"))
+  func nodesOfRealRunsHaveHostsToo() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)
     let run = try eddy([
@@ -274,7 +277,6 @@ import Testing
       "--quiet",
       "--env", "DAEMON=sleep 917.25",
     ])
-    if run.text.contains("no host can be made") { return }
     #expect(run.code == 0, "\(run.text)")
     let messages = try String(
       contentsOf: directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)

@@ -39,6 +39,9 @@ func output(of program: String, _ arguments: [String], in directory: URL? = nil)
   return (process.terminationStatus, String(decoding: output, as: UTF8.self))
 }
 
+/// Whether `--hosts` works on this machine.
+let hasHosts = (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
+
 /// Runs `eddy`.
 func eddy(_ arguments: [String]) throws -> (code: Int32, text: String) {
   try output(of: Files.executable("eddy"), arguments)

@@ -205,7 +205,9 @@ import Testing
   }
 
   /// As documented for many machines.
-  @Test(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/parallel")))
+  @Test(
+    .enabled(
+      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/parallel"), "GNU parallel is not installed"))
   func parallelRunsTheParts() throws {
     let command = ([Files.executable("eddy")] + Self.sweep).joined(separator: " ")
     let shell = Process()

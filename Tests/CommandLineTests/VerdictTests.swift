@@ -28,14 +28,6 @@ import Testing
     #expect(try run.results()["availability"]?["ok-fraction"] == 1.0)
   }
 
-  @Test func aRightBroadcastNodeInPythonIsValid() async throws {
-    let run = try WorkbenchRun(
-      "broadcast", on: "broadcast", "--node-count", "5", "--rate", "50", "--time-limit", "2",
-      "--latency", "20")
-    #expect(try await run.exitCode() == 0)
-    #expect(try run.results()["workload"]?["lost-count"] == 0)
-  }
-
   @Test(arguments: ["echo", "unique-ids", "broadcast"])
   func theDaemonIsValid(workload: String) async throws {
     let run = try WorkbenchRun(

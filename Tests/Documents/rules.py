@@ -12,8 +12,9 @@ KNOWN = re.compile(r"(eddy|parallel eddy|cd|chmod|cp|export|mkdir|rm -rf store|m
 # Beginnings of commands that are never run, with the reason.
 NEVER = {
     r"sudo ": "it changes the machine",
+    r"swift test --package-path Tests/Loop$": ".ci/run runs it",
     r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
-    r"make (build|test|doc-tests|tutorial|page-tests|examples|docs|lint|install|-k)( [A-Z]+=\S+)*$": ".ci/run makes the target",
+    r"make (build|test|doc-tests|tutorial|page-tests|examples|docs|lint|api|install|-k)( [A-Z]+=\S+)*$": ".ci/run makes the target",
 }
 
 # A word of a command, and the program or file that the command then needs.

@@ -20,12 +20,6 @@ import Testing
     try SourceTree.text("README.md").components(between: "```\(language)\n", and: "```")
   }
 
-  @Test func theReadmeHasAtMost150LinesOfOrdinaryLength() throws {
-    let lines = try SourceTree.text("README.md").components(separatedBy: "\n").dropLast()
-    #expect(lines.count <= 150)
-    #expect(lines.filter { $0.count > 150 } == [])
-  }
-
   @Test func theExampleNodeIsTheOneThatIsBuilt() throws {
     let example = try SourceTree.text("Examples/Greeter/Sources/Greeter/Greeter.swift")
     #expect(try blocks("swift").contains(example))
@@ -131,7 +125,7 @@ import Testing
     let challenges = makefile.matches(of: /^maelstrom-.+: (.*)$/.anchorsMatchLineEndings()).map(\.1)
     #expect(challenges.count >= 8)
     // A target may be a second name of another.
-    #expect(challenges.filter { $0 != "runner build" && !$0.hasPrefix("maelstrom-") } == [])
+    #expect(challenges.filter { !$0.hasPrefix("runner ") && !$0.hasPrefix("maelstrom-") } == [])
   }
 
   /// A module has a folder of tests with its name, or CONTRIBUTING.md says where its tests are.

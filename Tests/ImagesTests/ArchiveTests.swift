@@ -1,6 +1,7 @@
 import EddyServices
 import EddyWire
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyImages
@@ -9,9 +10,6 @@ struct ArchiveTests {
   private let app = TestImage(layers: [[.file("a", "the first")], [.file("b", "the second")]])
   private let arm = TestImage(layers: [[.file("arm")]], tags: ["arm:1"], architecture: "arm64")
   private let files = ["a=the first", "b=the second"]
-  private static let programs = ["gzip", "zstd", "xz", "bzip2"].filter {
-    FileManager.default.isExecutableFile(atPath: "/usr/bin/\($0)")
-  }
 
   @Test func anImageKeepsItsConfiguration() throws {
     let (scene, check) = (
@@ -57,7 +55,12 @@ struct ArchiveTests {
     #expect(try Scene().add(archive.archive) == ["source:latest"])
   }
 
-  @Test(arguments: programs) func layersAndArchivesMayBeCompressed(program: String) throws {
+  @Test(arguments: ["gzip", "zstd", "xz", "bzip2"]) func layersAndArchivesMayBeCompressed(program: String)
+    throws
+  {
+    guard FileManager.default.isExecutableFile(atPath: "/usr/bin/\(program)") else {
+      return try skip("\(program) is not installed")
+    }
     let scene = try Scene()
     // More than a pipe holds, in both directions.
     let long = (0..<40_000).map { String($0 &* 2_654_435_761 % 1_000_003) }.joined()
@@ -86,7 +89,8 @@ struct ArchiveTests {
     let list = layout.add(list: [foreign, attestation, own], Layout.named("v2"))
     for file in layout.with(index: list) { try scene.write("layout/\(file.path)", file.content) }
     #expect(try scene.store.add("\(scene.folder)/layout").entries.map(\.name) == ["layout:v2"])
-    guard case .string(let pinned)? = list["digest"] else { return }
+    let digest: String? = if case .string(let text)? = list["digest"] { text } else { nil }
+    let pinned = try #require(digest)
     #expect(try listing(scene.find("layout:v2@\(pinned)").root) == files)
   }
 

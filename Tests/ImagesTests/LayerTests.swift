@@ -96,7 +96,7 @@ struct LayerTests {
     [.extended("mtime=12.25", "uid=8"), .file("shut/late")],
   ]
 
-  @Test(.enabled(if: getuid() == 0)) func rootKeepsOwnersModesAndTimes() throws {
+  @Test(.enabled(if: getuid() == 0, "needs root")) func rootKeepsOwnersModesAndTimes() throws {
     let scene = try Scene()
     let root = try scene.unpack(Self.owned)
     let files = ["", "tmp", "shut", "su", "shadow", "link", "shut/late"].map { status("\(root)/\($0)") }

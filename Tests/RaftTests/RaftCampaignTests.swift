@@ -21,7 +21,9 @@ struct RaftCampaignTests {
 
   /// For `make raft-campaign` and `mistakes.py`: the seeds of `RAFT_SEEDS`, such as `0..1999`, up to the first that
   /// fails. With a single seed, the messages are written to `RAFT_TRANSCRIPT`.
-  @Test(.enabled(if: RaftCampaign.seeds != nil)) func theSeedsThatAreAskedFor() throws {
+  @Test(.enabled(if: RaftCampaign.seeds != nil, "only for make raft-campaign")) func theSeedsThatAreAskedFor()
+    throws
+  {
     let seeds = try #require(RaftCampaign.seeds)
     for seed in seeds {
       let campaign = RaftCampaign(seed: seed)

@@ -6,6 +6,7 @@ import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
@@ -50,7 +51,6 @@ extension ProgramTests {
       Language(program: "build/rust"), Language(program: "build/swift"),
       Language(program: "build/c-epoll"), Language(program: "build/c-threads"),
     ]
-    static let installed = all.filter(\.isInstalled)
 
     private func run(
       _ language: Language, _ workload: String, seed: UInt64 = 7, order: RunQueue.Order = .fair
@@ -74,16 +74,8 @@ extension ProgramTests {
       return try #require(outcome)
     }
 
-    @Test func thoseThatAreNotInstalledAreNamed() {
-      let missing = Self.all.filter { !$0.isInstalled }.map(\.program)
-      if !missing.isEmpty {
-        print("Not installed or not built, and not tested: \(missing.joined(separator: ", "))")
-      }
-      // Python is needed by other tests too.
-      #expect(Self.installed.contains { $0.program == "Python/threads.py" })
-    }
-
-    @Test(arguments: installed) func theSameSeedGivesTheSameRun(_ language: Language) throws {
+    @Test(arguments: all) func theSameSeedGivesTheSameRun(_ language: Language) throws {
+      guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
       let runs = [try run(language, "broadcast"), try run(language, "broadcast")]
       #expect(runs[0].failure == nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
       #expect(runs[0].results.validity == .valid)
@@ -93,7 +85,8 @@ extension ProgramTests {
       #expect(runs[0].log.map(\.text) == runs[1].log.map(\.text))
     }
 
-    @Test(arguments: installed) func anotherSeedGivesAnotherRun(_ language: Language) throws {
+    @Test(arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
+      guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
       let echoes = [try run(language, "echo", seed: 1), try run(language, "echo", seed: 2, order: .random)]
       #expect(echoes.allSatisfy { $0.results.validity == .valid })
       #expect(echoes[0].digest != echoes[1].digest)

@@ -99,7 +99,9 @@ import Testing
 
   /// `make linearizability` runs it: `EDDY_EXHAUSTIVE=6` for all traces of six operations, which differ in what
   /// precedes what, and `EDDY_EXHAUSTIVE_PART=3/16` for one in 16 of them.
-  @Test(.enabled(if: ProcessInfo.processInfo.environment["EDDY_EXHAUSTIVE"] != nil))
+  @Test(
+    .enabled(
+      if: ProcessInfo.processInfo.environment["EDDY_EXHAUSTIVE"] != nil, "only for make linearizability"))
   func everyLongerTraceIsJudgedAsTheDefinitionHasIt() throws {
     let environment = ProcessInfo.processInfo.environment
     let count = try #require(environment["EDDY_EXHAUSTIVE"].flatMap { Int($0) })

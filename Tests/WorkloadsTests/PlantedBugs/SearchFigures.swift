@@ -23,16 +23,20 @@ import Testing
   @Test func aSearchFindsBugsInFewerRuns() {
     let sample = ["retries blindly", "deltas get lost", "deltas come twice", "half visible", "asks n0"]
     let designs = PlantedBugTests.bugs.filter { sample.contains($0.name) }
+    let seeds: [UInt64] = Array(stride(from: 1, to: 8000, by: 1000))
     let totals = [false, true].map { isSearched in
-      designs.flatMap { design in
-        (0..<8).map { count(design, from: UInt64(1000 * $0 + 1), isSearched: isSearched) }
-      }.reduce(0, +)
+      let counts: [Int] = designs.flatMap { design in
+        seeds.map { count(design, from: $0, isSearched: isSearched) }
+      }
+      return counts.reduce(0, +)
     }
     #expect(3 * totals[1] < 2 * totals[0], "\(totals)")
   }
 
   /// For `make search-figures`.
-  @Test(.enabled(if: ProcessInfo.processInfo.environment["SEARCH_FIGURES"] != nil))
+  @Test(
+    .enabled(if: ProcessInfo.processInfo.environment["SEARCH_FIGURES"] != nil, "only for make search-figures")
+  )
   func runsUntilABugIsFound() throws {
     let path = try #require(ProcessInfo.processInfo.environment["SEARCH_FIGURES"])
     let repetitions = 20

@@ -1,0 +1,55 @@
+import Foundation
+import Testing
+
+/// Runs, findings and an image store that f4a7f49 wrote. Every later version must open them. Do not regenerate them.
+@Suite final class StoredDataTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws {
+    let samples = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Stored-f4a7f49")
+    try FileManager.default.copyItem(at: samples, to: directory)
+  }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func run(_ arguments: String...) throws -> (code: Int32, text: String) {
+    try output(of: "/usr/bin/env", ["EDDY_IMAGES=images", Files.executable("eddy")] + arguments, in: directory)
+  }
+
+  private func text(_ path: String) throws -> String {
+    try String(contentsOf: directory.appending(path: path), encoding: .utf8)
+  }
+
+  @Test(arguments: ["broadcast", "kafka", "lin-kv-power-loss"]) func aValidRunStaysValid(name: String) throws {
+    let history = try text("runs/\(name)/history.jsonl")
+    let result = try run("check", "runs/\(name)")
+    #expect(result.code == 0, "\(result.text)")
+    #expect(try text("runs/\(name)/history.jsonl") == history)
+  }
+
+  @Test func theComposeRunFailsByItsCommand() throws {
+    let result = try run("check", "runs/compose")
+    #expect(result.code == 1)
+    #expect(result.text.contains(/Invalid: .*eventually_all_there/), "\(result.text)")
+  }
+
+  @Test(arguments: ["broadcast", "compose", "kafka", "lin-kv-power-loss"]) func aRunIsDrawn(name: String) throws {
+    let result = try run("diagram", "runs/\(name)")
+    #expect(result.code == 0)
+    #expect(result.text.contains(/messages.svg: [1-9]\d* messages/), "\(result.text)")
+    #expect(try text("runs/\(name)/messages.svg").contains("</svg>"))
+  }
+
+  @Test func theFindingsAreSummarized() throws {
+    let result = try run("summary", "findings.jsonl")
+    #expect(result.code == 1)
+    #expect(result.text.contains("12 seeds, 3 failing"), "\(result.text)")
+  }
+
+  @Test func theImageStoreIsListed() throws {
+    try #require(try output(of: "/usr/bin/env", ["tar", "xzf", "images.tar.gz"], in: directory).code == 0)
+    let result = try run("image", "list")
+    #expect(result.code == 0)
+    #expect(result.text.contains(/small:1 +0a240af0e469\b/), "\(result.text)")
+  }
+}
