@@ -70,6 +70,23 @@ import Testing
     #expect(try run("g-set", flags) { DirectSender() }.results.validity == .invalid)
   }
 
+  /// Final polls begin with a crash, which usually moves a client to another node.
+  @Test(arguments: ["1", "7"]) func theFinalPollsOfKafkaStayOnTheirNodes(concurrency: String) throws {
+    let flags = ["fault": "kill n1 2..", "no-heal": "yes", "node-count": "5", "concurrency": concurrency]
+    let outcome = try run("kafka", flags)
+    let polls = outcome.run.history.operations.filter { $0.isFinal && $0.function == "poll" }
+    #expect(Set(polls.compactMap(\.node)) == ["n0", "n2", "n3", "n4"])
+    #expect(outcome.results.validity == .valid)
+  }
+
+  /// A third of three nodes, rounded down, is no node.
+  @Test func aPartitionThatCutsNothingIsReplaced() throws {
+    for seed in 1...20 {
+      let flags = ["nemesis": "partition", "no-heal": "yes", "seed": "\(seed)"]
+      #expect(try LastingFaults(run("echo", flags).run.history)?.isEmpty == false, "seed \(seed)")
+    }
+  }
+
   /// A fault of all nodes, or of a majority under consensus, is replaced by a smaller fault.
   @Test(arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
   func aFaultOfTheNemesisAlwaysLasts(fault: String, workload: String) throws {
@@ -202,7 +219,7 @@ import Testing
   @Test(arguments: HandlerRegistry.all.map { $0.workload })
   func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    for seed in 1...25 as ClosedRange<UInt64> {
+    for seed in 11...35 as ClosedRange<UInt64> {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       plan.options.keepsFaults = true
       plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }

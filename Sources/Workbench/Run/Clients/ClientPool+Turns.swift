@@ -103,6 +103,7 @@ extension ClientPool {
   /// - Parameter nodes: The nodes that must get final operations, also if they had no client; nil for the nodes of all
   ///   workers.
   mutating func beginFinalOperations(on nodes: Set<Int>?, in context: inout RunContext) {
+    keepsNodes = nodes != nil
     for node in nodes?.sorted() ?? [] where !workers.contains(where: { $0.node == node }) {
       openWorker(on: node, in: &context)
     }

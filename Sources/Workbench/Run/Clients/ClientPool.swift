@@ -27,6 +27,8 @@ struct ClientPool {
   var finalDepth = 0
   /// Greater than the numbers of all processes that have probed. New processes have at least this number.
   private var processFloor = 0
+  /// Whether the replacement of a crashed process stays on its node, because certain nodes must be read.
+  var keepsNodes = false
 
   init(_ workload: any Workload) { self.workload = workload }
 
@@ -53,13 +55,13 @@ extension ClientPool {
 
   /// Replaces a crashed process by a new one with a new network client, as Jepsen does.
   ///
-  /// The new number is the old one plus a multiple of the concurrency. A probing process gets the lowest
-  /// number above all others.
+  /// The new number is the old one plus a multiple of the concurrency. A probing process, and every process under
+  /// ``keepsNodes``, gets the lowest number above all others.
   private mutating func replaceProcess(of worker: Int, in context: inout RunContext) {
     let old = workers[worker]
     context.clients.close(old.client)
     let (process, node): (Int, Int)
-    if old.probe == nil {
+    if old.probe == nil, !keepsNodes {
       let step = context.options.concurrency
       let missing = processFloor - old.process
       process = old.process + max(1, (missing + step - 1) / step) * step
@@ -74,11 +76,11 @@ extension ClientPool {
 
   /// Adds a worker with a process number that no worker has had.
   mutating func openWorker(on node: Int, in context: inout RunContext) {
-    processFloor = max(processFloor, (workers.map(\.process).max() ?? 0) + 1)
     open(process: takeProcess(), node: node, in: &context)
   }
 
   private mutating func takeProcess() -> Int {
+    processFloor = max(processFloor, (workers.lazy.map(\.process).max() ?? 0) + 1)
     defer { processFloor += 1 }
     return processFloor
   }

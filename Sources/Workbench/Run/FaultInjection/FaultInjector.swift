@@ -162,8 +162,8 @@ struct FaultInjector {
 
   /// Stops all faults except those that last, and starts no more. Returns what is left of the cluster.
   ///
-  /// Packet loss, duplication and scripted faults with an end do not last. A random fault that would leave nothing to
-  /// check is replaced by a smaller fault.
+  /// Packet loss, duplication and scripted faults with an end do not last. A random fault that has no effect, or would
+  /// leave nothing to check, is replaced by another fault of its kind.
   ///
   /// - Parameter allowsProgress: Whether any node can make progress under some faults.
   mutating func keepLastingFaults(at now: Instant, allowsProgress: (LastingFaults) -> Bool) -> (
@@ -174,12 +174,13 @@ struct FaultInjector {
     let ending = random.filter { !$0.fault.fault.canLast } + scripted + ended.map(\.fault)
     (schedules, script, ended) = ([], [], [])
     var directives = ending.flatMap { stop($0, at: now) }
-    for fault in random.reversed() where !allowsProgress(state.lasting(among: cluster.nodes)) {
-      guard fault.isInForce else { continue }
+    var left: LastingFaults { state.lasting(among: cluster.nodes) }
+    for fault in random.reversed() where fault.isInForce && fault.fault.fault.canLast {
+      guard left.isEmpty || !allowsProgress(left) else { break }
       directives += stop(fault, at: now)
-      if inForce.isEmpty { directives += replace(fault.fault.fault, at: now, allowsProgress: allowsProgress) }
+      if left.isEmpty { directives += replace(fault.fault.fault, at: now, allowsProgress: allowsProgress) }
     }
-    return (directives, state.lasting(among: cluster.nodes))
+    return (directives, left)
   }
 
   /// Starts a random fault of a kind under which nodes can make progress. Does nothing if the cluster is too small for that.

@@ -44,7 +44,8 @@ extension SimulationPlan {
     if rule.needsMajority, kills, disks == nil {
       // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.
       guard options.livenessBound == nil, mayGiveDisks else {
-        return options.faults.removeAll { $0 == .partition || $0 == .pause }
+        options.faults.removeAll { $0 == .partition || $0 == .pause }
+        return cutLinkOfKilledNode(&random)
       }
       giveDisks()
     }
@@ -75,6 +76,16 @@ extension SimulationPlan {
       // again and again.
       options.capacity = Int(options.rate) * 4 + 50 * count
     }
+  }
+
+  /// Cuts one link of a node that the script kills. All links between the nodes that keep their data stay intact.
+  private mutating func cutLinkOfKilledNode(_ random: inout SeededGenerator) {
+    let kills = options.script.filter(\.fault.endsNodes)
+    guard let kill = kills.first, let victim = kill.record(among: options.nodes, leader: nil)?.victims.first,
+      let other = random.pick(options.nodes.filter { $0 != victim })
+    else { return }
+    options.script.append(ScriptedFault(.partition([[victim], [other]]), from: kill.start))
+    if options.conflict != nil { options.script.removeLast() }
   }
 
   /// Adds a fault without an end, unless it conflicts with the script, changes nothing or leaves nothing to check.
