@@ -26,7 +26,7 @@ EDDY      = $(BUILD_DIR)/eddy
 
 RELEASE = -c release --scratch-path $(SCRATCH)
 QUICK   = -c release --scratch-path $(SCRATCH)/quick -debug-info-format none -Xswiftc -Onone
-TESTS   = -c release --scratch-path $(abspath $(SCRATCH))/tests -debug-info-format none -Xswiftc -enable-testing
+TESTS   = -c release --scratch-path "$(abspath $(SCRATCH))/tests" -debug-info-format none -Xswiftc -enable-testing
 
 # What runs the cluster: MAELSTROM=/path/to/maelstrom, else a `maelstrom` on PATH, else `eddy`.
 MAELSTROM ?= $(shell command -v maelstrom 2>/dev/null)
@@ -70,7 +70,7 @@ build-node: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts
 build-quick: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts $(SCRATCH)/quick/checkouts
 	@$(call program,eddy,$(QUICK)) --quiet & eddy=$$!; \
 	  $(call program,eddy-node) || { kill $$eddy; exit 1; }; wait $$eddy
-	@cp -f $(SCRATCH)/quick/release/eddy $(EDDY)
+	@cp -f $(SCRATCH)/quick/release/eddy $(SCRATCH)/release/eddy
 
 ## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
 .PHONY: build-times
@@ -80,9 +80,10 @@ build-times:
 	@rm -rf $(SCRATCH)/times
 
 ## test: all tests, or the tests whose names match the regular expression FILTER; the log is .build/tests.log
+FILTER =
 .PHONY: test
 test: test-build
-	@python3 Tests/run.py --log $(SCRATCH)/tests.log $(if $(value FILTER),--filter '$(value FILTER)') -- $(run_tests)
+	@python3 Tests/run.py --log $(SCRATCH)/tests.log $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))') -- $(run_tests)
 
 # EDDY_TEST_BUILD leaves the modules unoptimized in which tests spend little time; see Package.swift.
 build_tests = EDDY_TEST_BUILD=1 $(swift_build) $(TESTS) --build-tests
@@ -336,7 +337,7 @@ api: build
 	python3 .ci/api.py $(BUILD_DIR)
 
 # What a challenge builds. It keeps an optimized eddy up to date, but does not wait for the first optimized build.
-ifneq ($(filter maelstrom-all,$(MAKECMDGOALS)),)
+ifneq ($(filter maelstrom-all build manual install package,$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
   BUILD_NOTE      = eddy-node and eddy. The first build takes about 5 minutes on two cores.
 else ifneq ($(MAELSTROM),)

@@ -3,6 +3,7 @@
 
 import argparse
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -18,10 +19,13 @@ GROUPS = [r"^VirtualProcessesTests\.", r"^CommandLineTests\.[A-M]", r"^CommandLi
 
 # Swift Testing begins each event with a symbol. Lines that begin with ↳, or with no symbol, continue an event.
 EVENT = re.compile(r"^(?=[◇✔✘━➜⚠] )", re.MULTILINE)
-TEST = re.compile(r"(.) Test (\S+\)|\"[^\"]*\")(?: with \d+ test cases?)? (started|passed|failed|skipped|was cancelled)")
+TEST = re.compile(r"(.) Test (\S+\)|\"[^\"]*\")(?: with \d+ test cases?)? (started|passed|failed|skipped)")
 END = re.compile(r". Test run with (\d+) tests? ")
+# What Tests/Skipping prints.
+SKIPPED_CASE = re.compile(r"^Skipped a test case: (.*)$", re.MULTILINE)
+CRASH = re.compile(r"Fatal error|Precondition failed|\*\*\* (Signal|Program crashed)")
 # The number of lines that are shown of a process that has crashed.
-TAIL = 60
+EXCERPT = 60
 
 
 @dataclass
@@ -62,10 +66,11 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
         return []
     running = sorted(+outcome.running)
     other = [line for line in output.splitlines() if not line.startswith(("◇", "✔"))]
+    start = next((number for number, line in enumerate(other) if CRASH.search(line)), max(0, len(other) - EXCERPT))
     shown = ", ".join(running[:10]) + (", …" if len(running) > 10 else "")
     return [
         *outcome.issues,
-        *other[:TAIL],
+        *other[start : start + EXCERPT],
         f"A test process exited with code {code}." + (f" {len(running)} tests had not finished: {shown}" if running else ""),
     ]
 
@@ -78,6 +83,14 @@ def run(command: list[str], selections: list[list[str]]) -> list[tuple[str, int]
             stack.enter_context(subprocess.Popen([*command, "--ignore-lock", *selection], stdout=file, stderr=file))
             for selection, file in zip(selections, files, strict=True)
         ]
+
+        def interrupt(_signal: int, _frame: object) -> None:
+            """Stops the tests, so that the report shows which tests were still running."""
+            for process in processes:
+                process.send_signal(signal.SIGINT)
+
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, interrupt)
         results = []
         for process, file in zip(processes, files, strict=True):
             code = process.wait()
@@ -104,13 +117,15 @@ def main() -> int:
     skipped = Counter(reason for outcome in outcomes for reason in outcome.skipped)
     failed = sum(len(outcome.failed) for outcome in outcomes)
     passed = sum(outcome.count or 0 for outcome in outcomes) - failed - skipped.total()
+    cases = Counter(reason for output, _ in results for reason in SKIPPED_CASE.findall(output))
     if not failures and passed <= 0:
         failures = ["No test ran."]
-    for line in failures or [f"Skipped {count}: {reason}" for reason, count in sorted(skipped.items())]:
+    for line in failures or [f"Skipped {count}: {reason}" for reason, count in sorted((skipped + cases).items())]:
         print(line)
     print(
-        f"{'FAILED' if failures else 'OK'}: {max(passed, 0)} tests passed, {failed} failed, {skipped.total()} skipped "
-        f"in {time.monotonic() - start:.0f} s. Log: {arguments.log}"
+        f"{'FAILED' if failures else 'OK'}: {max(passed, 0)} tests passed, {failed} failed, {skipped.total()} skipped"
+        + (f"; {cases.total()} cases of parameterized tests skipped" if cases else "")
+        + f". Time: {time.monotonic() - start:.0f} s. Log: {arguments.log}"
     )
     return 1 if failures else 0
 

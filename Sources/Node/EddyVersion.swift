@@ -3,8 +3,11 @@ public enum EddyVersion {
   /// A semantic version, such as `1.2.0`.
   public static let current = "0.2.0"
 
-  /// What `--version` prints: ``current``, and a note if the calling module was compiled without optimization.
-  package static func text(isOptimized: Bool = !_isDebugAssertConfiguration()) -> String {
+  /// What `--version` prints: ``current``, and a note if the program is not optimized.
+  ///
+  /// - Parameter isOptimized: `!_isDebugAssertConfiguration()` in the caller's module. A default value would be compiled into
+  ///   this module.
+  package static func text(isOptimized: Bool) -> String {
     isOptimized ? current : "\(current) (not optimized)"
   }
 }

@@ -1,4 +1,5 @@
 import EddyNode
+import Foundation
 import Testing
 
 /// What `eddy-node WORKLOAD --help` says.
@@ -41,9 +42,12 @@ import Testing
   func bothProgramsPrintThePackagesVersion(program: String) throws {
     let result = try output(of: Files.executable(program), ["--version"])
     #expect(result.code == 0)
-    #expect([true, false].map { EddyVersion.text(isOptimized: $0) + "\n" }.contains(result.text))
     #if DEBUG
-      #expect(result.text == EddyVersion.current + " (not optimized)\n")
+      let isOptimized = false
+    #else
+      let isOptimized =
+        program == "eddy-node" || ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] == nil
     #endif
+    #expect(result.text == EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }
 }

@@ -14,8 +14,7 @@ import Testing
   private static let hostFlags = [[], ["--hosts"]]
 
   private func family(_ flags: [String], _ arguments: [String] = []) throws -> WorkbenchRun {
-    if flags.contains("--hosts"), !hasHosts { try skip("no user namespaces or no /dev/net/tun") }
-    return try WorkbenchRun(
+    try WorkbenchRun(
       ["-w", "echo", "--bin", Files.node("family"), "--node-count", "1", "--rate", "20"] + flags,
       nodeArguments: [directory.path] + arguments)
   }
@@ -39,6 +38,7 @@ import Testing
 
   @Test(arguments: hostFlags, [SIGINT, SIGKILL])
   func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
+    guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "600", "--fault", "pause n0 0.1..600"])
     try await run.start()
     try await eventually("the pause") { try areStopped() == [true, true, true, true] }
@@ -67,6 +67,7 @@ import Testing
   /// A new life ends the run if a process of the last one has the lock.
   @Test(arguments: hostFlags)
   func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) async throws {
+    guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "0.5", "--fault", "kill n0 at 0.2, restart at 0.201"])
     let stranger = Process()
     (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["600"])
@@ -86,7 +87,7 @@ import Testing
   }
 
   @Test(
-    .enabled(if: hasHosts, "no user namespaces or no /dev/net/tun"),
+    .enabled(if: hasHosts, withoutHosts),
     arguments: [["test", "--hosts"], ["simulate"]])
   func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
     // A directory there stays visible: this one has the program.

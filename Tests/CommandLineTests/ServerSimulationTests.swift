@@ -267,7 +267,7 @@ import Testing
   }
 
   /// In real time too, what nodes send each other passes through Eddy's network.
-  @Test(.enabled(if: hasHosts, "no user namespaces or no /dev/net/tun"))
+  @Test(.enabled(if: hasHosts, withoutHosts))
   func nodesOfRealRunsHaveHostsToo() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)

@@ -13,14 +13,16 @@ import Testing
   deinit { try? FileManager.default.removeItem(at: directory) }
 
   private func run(_ arguments: String...) throws -> (code: Int32, text: String) {
-    try output(of: "/usr/bin/env", ["EDDY_IMAGES=images", Files.executable("eddy")] + arguments, in: directory)
+    try output(
+      of: "/usr/bin/env", ["EDDY_IMAGES=images", Files.executable("eddy")] + arguments, in: directory)
   }
 
   private func text(_ path: String) throws -> String {
     try String(contentsOf: directory.appending(path: path), encoding: .utf8)
   }
 
-  @Test(arguments: ["broadcast", "kafka", "lin-kv-power-loss"]) func aValidRunStaysValid(name: String) throws {
+  @Test(arguments: ["broadcast", "kafka", "lin-kv-power-loss"]) func aValidRunStaysValid(name: String) throws
+  {
     let history = try text("runs/\(name)/history.jsonl")
     let result = try run("check", "runs/\(name)")
     #expect(result.code == 0, "\(result.text)")
@@ -33,7 +35,9 @@ import Testing
     #expect(result.text.contains(/Invalid: .*eventually_all_there/), "\(result.text)")
   }
 
-  @Test(arguments: ["broadcast", "compose", "kafka", "lin-kv-power-loss"]) func aRunIsDrawn(name: String) throws {
+  @Test(arguments: ["broadcast", "compose", "kafka", "lin-kv-power-loss"]) func aRunIsDrawn(name: String)
+    throws
+  {
     let result = try run("diagram", "runs/\(name)")
     #expect(result.code == 0)
     #expect(result.text.contains(/messages.svg: [1-9]\d* messages/), "\(result.text)")

@@ -41,6 +41,7 @@ func output(of program: String, _ arguments: [String], in directory: URL? = nil)
 
 /// Whether `--hosts` works on this machine.
 let hasHosts = (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
+let withoutHosts: Comment = "no user namespaces or no /dev/net/tun"
 
 /// Runs `eddy`.
 func eddy(_ arguments: [String]) throws -> (code: Int32, text: String) {

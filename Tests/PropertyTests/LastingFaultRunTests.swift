@@ -219,7 +219,7 @@ import Testing
   @Test(arguments: HandlerRegistry.all.map { $0.workload })
   func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    for seed in 11...35 as ClosedRange<UInt64> {
+    for seed in 1...35 as ClosedRange<UInt64> {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       plan.options.keepsFaults = true
       plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }

@@ -4,10 +4,9 @@ package import Testing
 ///
 ///     guard isInstalled(tool) else { return try skip("\(tool) is not installed") }
 package func skip(_ reason: Comment) throws {
+  // Swift Testing prints nothing about a single case, so Tests/run.py counts these lines.
+  print("\nSkipped a test case: \(reason)")
   #if compiler(>=6.3)
     try Test.cancel(reason)
-  #else
-    // Earlier versions of Swift Testing cannot skip a single case. This line has the form of their other skips.
-    print("➜ Test case was cancelled: \"\(reason)\"")
   #endif
 }

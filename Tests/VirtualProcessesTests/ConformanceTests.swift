@@ -87,7 +87,8 @@ extension ProgramTests {
       (try? String(contentsOfFile: "/proc/cpuinfo", encoding: .utf8))?.contains(" cpuid_fault") == true
 
     /// As std::random_device draws them.
-    @Test(.enabled(if: processorHidesFeatures)) func numbersOfTheProcessorFollowFromTheSeed() throws {
+    @Test(.enabled(if: processorHidesFeatures, "the CPU cannot trap cpuid"))
+    func numbersOfTheProcessorFollowFromTheSeed() throws {
       func numbers(_ seed: UInt64) -> [String] {
         let run = ProgramRun(Self.path, ["numbers"], seed: seed)
         run.runToEnd()

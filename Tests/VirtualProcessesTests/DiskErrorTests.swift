@@ -8,7 +8,7 @@ import Testing
 
 extension ProgramTests {
   /// Syncs that fail, disks that are full, and programs that write much.
-  @Suite(.enabled(if: DiskRun.hasPython)) struct DiskErrorTests {
+  @Suite(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing")) struct DiskErrorTests {
     private let failing = DiskConditions(fails: true, isStrict: false)
 
     /// Lets so much time pass that the next sync fails.

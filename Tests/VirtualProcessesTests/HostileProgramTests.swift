@@ -59,7 +59,8 @@ extension ProgramTests {
       #expect(run.host.reproducibility?.isCertain == false)
     }
 
-    @Test(.enabled(if: hasPython)) func timePassesForAProgramThatWaitsInTheKernel() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    func timePassesForAProgramThatWaitsInTheKernel() {
       // preadv2 is not modelled, and nobody writes.
       let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
       #expect(run.failure == nil)
@@ -71,7 +72,8 @@ extension ProgramTests {
       #expect(shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
     }
 
-    @Test(.enabled(if: hasPython)) func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
       let run = python(
         """
         import os
@@ -81,7 +83,8 @@ extension ProgramTests {
       #expect(run.failure == .processes(count: 1000))
     }
 
-    @Test(.enabled(if: hasPython)) func aProgramThatTakesMemoryWithoutEndIsReported() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    func aProgramThatTakesMemoryWithoutEndIsReported() {
       let run = ProgramRun(
         Self.interpreter, ["-c", "kept = []\nwhile True: kept.append(bytes(range(256)) * 4096)"])
       run.host.limits.nodeMemory = 256 << 20
@@ -125,7 +128,8 @@ extension ProgramTests {
 
     // MARK: Threads
 
-    @Test(.enabled(if: hasPython)) func aProgramRunsOnWhenItsFirstThreadEnds() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing")) func aProgramRunsOnWhenItsFirstThreadEnds()
+    {
       let run = python(
         """
         import ctypes, os, threading, time
@@ -141,7 +145,8 @@ extension ProgramTests {
       #expect(run.host.reproducibility?.isCertain == true)
     }
 
-    @Test(.enabled(if: hasPython)) func aCrashAfterTheEndOfTheFirstThreadIsReported() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    func aCrashAfterTheEndOfTheFirstThreadIsReported() {
       let run = python(
         """
         import ctypes, threading, time
@@ -154,7 +159,7 @@ extension ProgramTests {
       #expect(run.failure == .crashed(status: "killed by signal 11 (SIGSEGV)"))
     }
 
-    @Test(.enabled(if: hasPython)) func anyThreadMayExecuteAProgram() {
+    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing")) func anyThreadMayExecuteAProgram() {
       let run = python(
         """
         import os, threading, time

@@ -9,7 +9,9 @@ import Testing
 
 extension ProgramTests {
   /// What ends a wait, and what does not.
-  @Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/python3")))
+  @Suite(
+    .enabled(
+      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/python3"), "/usr/bin/python3 is missing"))
   struct InterruptionTests {
     /// As with SIGSTOP and SIGCONT: signal(7).
     @Test func aPauseInterruptsTheCallsThatLinuxDoesNotRestart() {

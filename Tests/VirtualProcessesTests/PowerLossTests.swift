@@ -8,7 +8,7 @@ import Testing
 
 extension ProgramTests {
   /// What a loss of power leaves of a program's files.
-  @Suite(.enabled(if: DiskRun.hasPython)) struct PowerLossTests {
+  @Suite(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing")) struct PowerLossTests {
     /// Each begins with the durable file `a` that has `old`, and the empty directory `d`.
     private static let scenarios: [(calls: String, wait: Int, ext4: String, strict: String)] = [
       ("put('a', b'new', 0)", 41, "a=old d/", "a=old d/"),

@@ -11,7 +11,7 @@ import Testing
 
 extension ProgramTests {
   /// What the programs of a service see. All of it holds with and without root.
-  @Suite(.enabled(if: ServiceRun.isPossible)) struct ServiceRootTests {
+  @Suite(.enabled(if: ServiceRun.isPossible, "no user namespaces")) struct ServiceRootTests {
     /// An image with a few of the machine's programs, users of its own, and absolute links.
     private static let image = """
       chmod 700 .; mkdir -p bin etc run var/lib/app
@@ -114,7 +114,8 @@ extension ProgramTests {
     }
 
     /// The C library tells each thread by a signal, as Go does for gosu.
-    @Test(.enabled(if: DiskRun.hasPython)) func allThreadsOfAProcessChangeTheirUser() {
+    @Test(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing"))
+    func allThreadsOfAProcessChangeTheirUser() {
       let program = """
         import os, threading, time; \
         show = lambda: (time.sleep(0.5), os.write(1, b"%d\\n" % os.getuid())); \
@@ -124,7 +125,8 @@ extension ProgramTests {
       #expect(ServiceRun([.shell()]).run("\(DiskRun.interpreter) -ISc '\(program)'") == "True|7|7|7")
     }
 
-    @Test(.enabled(if: DiskRun.hasPython)) func servicesAreReachedByNamesAndFixedAddresses() {
+    @Test(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing"))
+    func servicesAreReachedByNamesAndFixedAddresses() {
       var services: [ServiceDefinition] = [.shell("a"), .shell("b"), .shell("c")]
       (services[0].host.name, services[1].host.address) = ("first", 172 << 24 | 20 << 16 | 2)
       (services[1].host.aliases, services[2].host.aliases) = (["db"], ["db"])
@@ -194,7 +196,8 @@ extension ProgramTests {
       return ServiceRun.isRoot && (try? ServiceRun.status(of: asNobody + trial)) == 0
     }
 
-    @Test(.enabled(if: mayBeNobody)) func allOfThatHoldsWithoutRoot() throws {
+    @Test(.enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
+    func allOfThatHoldsWithoutRoot() throws {
       let log = try FilledFolder(by: "true")
       let command = [
         Self.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests", "--skip",

@@ -82,7 +82,7 @@ struct EddyCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "eddy",
     abstract: "A workbench for distributed systems: runs, faults, checks and draws clusters of nodes.",
-    version: EddyVersion.text(),
+    version: EddyVersion.text(isOptimized: !_isDebugAssertConfiguration()),
     subcommands: [
       TestCommand.self, SimulateCommand.self, CheckCommand.self, OpenCommand.self, DiagramCommand.self,
       CompareCommand.self, SummaryCommand.self, NewCommand.self, ChallengeCommand.self,

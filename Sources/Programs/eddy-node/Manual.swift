@@ -19,7 +19,9 @@ enum Manual {
     let workload = HandlerRegistry.all.first { arguments.prefix(2).contains($0.workload) }
     guard let first = arguments.first, first != "help" else { return help(workload) }
     if arguments.contains("--help") || arguments.contains("-h") { return help(workload) }
-    if arguments.contains("--version") { return EddyVersion.text() }
+    if arguments.contains("--version") {
+      return EddyVersion.text(isOptimized: !_isDebugAssertConfiguration())
+    }
     if first == "--experimental-dump-help" { return ToolDescription.json }
     let words = first.split(separator: "=", maxSplits: 1).map(String.init) + arguments.dropFirst()
     guard words.first == "--generate-completion-script" else { return nil }
