@@ -97,8 +97,7 @@ struct RelayRoutes {
     }
     let heard = others.filter { other in direct[other].map { now - $0 <= Self.memory * 4 } ?? false }
     var chosen = inTurn(heard, limit: Self.relayLimit - 1)
-    chosen += inTurn(others.filter { !heard.contains($0) }, limit: Self.relayLimit - chosen.count)
-    chosen += inTurn(heard.filter { !chosen.contains($0) }, limit: Self.relayLimit - chosen.count)
+    chosen += inTurn(others.filter { !chosen.contains($0) }, limit: Self.relayLimit - chosen.count)
     if let known = relayed[node]?.relay, others.contains(known), !chosen.contains(known) { chosen[0] = known }
     return chosen
   }
