@@ -1,12 +1,12 @@
 import CEddyProcess
-package import EddyEventLoop
+public import EddyEventLoop
 
 extension System {
   /// This process's id.
-  package static var processID: Int32 { eddy_process_id() }
+  public static var processID: Int32 { eddy_process_id() }
 
   /// This process's environment variables.
-  package static var environment: [String: String] {
+  public static var environment: [String: String] {
     var variables: [String: String] = [:]
     var entry = eddy_environment()
     while let text = entry.pointee {
@@ -23,7 +23,7 @@ extension System {
   }
 
   /// Replaces this process by a program, with these arguments behind its name. Returns only by throwing why it cannot.
-  package static func execute(_ path: String, _ arguments: [String]) throws(Errno) {
+  public static func execute(_ path: String, _ arguments: [String]) throws(Errno) {
     var words: [UnsafeMutablePointer<CChar>?] = ([path] + arguments).map { word in
       let bytes = word.utf8CString
       let copy = UnsafeMutablePointer<CChar>.allocate(capacity: bytes.count)
@@ -36,27 +36,27 @@ extension System {
   }
 
   /// The number of processors this process may run on, at least 1.
-  package static var processorCount: Int { max(1, Int(eddy_processor_count())) }
+  public static var processorCount: Int { max(1, Int(eddy_processor_count())) }
 
   /// Raises the limit of open descriptors to the maximum that the system lets this process have. The
   /// default of 1,024 is too low for a parent whose children take several descriptors each.
-  package static func raiseDescriptorLimit() {
+  public static func raiseDescriptorLimit() {
     // A process may always raise its own limit to its maximum.
     _ = eddy_raise_descriptor_limit()
   }
 
   /// Makes a write beyond the limit of a file's length (`ulimit -f`) fail with EFBIG instead of ending this process. Child
   /// processes keep the default.
-  package static func ignoreFileLimits() { eddy_ignore_sigxfsz() }
+  public static func ignoreFileLimits() { eddy_ignore_sigxfsz() }
 
   /// From now on, says on standard error which signal ends this process.
-  package static func announceInterruptions() { eddy_announce_interruptions() }
+  public static func announceInterruptions() { eddy_announce_interruptions() }
 
   /// The bytes of a process's memory that are in RAM; 0 if there is no such process.
   package static func residentMemory(of process: Int32) -> Int { max(0, Int(eddy_resident_memory(process))) }
 
   /// The width in columns of the terminal open at `descriptor`, nil if it is no terminal.
-  package static func terminalWidth(of descriptor: Int32) -> Int? {
+  public static func terminalWidth(of descriptor: Int32) -> Int? {
     let width = eddy_terminal_width(descriptor)
     return width < 0 ? nil : Int(width)
   }
