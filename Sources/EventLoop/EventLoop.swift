@@ -22,7 +22,7 @@ public final class EventLoop {
   /// the same time.
   public var now: Instant { turnStart }
   // Other modules would check each access to a stored property, whatever its declaration says.
-  @exclusivity(unchecked) var turnStart: Instant
+  @usableFromInline @exclusivity(unchecked) var turnStart: Instant
 
   let poller: Poller
   var sources = SourceTable()

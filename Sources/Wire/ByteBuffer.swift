@@ -23,7 +23,7 @@ struct ByteBuffer: ~Copyable, @unchecked Sendable {
   @inlinable
   deinit { start.deallocate() }
 
-  var count: Int { end - start }
+  @inlinable var count: Int { end - start }
 
   var capacity: Int { limit - start }
 
@@ -95,6 +95,7 @@ struct ByteBuffer: ~Copyable, @unchecked Sendable {
 
   /// Appends a few bytes that are known at compile time. The capacity must suffice.
   @inline(__always)
+  @inlinable
   mutating func appendUnchecked(_ text: StaticString) {
     end.initialize(from: text.utf8Start, count: text.utf8CodeUnitCount)
     end += text.utf8CodeUnitCount

@@ -2,7 +2,9 @@
 ///
 /// It keeps its memory when it is emptied. Unlike an array it has one owner, so no access checks whether
 /// its storage is shared.
+@usableFromInline
 struct FieldTable: ~Copyable {
+  @usableFromInline
   struct Field {
     var key: JSONString
     /// The key's first eight bytes as they are written, the first of them lowest; zeros for those it lacks.
@@ -10,12 +12,13 @@ struct FieldTable: ~Copyable {
     var value: Range<Int>
   }
 
-  private var fields: UnsafeMutablePointer<Field>
+  @usableFromInline var fields: UnsafeMutablePointer<Field>
   private var capacity = 16
   private(set) var count = 0
 
   init() { fields = .allocate(capacity: capacity) }
 
+  @inlinable
   deinit { fields.deallocate() }
 
   subscript(position: Int) -> Field {

@@ -72,6 +72,7 @@ extension JSONWriter {
   }
 
   /// Ends the body and the line.
+  @inlinable
   package mutating func endMessage() {
     buffer.reserve(3)
     buffer.appendUnchecked("}}\n")

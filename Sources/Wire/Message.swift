@@ -10,7 +10,7 @@
 ///
 /// Finding a field takes time proportional to the number of fields, which is small.
 public struct Message: Sendable {
-  package let storage: MessageStorage
+  @usableFromInline package let storage: MessageStorage
 
   /// Parses a line, with or without its line feed.
   ///
@@ -57,6 +57,7 @@ public struct Message: Sendable {
   }
 
   /// A message without a line, for ``parse(_:)``. It uses the storage of an earlier message if nothing retains that.
+  @inlinable
   package init(reusing storage: consuming MessageStorage?) {
     if var last = consume storage, isKnownUniquelyReferenced(&last) {
       self.storage = last
@@ -66,6 +67,7 @@ public struct Message: Sendable {
   }
 
   /// Parses a line. No copy of the message may exist.
+  @inlinable
   package func parse(_ line: UnsafeRawBufferPointer) throws(JSONError) { try storage.parse(line) }
 
   /// Parses a line into the storage in `pool`, if no message retains that; otherwise into new storage,
@@ -92,6 +94,7 @@ extension Message {
   public var type: String { storage.index.type }
 
   /// Whether ``type`` is `init`.
+  @inlinable
   package var isInit: Bool { storage.index.isInit }
 
   /// `msg_id`: the sender's number for the message; of a number beyond 64 bits, its lowest 64.
@@ -126,6 +129,7 @@ extension Message {
   }
 
   /// The number of the line's bytes.
+  @inlinable
   package var lineLength: Int { storage.line.count }
 
   /// Calls `body` with the line's bytes, which are valid only until it returns.

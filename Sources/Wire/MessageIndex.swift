@@ -1,16 +1,17 @@
 /// The ranges of a message's parts in its line.
+@usableFromInline
 struct MessageIndex: ~Copyable {
   /// The ranges of strings include their quotes.
   var source = 0..<0
   var destination = 0..<0
   var body = 0..<0
-  private(set) var type = ""
+  @usableFromInline private(set) var type = ""
   /// The bytes of ``type``, if they are at most 16 of ASCII; else zeros.
-  private var typeWords: (UInt64, UInt64) = (0, 0)
-  var id: Int?
+  @usableFromInline var typeWords: (UInt64, UInt64) = (0, 0)
+  @usableFromInline var id: Int?
   /// `msg_id` as it is written, if there is one.
   var idText = 0..<0
-  var inReplyTo: Int?
+  @usableFromInline var inReplyTo: Int?
   /// The last key other than `src`, `dest`, `body`, and `id` with a number.
   var additionalKey: JSONString?
   /// The body's members in the order they were written.
@@ -88,7 +89,7 @@ struct MessageIndex: ~Copyable {
   }
 
   /// Whether the type is `init`. Every message is asked, and comparing strings would cost more than writing the type.
-  var isInit: Bool { typeWords.0 == 0 ? type == "init" : typeWords == (0x7469_6E69, 0) }
+  @inlinable var isInit: Bool { typeWords.0 == 0 ? type == "init" : typeWords == (0x7469_6E69, 0) }
 
   /// Most messages have the type of the one before; its string is then reused.
   private mutating func readType(_ scanner: inout JSONScanner) throws(JSONError) {

@@ -3,13 +3,15 @@
 /// Copies of a ``Message`` share it and never change it. A node passes the storage of the last message on
 /// to the next one, which reuses it unless something retains that message. So a steady stream of messages
 /// allocates nothing.
+@usableFromInline
 package final class MessageStorage: @unchecked Sendable {
   // It changes only while uniquely referenced, before a message shares it: hence Sendable. Run-time checks
-  // of exclusive access would cost more than parsing does.
+  // of exclusive access would cost more than parsing does. `@usableFromInline` lets the compiler inline the accessors of
+  // a message into other modules.
 
   /// The line as it came.
-  @exclusivity(unchecked) private(set) var line = ByteBuffer()
-  @exclusivity(unchecked) private(set) var index = MessageIndex()
+  @usableFromInline @exclusivity(unchecked) private(set) var line = ByteBuffer()
+  @usableFromInline @exclusivity(unchecked) private(set) var index = MessageIndex()
 
   /// In bytes. A larger buffer is released rather than reused, so that one huge line does not retain memory.
   static let largestReusedBuffer = 1 << 20
@@ -18,9 +20,10 @@ package final class MessageStorage: @unchecked Sendable {
   package var capacity: Int { line.capacity }
 
   /// Storage without a message.
-  package init() {}
+  @usableFromInline package init() {}
 
   /// Copies the line and indexes it.
+  @usableFromInline
   func parse(_ text: UnsafeRawBufferPointer) throws(JSONError) {
     if line.capacity > Self.largestReusedBuffer, text.count <= Self.largestReusedBuffer {
       line = ByteBuffer()

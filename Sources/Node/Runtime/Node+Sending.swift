@@ -150,7 +150,7 @@ extension Node {
     isWriting = true
   }
 
-  @usableFromInline
+  @inlinable
   func endMessage() {
     outbox.endMessage()
     isWriting = false

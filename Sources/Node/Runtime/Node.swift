@@ -71,7 +71,7 @@ public final class Node: @unchecked Sendable {
   @exclusivity(unchecked) var calls: PendingCalls
   @exclusivity(unchecked) @usableFromInline var outbox = JSONWriter()
   /// Whether a message's body is being written.
-  @exclusivity(unchecked) var isWriting = false
+  @exclusivity(unchecked) @usableFromInline var isWriting = false
   @exclusivity(unchecked) private var log: Log
   /// The node's tasks; nil while it has never had any.
   package var tasks: (any NodeTasks)?
