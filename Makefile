@@ -18,7 +18,7 @@ WORKLOADS = echo unique-ids broadcast g-set g-counter pn-counter kafka txn-rw-re
 # Changing the compiler's flags recompiles everything, so each kind of build has a separate directory:
 #   .build        the programs, fully optimized
 #   .build/quick  an unoptimized eddy, for the first challenge
-#   .build/tests  the tests, and the optimized modules that they test
+#   .build/tests  the tests and the optimized modules that they test, and eddy-node for the first challenge
 SCRATCH   = .build
 BUILD_DIR = $(SCRATCH)/release
 NODE      = $(BUILD_DIR)/eddy-node
@@ -65,12 +65,15 @@ build: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts
 build-node: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts
 	@$(call program,eddy-node)
 
-## build-quick: eddy-node fully optimized and eddy not optimized, in .build/release
+# Two kinds of build run concurrently, because the daemon's modules compile one after another. The daemon is built in the
+# directory of the tests, so that a following `make test` does not compile its modules again.
+## build-quick: an optimized eddy-node and an unoptimized eddy, in .build/release
 .PHONY: build-quick
-build-quick: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/checkouts $(SCRATCH)/quick/checkouts
+build-quick: $(CXX_RUNTIME)/libstdc++.a | $(SCRATCH)/tests/checkouts $(SCRATCH)/quick/checkouts
 	@$(call program,eddy,$(QUICK)) --quiet & eddy=$$!; \
-	  $(call program,eddy-node) || { kill $$eddy; exit 1; }; wait $$eddy
-	@cp -f $(SCRATCH)/quick/release/eddy $(SCRATCH)/release/eddy
+	  $(call program,eddy-node,$(TESTS)) || { kill $$eddy; exit 1; }; wait $$eddy
+	@mkdir -p $(SCRATCH)/release
+	@cp -f $(SCRATCH)/quick/release/eddy $(SCRATCH)/tests/release/eddy-node $(SCRATCH)/release
 
 ## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
 .PHONY: build-times

@@ -260,8 +260,7 @@ let package = Package(
 // `make test` does not optimize the modules in which tests spend less time than the optimizer would.
 if Context.environment["EDDY_TEST_BUILD"] != nil {
   let modules = [
-    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyProcessCluster", "EddyReport",
-    "EddyStore",
+    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyReport",
     "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark", "LoopBenchmark",
   ]
   for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }
