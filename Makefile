@@ -342,7 +342,7 @@ api: build
 # What a challenge builds. It keeps an optimized eddy up to date, but does not wait for the first optimized build.
 ifneq ($(filter maelstrom-all build manual install package,$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
-  BUILD_NOTE      = eddy-node and eddy. The first build takes about 5 minutes on two cores.
+  BUILD_NOTE      = eddy-node and eddy. The first build takes about 4 minutes on two cores.
 else ifneq ($(MAELSTROM),)
   CHALLENGE_BUILD = build-node
   BUILD_NOTE      = eddy-node. The first build takes about a minute on two cores.
