@@ -86,7 +86,7 @@ build-times:
 FILTER =
 .PHONY: test
 test: test-build
-	@python3 Tests/run.py --log $(SCRATCH)/tests.log $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))') -- $(run_tests)
+	@exec python3 Tests/run.py --log $(SCRATCH)/tests.log $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))') -- $(run_tests)
 
 # EDDY_TEST_BUILD leaves the modules unoptimized in which tests spend little time; see Package.swift.
 build_tests = EDDY_TEST_BUILD=1 $(swift_build) $(TESTS) --build-tests
