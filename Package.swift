@@ -228,7 +228,7 @@ let package = Package(
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts"]),
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
-    tests("SimulationTests", simulator, ["HistoryScripts", "StorageTesting"]),
+    tests("SimulationTests", simulator, ["EddyServices", "HistoryScripts", "StorageTesting"]),
     tests("ReportTests", simulator, ["EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("ServicesTests", base, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyServices"]),

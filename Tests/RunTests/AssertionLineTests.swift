@@ -5,14 +5,43 @@ import EddyRun
 import EddyTiming
 import Testing
 
+/// The driver of a self-driven test without services.
+private final class LineDriver: LoadDriver {
+  let faultProfile = FaultProfile.services
+  let nextDeadline: Instant? = nil
+  /// The names of the fields of the last line.
+  var names: [String] = []
+
+  func begin(_ run: TestRun) {}
+  func advance(_ run: TestRun) {}
+  func take(_ event: HostEvent, from node: Int, _ run: TestRun) {}
+  func nodeRestarted(_ node: Int, _ run: TestRun) {}
+  func discardsMessages(to destination: String) -> Bool { false }
+
+  func take(_ line: EventLine, _ run: TestRun) {
+    names = line.fields.map(\.name)
+    run.recordOperations(of: line)
+  }
+
+  func results(of run: TestRun, checker: any Checker) -> Results {
+    Results(
+      selfDriven: run.history, record: run.testRecord, nodes: run.options.nodes, network: nil,
+      checker: checker)
+  }
+}
+
 /// A run that is given lines as programs write them.
 private struct Observed {
   let run: TestRun
+  let driver = LineDriver()
   var judge: any Checker = NoJudge()
 
-  init(workload: String = TestOptions.ownTest) throws {
+  init(workload: String = TestOptions.selfDriven) throws {
     let options = TestOptions(workload: workload, nodes: ["server", "client"])
-    run = TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
+    run =
+      options.isSelfDriven
+      ? TestRun(options, driver: driver)
+      : TestRun(options, workload: try #require(WorkloadRegistry.workload(options)))
   }
 
   var results: Results { Results(of: run, checker: judge) }
@@ -20,10 +49,10 @@ private struct Observed {
   @discardableResult
   func write(_ bytes: some Sequence<UInt8>, at milliseconds: Int = 0, command: Int? = nil) -> [String] {
     let now = Instant.zero + .milliseconds(milliseconds)
-    return Array(bytes).withUnsafeBytes {
+    Array(bytes).withUnsafeBytes {
       run.observe($0, by: EventWriter(node: 1, command: command), at: now)
     }
-    .map(\.name)
+    return driver.names
   }
 
   func write(assertion members: String, at milliseconds: Int = 0, command: Int? = nil) {
@@ -57,7 +86,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
   func anAssertionIsJudgedByItsTypeAndMustHit(
     type: String, mustHit: Bool, conditions: [Bool?], outcome: String
   ) throws {
-    for workload in [TestOptions.ownTest, "echo"] {
+    for workload in [TestOptions.selfDriven, "echo"] {
       let test = try Observed(workload: workload)
       for condition in conditions { test.write(assertion: members(type, "a", mustHit: mustHit, condition)) }
       #expect(test.results.checks.first?.outcome.rawValue == outcome)
@@ -183,11 +212,21 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
   }
 
+  @Test func aRecordOfGuidanceHasTheTimeAtWhichItWasSet() throws {
+    let test = try Observed()
+    for value in 1...6 {
+      let guidance = #"{"guidance_type": "numeric", "id": "depth", "guidance_data": \#(value)}"#
+      test.write(#"{"antithesis_guidance": \#(guidance)}"#.utf8, at: 1000 * value)
+      if value == 4 { test.write(#"{"other": 1}"#.utf8, at: 4500) }
+    }
+    let times = test.run.testRecord.since(.zero).observations.map { $0.time.nanoseconds / 1_000_000 }
+    #expect(times == [1000, 2000, 4500, 6000])
+  }
+
   @Test func aFileOfLinesIsJudgedWithoutTimes() {
     let record = TestRecord(
       lines: Array(#"{"antithesis_assert": {\#(members("always", "a", false))}}\#n"#.utf8))
-    let results = Results(history: History(), workload: NoJudge())
-      .including(record, nodes: [], isOwnTest: true, judge: NoJudge())
+    let results = Results(selfDriven: History(), record: record, nodes: [], network: nil, checker: NoJudge())
     #expect(results.anomalies.map(\.explanation) == [#""a" must always hold, but is false."#])
   }
 }

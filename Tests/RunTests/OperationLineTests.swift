@@ -36,8 +36,8 @@ private struct Written {
   }
 
   func judged(by name: String, _ flags: [String: String] = [:]) throws -> CheckResult {
-    let plan = try SimulationPlan(flags.merging(["workload": TestOptions.ownTest, "check": name]) { $1 })
-    return try #require(WorkloadRegistry.workload(plan.options)).checker.check(history)
+    let plan = try SimulationPlan(flags.merging(["workload": TestOptions.selfDriven, "check": name]) { $1 })
+    return try #require(WorkloadRegistry.checker(plan.options)).check(history)
   }
 }
 
@@ -239,11 +239,11 @@ private struct Written {
 
   @Test func `the judge is in files and commands only if it is given`() throws {
     let plan = try SimulationPlan([
-      "workload": TestOptions.ownTest, "check": "strings", "initial-value": #""a b""#,
+      "workload": TestOptions.selfDriven, "check": "strings", "initial-value": #""a b""#,
     ])
     #expect(try SimulationPlan(json: plan.json) == plan)
     #expect(plan.command.contains(#"--check kv --initial-value '"a b"'"#))
     #expect(try SimulationPlan([:]).json["check"] == nil)
-    #expect(throws: OptionError.self) { try PlanOption.workload.check(TestOptions.ownTest) }
+    #expect(throws: OptionError.self) { try PlanOption.workload.check(TestOptions.selfDriven) }
   }
 }

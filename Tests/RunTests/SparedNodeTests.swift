@@ -52,17 +52,16 @@ import Testing
   }
 
   @Test func driversBeginBeforeTheFirstFault() throws {
-    var options = options([.kill], seed: 1)
-    options.workload = TestOptions.ownTest
+    let options = options([.kill], seed: 1)
     let first = try #require(
-      FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
+      FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
     #expect(first > .zero && first <= .zero + options.nemesisInterval)
   }
 
   @Test func eachPartitionOfTwoServicesSeparatesThem() {
     var options = options([.partition], seed: 1)
-    (options.workload, options.spared.byNetwork) = (TestOptions.ownTest, ["n0", "n1", "n2"])
-    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    options.spared.byNetwork = ["n0", "n1", "n2"]
+    var injector = FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero)
     let changes = directives(&injector, until: 60).count {
       if case .setPartition = $0.1 { true } else { false }
     }
@@ -82,8 +81,8 @@ import Testing
 
   @Test func aSwarmDrawsEveryFaultAndSeldomManyAtOnce() throws {
     let plans = try (UInt64(1)...200).map { seed in
-      var plan = try SimulationPlan(["workload": TestOptions.ownTest, "seed": "\(seed)"])
-      plan.drawOwnTest(kills: true, losesPower: true)
+      var plan = try SimulationPlan(["workload": TestOptions.selfDriven, "seed": "\(seed)"])
+      plan.drawSelfDriven(kills: true, losesPower: true)
       return Set(plan.options.faults)
     }
     #expect(Set(plans.joined()) == [.partition, .pause, .kill, .loss, .powerLoss])

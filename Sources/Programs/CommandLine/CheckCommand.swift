@@ -78,20 +78,20 @@ struct CheckCommand: ParsableCommand {
     try reports.prepare(sparing: [path] + others)
     for warning in stored.warnings { console.print("Warning: \(warning).") }
     let options = try options(stored)
-    guard let workload = WorkloadRegistry.workload(options) else {
+    guard let checker = WorkloadRegistry.checker(options) else {
       throw ValidationError(
         "\(path) is a history of \(options.workload), which eddy cannot check. It can check "
           + WorkloadRegistry.names.joined(separator: ", "))
     }
     let history = stored.recording.history
     try refuseOtherWorkloads(options.workload, history)
-    guard options.isOwnTest || history.clientEntries.contains(where: { _ in true }) else {
+    guard options.isSelfDriven || history.clientEntries.contains(where: { _ in true }) else {
       let reason = stored.interruption.map { "The run broke off: \($0)" } ?? ""
       console.report(
         "Unknown: \(path) has no operations of clients, so that there is nothing to check. \(reason)")
       throw ExitCode(.unknown)
     }
-    let results = stored.recalling(in: results(of: stored, options, workload.checker))
+    let results = stored.recalling(in: results(of: stored, options, checker))
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
     if let own = stored.ownDirectory, !changesFiles, isKnown(results, of: stored) {
@@ -123,15 +123,20 @@ struct CheckCommand: ParsableCommand {
   private func results(
     of stored: StoredRun, _ options: TestOptions, _ checker: any Checker
   ) -> Results {
+    let recording = stored.recording
+    let nodes = stored.isOfLines ? [] : recording.nodes
     var stats = StatsChecker()
     stats.demandsSuccess = stored.ownDirectory != nil || stored.isMaelstroms
     stats.latency = options.latency.mean
-    let results = Results(
-      history: stored.recording.history, network: stored.network, availability: options.availability,
-      workload: checker, stats: stats
-    ).including(
-      stored.recording.testRecord, nodes: stored.isOfLines ? [] : stored.recording.nodes,
-      isOwnTest: options.isOwnTest, judge: checker)
+    let results =
+      options.isSelfDriven
+      ? Results(
+        selfDriven: recording.history, record: recording.testRecord, nodes: nodes, network: stored.network,
+        availability: options.availability, checker: checker)
+      : Results(
+        history: recording.history, network: stored.network, availability: options.availability,
+        workload: checker, stats: stats
+      ).including(recording.testRecord, nodes: nodes)
     let history = stored.recording.history
     // A run that was judged has come to its end, but its history may have been cut since.
     let isWhole =
@@ -202,8 +207,8 @@ struct CheckCommand: ParsableCommand {
   /// The options that affect the verdict: those given by flags, or else the run's.
   private func options(_ stored: StoredRun) throws -> TestOptions {
     let judgeName = try judgeName(stored)
-    let isOwnTest = judgeName != nil || stored.isOfLines
-    guard let workload = isOwnTest ? TestOptions.ownTest : workload?.text ?? stored.workload else {
+    let isSelfDriven = judgeName != nil || stored.isOfLines
+    guard let workload = isSelfDriven ? TestOptions.selfDriven : workload?.text ?? stored.workload else {
       throw ValidationError(
         "--workload is required, or --check: nothing in \(path) names the workload" + fitting(stored))
     }
@@ -237,7 +242,7 @@ struct CheckCommand: ParsableCommand {
       }
       return check.text
     }
-    guard stored.isOfLines || stored.workload == TestOptions.ownTest else {
+    guard stored.isOfLines || stored.workload == TestOptions.selfDriven else {
       return judge.texts.isEmpty ? nil : workload?.text ?? stored.workload
     }
     if let name = workload?.text ?? stored.options[PlanOption.judge.name]?.text { return name }

@@ -201,6 +201,7 @@ struct SimulateCommand: ParsableCommand {
     }
     return RunConclusion(
       simulated: outcome, directory: directory, store: store, console: console,
+      project: try flags.readProject()?.test.composition.name,
       notes: notes(on: outcome.plan) + outcome.notes + outcome.unusedChanges
         + [noteOnUnusedWithout(outcome)].compactMap(\.self),
       isCheckedForDefault: flags.hasPrograms && flags.run.consistencyModels == nil,
@@ -251,7 +252,7 @@ struct SimulateCommand: ParsableCommand {
 
   /// A note on the numbers given with --without that no operation of the run has; nil if there are none.
   private func noteOnUnusedWithout(_ outcome: SimulationOutcome) -> String? {
-    guard flags.simulation.without != nil, !outcome.plan.options.isOwnTest else { return nil }
+    guard flags.simulation.without != nil, outcome.results.clients != nil else { return nil }
     let invoked = outcome.run.progress.invoked
     var plan = outcome.plan
     // Of the operations before a number that was reached, all but those left out were invoked.

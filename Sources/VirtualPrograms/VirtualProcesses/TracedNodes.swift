@@ -101,15 +101,16 @@ extension TracedNodes {
   /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
   package func giveDisks(_ conditions: DiskConditions, folder: String) { setup.disks = (conditions, folder) }
 
-  /// Whether the run is a test of one's own: then programs may print anything, and may end.
-  package var isOwnTest: Bool {
-    get { setup.isOwnTest }
-    set { setup.isOwnTest = newValue }
+  /// Lets the programs print anything and exit, as in a self-driven test.
+  package func reportExits() {
+    setup.onExit = .report
+    setup.stdout = setup.services == nil ? .mixed : .log
   }
 
   /// Makes each node a service. What they write is in this folder, by their names.
   package func giveServices(_ services: [ServiceDefinition], folder: String) {
     setup.services = (services, folder)
+    if setup.stdout == .mixed { setup.stdout = .log }
     let hosts = services.map(\.host).map {
       Hosts.Service(name: $0.name, aliases: $0.aliases, address: $0.address)
     }
@@ -145,7 +146,7 @@ extension TracedNodes {
   }
 }
 
-// MARK: - Tests of one's own
+// MARK: - Test commands
 
 extension TracedNodes {
   package func start(_ program: SideProgram, on node: Int) {

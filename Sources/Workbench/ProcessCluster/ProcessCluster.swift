@@ -209,7 +209,7 @@ extension ProcessCluster {
     case .order(.kill, let node), .order(.cutPower, let node): kill(node)
     case .order(.pause, let node): nodes[node]?.pause()
     case .order(.resume, let node): nodes[node]?.resume()
-    case .setDiskFaults: break
+    case .setDiskFaults, .startSide, .killSide: break
     }
   }
 

@@ -50,14 +50,21 @@ extension Results {
 
   /// Judges a run that is over, with the workload's own checker.
   public init(of run: TestRun, checker: some Checker) {
-    var stats = StatsChecker()
-    stats.latency = run.options.latency.mean
+    self = run.driver.results(of: run, checker: checker)
+  }
+
+  /// Checks a self-driven test, whose programs wrote the history and the record.
+  ///
+  /// - Parameters:
+  ///   - record: Its times count from the history's zero.
+  ///   - nodes: The names of the services; empty for a file of lines, which has no times.
+  package init(
+    selfDriven history: History, record: TestRecord, nodes: [String], network: NetworkStatistics?,
+    availability: Availability? = nil, checker: any Checker
+  ) {
+    let net = network.map { NetworkChecker($0).check(history) } ?? CheckResult(.valid)
     self.init(
-      history: run.history, network: run.network.statistics, availability: run.options.availability,
-      workload: checker, stats: stats)
-    advice = run.adviceForMoreOperations
-    self = including(
-      run.testRecord.since(run.origin), nodes: run.options.nodes, isOwnTest: run.options.isOwnTest,
-      judge: checker)
+      selfDriven: history, record: record, nodes: nodes, net: net, availability: availability,
+      checker: checker)
   }
 }

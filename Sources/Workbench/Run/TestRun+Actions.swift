@@ -8,6 +8,9 @@ extension TestRun {
     case order(NodeOrder, node: Int)
     /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/diskProbe``.
     case setDiskFaults(Bool)
+    /// Start or kill a test command or a health check. Only in a self-driven test.
+    case startSide(SideProgram, node: Int)
+    case killSide(SideProgram.Purpose, node: Int)
   }
 
   /// A request to the driver. The cases are fixed, so that a driver can switch over them.
@@ -33,7 +36,7 @@ extension TestRun {
       case .order(.kill, let node), .order(.cutPower, let node): .kill(node: node)
       case .order(.pause, let node): .pause(node: node)
       case .order(.resume, let node): .resume(node: node)
-      case .setDiskFaults: nil
+      case .setDiskFaults, .startSide, .killSide: nil
       }
     }
   }

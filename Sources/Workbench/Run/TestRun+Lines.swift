@@ -102,9 +102,11 @@ extension TestRun {
     return parsed
   }
 
+  private func awaitsSetup(of node: Int) -> Bool { workloadDriver?.setup.awaits(node) ?? false }
+
   /// Whether a message is a node's answer to its `init` that nobody would recognize: the run would wait for one and end.
   private func isVainAnswer(_ message: Message, from node: Int) -> Bool {
-    setup.awaits(node) && message.inReplyTo == nil
+    awaitsSetup(of: node) && message.inReplyTo == nil
       && context.clients.client(named: message.destination) != nil
   }
 
@@ -114,7 +116,7 @@ extension TestRun {
   /// initialized, and when no operation has succeeded and no node is read any more. Who prints something beside each answer
   /// then learns of it at once.
   func refuse(_ failure: RunFailure, from node: Int) {
-    guard hasPrograms, !setup.awaits(node) else { return fail(failure) }
+    guard hasPrograms, !awaitsSetup(of: node) else { return fail(failure) }
     oddLines.note(failure, isRead: false, at: context.relativeNow)
     oddLines.stopReading(node)
     if oddLines.unread.count == options.nodes.count, progress.ok == 0 {

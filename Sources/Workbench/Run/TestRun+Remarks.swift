@@ -33,8 +33,10 @@ extension TestRun {
     return context.replies.forgotten(before: history.faults.first?.start)
   }
 
+  private var waitingTime: Duration { workloadDriver?.clients.waitingTime ?? .zero }
+
   /// Whether clients waited for answers during more than half of the time limit. Then a higher rate changes nothing.
-  private var isWaiting: Bool { clients.waitingTime * 2 > options.timeLimit }
+  private var isWaiting: Bool { waitingTime * 2 > options.timeLimit }
 
   /// What would give a run like this more operations.
   var adviceForMoreOperations: String {
@@ -44,7 +46,7 @@ extension TestRun {
   }
 
   private var remarkOnWaiting: String? {
-    let (waited, limit) = (clients.waitingTime, options.timeLimit)
+    let (waited, limit) = (waitingTime, options.timeLimit)
     guard isWaiting else { return nil }
     return """
       For \(waited.short) of \(limit.short) operations were due and all clients were waiting for answers, so fewer were \

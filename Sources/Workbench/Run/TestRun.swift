@@ -11,12 +11,8 @@ package import EddyWire
 /// is over when ``isFinished`` is true. The same options and the same inputs at the same instants give the
 /// same actions and the same history.
 ///
-/// The phases are Maelstrom's: `init`, the workload's setup, operations with faults until the time limit,
-/// then all faults end, ten seconds of recovery, and final operations. A liveness bound adds a phase before
-/// recovery: with all faults ended, every node must answer. With `--no-heal` some faults do not end; see `ProgressRule`.
-///
-/// `Setup` initializes nodes, `ClientPool` invokes operations, and `FaultInjector` chooses faults. Each has
-/// its own state. The run passes events to them and moves from phase to phase.
+/// A load driver generates the load and moves the run from phase to phase, and `FaultInjector` chooses the faults. Each has
+/// its own state, and the run passes events to them.
 public final class TestRun {
   /// A phase of a run.
   public enum Phase: Sendable, Equatable {
@@ -34,8 +30,9 @@ public final class TestRun {
   /// The current phase.
   @exclusivity(unchecked) public internal(set) var phase = Phase.initializing
   @exclusivity(unchecked) var context: RunContext
-  @exclusivity(unchecked) var setup: Setup
-  @exclusivity(unchecked) var clients: ClientPool
+  let driver: any LoadDriver
+  /// The same object if the load comes from Eddy's clients, whose replies and timers skip the protocol.
+  let workloadDriver: WorkloadDriver?
   @exclusivity(unchecked) var nemesis: FaultInjector?
   /// The node that leads, as far as nodes have said so.
   var leader: Int?
@@ -55,15 +52,13 @@ public final class TestRun {
   var unfinishedReply: String?
   /// A sentence of the driver about a node, which may explain requests without replies.
   package var hintOnNodes: String?
-  /// The groups of nodes that have yet to be probed for liveness, in order.
-  var probeGroups: [[Int]] = []
-  /// The nodes that must answer after the time limit; nil for all nodes.
-  var requiredNodes: [Int]?
-  /// What clients may still do; nil before the time limit.
-  @exclusivity(unchecked) var overtime: Overtime?
 
   /// Creates a run. It begins with ``begin(at:)``.
-  public init(_ options: TestOptions, workload: any Workload) {
+  public convenience init(_ options: TestOptions, workload: any Workload) {
+    self.init(options, driver: WorkloadDriver(workload))
+  }
+
+  package init(_ options: TestOptions, driver: any LoadDriver) {
     precondition(
       options.rate <= TestOptions.highestRate, "the rate must not exceed one operation per nanosecond")
     precondition(
@@ -78,8 +73,8 @@ public final class TestRun {
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)
-    setup = Setup(request: workload.setupRequest())
-    clients = ClientPool(workload)
+    self.driver = driver
+    workloadDriver = driver as? WorkloadDriver
   }
 }
 
@@ -105,7 +100,7 @@ extension TestRun {
   public var now: Instant { context.now }
 
   /// Counts of the client operations so far.
-  public var progress: Progress { clients.progress }
+  public var progress: Progress { workloadDriver?.clients.progress ?? Progress() }
 
   /// The active faults.
   public var activeFaults: [Fault] { nemesis?.activeFaults ?? [] }
@@ -120,7 +115,9 @@ extension TestRun {
 
   /// When the driver must next call ``advance(to:)``; nil once the run is over.
   public var nextDeadline: Instant? {
-    isFinished ? nil : .earliest(context.timers.nextDeadline, context.network.nextDeadline)
+    guard !isFinished else { return nil }
+    let next = Instant.earliest(context.timers.nextDeadline, context.network.nextDeadline)
+    return workloadDriver == nil ? .earliest(next, driver.nextDeadline) : next
   }
 }
 
@@ -131,11 +128,7 @@ extension TestRun {
   public func begin(at now: Instant) {
     // Times of a run that fails before its operations count from here.
     (context.now, context.origin) = (now, now)
-    guard !options.isOwnTest else {
-      phase = .setup
-      return
-    }
-    setup.begin(in: &context)
+    driver.begin(self)
     pump()
   }
 
@@ -156,6 +149,7 @@ extension TestRun {
         throw RunFailure(.unknownSource(kind.source, Array(line)), node: options.nodes[node])
       }
       guard let receiver = endpoint(kind.destination) else {
+        if driver.discardsMessages(to: kind.destination) { return }
         throw RunFailure(.unknownDestination(kind.destination, Array(line)), node: options.nodes[node])
       }
       context.network.send(
@@ -195,11 +189,20 @@ extension TestRun {
     move(to: now)
     pump()
     while !isFinished, let timer = context.popDueTimer() {
-      run(timer)
-      enterNextPhase()
+      fire(timer)
       pump()
     }
+    if workloadDriver == nil, !isFinished { driver.advance(self) }
   }
+
+  /// Takes the start or the end of a program.
+  package func take(_ event: HostEvent, from node: Int, at now: Instant) {
+    move(to: now)
+    driver.take(event, from: node, self)
+  }
+
+  /// Adds a command for the hosts of the nodes.
+  package func perform(_ command: Command) { context.perform(command) }
 
   /// Removes and returns the commands for the driver, in order.
   package func takeCommands() -> [Command] { context.takeCommands() }
@@ -268,40 +271,10 @@ extension TestRun {
         context.perform(.deliver(line: hasPrograms ? Self.numbered(line, id) : line, node: node))
       case .segment(let line, let node): context.segments.append((line, node))
       case .message(let message, let client):
-        receive(message, for: client)
-        enterNextPhase()
+        workloadDriver?.receive(message, for: client, self)
+        workloadDriver?.enterNextPhase(self)
       }
     }
-  }
-
-  /// Takes a message for a client. Drops it if the client does not wait for it.
-  private func receive(_ message: Message, for client: Int) {
-    switch context.clients.role(of: client) {
-    case .initializing(let node, let timer):
-      guard message.inReplyTo == 1 else { return context.noteIgnored(message, by: client, awaited: 1) }
-      close(client, timer)
-      context.network.admit(node)
-      completeSetup(of: node, message, request: "init")
-    case .settingUp(let node, let timer):
-      guard message.inReplyTo == 1 else { return context.noteIgnored(message, by: client, awaited: 1) }
-      close(client, timer)
-      completeSetup(of: node, message, request: setup.request?.type ?? "")
-    case .worker(let worker): clients.receive(message, for: worker, in: &context)
-    case nil: context.noteIgnored(message, by: client, awaited: nil)
-    }
-  }
-
-  private func completeSetup(of node: Int, _ reply: Message, request: String) {
-    do throws(RunFailure) {
-      try setup.receive(reply, to: request, from: node, in: &context)
-    } catch {
-      fail(error)
-    }
-  }
-
-  private func close(_ client: Int, _ timer: TimerID) {
-    context.cancel(timer)
-    context.clients.close(client)
   }
 
   /// The node, service or client with this name; nil if there is none.

@@ -12,8 +12,8 @@ public final class FaultTrials {
   /// The messages of all trials of a run, unless another number is given: some seconds of processor time.
   public static let budget = 200_000
 
-  /// The number of runs that the budget of a test of one's own has room for, up to ten times the usual one.
-  private static let ownTrials = 5
+  /// The number of runs that the budget of a self-driven test has room for, up to ten times the usual one.
+  private static let selfDrivenTrials = 5
 
   private let outcome: SimulationOutcome
   private let limit: Int
@@ -37,9 +37,10 @@ public final class FaultTrials {
     carryOut: @escaping (SimulationPlan) -> SimulationOutcome?
   ) {
     self.outcome = outcome
-    // Nothing but repetitions tells which faults a test of one's own needs, so a few of them may take longer.
-    let few = min(Self.ownTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
-    self.limit = outcome.plan.options.isOwnTest ? max(limit, few) : limit
+    // Only reruns tell which faults a self-driven test needs, so a few of them may take longer.
+    let few = min(
+      Self.selfDrivenTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
+    self.limit = outcome.results.clients == nil ? max(limit, few) : limit
     self.carryOut = carryOut
     longest = outcome.cost
   }
@@ -78,16 +79,12 @@ public final class FaultTrials {
 
   private var isRepeatable: Bool { outcome.failure == nil && outcome.reproducibility?.isCertain ?? true }
 
-  /// The history has no faults that were skipped already, but the plan numbers them too. It does not number nodes that give up.
   private func plan(with change: Change) -> SimulationPlan {
     var plan = outcome.plan
     plan.options.messageChanges.deliveries.formUnion(change.deliveries)
-    let skipped = plan.options.skippedFaults
-    let inHistory = (0..<outcome.run.startedFaultCount).filter { !skipped.contains($0) }
-    let faults = outcome.run.history.faults
-    let injected = faults.indices.filter { faults[$0].fault != .givingUp }
+    let numbers = outcome.run.faultNumbers
     plan.options.skippedFaults.formUnion(
-      zip(injected, inHistory).filter { change.faults.contains($0.0) }.map(\.1))
+      change.faults.filter(numbers.indices.contains).compactMap { numbers[$0] })
     return plan
   }
 }

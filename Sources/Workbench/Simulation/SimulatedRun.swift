@@ -14,6 +14,8 @@ public final class SimulatedRun {
   private let nodes: any VirtualNodes
   /// The same nodes, if they are objects of this process.
   private var host: NodeHost?
+  /// The same nodes, if they can run test commands.
+  private let serviceHosts: (any ServiceHosts)?
   /// The nodes' disks; nil if they have none.
   private let disks: DiskConditions?
 
@@ -38,7 +40,7 @@ public final class SimulatedRun {
     calls: NodeCalls?, makeHandler: @escaping (_ node: Int) -> any Handler
   ) {
     let host = NodeHost(
-      count: run.options.nodes.count, seed: Self.seed(of: run), logLevel: logLevel,
+      count: run.options.nodes.count, seed: Self.seed(of: run.options), logLevel: logLevel,
       disks: conditions.disks(with: run.options),
       watch: StepWatch(seed: run.options.seed, names: run.options.nodes, limit: calls?.limit),
       makeHandler: makeHandler)
@@ -60,17 +62,19 @@ public final class SimulatedRun {
   package init(_ run: TestRun, conditions: Conditions, nodes: any VirtualNodes) {
     self.run = run
     self.nodes = nodes
+    serviceHosts = nodes as? any ServiceHosts
     disks = conditions.disks(with: run.options)
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
-    conditions.apply(to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run))
+    conditions.apply(
+      to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
     if run.needsLogs { nodes.logged = { [run] in run.noteLogLine($0, of: $1) } }
     nodes.failed = { [run] cause, node in run.fail(RunFailure(cause, node: run.options.nodes[node])) }
   }
 
   /// The seed of everything about the nodes. The run's own generator is not used: its course must not depend on what
   /// runs the nodes.
-  package static func seed(of run: TestRun) -> UInt64 { run.options.seed ^ 0x5EED_0F_90DE5 }
+  package static func seed(of options: TestOptions) -> UInt64 { options.seed ^ 0x5EED_0F_90DE5 }
 
   /// Whether another run gives the same messages; nil if that is certain by construction.
   var reproducibility: Reproducibility? { nodes.reproducibility }
@@ -91,11 +95,8 @@ public final class SimulatedRun {
   public var states: RecordedStates { nodes.states }
 
   /// Runs to the end.
-  public func runToEnd() { runToEnd(by: self) }
-
-  /// - Parameter carrier: This object, or a driver that passes everything on to it.
-  func runToEnd(by carrier: any MessageCarrier) {
-    let cluster = VirtualTime(nodes, carrier: carrier)
+  public func runToEnd() {
+    let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
@@ -137,6 +138,8 @@ public final class SimulatedRun {
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
         case .setDiskFaults(true): nodes.beginDiskFaults()
         case .setDiskFaults(false): nodes.endDiskFaults()
+        case .startSide(let program, let node): serviceHosts?.start(program, on: node)
+        case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)
         }
       }
       commands = run.takeCommands()
@@ -157,6 +160,8 @@ extension SimulatedRun: MessageCarrier {
   func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {
     run.observe(line, by: writer, at: now)
   }
+
+  func take(_ event: HostEvent, from node: Int, at now: Instant) { run.take(event, from: node, at: now) }
 
   func advance(to now: Instant) {
     run.advance(to: now)

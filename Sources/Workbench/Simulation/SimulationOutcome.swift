@@ -48,7 +48,7 @@ public struct SimulationOutcome {
       for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }
     HistoryFile.encode(run.history) { add($0) }
-    guard plan.options.isOwnTest else { return digest }
+    guard plan.options.isSelfDriven else { return digest }
     let record = run.testRecord
     for command in record.commands + record.endedServices {
       add("\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending)".utf8)

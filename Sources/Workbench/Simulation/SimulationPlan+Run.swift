@@ -55,7 +55,7 @@ extension SimulationPlan {
   {
     guard let workload = WorkloadRegistry.workload(options) else { return nil }
     let run = TestRun(options, workload: workload)
-    let nodes = try makeNodes(run, SimulatedRun.seed(of: run))
+    let nodes = try makeNodes(run, SimulatedRun.seed(of: options))
     return self.run(workload, run, SimulatedRun(run, conditions: conditions, nodes: nodes))
   }
 

@@ -63,7 +63,7 @@ extension SimulationOutcome {
       options.script.isEmpty ? nil : options.script.count.counted("scripted fault"),
     ].compactMap(\.self)
     let work =
-      options.isOwnTest
+      results.clients == nil
       ? [(run.testRecord.commands.count, "command"), (run.history.invocationCount, "operation")]
         .filter { $0.0 > 0 }.map { $0.counted($1) }
       : [options.concurrency.counted("client"), run.progress.invoked.counted("operation")]

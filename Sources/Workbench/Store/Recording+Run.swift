@@ -42,6 +42,7 @@ extension Recording {
     let omission = run.network.journal.omission(nodes: run.options.nodes, operations: run.progress.invoked)
     notes = omission.map { [$0] } ?? []
     skippedFaults = run.options.skippedFaults
+    injectedNumbers = run.faultNumbers
     abortTime = run.abortTime
     disks = run.disks.since(run.origin)
     testRecord = run.testRecord.since(run.origin)

@@ -69,7 +69,7 @@ public struct RunFiles {
       }
       write { (directory) throws(StoreError) in try directory.write(recording.disks) }
       write { (directory) throws(StoreError) in try directory.write(recording.testRecord, of: names) }
-      recording.project = project
+      recording.project = facts["project"]?.text
     case .inJournal:
       recording = Recording(
         run, messages: Array(run.network.journal.records(since: run.origin)), logs: logs)
@@ -91,14 +91,9 @@ public struct RunFiles {
     facts["notes"] = notes.isEmpty ? nil : .array(notes.map { .string($0) })
     facts[RecordFile.lengthOption] =
       run.testRecord.isEmpty ? nil : .integer(RecordFile.length(of: run.testRecord))
-    facts["project"] = project.map { .string($0) }
+    let numbers = run.faultNumbers.map { $0.map(JSONValue.integer) ?? .null }
+    facts["fault-numbers"] = numbers.isEmpty ? nil : .array(numbers)
     write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }
-  }
-
-  /// The name of the project of a test of one's own, which the folder of its runs has; nil for any other run.
-  private var project: String? {
-    let folder = directory.path.split(separator: "/").dropLast().last.map(String.init)
-    return run.options.isOwnTest && folder != TestOptions.ownTest ? folder : nil
   }
 
   /// Writes the results, and the page with its pictures.

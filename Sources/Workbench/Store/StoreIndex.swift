@@ -56,7 +56,7 @@ public enum StoreIndex {
       (entry.verdict, entry.anomaly) = (summary.verdict, summary.anomalies.first?.name)
       (entry.operations, entry.messagesPerOperation) = (summary.operations, summary.messagesPerOperation)
     }
-    if entry.workload == TestOptions.ownTest {
+    if entry.workload == TestOptions.selfDriven {
       entry.workload = options["project"]?.text ?? "own test"
       // The first word of a project's flags is its Compose file.
       let file = options["project"] == nil ? nil : options["program"]?[0]?.text

@@ -89,7 +89,7 @@ public struct StoredRun: Sendable {
   package func recalling(in results: Results) -> Results {
     results.mapAnomalies { anomaly in
       var anomaly = anomaly
-      guard results.isOwnTest || anomaly.examples[0].sighting != nil,
+      guard results.clients == nil || anomaly.examples[0].sighting != nil,
         let known = examples[anomaly.examples[0].explanation]
       else { return anomaly }
       anomaly.examples[0].circumstances = known["circumstances"]?.strings ?? []
@@ -125,6 +125,7 @@ public struct StoredRun: Sendable {
     recording.notes = options?["notes"]?.strings ?? []
     recording.abortTime = instant(options?["aborted"])
     recording.skippedFaults = skippedFaults(options)
+    recording.injectedNumbers = options?["fault-numbers"]?.elements.map(\.integer) ?? []
     if messages == nil { recording.notes.append(location.missingMessages) }
     if let line = messages?.cut {
       recording.notes.append("messages.jsonl is cut off at line \(line): later messages are not drawn.")

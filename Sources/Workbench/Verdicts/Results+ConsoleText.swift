@@ -26,7 +26,7 @@ extension Results {
   /// The verdict on one line, such as "Invalid: 2 anomalies: 1,990 lost, 3 unexpected."
   package var conclusion: String {
     switch validity {
-    case .valid where isOwnTest && !isJudged && !checks.contains(where: \.isTried):
+    case .valid where clients == nil && !isJudged && !checks.contains(where: \.isTried):
       "Valid: nothing failed, but nothing was checked: no test command ran, no assertion was evaluated, and no "
         + "judge saw an operation."
     case .valid: (["Valid: all checks passed."] + remarks).joined(separator: " ")
@@ -45,12 +45,12 @@ extension Results {
   /// stable after 392 ms (median), 512 ms (longest)."
   private var figures: String? {
     let summary = summary
-    if isOwnTest, summary.operations == 0 { return nil }
+    if clients == nil, summary.operations == 0 { return nil }
     var facts: [String] = []
     if let count = summary.operations, let ok = summary.okOperations {
       facts.append("\(count) \(count == 1 ? "operation" : "operations"), \(ok) ok")
     }
-    if let perOperation = summary.messagesPerOperation, !isOwnTest {
+    if let perOperation = summary.messagesPerOperation, clients != nil {
       facts.append("\(perOperation.short(2)) messages per operation between servers")
     }
     if let median = summary.medianLatency?.short(3), let longest = summary.longestLatency?.short(3) {

@@ -21,8 +21,9 @@ public struct Results: Sendable {
   /// What was left of the cluster, and whether connected nodes agree; nil if the run healed its faults.
   private var lastingFaults: CheckResult?
   /// The nodes that had stopped answering when the run ended; nil if there is none.
-  public internal(set) var silence: CheckResult?
-  package internal(set) var silent: SilentNodes?
+  public var silence: CheckResult? { clients?.silence }
+  /// What only a history of Eddy's clients shows; nil for a self-driven test, whose programs invoke what they like.
+  package var clients: ClientResults?
   /// Message counts of the network.
   public private(set) var net: CheckResult
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
@@ -36,8 +37,6 @@ public struct Results: Sendable {
   package internal(set) var assertions: CheckResult?
   /// How each assertion, command and service has fared.
   package internal(set) var checks: [CheckTally] = []
-  /// Whether programs have decided what is done, and no clients of Eddy's.
-  package internal(set) var isOwnTest = false
   /// Whether a checker has judged operations.
   package internal(set) var isJudged = true
 
@@ -53,18 +52,29 @@ public struct Results: Sendable {
     history: History, net: CheckResult = CheckResult(.valid), availability: Availability? = nil,
     workload: some Checker, stats: StatsChecker = StatsChecker()
   ) {
+    let found = SilenceChecker().check(history)
+    self.init(
+      history, net: net, stats: stats.check(history), availability: availability,
+      workload: workload.check(history),
+      clients: ClientResults(silence: found?.result, silent: found?.finding))
+  }
+
+  /// Runs the checkers that apply to every history.
+  init(
+    _ history: History, net: CheckResult, stats: CheckResult, availability: Availability?,
+    workload: CheckResult,
+    clients: ClientResults?
+  ) {
     perf = LatencyChecker().check(history)
     exceptions = MalformedRepliesChecker().check(history)
     malformedReplies = MalformedRepliesChecker.remark(on: history)
-    self.stats = stats.check(history)
+    self.stats = stats
     self.availability = AvailabilityChecker(availability).check(history)
     liveness = LivenessChecker().check(history)
     lastingFaults = LastingFaultsChecker().check(history)
-    let found = SilenceChecker().check(history)
-    silence = found?.result
-    silent = found?.finding
+    self.clients = clients
     self.net = net
-    self.workload = workload.check(history)
+    self.workload = workload
     // Without a running node there were no final operations to show what nodes have.
     if lastingFaults != nil,
       let reason = LastingFaults(history).flatMap(LastingFaultsChecker.reasonForNoProgress)
@@ -113,12 +123,12 @@ public struct Results: Sendable {
   /// ``silence`` of a history with silent nodes.
   private var foundSilence: CheckResult {
     get { silence! }
-    set { silence = newValue }
+    set { clients?.silence = newValue }
   }
 
   /// A sentence about silent nodes, for a verdict that does not say it; nil if there are none.
   package var silentNodes: String? {
-    validity == .unknown ? nil : silent.map { "Note: \($0.explanation)" }
+    validity == .unknown ? nil : clients?.silent.map { "Note: \($0.explanation)" }
   }
 
   /// The worst verdict of all checkers.
@@ -130,14 +140,11 @@ public struct Results: Sendable {
       + parts.filter { $0.name != "workload" }.flatMap { self[keyPath: $0.path].anomalies }
   }
 
-  /// What would give a run more operations, in a sentence; nil if it is not known.
-  package var advice: String?
-
   /// Why the verdict is unknown, in a sentence or two: the first reason that a checker gives. Nil for other verdicts.
   package var reason: String? {
     guard validity == .unknown else { return nil }
     let part = parts.lazy.map { self[keyPath: $0.path] }.first { $0.reason != nil }
-    let advice = part?.needsMore ?? true && likelyCauses.isEmpty ? self.advice : nil
+    let advice = part?.needsMore ?? true && likelyCauses.isEmpty ? clients?.advice : nil
     return [part?.reason ?? "too few operations to judge.", advice].compactMap(\.self).joined(separator: " ")
   }
 
@@ -226,4 +233,13 @@ extension Results {
     workload.validity = .unknown
     workload.reason = reason
   }
+}
+
+/// The results that assume Eddy's clients, which send requests to every node until the end.
+package struct ClientResults: Sendable {
+  /// The verdict on the nodes that had stopped answering when the run ended; nil if there is no such node.
+  var silence: CheckResult?
+  package let silent: SilentNodes?
+  /// What would give the run more operations, in a sentence; nil if it is not known.
+  package var advice: String?
 }

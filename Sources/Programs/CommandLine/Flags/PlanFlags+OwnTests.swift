@@ -26,7 +26,7 @@ extension PlanFlags {
   func readProject() throws -> Project? { try composePath.map { try Project.read($0, self) } }
 
   /// Makes the texts of options those of a test of one's own, if the flags ask for one.
-  func adaptToOwnTest(_ texts: inout [String: String]) throws {
+  func adaptToSelfDriven(_ texts: inout [String: String]) throws {
     guard composePath != nil || texts[PlanOption.judge.name] != nil else { return }
     guard hasPrograms else {
       throw ValidationError(
@@ -37,7 +37,7 @@ extension PlanFlags {
         "--workload brings Eddy's clients, and \(composePath ?? "--check") is for programs that are their own: "
           + "leave --workload out; --check names the judge of their operations")
     }
-    texts[PlanOption.workload.name] = TestOptions.ownTest
+    texts[PlanOption.workload.name] = TestOptions.selfDriven
     if let option = PlanOption.ofClients.first(where: { texts[$0.name] != nil }) {
       throw ValidationError("--\(option.name) is for Eddy's clients, and a test of one's own has none")
     }
@@ -53,11 +53,11 @@ extension PlanFlags {
   }
 
   /// Draws what a swarm draws for a test of one's own.
-  func drawOwnTest(from asked: SimulationPlan, seed: UInt64) -> SimulationPlan {
+  func drawSelfDriven(from asked: SimulationPlan, seed: UInt64) -> SimulationPlan {
     var plan = SimulationPlan(asked.options)
     plan.options.seed = seed
     let losesPower = haveDirectories && run.nemesis == nil && !simulation.noDisk
-    plan.drawOwnTest(kills: composePath != nil || haveDirectories, losesPower: losesPower)
+    plan.drawSelfDriven(kills: composePath != nil || haveDirectories, losesPower: losesPower)
     if asked.disks?.isStrict == true, !asked.losesPower, losesPower { plan.drawPowerLoss(isCertain: true) }
     return plan
   }

@@ -42,7 +42,7 @@ struct PlanFlags: ParsableArguments {
   func texts() throws -> [String: String] {
     var texts = try run.texts().merging(PlanArgument.texts(of: simulation)) { first, _ in first }
       .merging(judge.texts) { first, _ in first }
-    try adaptToOwnTest(&texts)
+    try adaptToSelfDriven(&texts)
     return texts
   }
 
@@ -93,13 +93,13 @@ struct PlanFlags: ParsableArguments {
     let isDiskless = simulation.noDisk || areFaultsGiven && asked.disks == nil && !asked.losesPower
     let promise = isDiskless ? promise.withoutOptionalDisk : promise
     func draw(_ seed: UInt64) -> SimulationPlan {
-      if options.isOwnTest { return drawOwnTest(from: asked, seed: seed) }
+      if options.isSelfDriven { return drawSelfDriven(from: asked, seed: seed) }
       return .swarm(
         workload: options.workload, faults: promise.survivedFaults, models: options.consistencyModels,
         isDurable: promise.isDurable, isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
     }
     var plan = simulation.search ? .richest(seed: options.seed, draw) : draw(options.seed)
-    guard !options.isOwnTest else {
+    guard !options.isSelfDriven else {
       try plan.apply(texts)
       return plan
     }

@@ -80,14 +80,13 @@ struct ProgramSimulator {
     directory.empty()
     var host: TracedNodes?
     defer { host?.end() }
-    func makeNodes(_ run: TestRun, seed: UInt64) -> TracedNodes {
+    func makeNodes(seed: UInt64) -> TracedNodes {
       let made = TracedNodes(
-        launch(run.options, directory.path), names: run.options.nodes, seed: seed,
+        launch(plan.options, directory.path), names: plan.options.nodes, seed: seed,
         order: flags.order, processor: flags.processor)
-      made.limits = run.limits
       made.recordsLines = flags.verify
       made.date = flags.date
-      made.isOwnTest = plan.options.isOwnTest
+      if plan.options.isSelfDriven { made.reportExits() }
       if case .project(let project) = subject {
         made.giveServices(project.test.composition.services, folder: directory.path)
       }
@@ -97,15 +96,16 @@ struct ProgramSimulator {
       return made
     }
     let outcome =
-      plan.options.isOwnTest ? plan.run(test(of: plan), makeHosts: makeNodes) : plan.run(makeNodes: makeNodes)
+      plan.options.isSelfDriven
+      ? plan.run(test(of: plan), makeHosts: makeNodes) : plan.run { _, seed in makeNodes(seed: seed) }
     return outcome.map { ($0, host?.lines ?? []) }
   }
 
-  private func test(of plan: SimulationPlan) -> OwnTest {
+  private func test(of plan: SimulationPlan) -> ServiceTest {
     switch subject {
     case .project(let project): project.test
     case .program(let program):
-      OwnTest(programs: plan.options.nodes.map { ($0, (program.program(of: $0) ?? program).path) })
+      ServiceTest(programs: plan.options.nodes.map { ($0, (program.program(of: $0) ?? program).path) })
     }
   }
 

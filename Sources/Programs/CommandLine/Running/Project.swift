@@ -11,7 +11,7 @@ import EddyVirtualProcesses
 
 /// A Compose file as it is run. It is read once in a process, however many seeds that runs.
 final class Project {
-  var test: OwnTest
+  var test: ServiceTest
   /// Whether a run has shown if a program says when the set-up is complete.
   var isSetupKnown: Bool
   /// What a run depends on beside its command and its files, in words. Values of variables may be secrets.
@@ -50,7 +50,7 @@ final class Project {
       Self.add(flags.programs.env, to: &composition.services[index].program)
     }
     inputs = composition.variables.map { "the variable \($0)" } + digests.uniqued()
-    test = OwnTest(composition)
+    test = ServiceTest(composition)
     test.until = try flags.project.until.map { try Self.service(named: $0, in: composition) }
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
     test.catalogues = PythonCatalogue.programs(for: composition.services)

@@ -96,7 +96,7 @@ struct RunConclusion {
 
   /// The end of the log of a node that had stopped answering: an exception in one of its threads does not end it.
   private func noteOnSilence(_ results: Results) -> String? {
-    guard results.validity != .valid, let node = results.silent?.nodes.first else { return nil }
+    guard results.validity != .valid, let node = results.clients?.silent?.nodes.first else { return nil }
     let end = directory.log(of: node).suffix(4)
     return end.isEmpty ? nil : (["The log of \(node) ends with:"] + end).joined(separator: "\n  ")
   }
@@ -135,11 +135,12 @@ struct RunConclusion {
 extension RunConclusion {
   init(
     simulated outcome: SimulationOutcome, directory: RunDirectory, store: String, console: Console,
-    notes: [String],
+    project: String?, notes: [String],
     isCheckedForDefault: Bool, writesEDN: Bool, trials: FaultTrials
   ) {
     let command = outcome.plan.command
     var facts: JSONObject = ["replay": .string(command)]
+    facts["project"] = project.map { .string($0) }
     for (key, value) in outcome.plan.json where outcome.plan.options.json[key] == nil { facts[key] = value }
     self.init(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console, store: store,
@@ -182,7 +183,7 @@ extension RunConclusion {
       writesForTest = line.contains("eddy_operation".utf8)
     default: return ""
     }
-    guard writesForTest, !run.options.isOwnTest else { return "" }
+    guard writesForTest, results?.clients != nil else { return "" }
     return
       "\nA program that is its own client needs --check and no --workload: with a judge, or --check none."
   }

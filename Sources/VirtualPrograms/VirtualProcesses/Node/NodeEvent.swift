@@ -23,7 +23,7 @@ struct NodeEvent {
     case gaveUp
     /// The bytes are lines with assertions, operations or other events.
     case wrote(EventWriter)
-    /// In a test of one's own: the node's program has started.
+    /// In a self-driven test: the node's program has started.
     case started
     /// There too: that program or another has ended. The bytes are a packet with its ending and its last output.
     case ended(SideProgram.Purpose?)

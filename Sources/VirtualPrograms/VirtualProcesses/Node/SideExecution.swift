@@ -1,5 +1,5 @@
 import EddyEventLoop
-import EddySimulation
+import EddyRun
 import EddyVirtualKernel
 
 /// A test command or a health check that runs in a node, and the pipe of its output.

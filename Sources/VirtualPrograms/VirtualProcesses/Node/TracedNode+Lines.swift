@@ -23,7 +23,7 @@ extension TracedNode {
   func receive(_ line: [UInt8]) {
     guard let streams = execution.streams else { return }
     streams.send(line)
-    if streams.isInputClosed, !setup.isOwnTest { return fail(.closed(stream: "standard input")) }
+    if streams.isInputClosed, setup.stdout == .messages { return fail(.closed(stream: "standard input")) }
     recheck()
   }
 
@@ -35,7 +35,7 @@ extension TracedNode {
 
   /// Reads the node's new output and log. Returns whether there was any.
   ///
-  /// It is also called while a thread runs, at instants of real time. In a test of one's own the streams meet in the log and
+  /// It is also called while a thread runs, at instants of real time. In a self-driven test the streams meet in the log and
   /// among the events, so there the lines are reported only by ``concludeLines(hasEnded:)``.
   ///
   /// - Parameter isLast: Whether lines without newline count too.
@@ -60,7 +60,7 @@ extension TracedNode {
       return hasPrinted
     }
     let isTooMany = output.linesAtThisInstant > setup.limits.messagesPerInstant
-    if !setup.isOwnTest || isTooMany || excess != nil { reportLines(of: side) }
+    if setup.stdout == .messages || isTooMany || excess != nil { reportLines(of: side) }
     if let excess { fail(excess) }
     // The run fails when it takes the lines.
     if isTooMany { hasFailed = true }
@@ -79,24 +79,29 @@ extension TracedNode {
   /// - Parameter hasEnded: Whether its process has ended.
   func concludeLines(hasEnded: Bool = false) {
     let process = execution.lastThread?.process
-    drain(isLast: hasEnded && setup.isOwnTest && process === execution.process)
+    drain(isLast: hasEnded && setup.stdout != .messages && process === execution.process)
     let side = process.flatMap { execution.sides[$0.id] }
-    if setup.isOwnTest { reportLines(of: side) }
+    if setup.stdout != .messages { reportLines(of: side) }
     if let eventFile, let process {
       pass(events: eventFile.take(from: process.id, hasEnded: hasEnded), of: side)
     }
   }
 
-  /// Whether a line of standard output is meant for the network. In a test of one's own most are not.
+  /// Whether a line of standard output is meant for the network.
   private func isMessage(_ line: UnsafeRawBufferPointer) -> Bool {
-    guard setup.isOwnTest else { return true }
-    return setup.services == nil && line.first == UInt8(ascii: "{") && (try? Message(tolerating: line)) != nil
+    switch setup.stdout {
+    case .messages: true
+    case .mixed: line.first == UInt8(ascii: "{") && (try? Message(tolerating: line)) != nil
+    case .log: false
+    }
   }
 
   private func log(
     _ line: UnsafeRawBufferPointer, after label: String? = nil, from stream: UnreportedLines.Stream
   ) {
-    if setup.isOwnTest, EventFile.isEvent(line) { return execution.unreported[stream].events.add(line) }
+    if setup.stdout != .messages, EventFile.isEvent(line) {
+      return execution.unreported[stream].events.add(line)
+    }
     let wasTooMuch = isLoggingTooMuch
     output.logLength += line.count
     if !isLoggingTooMuch {

@@ -7,7 +7,7 @@ import EddyServices
 import EddySimulation
 import EddyVirtualKernel
 
-// The programs of a node in a test of one's own: those beside its own, and the ends of all.
+// The programs of a node in a self-driven test: those beside its own, and the ends of all.
 
 extension TracedNode {
   func start(_ side: SideProgram) {
@@ -54,11 +54,11 @@ extension TracedNode {
 
   /// - Parameter purpose: Nil for the node's own program.
   func reportEnd(of purpose: SideProgram.Purpose?, _ ending: CommandRun.Ending, output: [String] = []) {
-    guard setup.isOwnTest else { return }
+    guard setup.onExit == .report else { return }
     report(NodeEvent(.ended(purpose), bytes: Packet(ending, output: output).bytes))
   }
 
-  /// Takes the end of the node's own program in a test of one's own. The node's other processes end with it.
+  /// Takes the end of the node's own program in a self-driven test. The node's other processes end with it.
   func noteEnd(_ exit: ChildProcess.Exit?) {
     guard !hasFailed else { return }
     // No thread runs until they have.

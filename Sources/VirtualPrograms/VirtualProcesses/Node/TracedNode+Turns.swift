@@ -51,7 +51,7 @@ extension TracedNode {
     disk?.concludeWrite()
     concludeLines()
     kernel.carryData()
-    if !hasFailed, !setup.isOwnTest, execution.streams?.isOutputClosed == true,
+    if !hasFailed, setup.stdout == .messages, execution.streams?.isOutputClosed == true,
       execution.process?.threads.isEmpty == false
     {
       fail(.closed(stream: "standard output"))
@@ -332,7 +332,7 @@ extension TracedNode {
     if execution.process === process {
       let cause: RunFailure.Cause =
         exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation)
-      if setup.isOwnTest { noteEnd(exit) } else { fail(cause) }
+      if setup.onExit == .report { noteEnd(exit) } else { fail(cause) }
     } else if let side, side.process === process {
       conclude(side, CommandRun.Ending(exit))
     } else if let parent = process.parent {

@@ -35,7 +35,7 @@ final class TracedNode {
     var waits = LocalWaits()
     /// Whether it has ended after an error of its disk, as it may.
     var hasGivenUp = false
-    /// How it has ended by itself in a test of one's own; nil if it has not.
+    /// How it has ended by itself in a self-driven test; nil if it has not.
     var ending: CommandRun.Ending?
     /// The programs beside the node's own, by the ids of all their processes.
     var sides: [Int32: SideExecution] = [:]
@@ -86,7 +86,7 @@ final class TracedNode {
     var processingDelay = Duration.zero
     /// The largest jump of the wall clock; zero for none.
     var clockJump = Duration.zero
-    /// Whether its program has done its work in a test of one's own, and is not started again.
+    /// Whether its program has done its work in a self-driven test, and is not started again.
     var hasCompleted = false
   }
 
@@ -264,7 +264,7 @@ extension TracedNode {
       let program = try programOfNode()
       disk?.programStarts()
       // Only other nodes say when they have started, by their answer to `init`.
-      if setup.isOwnTest { disk?.faults.isStarting = false }
+      if setup.stdout != .messages { disk?.faults.isStarting = false }
       let null = try Descriptor.null()
       var id: Int32 = -1
       execution.streams = try NodeStreams.open { ends in
@@ -272,7 +272,7 @@ extension TracedNode {
         id = try spawn(program, streams: (input, ends.output.number, ends.errors.number))
       }
       execution.process = addProgram(id: id)
-      if setup.isOwnTest { report(NodeEvent(.started)) }
+      if setup.onExit == .report { report(NodeEvent(.started)) }
     } catch let error as ProgramLaunch.CannotStart {
       fail(.notStarted(reason: error.reason))
     } catch {

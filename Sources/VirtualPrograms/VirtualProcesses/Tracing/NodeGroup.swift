@@ -62,6 +62,24 @@ final class NodeGroup {
 
 /// Settings that all nodes of a run share.
 struct NodeSetup {
+  /// What the lines of standard output are.
+  enum StandardOutput {
+    /// Every line is a Maelstrom message.
+    case messages
+    /// A line is a message, an event for the test, or part of the log.
+    case mixed
+    /// A line is an event for the test, or part of the log.
+    case log
+  }
+
+  /// What happens when a node's main program exits.
+  enum ExitPolicy {
+    /// The run fails.
+    case fail
+    /// The starts and exits of all programs are reported to the run's driver.
+    case report
+  }
+
   let program: ProgramLaunch
   var hosts: Hosts
   /// The order in which threads run.
@@ -78,8 +96,8 @@ struct NodeSetup {
   var disks: (conditions: DiskConditions, folder: String)?
   /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
   var services: (all: [ServiceDefinition], folder: String)?
-  /// Whether the run is a test of one's own, whose programs may print anything, and may end.
-  var isOwnTest = false
+  var stdout = StandardOutput.messages
+  var onExit = ExitPolicy.fail
 
   /// Whether output into the standard streams stops from the start.
   var stopsAtOutput: Bool { order != .fair || disks != nil }

@@ -1,5 +1,5 @@
 import EddyHistory
-import EddySimulation
+import EddyRun
 import EddyTiming
 
 /// The next steps of several nodes, all at one instant.

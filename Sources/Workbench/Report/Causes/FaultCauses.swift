@@ -33,14 +33,15 @@ struct FaultCauses {
     to account: inout AnomalyAccount, _ disk: DiskAccount?, of example: Anomaly.Example, _ name: String,
     _ scope: AnomalyScope
   ) {
-    guard let disk,
-      trials.withoutFaults(Set(faults.indices.filter { faults[$0].fault.endsNodes }))?.contain(
-        example, of: name) != true
-    else { return add(to: &account, of: example, name, scope) }
+    let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: name)
+    guard let disk, attribution.needs(Set(faults.indices.filter { faults[$0].fault.endsNodes })) != false
+    else {
+      return add(to: &account, attribution, scope)
+    }
     // What nodes could know of a write does not matter once they have lost it.
     if disk.namesChange, account.causes.isEmpty { account = AnomalyAccount() }
     let isOpen = account.headline == nil || account.causes == [.forgotten]
-    add(to: &account, of: example, name, scope)
+    add(to: &account, attribution, scope)
     if isOpen || disk.namesChange && !account.isConfirmed { account.headline = disk.sentences[0] }
     account.isConfirmed = account.isConfirmed || disk.namesChange
     account.sentences = disk.sentences + account.sentences
@@ -49,11 +50,12 @@ struct FaultCauses {
   /// Adds the causes among the faults to an account, before its other sentences. If the anomaly needs no fault,
   /// messages lost to faults are no cause either.
   private mutating func add(
-    to account: inout AnomalyAccount, of example: Anomaly.Example, _ name: String, _ scope: AnomalyScope
+    to account: inout AnomalyAccount, _ attribution: FaultAttribution, _ scope: AnomalyScope
   ) {
+    let (example, name) = (attribution.example, attribution.name)
     let earlier = faults.indices.filter { faults[$0].start <= scope.span.upperBound }
     guard !earlier.isEmpty else { return }
-    let isNeeded = trials.withoutFaults(Set(faults.indices)).map { !$0.contain(example, of: name) }
+    let isNeeded = attribution.needsAnyFault
     if isNeeded == false {
       if !account.losses.isEmpty { account = AnomalyAccount() }
       if told.insert(name).inserted { account.sentences.append("This happens without any fault too.") }
@@ -64,13 +66,14 @@ struct FaultCauses {
     let suspects = inForce.filter { canHaveCaused($0, account, isOfValue: example.value != nil) }
     var causes = suspects
     if isNeeded == true {
-      func isCause(_ fault: Int) -> Bool {
-        trials.withoutFaults([fault]).map { !$0.contain(example, of: name) } ?? suspects.contains(fault)
+      func findCauses(among candidates: [Int]) -> [Int] {
+        let findings = attribution.examine(candidates)
+        return (findings.needed + findings.untested.filter(suspects.contains)).sorted()
       }
       // A fault of another node matters too, such as that of the leader. The latest come first, as trials may end before all
       // are examined.
-      causes = meanwhile.reversed().filter(isCause).reversed()
-      if causes.isEmpty { causes = earlier.filter { !meanwhile.contains($0) && isCause($0) } }
+      causes = findCauses(among: meanwhile.reversed())
+      if causes.isEmpty { causes = findCauses(among: earlier.filter { !meanwhile.contains($0) }) }
       // Of several faults each may do what the others do not.
       if causes.isEmpty { causes = suspects.isEmpty ? inForce : suspects }
     }

@@ -20,8 +20,8 @@ extension Results {
   ///   - trials: Repetitions of the run. A fault or a loss is named only if the anomaly does not occur without it.
   ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
   package func explained(by recording: Recording, trials: Trials, mistakes: [String] = []) -> Results {
-    let own = anomalies.isEmpty ? nil : OwnTestCauses(recording, trials)
-    if isOwnTest {
+    let own = anomalies.isEmpty ? nil : EventCauses(recording, trials)
+    if clients == nil {
       var results = mapAnomalies { own?.explained($0) ?? $0 }
       let exception = recording.exception.flatMap { $0.isUncaught ? $0.sentence : nil }
       results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
@@ -59,7 +59,7 @@ extension Results {
 
   /// The causes of the anomalies, as far as the messages tell, the first one first.
   package func causes(by recording: Recording) -> [AnomalyCause] {
-    guard !isOwnTest else { return [] }
+    guard clients != nil else { return [] }
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     return anomalies.flatMap { anomaly in
       anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }

@@ -24,7 +24,7 @@ extension Results {
     let counts = (
       all: stats.details["count"]?.integer ?? 0, unknown: stats.details["info-count"]?.integer ?? 0
     )
-    let isSilent = silent != nil || 2 * counts.unknown > counts.all
+    let isSilent = clients?.silent != nil || 2 * counts.unknown > counts.all
     let isStuck =
       validity == .unknown || isSilent || anomalies.contains { Self.standstills.contains($0.name) }
     var causes = (mistakes + [recording.storm, exception?.isUncaught == true ? exception?.sentence : nil])
@@ -57,7 +57,7 @@ extension Results {
       \.operations.first
     )
     .filter(recording.history.indices.contains).compactMap { recording.history[$0].node }
-    return recording.disks.troubles(of: (silent?.nodes ?? []) + stuck, among: recording.nodes)
+    return recording.disks.troubles(of: (clients?.silent?.nodes ?? []) + stuck, among: recording.nodes)
       .map { "A node stopped answering, perhaps because of its disk. \($0)" }
   }
 }

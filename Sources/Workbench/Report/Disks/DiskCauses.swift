@@ -203,7 +203,7 @@ extension Results {
   ///
   /// - Parameter disks: The events, on the history's clock.
   package func briefCause(in disks: DiskRecord, _ history: History, nodes: [String]) -> String? {
-    guard !isOwnTest, let anomaly = anomalies.first, var causes = DiskCauses(disks, history, nodes: nodes)
+    guard clients != nil, let anomaly = anomalies.first, var causes = DiskCauses(disks, history, nodes: nodes)
     else {
       return nil
     }

@@ -52,7 +52,7 @@ public struct Report {
   /// ``files`` in UTF-8.
   package var contents: [(name: String, text: [UInt8])] {
     let trace = Trace(recording, around: focus)
-    let isIdle = results?.isOwnTest == true && recording.history.invocationCount == 0
+    let isIdle = !hasClients && recording.history.invocationCount == 0
     let operationPlots = isIdle ? [] : OperationPlots(recording.history).all
     let messagePlots = MessagePlots(trace).all
     let figures = (results?.anomalies ?? []).flatMap(\.examples).compactMap(\.figure).enumerated().map {
@@ -72,12 +72,15 @@ public struct Report {
       }
   }
 
+  /// Whether Eddy's clients generated the load. An aborted run has no results, so its options tell.
+  var hasClients: Bool { results.map { $0.clients != nil } ?? (options["workload"] != "own-test") }
+
   /// Pictures of the workload's values: the spread of each value of a set, the range of a counter.
   private var valuePictures: [Picture] {
     let hasLosses = results?.summary.lostValues != nil
     // That picture follows values through the requests of Eddy's clients.
     let spread =
-      results?.isOwnTest == true
+      !hasClients
       ? nil
       : ValueSpread(recording, hasLosses: hasLosses).map {
         MatrixDrawing($0.matrix).picture("values")

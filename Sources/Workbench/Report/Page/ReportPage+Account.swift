@@ -39,7 +39,7 @@ extension ReportPage {
     }
     if !rest.isEmpty { page.element("p") { ReferenceText(rest).write(to: &$0) } }
     guard !example.circumstances.isEmpty else { return }
-    page.element("p", text: isOwnTest || example.sighting != nil ? "Circumstances:" : "In between:")
+    page.element("p", text: !report.hasClients || example.sighting != nil ? "Circumstances:" : "In between:")
     page.element("ul") { list in
       for sentence in example.circumstances {
         list.element("li") { ReferenceText(sentence).write(to: &$0) }

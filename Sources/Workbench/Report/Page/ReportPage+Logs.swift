@@ -16,7 +16,7 @@ extension ReportPage {
     section("Node logs", &page) { section in
       section.element(
         "p", ["class": "note"],
-        text: isOwnTest
+        text: !report.hasClients
           ? "Times in brackets are the run's, which count from the end of the set-up. A command's lines begin with its name."
           : "Times in brackets are the run's, which count from the beginning of operations. A node's own clock has started "
             + "earlier, by the time that the cluster needed to start.")

@@ -6,7 +6,7 @@ import EddyWire
 
 extension ReportPage {
   func writeTables(_ page: inout Markup) {
-    guard !isOwnTest || history.invocationCount > 0 else { return }
+    guard report.hasClients || history.invocationCount > 0 else { return }
     section("Results", &page) { section in
       section.element("div", ["class": "columns"]) { columns in
         writeOperationTable(&columns)
@@ -46,7 +46,7 @@ extension ReportPage {
   func writeOptions(_ page: inout Markup) {
     section("Options", &page) { section in
       section.element("dl", ["class": "options"]) { list in
-        for (key, value) in report.options where !isOwnTest || !Self.workloadOptions.contains(key) {
+        for (key, value) in report.options where report.hasClients || !Self.workloadOptions.contains(key) {
           list.element("div") { div in
             div.element("dt", text: key)
             div.element("dd", text: value.inWords)
@@ -80,7 +80,7 @@ extension ReportPage {
   }
 
   private func writeNetworkTable(_ page: inout Markup) {
-    guard !isOwnTest, let net = report.results?.net.details else { return }
+    guard report.hasClients, let net = report.results?.net.details else { return }
     page.element("div") { div in
       div.element("h3", text: "Network")
       div.table(["", "sent", "received", "messages", "per operation"]) { table in
@@ -97,7 +97,7 @@ extension ReportPage {
   /// The details of the workload's checker, under their names in `results.json`.
   private func writeWorkloadTable(_ page: inout Markup) {
     guard let details = report.results?.workload.details, !details.isEmpty else { return }
-    page.element("h3", text: isOwnTest ? "Judge" : "Workload")
+    page.element("h3", text: report.hasClients ? "Workload" : "Judge")
     page.element("dl", ["class": "options"]) { list in
       for (key, value) in details {
         list.element("div") { div in

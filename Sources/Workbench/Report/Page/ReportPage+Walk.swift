@@ -6,7 +6,7 @@ import EddyVerdicts
 extension ReportPage {
   var hasMessages: Bool {
     !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty || !trace.recordMarks.isEmpty
-      || isOwnTest && history.invocationCount > 0
+      || !report.hasClients && history.invocationCount > 0
   }
 
   func writeWalk(_ page: inout Markup) {

@@ -61,7 +61,7 @@ struct ReportPage {
       return "\(project), \(trace.recording.nodes.count.counted("service"))"
     }
     var title = trace.recording.nodes.count.counted("node")
-    if isOwnTest { return "own test" + (trace.recording.nodes.isEmpty ? "" : ", \(title)") }
+    if !report.hasClients { return "own test" + (trace.recording.nodes.isEmpty ? "" : ", \(title)") }
     if case .string(let workload)? = report.options["workload"] { title = "\(workload), \(title)" }
     return title
   }
@@ -121,11 +121,11 @@ extension ReportPage {
   private func writeFigures(_ page: inout Markup) {
     var figures = recordFigures
     let summary = report.results?.summary
-    if let count = summary?.operations, let ok = summary?.okOperations, count > 0 || !isOwnTest {
+    if let count = summary?.operations, let ok = summary?.okOperations, count > 0 || report.hasClients {
       let share = count == 0 ? "" : ", \((100 * Double(ok) / Double(count)).short(2)) % ok"
       figures.append((count.grouped, "operations\(share)"))
     }
-    if let messages = summary?.messagesPerOperation, !isOwnTest {
+    if let messages = summary?.messagesPerOperation, report.hasClients {
       figures.append((messages.short(2), "messages per operation"))
     }
     if let lost = summary?.lostValues {
@@ -199,7 +199,7 @@ extension ReportPage {
     guard !latencies.functions.isEmpty else { return }
     section("Operations over time", &page) { section in
       for plot in operationPlots { write(plot, &section) }
-      if operationPlots.count == 1, !isOwnTest {
+      if operationPlots.count == 1, report.hasClients {
         section.element(
           "p", ["class": "note"],
           text: "All latencies are zero: in virtual time, clients reach their nodes without delay.")

@@ -31,6 +31,8 @@ public struct Recording: Sendable {
   public var notes: [String] = []
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.
   package var skippedFaults: Set<Int> = []
+  /// The numbers that the nemesis gave the faults of the history; empty if they are not known.
+  package var injectedNumbers: [Int?] = []
   /// When the run was aborted; nil if it was not, or if that is not known.
   package var abortTime: Instant?
   /// Why the run was aborted; nil if it was not.
@@ -49,14 +51,21 @@ public struct Recording: Sendable {
     self.marks = marks
   }
 
-  /// The numbers by which `--without-faults` knows the faults of the history. Nodes that give up are no faults that it can
-  /// leave out, and have the numbers after those.
+  /// The number of each fault of the history, as `--without-faults` takes it. A node that exited after a disk error cannot be
+  /// left out, and gets a number after those of the injected faults.
   var faultNumbers: [Int] {
-    let faults = history.faults.map(\.fault)
-    let numbers = Array((0...).lazy.filter { !skippedFaults.contains($0) }.prefix(faults.count))
-    let count = faults.count { $0 != .givingUp }
-    var (injected, others) = (numbers[..<count], numbers[count...])
-    return faults.map { $0 == .givingUp ? others.removeFirst() : injected.removeFirst() }
+    let injected = injectedNumbers.count == history.faults.count ? injectedNumbers : numbersByPosition
+    var next = (injected.compactMap(\.self) + skippedFaults).max() ?? -1
+    return injected.map { number in
+      if number == nil { next += 1 }
+      return number ?? next
+    }
+  }
+
+  /// The numbers for a history that was stored without them.
+  private var numbersByPosition: [Int?] {
+    var numbers = (0...).lazy.filter { !skippedFaults.contains($0) }.makeIterator()
+    return history.faults.map { $0.fault == .givingUp ? nil : numbers.next() }
   }
 
   /// The index in ``messages`` of the message with this `id`; nil if the recording lacks it. O(log n).

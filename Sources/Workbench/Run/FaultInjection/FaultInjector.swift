@@ -4,8 +4,8 @@ import EddyWire
 
 /// The nemesis: decides when faults start and end.
 ///
-/// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin;
-/// in a test of one's own, up to an interval later.
+/// As in Jepsen's packages (`stagger` in its `generator.clj`), each fault first starts when operations begin,
+/// unless the ``FaultProfile`` delays it.
 /// From then on it alternates between stop and start, independently of the others, at intervals drawn
 /// uniformly from 0 to twice the mean. Scripted faults start and end at their given times. Losses of power are
 /// drawn apart from the others: see ``PowerLossSeries``.
@@ -70,6 +70,9 @@ struct FaultInjector {
   private let skipped: Set<Int>
   /// The number of faults that have started, including skipped ones.
   private(set) var startedCount = 0
+  /// The number of each fault that has an entry in the history, in the same order. A node that exited after a disk error has
+  /// an entry and no number.
+  private(set) var numbers: [Int?] = []
   /// The faults that have an effect now, each with that effect, and what they do together.
   private var inForce: [(record: FaultRecord, effect: ClusterState)] = []
   private var state = ClusterState()
@@ -84,12 +87,14 @@ struct FaultInjector {
   ///   - start: When operations begin.
   ///   - origin: The zero of the history's times, if it is not `start`.
   init(
-    _ options: TestOptions, random: SeededGenerator, start: Instant, origin: Instant? = nil,
+    _ options: TestOptions, profile: FaultProfile = .replicas, random: SeededGenerator, start: Instant,
+    origin: Instant? = nil,
     disks: DiskProbe? = nil
   ) {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
-    (cluster.spared, cluster.isOwnTest) = (options.spared, options.isOwnTest)
+    cluster.spared = options.spared
+    cluster.profile = profile
     interval = options.nemesisInterval
     (self.origin, end, self.disks) = (origin ?? start, start + options.timeLimit, disks)
     keepsFaults = options.keepsFaults
@@ -105,8 +110,7 @@ struct FaultInjector {
       ScriptedSchedule(
         fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
     }
-    // The only driver of a test would be killed before it has done anything.
-    for index in schedules.indices where options.isOwnTest && schedules[index].planned == nil {
+    for index in schedules.indices where profile.delaysFirstFault && schedules[index].planned == nil {
       schedules[index].next += .nanoseconds(
         self.random.below(1 + min(interval, options.timeLimit / 2).nanoseconds))
     }
@@ -270,10 +274,13 @@ struct FaultInjector {
   private mutating func begin(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
     defer { startedCount += 1 }
     guard !skipped.contains(startedCount) else { return (StartedFault(fault: fault, isInForce: false), []) }
-    return enforce(fault, at: now)
+    return enforce(fault, number: startedCount, at: now)
   }
 
-  private mutating func enforce(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
+  private mutating func enforce(_ fault: FaultRecord, number: Int?, at now: Instant) -> (
+    StartedFault, [FaultDirective]
+  ) {
+    numbers.append(number)
     inForce.append((fault, ClusterState(fault, among: cluster.nodes)))
     let entry = FaultCodec.start(of: fault, at: time(now))
     return (StartedFault(fault: fault, isInForce: true), follow() + [.record(entry)])
@@ -351,7 +358,8 @@ extension FaultInjector {
   /// Holds a node down that has ended by itself, until ``restartEnded(at:)`` is called at `restart` or all faults stop.
   mutating func holdEnded(_ node: Int, at now: Instant, until restart: Instant) -> [FaultDirective] {
     guard !state.nodes(.ended).contains(node) else { return [] }
-    let (started, directives) = enforce(FaultRecord(.givingUp, victims: [cluster.nodes[node]]), at: now)
+    let (started, directives) = enforce(
+      FaultRecord(.givingUp, victims: [cluster.nodes[node]]), number: nil, at: now)
     ended.append((started, restart))
     return directives
   }

@@ -18,8 +18,7 @@ package struct RandomFaults {
   /// The node that leads; nil if none is known to.
   package var leader: Int?
   package var spared = SparedNodes()
-  /// Whether the nodes are those of a test of one's own: few, and seldom replicas of each other.
-  var isOwnTest = false
+  var profile = FaultProfile.replicas
   private let target: NemesisTarget
 
   package init(
@@ -44,7 +43,9 @@ package struct RandomFaults {
     case .links:
       var kind = random.pick(partitions) ?? .majority
       // These kinds would separate nothing.
-      if isOwnTest, names.count < (kind == .minorityThird ? 4 : kind == .majoritiesRing ? 3 : 0) {
+      if profile.avoidsEmptyPartitions,
+        names.count < (kind == .minorityThird ? 4 : kind == .majoritiesRing ? 3 : 0)
+      {
         kind = .one
       }
       let partition = Partition.random(kind, nodes: names.count, first: aim, &random)
@@ -52,8 +53,7 @@ package struct RandomFaults {
     case .nodes:
       // The draws are the same with and without an aim.
       var (order, count) = Self.drawVictims(among: names.count, &random)
-      // A service shows its mistakes while it runs and those that it depends on fail.
-      if isOwnTest, random.chance(0.5) { count = 1 }
+      if profile.prefersSingleVictims, random.chance(0.5) { count = 1 }
       return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
     }

@@ -27,11 +27,7 @@ extension TestRun {
       context.network.start(node)
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       oddLines.resumeReading(node)
-      if options.isOwnTest {
-        context.network.admit(node)
-      } else {
-        setup.initialize(node, isRestart: true, in: &context)
-      }
+      driver.nodeRestarted(node, self)
     case .pause, .resume: break
     }
   }
@@ -39,7 +35,7 @@ extension TestRun {
   private func noteEnd(of node: Int) {
     if leader == node { leader = nil }
     context.network.kill(node, at: context.now)
-    setup.abandon(node, in: &context)
+    workloadDriver?.setup.abandon(node, in: &context)
   }
 
   /// The time after which a node that has given up is started again, as by a supervisor.
@@ -65,6 +61,9 @@ extension TestRun {
 extension TestRun {
   /// The number of faults that have started, those that the options skip included.
   public var startedFaultCount: Int { nemesis?.startedCount ?? 0 }
+
+  /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
+  package var faultNumbers: [Int?] { nemesis?.numbers ?? [] }
 
   /// Sentences on the faults of the script whose time never came, or that hit no node.
   public var faultsThatNeverStarted: [String] {

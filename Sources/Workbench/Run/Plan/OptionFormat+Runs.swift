@@ -9,7 +9,7 @@ extension OptionFormat<String> {
       valueName: "name", choices: WorkloadRegistry.names,
       parse: { (text) throws(OptionError) in
         let names = WorkloadRegistry.names
-        guard names.contains(text) || text == TestOptions.ownTest else {
+        guard names.contains(text) || text == TestOptions.selfDriven else {
           throw OptionError("must be one of \(names.joined(separator: ", "))")
         }
         return text

@@ -79,7 +79,7 @@ public struct PlanOption: Sendable {
 
   /// Checks a text. Throws the reason if it is refused.
   public func check(_ text: String) throws(OptionError) {
-    guard name != Self.workload.name || text != TestOptions.ownTest else {
+    guard name != Self.workload.name || text != TestOptions.selfDriven else {
       throw OptionError("must be one of \(choices.joined(separator: ", "))")
     }
     var plan = SimulationPlan.standard
@@ -114,10 +114,10 @@ extension SimulationPlan {
   ///
   /// - Parameter texts: The texts by the options' names.
   public init(_ texts: [String: String]) throws(OptionError) {
-    let isOwnTest = texts[PlanOption.workload.name] == TestOptions.ownTest
-    self = isOwnTest ? .ownStandard : .standard
+    let isSelfDriven = texts[PlanOption.workload.name] == TestOptions.selfDriven
+    self = isSelfDriven ? .selfDrivenDefaults : .standard
     // The default number of Eddy's clients follows the number of nodes.
-    try apply(texts.merging(isOwnTest ? [:] : [PlanOption.concurrency.name: "1n"]) { given, _ in given })
+    try apply(texts.merging(isSelfDriven ? [:] : [PlanOption.concurrency.name: "1n"]) { given, _ in given })
   }
 
   /// Sets options from texts by the options' names. Ignores other names.
@@ -139,7 +139,7 @@ extension SimulationPlan {
     case PlanOption.partitions.name: options.faults.contains(.partition)
     case PlanOption.processingDelay.name: conditions.slowNodes > 0
     case PlanOption.longestStall.name: programFlags.isEmpty
-    case PlanOption.workload.name: !options.isOwnTest
+    case PlanOption.workload.name: !options.isSelfDriven
     case PlanOption.nodes.name, PlanOption.nodeCount.name: !hasServices
     // A program's own workload may read any option.
     default: option.matters(to: self) || WorkloadRegistry.functions(of: options.workload).isEmpty
@@ -155,7 +155,8 @@ extension SimulationPlan {
     var words: [String] = []
     for option in written where !abbreviated.contains(option.name) {
       let standard =
-        self.options.isOwnTest && option.standard != nil ? option.text(.ownStandard) : option.standard
+        self.options.isSelfDriven && option.standard != nil
+        ? option.text(.selfDrivenDefaults) : option.standard
       guard let text = option.text(self),
         text != standard || (option.isAlwaysTyped && option.matters(to: self))
       else { continue }

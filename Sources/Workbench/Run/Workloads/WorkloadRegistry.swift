@@ -1,3 +1,5 @@
+package import EddyCheckers
+
 /// The workloads by their names for `--workload`.
 public enum WorkloadRegistry {
   private static var all: [any Workload.Type] {
@@ -16,7 +18,12 @@ public enum WorkloadRegistry {
 
   /// Creates the workload named by the options; nil if there is none.
   public static func workload(_ options: TestOptions) -> (any Workload)? {
-    options.isOwnTest ? OwnTestWorkload(options) : all.first { $0.name == options.workload }?.init(options)
+    all.first { $0.name == options.workload }?.init(options)
+  }
+
+  /// The checker for a history of a run with these options; nil if their workload is unknown.
+  package static func checker(_ options: TestOptions) -> (any Checker)? {
+    options.isSelfDriven ? JudgeRegistry.checker(options) : workload(options)?.checker
   }
 
   /// The functions of a workload's operations, as Maelstrom and Jepsen name them; empty for an unknown

@@ -22,7 +22,14 @@ public struct StatsChecker: Checker {
   /// A checker for all functions except these.
   public init(exempt: [String] = ["crash", "debug-topic-partitions"]) { self.exempt = exempt }
 
-  public func check(_ history: History) -> CheckResult {
+  /// Counts the operations, and demands nothing of them.
+  static func count(_ history: History) -> CheckResult {
+    CheckResult(.valid, details: tally(history).details)
+  }
+
+  private static func tally(_ history: History) -> (
+    all: Counts, functions: [(key: String, value: Counts)], details: JSONObject
+  ) {
     let labels = history.entryLabels
     var byLabel = labels.map { _ in Counts() }
     for index in history.indices {
@@ -43,6 +50,11 @@ public struct StatsChecker: Checker {
         counts["valid?"] = .bool(entry.value.ok > 0)
         object[entry.key] = .object(counts)
       })
+    return (all, functions, details)
+  }
+
+  public func check(_ history: History) -> CheckResult {
+    let (all, functions, details) = Self.tally(history)
     let failed = functions.filter { $0.value.ok == 0 && !exempt.contains($0.key) }.map(\.key)
     guard !failed.isEmpty else {
       return CheckResult(

@@ -3,9 +3,9 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// The stages of a test of one's own, in their order.
+// The stages of a self-driven test, in their order.
 
-extension ServiceRun {
+extension ServiceDriver {
   /// The time that services have to come up, and that a command has which the run waits for.
   static let longestWait = Duration.seconds(300)
   /// The time after which healthy services count as set up, if nothing else in the cluster is at work.
@@ -50,10 +50,11 @@ extension ServiceRun {
 
   private func carryOut(_ action: ServiceStartup.Action) {
     switch action {
-    case .start(let service): hosts.carryOut(.start, on: service, at: run.now)
+    case .start(let service): run.perform(.order(.start, node: service))
     case .check(let service):
-      hosts.start(SideProgram(.healthCheck, services[service].healthCheck?.arguments ?? []), on: service)
-    case .killCheck(let service): hosts.kill(.healthCheck, on: service)
+      run.perform(
+        .startSide(SideProgram(.healthCheck, services[service].healthCheck?.arguments ?? []), node: service))
+    case .killCheck(let service): run.perform(.killSide(.healthCheck, node: service))
     }
   }
 
@@ -69,7 +70,7 @@ extension ServiceRun {
 
 // MARK: - Set-up
 
-extension ServiceRun {
+extension ServiceDriver {
   private func advanceStart(at now: Instant) -> Bool {
     if isSetupSaid, startup.haveAllStarted, !isAnyStarting { return beginFirst() }
     if let service = startup.unhealthy {
@@ -137,7 +138,7 @@ extension ServiceRun {
       finish()
       return false
     }
-    run.beginDrivers()
+    run.beginFaults()
     let nextFault = run.nextFault
     schedule?.begin(at: now, nextFault: nextFault)
     if let singleton = schedule?.singleton { start(singleton) }
@@ -153,7 +154,7 @@ extension ServiceRun {
 
 // MARK: - Drivers and the end
 
-extension ServiceRun {
+extension ServiceDriver {
   private func drive(at now: Instant) -> Bool {
     let isSingletonOver =
       schedule?.singleton != nil && !running.contains { $0.command.kind == .singletonDriver }
@@ -166,9 +167,7 @@ extension ServiceRun {
       finish()
       return false
     }
-    run.endDrivers()
-    // The nodes get their orders before any command.
-    cluster.advance(to: now)
+    run.endFaults()
     if schedule?.last?.kind == .eventually { endCommands(as: .killed) }
     return enter(.settling, for: awaited == nil ? min(patience, Self.waitForDrivers) : patience)
   }

@@ -2,29 +2,35 @@ package import EddyHistory
 import EddyWire
 
 extension Results {
-  /// The results with the verdict on a run's assertions, commands and services. The same results if it has none.
+  /// Checks a self-driven test. Its programs invoke what they like, so no function has to succeed and no node has to answer.
   ///
   /// - Parameters:
-  ///   - record: With times that count from the history's zero.
-  ///   - nodes: Their names; empty for a file of lines, which has no times.
-  ///   - isOwnTest: Whether programs have decided what is done. Then the checkers that assume Eddy's clients are silent.
-  ///   - judge: The checker that has given ``workload``.
-  package func including(_ record: TestRecord, nodes: [String], isOwnTest: Bool, judge: any Checker)
-    -> Results
-  {
-    guard isOwnTest || !record.isEmpty else { return self }
+  ///   - record: Its times count from the history's zero.
+  ///   - nodes: The names of the services; empty for a file of lines, which has no times.
+  package init(
+    selfDriven history: History, record: TestRecord, nodes: [String], net: CheckResult,
+    availability: Availability?, checker: any Checker
+  ) {
+    self.init(
+      history, net: net, stats: StatsChecker.count(history), availability: availability,
+      workload: checker.check(history), clients: nil)
+    add(RecordChecker(record, nodes: nodes, hasServices: true))
+    describeOperations(hasJudge: !(checker is NoJudge))
+  }
+
+  /// The results of a workload, with the verdict on what its nodes have asserted.
+  package func including(_ record: TestRecord, nodes: [String]) -> Results {
     var results = self
-    let checker = RecordChecker(record, nodes: nodes, hasServices: isOwnTest)
-    (results.assertions, results.checks) = (checker.result, checker.checks)
-    if isOwnTest { results.leaveClientsOut(hasJudge: !(judge is NoJudge)) }
+    if !record.isEmpty { results.add(RecordChecker(record, nodes: nodes, hasServices: false)) }
     return results
   }
 
-  /// Programs invoke what they like, when they like: no function has to succeed, and no node has to answer.
-  private mutating func leaveClientsOut(hasJudge: Bool) {
-    isOwnTest = true
-    (silence, silent, advice) = (nil, nil, nil)
-    stats = CheckResult(.valid, details: stats.details)
+  private mutating func add(_ checker: RecordChecker) {
+    assertions = checker.result
+    checks = checker.checks
+  }
+
+  private mutating func describeOperations(hasJudge: Bool) {
     let (count, ok) = (stats.details["count"]?.integer ?? 0, stats.details["ok-count"]?.integer ?? 0)
     isJudged = hasJudge && (ok > 0 || workload.validity == .invalid)
     guard hasJudge else {

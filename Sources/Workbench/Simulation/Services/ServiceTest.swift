@@ -5,8 +5,8 @@ package import EddyServices
 import EddyTiming
 import EddyWire
 
-/// What a test of one's own runs, beside its plan.
-package struct OwnTest {
+/// The services and test commands of a self-driven test: a Compose project, or one program on each node.
+package struct ServiceTest {
   package var composition: Composition
   /// The service whose end is the end of the test.
   package var until: Int?
@@ -26,7 +26,7 @@ package struct OwnTest {
   /// Programs that are their own clients, one on each node.
   package init(programs: [(node: String, path: String)]) {
     let services = programs.map { ServiceDefinition(name: $0.node, program: ServiceProgram([$0.path])) }
-    composition = Composition(name: TestOptions.ownTest, services: services)
+    composition = Composition(name: TestOptions.selfDriven, services: services)
     (usesMessages, awaitsSetup) = (true, false)
   }
 
@@ -68,20 +68,18 @@ package struct OwnTest {
 }
 
 extension SimulationPlan {
-  /// Runs a test of one's own.
+  /// Runs a self-driven test.
   ///
   /// - Parameter makeHosts: Makes the nodes of the run from a seed; called once.
-  package func run(_ test: OwnTest, makeHosts: (TestRun, _ seed: UInt64) -> any ServiceHosts)
-    -> SimulationOutcome?
+  package func run(_ test: ServiceTest, makeHosts: (_ seed: UInt64) -> any ServiceHosts) -> SimulationOutcome
   {
-    guard let workload = WorkloadRegistry.workload(options) else { return nil }
-    let run = TestRun(options, workload: workload)
-    let hosts = makeHosts(run, SimulatedRun.seed(of: run))
+    let hosts = makeHosts(SimulatedRun.seed(of: options))
+    let driver = ServiceDriver(test, options, hosts)
+    let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
-    let driver = ServiceRun(test, cluster, hosts)
-    cluster.runToEnd(by: driver)
+    cluster.runToEnd()
     test.locateAssertions(in: &run.testRecord)
-    var outcome = self.outcome(of: cluster, checker: workload.checker)
+    var outcome = self.outcome(of: cluster, checker: JudgeRegistry.checker(options))
     (outcome.notes, outcome.isSetupSaid) = (driver.notes, driver.isSetupSaid)
     return outcome
   }

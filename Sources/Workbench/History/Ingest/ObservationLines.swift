@@ -132,7 +132,7 @@ package struct ObservationLines: Sendable {
     }
   }
 
-  /// Keeps guidance that sets a record. The last that is kept has the value of the best that it stands for.
+  /// Keeps guidance that sets a record. The last line that is kept is replaced by each better one.
   private mutating func add(guidance value: RawJSON, _ place: Observation, _ record: inout TestRecord) {
     guard value.bytes.count <= Self.longestValue, let guidance = Guidance(value),
       records[guidance.id].map(guidance.exceeds) ?? true
@@ -141,8 +141,10 @@ package struct ObservationLines: Sendable {
     if sorts[sort]?.kept ?? 0 < Self.keptPasses, roomForAssertions.take(bytes: value.bytes.count) {
       keep(kind, as: sort, place, &record)
     } else if let last = sorts[sort]?.last {
-      record.observations[last].kind = kind
-      record.observations[last].count += 1
+      let count = record.observations[last].count
+      record.observations[last] = Observation(
+        kind, time: place.time, node: place.node, command: place.command)
+      record.observations[last].count = count + 1
     } else {
       return notice(Self.omitted, .null, place, &record)
     }

@@ -16,7 +16,7 @@ package struct EventWriter: Hashable, Sendable {
 
 /// What programs have asserted and said during a run, and how its commands and services have ended.
 package struct TestRecord: Sendable {
-  /// In the order of time.
+  /// In the order of time once ``since(_:)`` has sorted them: a new record of guidance replaces an earlier one in place.
   package var observations: [Observation] = []
   /// In the order of their starts.
   package var commands: [CommandRun] = []
@@ -39,6 +39,7 @@ package struct TestRecord: Sendable {
     }
     var record = self
     for index in observations.indices { record.observations[index].time = moved(observations[index].time) }
+    record.observations.sort { $0.time < $1.time }
     moved(&record.commands)
     moved(&record.endedServices)
     return record

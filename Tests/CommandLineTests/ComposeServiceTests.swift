@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// `eddy simulate compose.yaml` and `--bin … --check`: how services start and end.
-@Suite struct OwnServiceTests {
+@Suite struct ComposeServiceTests {
   @Test func aServiceWaitsForHealthAndForTheEndOfAnother() throws {
     let project = try ProjectFolder(
       services: """

@@ -2,13 +2,14 @@ import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyReport
+import EddyRun
 import EddyTiming
 import EddyWire
 import HistoryScripts
 import Testing
 
 /// The account and the page of a run with assertions and commands.
-@Suite struct OwnTestReportTests {
+@Suite struct SelfDrivenReportTests {
   private static let nodes = ["ledger", "till", "client"]
 
   private func command(_ name: String, _ start: Int, _ end: Int, code: Int = 0) -> CommandRun {
@@ -51,8 +52,9 @@ import Testing
   }
 
   private func judged(_ recording: Recording) -> Results {
-    Results(history: recording.history, workload: NoJudge())
-      .including(recording.testRecord, nodes: recording.nodes, isOwnTest: true, judge: NoJudge())
+    Results(
+      selfDriven: recording.history, record: recording.testRecord, nodes: recording.nodes, network: nil,
+      checker: NoJudge())
   }
 
   /// The circumstances of the failure, if it occurs in those repetitions for which `fails` says so.
@@ -158,8 +160,9 @@ import Testing
       Operation(time: 5.ms, process: .client(7), kind: $0, function: "read", value: RawJSON(1))
     }
     let recording = Recording(nodes: Self.nodes, concurrency: 1, history: History(entries), messages: [])
-    let results = Results(history: recording.history, workload: Refusal())
-      .including(TestRecord(), nodes: Self.nodes, isOwnTest: true, judge: Refusal()).explained(by: recording)
+    let results = Results(
+      selfDriven: recording.history, record: TestRecord(), nodes: Self.nodes, network: nil, checker: Refusal()
+    ).explained(by: recording)
     #expect(results.anomalies[0].examples[0].circumstances.isEmpty && results.likelyCauses.isEmpty)
     #expect(
       Report(recording, results: results, options: [:], command: "").files[0].text.contains("href=\"#story-0")

@@ -3,14 +3,22 @@ import EddyNetwork
 import EddyTiming
 import EddyWire
 
+extension TestOptions {
+  /// The value of ``workload`` in a self-driven test. Stored runs contain it.
+  package static let selfDriven = "own-test"
+
+  /// Whether the programs generate the load, as in a Compose test, instead of Eddy's clients.
+  package var isSelfDriven: Bool { workload == Self.selfDriven }
+}
+
 extension SimulationPlan {
-  /// The plan of a test of one's own without any option.
+  /// The plan of a self-driven test without any option.
   ///
   /// Each command starts programs, so there are fewer than a workload has operations. Messages take time, or no two commands
   /// would overlap.
-  static let ownStandard: SimulationPlan = {
+  static let selfDrivenDefaults: SimulationPlan = {
     var plan = standard
-    plan.options.workload = TestOptions.ownTest
+    plan.options.workload = TestOptions.selfDriven
     (plan.options.timeLimit, plan.options.rate, plan.options.concurrency) = (.seconds(20), 0.75, 4)
     (plan.options.latency, plan.options.nemesisInterval) = (Latency(mean: 1), .seconds(3))
     plan.options.initTimeout = .seconds(30)
@@ -18,16 +26,16 @@ extension SimulationPlan {
   }()
 
   /// Whether the nodes are the services of a Compose file, which names them.
-  package var hasServices: Bool { options.isOwnTest && !programFlags.contains("--bin") }
+  package var hasServices: Bool { options.isSelfDriven && !programFlags.contains("--bin") }
 
   /// The plan of the same nodes without anything that a seed, a swarm or a shrink changes.
   package var withoutSeed: SimulationPlan {
-    var plan = Self.ownStandard
+    var plan = Self.selfDrivenDefaults
     (plan.options.nodes, plan.options.initTimeout) = (options.nodes, options.initTimeout)
     return plan
   }
 
-  /// Draws from the plan's seed the faults and the timing of a test of one's own. Nearly every plan has a fault: a run costs
+  /// Draws from the plan's seed the faults and the timing of a self-driven test. Nearly every plan has a fault: a run costs
   /// seconds.
   ///
   /// Each kind of fault is in force for half of the time, so most plans have one or two: with more, nothing would succeed.
@@ -35,7 +43,7 @@ extension SimulationPlan {
   /// - Parameters:
   ///   - kills: Whether the nodes are meant to survive kills.
   ///   - losesPower: Whether they have disks. Then half of the plans with kills have losses of power in their place.
-  package mutating func drawOwnTest(kills: Bool, losesPower: Bool) {
+  package mutating func drawSelfDriven(kills: Bool, losesPower: Bool) {
     var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
     let all: [Fault] = [.partition, .pause] + (kills ? [.kill] : [])
     let certain = random.chance(0.95) ? random.pick(all) : nil

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// `eddy simulate compose.yaml`: when test commands run, and what becomes of their ends and their lines.
-@Suite struct OwnCommandTests {
+@Suite struct ComposeCommandTests {
   private let client = "client: {command: sleep infinity}"
 
   @Test func commandsRunInTheOrderOfTheirPrefixesAndShareTheirServicesFiles() throws {

@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyRun
@@ -5,10 +6,10 @@ import EddyServices
 import EddyTiming
 import EddyWire
 
-/// Drives a test of one's own: starts its services, runs its commands, and tells the run when faults begin and end.
+/// The load of a self-driven test: starts its services, runs its commands, and tells the run when faults begin and end.
 ///
-/// This file takes what the nodes report. ServiceRun+Stages.swift decides what follows from it.
-final class ServiceRun {
+/// This file takes what the nodes report. ServiceDriver+Stages.swift decides what follows from it.
+final class ServiceDriver {
   enum Stage {
     /// Services start and become healthy.
     case starting
@@ -22,8 +23,7 @@ final class ServiceRun {
     case last
   }
 
-  let test: OwnTest
-  let cluster: SimulatedRun
+  let test: ServiceTest
   let hosts: any ServiceHosts
   var stage = Stage.starting
   /// When the stage ends at the latest.
@@ -45,19 +45,17 @@ final class ServiceRun {
   /// Nil until the first instant has been handled.
   private var lastInstant: Instant?
 
-  var run: TestRun { cluster.run }
+  /// The run, which owns this driver. Set when the run begins.
+  private(set) unowned var run: TestRun!
   var services: [ServiceDefinition] { test.composition.services }
 
-  init(_ test: OwnTest, _ cluster: SimulatedRun, _ hosts: any ServiceHosts) {
-    (self.test, self.cluster, self.hosts) = (test, cluster, hosts)
+  init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
+    self.test = test
+    self.hosts = hosts
     startup = ServiceStartup(test.composition.services)
-    schedule = test.schedule(cluster.run.options)
+    schedule = test.schedule(options)
     starts = test.composition.services.map { _ in nil }
-    deadline = Instant.zero + max(Self.longestWait, cluster.run.options.initTimeout)
-    run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
-      CommandRun(node: $0.service, name: $0.name, start: .zero)
-    }
-    hosts.hostReported = { [unowned self] in take($0, of: $1) }
+    deadline = Instant.zero + max(Self.longestWait, options.initTimeout)
   }
 
   func start(_ command: TestTemplate.Command) {
@@ -65,14 +63,14 @@ final class ServiceRun {
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
     running.append((index, command))
-    hosts.start(SideProgram(.command(index), [command.path]), on: command.service)
+    run.perform(.startSide(SideProgram(.command(index), [command.path]), node: command.service))
   }
 
   /// Kills the commands that run.
   func endCommands(as ending: CommandRun.Ending) {
     for (index, command) in running {
       run.testRecord.commands[index].ending = ending
-      hosts.kill(.command(index), on: command.service)
+      run.perform(.killSide(.command(index), node: command.service))
     }
   }
 
@@ -102,8 +100,8 @@ final class ServiceRun {
 
 // MARK: - Reports of nodes
 
-extension ServiceRun {
-  private func take(_ event: HostEvent, of node: Int) {
+extension ServiceDriver {
+  func take(_ event: HostEvent, from node: Int, _ run: TestRun) {
     switch event {
     case .started: noteStart(of: node)
     case .ended(nil, let ending, _): noteEnd(of: node, ending)
@@ -126,7 +124,7 @@ extension ServiceRun {
     let isRestart = run.phase != .setup
     if isRestart, !restarted.contains(node) { restarted.append(node) }
     if !isRestart, let arguments = test.catalogues[node] {
-      hosts.start(SideProgram(.catalogue, arguments), on: node)
+      run.perform(.startSide(SideProgram(.catalogue, arguments), node: node))
     }
     guard test.usesMessages else { return }
     var body: JSONObject = [
@@ -137,7 +135,7 @@ extension ServiceRun {
     let line: JSONValue = [
       "src": .string(Self.client), "dest": .string(services[node].name), "body": .object(body),
     ]
-    hosts.deliver(Array(line.description.utf8), to: node, at: run.now)
+    run.perform(.deliver(line: Array(line.description.utf8), node: node))
   }
 
   private func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
@@ -168,40 +166,51 @@ extension CommandRun.Ending {
   }
 }
 
-// MARK: - Time
+// MARK: - The run's calls
 
-extension ServiceRun: MessageCarrier {
+extension ServiceDriver: LoadDriver {
+  var faultProfile: FaultProfile { .services }
+
   var nextDeadline: Instant? {
     guard let lastInstant else { return .zero }
-    let times = [cluster.nextDeadline, startup.nextDeadline, deadline, stageDeadline(after: lastInstant)]
-    return times.reduce(nil, Instant.earliest)
+    return [startup.nextDeadline, deadline, stageDeadline(after: lastInstant)].reduce(nil, Instant.earliest)
   }
 
-  func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
-    if (try? Message(tolerating: line))?.destination == Self.client { return }
-    cluster.take(line, from: node, at: now)
+  func begin(_ run: TestRun) {
+    self.run = run
+    run.beginSetup()
+    run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
+      CommandRun(node: $0.service, name: $0.name, start: .zero)
+    }
   }
 
-  func take(_ transmission: SocketTransmission, at now: Instant) { cluster.take(transmission, at: now) }
+  func advance(_ run: TestRun) {
+    lastInstant = run.now
+    while !run.isFinished, advanceStage(at: run.now) {}
+  }
 
-  func take(event line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {
-    for (name, value) in run.observe(line, by: writer, at: now) {
-      switch (name, value.decoded()) {
-      case ("antithesis_setup", let setup) where setup["status"] == "complete" && writer.command == nil:
-        isSetupSaid = true
-      case ("eddy_stop_faults", .string(let text)):
-        guard let seconds = Double(text), seconds >= 0 else { continue }
+  func take(_ line: EventLine, _ run: TestRun) {
+    run.recordOperations(of: line)
+    for (name, value) in line.fields {
+      switch name {
+      case "antithesis_setup" where line.writer.command == nil:
+        if value.decoded()["status"] == "complete" { isSetupSaid = true }
+      case "eddy_stop_faults":
+        guard let seconds = value.decoded().text.flatMap(Double.init), seconds >= 0 else { continue }
         run.suspendFaults(for: .milliseconds(Int(min(seconds, 1e6) * 1000)))
       default: continue
       }
     }
   }
 
-  func advance(to now: Instant) {
-    lastInstant = now
-    // Faults that are due come before the commands that would meet them.
-    cluster.advance(to: now)
-    while !run.isFinished, advanceStage(at: now) {}
-    cluster.advance(to: now)
+  /// No client waits for the reply to `init`, so the node receives messages at once.
+  func nodeRestarted(_ node: Int, _ run: TestRun) { run.network.admit(node) }
+
+  func discardsMessages(to destination: String) -> Bool { destination == Self.client }
+
+  func results(of run: TestRun, checker: any Checker) -> Results {
+    Results(
+      selfDriven: run.history, record: run.testRecord.since(run.origin), nodes: run.options.nodes,
+      network: run.network.statistics, checker: checker)
   }
 }

@@ -5,7 +5,7 @@ import EddyVerdicts
 
 /// Explains what no client of Eddy's has seen: a failed assertion, command or service, or an anomaly of operations that
 /// programs have written. Which message served which of them is not known, so the account only tells what came before.
-struct OwnTestCauses {
+struct EventCauses {
   private typealias Sentence = (time: Instant, text: String)
   /// A sentence on messages, and the `id`s of a few of them.
   private typealias Hindrance = (sentence: Sentence, messages: [Int])
@@ -32,7 +32,8 @@ struct OwnTestCauses {
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
     let clues = prelude?.events.map { $0.time...$0.time } ?? [span].compactMap(\.self)
-    let (named, finding) = examine(suspects(until: time, clues)) { $0.contain(example, of: anomaly.name) }
+    let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: anomaly.name)
+    let (named, finding) = examine(suspects(until: time, clues), attribution)
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     var told: [Sentence] = named.compactMap { index in
       faults[index].sentence(concerning: recording.nodes, number: numbers[index]).map {
@@ -57,22 +58,21 @@ struct OwnTestCauses {
   }
 
   /// The faults to name, and a sentence on what repetitions of the run have shown.
-  private func examine(_ suspects: [Int], recurs: (Results) -> Bool) -> (named: [Int], finding: String?) {
+  private func examine(_ suspects: [Int], _ attribution: FaultAttribution) -> (named: [Int], finding: String?)
+  {
     guard !suspects.isEmpty else { return ([], faults.isEmpty ? nil : "No fault had begun by then.") }
-    let isNeeded = trials.withoutFaults(Set(faults.indices)).map { !recurs($0) }
+    let isNeeded = attribution.needsAnyFault
     if isNeeded == false { return ([], "This happens without any fault too.") }
-    var (needed, open) = ([Int](), [Int]())
-    for fault in suspects {
-      // One fault that is needed is enough: each repetition takes as long as the run.
-      let goes: Bool? =
-        isNeeded == nil || !needed.isEmpty || faults[fault].fault == .givingUp
-        ? nil : suspects.count == 1 ? true : trials.withoutFaults([fault]).map { !recurs($0) }
-      if goes == true { needed.append(fault) }
-      if goes == nil { open.append(fault) }
+    var findings = FaultAttribution.Findings(untested: suspects)
+    if isNeeded == true, suspects.count == 1, faults[suspects[0]].fault != .givingUp {
+      findings = FaultAttribution.Findings(needed: suspects)
+    } else if isNeeded == true {
+      // Each rerun takes as long as the run.
+      findings = attribution.examine(suspects, stopsAtFirst: true)
     }
-    if let fault = needed.first {
+    if let fault = findings.needed.first {
       let without = suspects.count == 1 ? "its faults" : "fault \(numbers[fault])"
-      return (needed, "A repetition of the run without \(without) does not fail in this way.")
+      return ([fault], "A repetition of the run without \(without) does not fail in this way.")
     }
     let named = Array(suspects.prefix(Self.limit.faults))
     let rest = suspects.count > named.count ? " \(suspects.count.counted("fault")) had begun by then." : ""
@@ -80,7 +80,8 @@ struct OwnTestCauses {
       isNeeded == nil
       ? "Whether the failure needs a fault is not known."
       : "A repetition of the run without its faults does not fail in this way; "
-        + (open.isEmpty ? "no single one of them is needed." : "which of them it needs is not known.")
+        + (findings.untested.isEmpty
+          ? "no single one of them is needed." : "which of them it needs is not known.")
     return (named, finding + rest)
   }
 

@@ -1,7 +1,7 @@
 import EddyCheckers
 package import EddyHistory
 package import EddyTiming
-package import EddyWire
+import EddyWire
 
 // The lines that programs write for the test: assertions, operations and other events.
 
@@ -13,30 +13,30 @@ extension TestRun {
   }
 
   /// Takes a line that a program has written for the test, without its newline.
-  ///
-  /// - Returns: The members of its object, for a driver that knows more of them; empty if it is no object.
-  @discardableResult
-  package func observe(
-    _ line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant
-  ) -> [(name: String, value: RawJSON)] {
+  package func observe(_ line: UnsafeRawBufferPointer, by writer: EventWriter, at now: Instant) {
     move(to: now)
-    let members = context.observationLines.add(line, by: writer, at: now, to: &context.testRecord)
-    for member in members where member.name == ObservationLines.operation {
-      guard options.isOwnTest else {
-        context.observationLines.addUnjudgedOperation(by: writer, at: now, to: &context.testRecord)
-        continue
-      }
+    let fields = context.observationLines.add(line, by: writer, at: now, to: &context.testRecord)
+    driver.take(EventLine(bytes: line, fields: fields, writer: writer), self)
+  }
+
+  /// Adds the operations of a line to the history.
+  package func recordOperations(of line: EventLine) {
+    let node = options.nodes[line.writer.node]
+    for field in line.fields where field.name == ObservationLines.operation {
       context.operationLines.add(
-        member.value, by: writer, on: options.nodes[writer.node], at: timeOfOperations, to: &context.history,
-        isFinal: isOfLastCommand(writer))
+        field.value, by: line.writer, on: node, at: timeOfOperations, to: &context.history,
+        isFinal: isOfLastCommand(line.writer))
     }
-    if members.isEmpty, options.isOwnTest, line.firstRange(of: ObservationLines.operation.utf8) != nil {
+    if line.fields.isEmpty, line.bytes.firstRange(of: ObservationLines.operation.utf8) != nil {
       context.operationLines.refuse(
-        String(decoding: line.prefix(400), as: UTF8.self),
-        of: "\(options.nodes[writer.node]) at \(timeOfOperations.clock)",
+        String(decoding: line.bytes.prefix(400), as: UTF8.self), of: "\(node) at \(timeOfOperations.clock)",
         because: "it is not one JSON object on one line", at: timeOfOperations, in: &context.history)
     }
-    return members
+  }
+
+  /// Counts an operation that a program has written while the history belongs to Eddy's clients.
+  func noteUncheckedOperation(by writer: EventWriter) {
+    context.observationLines.addUnjudgedOperation(by: writer, at: now, to: &context.testRecord)
   }
 
   /// Completes the open operations of writers that have ended, at the driver's last time: their outcome is unknown.
@@ -56,7 +56,7 @@ extension TestRun {
   }
 
   /// Whether the verdict depends on the times of operations, and not only on their order.
-  var judgesTimes: Bool {
+  var checksTimes: Bool {
     options.judge.name.flatMap(JudgeRegistry.judge)?.parameters.contains {
       $0.name == PlanOption.leaseDuration.name
     } == true
@@ -64,7 +64,7 @@ extension TestRun {
 
   /// The time on the history's clock. It has no negative times, so it stands still during the set-up, unless times are judged.
   private var timeOfOperations: Instant {
-    (phase == .initializing || phase == .setup) && !judgesTimes ? .zero : context.relativeNow
+    (phase == .initializing || phase == .setup) && !checksTimes ? .zero : context.relativeNow
   }
 
   /// Sentences on the lines for the test that were not used.

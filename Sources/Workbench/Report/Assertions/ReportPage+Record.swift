@@ -56,9 +56,6 @@ struct RecordRow {
 
 /// The tables of assertions and commands.
 extension ReportPage {
-  /// Whether programs have decided what is done, and no clients of Eddy's.
-  var isOwnTest: Bool { report.results?.isOwnTest ?? (report.options["workload"] == "own-test") }
-
   /// The main figures of the record.
   var recordFigures: [(value: String, name: String)] {
     let tallies = rows.assertions.map(\.tally)

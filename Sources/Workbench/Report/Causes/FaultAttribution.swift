@@ -1,0 +1,48 @@
+import EddyHistory
+import EddyVerdicts
+
+/// Finds the faults that an anomaly needs, by rerunning the seed without them.
+///
+/// Faults are given by their indices in the history.
+struct FaultAttribution {
+  /// Candidates sorted by what the reruns have shown, each list in the order of the candidates.
+  struct Findings {
+    /// Without any single one of these faults the anomaly disappears.
+    var needed: [Int] = []
+    /// The anomaly also occurs without each of these faults.
+    var unneeded: [Int] = []
+    /// No rerun has tested these faults.
+    var untested: [Int] = []
+  }
+
+  let faults: [FaultInterval]
+  let trials: Trials
+  let example: Anomaly.Example
+  /// The name of the anomaly.
+  let name: String
+
+  /// Whether the anomaly disappears without all faults; nil if that is not known.
+  var needsAnyFault: Bool? { needs(Set(faults.indices)) }
+
+  /// Whether the anomaly disappears without these faults; nil if that is not known.
+  func needs(_ faults: Set<Int>) -> Bool? {
+    trials.withoutFaults(faults).map { !$0.contain(example, of: name) }
+  }
+
+  /// Reruns the seed without each candidate in turn.
+  ///
+  /// - Parameter stopsAtFirst: Whether to leave the remaining candidates untested once one is needed.
+  func examine(_ candidates: [Int], stopsAtFirst: Bool = false) -> Findings {
+    var findings = Findings()
+    for fault in candidates {
+      // A node's exit after a disk error cannot be left out of a run.
+      let isSkipped = faults[fault].fault == .givingUp || stopsAtFirst && !findings.needed.isEmpty
+      switch isSkipped ? nil : needs([fault]) {
+      case true?: findings.needed.append(fault)
+      case false?: findings.unneeded.append(fault)
+      case nil: findings.untested.append(fault)
+      }
+    }
+    return findings
+  }
+}

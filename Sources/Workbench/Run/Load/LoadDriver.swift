@@ -1,0 +1,54 @@
+package import EddyCheckers
+package import EddyHistory
+package import EddyTiming
+package import EddyWire
+
+/// Generates the load of a run, and decides when its phases begin and end.
+///
+/// ``TestRun`` has what all runs share: the network, the nemesis, the history and the record. `WorkloadDriver` adds Eddy's
+/// clients. `ServiceDriver` adds the services and test commands of a self-driven test, whose programs are the clients.
+package protocol LoadDriver: AnyObject {
+  var faultProfile: FaultProfile { get }
+  /// When ``advance(_:)`` is next due; nil if the driver only waits for events.
+  var nextDeadline: Instant? { get }
+
+  /// Starts the nodes.
+  func begin(_ run: TestRun)
+  /// Does what is due at the run's time. Called after the faults and deliveries of that instant.
+  func advance(_ run: TestRun)
+  /// Takes the start or the end of a program.
+  func take(_ event: HostEvent, from node: Int, _ run: TestRun)
+  /// Takes a line that a program has written for the test. The run has already recorded its assertions.
+  func take(_ line: EventLine, _ run: TestRun)
+  /// Called when the nemesis starts a node again.
+  func nodeRestarted(_ node: Int, _ run: TestRun)
+  /// Whether a message to this name is dropped instead of failing the run.
+  func discardsMessages(to destination: String) -> Bool
+  /// Runs the checkers that apply to this kind of load.
+  func results(of run: TestRun, checker: any Checker) -> Results
+}
+
+/// How the nemesis chooses random faults.
+package struct FaultProfile: Sendable, Equatable {
+  /// Whether the first fault of each kind starts up to an interval after the load, so that a driver is not killed before
+  /// it has done anything.
+  var delaysFirstFault = false
+  /// Whether half of the kills and pauses hit a single node, in addition to the usual share.
+  var prefersSingleVictims = false
+  /// Whether a kind of partition that needs more nodes than there are is replaced by one that isolates a node.
+  var avoidsEmptyPartitions = false
+
+  /// For a cluster of identical nodes, as in Jepsen.
+  package static let replicas = FaultProfile()
+  /// For a few different services. A service shows its bugs while it runs and its dependencies fail.
+  package static let services = FaultProfile(
+    delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true)
+}
+
+/// A line with an assertion, an operation or another event. It is valid only during the call that receives it.
+package struct EventLine {
+  package let bytes: UnsafeRawBufferPointer
+  /// The fields of its JSON object; empty if it is not an object.
+  package let fields: [(name: String, value: RawJSON)]
+  package let writer: EventWriter
+}

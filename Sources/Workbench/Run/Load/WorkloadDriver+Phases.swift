@@ -1,0 +1,137 @@
+import EddyCheckers
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+// The phase machine: the effects of timers, and the transitions between phases.
+
+extension WorkloadDriver {
+  /// Handles a timer that is due. A timer of an earlier phase has no effect.
+  func fire(_ timer: RunContext.Timer, _ run: TestRun) {
+    switch timer {
+    case .requestTimeout(let client): timeOut(client, run)
+    case .request(let request, let worker): clients.send(delayed: request, on: worker, in: &run.context)
+    case .nextOperation: clients.invokeNext(in: &run.context)
+    case .endOfOperations:
+      run.phase = .draining
+      if run.diskProbe != nil { run.context.perform(.setDiskFaults(false)) }
+      clients.endOperations(at: run.now)
+      let overtime = Overtime(run.options, steps: clients.stepCount)
+      run.context.schedule(.endOfOvertime, at: run.now + overtime.duration)
+      self.overtime = overtime
+    case .nemesis, .restart: break
+    case .endOfOvertime: overtime?.hasExpired = true
+    case .endOfSilence: beginLiveness(run)
+    case .endOfRecovery:
+      run.phase = .final
+      clients.beginFinalOperations(on: requiredNodes.map(Set.init), in: &run.context)
+    case .finalOperation(let invocation, let worker): clients.invoke(invocation, on: worker, in: &run.context)
+    case .probe(let worker): clients.invokeProbe(on: worker, in: &run.context)
+    case .endOfLiveness(let groupsLeft): if groupsLeft == probeGroups.count { clients.expireProbes() }
+    }
+  }
+
+  private func timeOut(_ client: Int, _ run: TestRun) {
+    switch run.context.clients.role(of: client) {
+    case .initializing(let node, _) where run.nemesis?.isPaused(node) == true:
+      let timer = run.context.schedule(.requestTimeout(client: client), at: run.now + run.options.initTimeout)
+      run.context.clients.assign(.initializing(node: node, timer: timer), to: client)
+    case .initializing(let node, _):
+      run.fail(RunFailure(.noAnswer(to: "init"), node: run.options.nodes[node]))
+    case .settingUp(let node, _):
+      run.fail(RunFailure(.noAnswer(to: setup.request?.type ?? "setup"), node: run.options.nodes[node]))
+    case .worker(let worker): clients.timeOut(worker, in: &run.context)
+    case nil: break
+    }
+  }
+
+  /// Enters the next phase if nothing is left to do in the current one. Called after each event.
+  func enterNextPhase(_ run: TestRun) {
+    switch run.phase {
+    case .initializing, .setup:
+      if setup.isComplete { beginOperations(run) } else if setup.isSettingUp { run.phase = .setup }
+    case .draining where clients.isIdle:
+      if run.options.keepsFaults { return keepFaults(run) }
+      guard run.options.livenessBound != nil else { return beginRecovery(run) }
+      run.heal()
+      probeGroups = [Array(run.options.nodes.indices)]
+      beginLiveness(run)
+    case .liveness where clients.isIdle:
+      clients.closeProbes(in: &run.context)
+      beginLiveness(run)
+    case .final where clients.isIdle: run.phase = .finished
+    default: if overtime?.isExceeded(bySteps: clients.stepCount) == true { giveUp(run) }
+    }
+  }
+
+  /// Ends a run whose clients do not. The history says so, for whoever judges it.
+  private func giveUp(_ run: TestRun) {
+    guard let overtime, !run.isFinished else { return }
+    let reason = overtime.reason(
+      steps: clients.stepCount, in: run.phase, after: run.now - run.origin - run.options.timeLimit)
+    run.context.history.append(Results.earlyEnd(because: reason, at: run.context.relativeNow))
+    run.phase = .finished
+  }
+
+  private func beginOperations(_ run: TestRun) {
+    run.beginRunning()
+    clients.open(in: &run.context)
+    run.makeNemesis()
+    run.context.schedule(.endOfOperations, at: run.now + run.options.timeLimit)
+    clients.beginOperations(in: &run.context)
+    run.scheduleNemesis()
+  }
+
+  /// Ends the faults that do not last, records what is left of the cluster, and plans the checks of progress.
+  ///
+  /// Probes begin after a silence, and with a single node: the requests to other nodes could hide that this node does not
+  /// recover by itself.
+  private func keepFaults(_ run: TestRun) {
+    let rule = ProgressRule(run.options)
+    guard
+      let (directives, kept) = run.nemesis?.keepLastingFaults(
+        at: run.now, allowsProgress: rule.allowsProgress)
+    else { return beginRecovery(run) }
+    run.apply(directives)
+    var lasting = kept
+    lasting.needsMajority = rule.needsMajority
+    run.context.history.append(lasting.entry(at: run.context.relativeNow))
+    let required = rule.requiredNodes(lasting, among: run.options.nodes)
+    requiredNodes = required
+    guard rule.livenessBound != nil, let first = run.context.random.pick(required) else {
+      return beginRecovery(run)
+    }
+    probeGroups = [[first], required]
+    run.phase = .recovering
+    run.context.schedule(.endOfSilence, at: run.now + TestOptions.recoveryTime)
+  }
+
+  /// Starts additional clients that ask each node of the next group for every function. Begins recovery if no group is left.
+  ///
+  /// Their operations are ordinary ones, which all checkers check. A nemesis entry marks the beginning, and tells
+  /// ``LivenessChecker`` what is required.
+  private func beginLiveness(_ run: TestRun) {
+    guard !probeGroups.isEmpty, let bound = ProgressRule(run.options).livenessBound else {
+      return beginRecovery(run)
+    }
+    let nodes = probeGroups.removeFirst()
+    run.phase = .liveness
+    let functions = clients.workload.probedFunctions.joined()
+    run.context.history.append(
+      LivenessChecker.demand(
+        functions, of: nodes.map { run.options.nodes[$0] }, within: bound, at: run.context.relativeNow))
+    run.context.schedule(.endOfLiveness(groupsLeft: probeGroups.count), at: run.now + bound)
+    clients.openProbes(of: nodes, in: &run.context)
+  }
+
+  /// Begins recovery before the final operations. Without final operations the run is over.
+  private func beginRecovery(_ run: TestRun) {
+    guard clients.hasFinalOperations else {
+      run.phase = .finished
+      return
+    }
+    run.heal()
+    run.phase = .recovering
+    run.context.schedule(.endOfRecovery, at: run.now + TestOptions.recoveryTime)
+  }
+}

@@ -1,0 +1,15 @@
+package import EddyRun
+package import EddyTiming
+
+/// Nodes that run test commands and health checks in addition to their main programs, and whose programs may exit.
+package protocol ServiceHosts: VirtualNodes {
+  /// Called when a program starts or ends.
+  var hostReported: (HostEvent, _ node: Int) -> Void { get set }
+
+  /// Starts a program in the environment of the node's main program. If the node is down, the program ends at once, as killed.
+  func start(_ program: SideProgram, on node: Int)
+  /// Kills such a program and its children, if it runs.
+  func kill(_ purpose: SideProgram.Purpose, on node: Int)
+  /// When a node next runs by itself; nil if it waits for other nodes.
+  func nextDeadline(of node: Int) -> Instant?
+}

@@ -1,0 +1,158 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+
+/// What a program of ``FakeHosts`` does.
+struct FakeProgram {
+  /// The seconds until it exits; nil if it never does.
+  var seconds: Double?
+  var code = 0
+  var output: [String] = []
+  /// Lines for the test, by the seconds since its start.
+  var lines: [(seconds: Double, text: String)] = []
+
+  static let endless = FakeProgram()
+
+  static func exits(_ code: Int = 0, after seconds: Double = 0.1, _ output: String...) -> Self {
+    FakeProgram(seconds: seconds, code: code, output: output)
+  }
+
+  static func saysSetup(after seconds: Double, _ value: String = #"{"status": "complete"}"#) -> Self {
+    FakeProgram(lines: [(seconds, #"{"antithesis_setup": \#(value)}"#)])
+  }
+}
+
+/// Hosts whose programs only wait, write lines and exit.
+final class FakeHosts: ServiceHosts {
+  private struct Event {
+    let time: Instant
+    let node: Int
+    let purpose: SideProgram.Purpose?
+    let action: () -> Void
+  }
+
+  var printed: (UnsafeRawBufferPointer, Int) -> Void = { _, _ in }
+  var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
+  var logged: ((UnsafeRawBufferPointer, Int) -> Void)?
+  var failed: (RunFailure.Cause, Int) -> Void = { _, _ in }
+  var hostReported: (HostEvent, Int) -> Void = { _, _ in }
+  let log: [LogLine] = []
+
+  private let services: [ServiceDefinition]
+  /// By name: the program of each start. The last entry also stands for all later starts.
+  private var programs: [String: [FakeProgram]]
+  private var now = Instant.zero
+  private var events: [Event] = []
+  /// The programs that run on each node. Nil is the main program.
+  private var running: [[SideProgram.Purpose?]]
+
+  init(_ services: [ServiceDefinition], _ programs: [String: [FakeProgram]]) {
+    self.services = services
+    self.programs = programs
+    running = services.map { _ in [] }
+  }
+
+  var nextDeadline: Instant? { events.map(\.time).min() }
+  func nextDeadline(of node: Int) -> Instant? { events.filter { $0.node == node }.map(\.time).min() }
+
+  func advance(to now: Instant) {
+    self.now = now
+    while let index = events.firstIndex(where: { $0.time <= now }) { events.remove(at: index).action() }
+  }
+
+  func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) {
+    self.now = now
+    switch order {
+    case .start:
+      schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
+      launch(services[node].program.arguments[0], as: nil, on: node)
+    case .kill, .cutPower: end(nil, on: node, .killed)
+    case .pause, .resume: break
+    }
+  }
+
+  func start(_ program: SideProgram, on node: Int) {
+    launch(program.arguments[0], as: program.purpose, on: node)
+  }
+  func kill(_ purpose: SideProgram.Purpose, on node: Int) { end(purpose, on: node, .killed) }
+
+  private func launch(_ name: String, as purpose: SideProgram.Purpose?, on node: Int) {
+    running[node].append(purpose)
+    guard running[node].contains(nil) else { return end(purpose, on: node, .killed) }
+    let program = programs[name]?.first ?? (purpose == nil ? .endless : .exits())
+    if programs[name, default: []].count > 1 { programs[name]?.removeFirst() }
+    var writer = EventWriter(node: node)
+    if case .command(let index) = purpose { writer.command = index }
+    for (seconds, text) in program.lines {
+      schedule(after: seconds, node, purpose) { [self] in
+        Array(text.utf8).withUnsafeBytes { wrote($0, writer) }
+      }
+    }
+    guard let seconds = program.seconds else { return }
+    schedule(after: seconds, node, purpose) { [self] in
+      end(purpose, on: node, .exited(code: program.code), program.output)
+    }
+  }
+
+  private func end(
+    _ purpose: SideProgram.Purpose?, on node: Int, _ ending: CommandRun.Ending, _ output: [String] = []
+  ) {
+    guard running[node].contains(purpose) else { return }
+    if purpose == nil { for case let side? in running[node] { end(side, on: node, .killed) } }
+    running[node].removeAll { $0 == purpose }
+    events.removeAll { $0.node == node && $0.purpose == purpose }
+    // A report is not cancelled with the program's other events.
+    schedule(after: 0, -1, nil) { [self] in hostReported(.ended(purpose, ending, output: output), node) }
+  }
+
+  private func schedule(
+    after seconds: Double, _ node: Int, _ purpose: SideProgram.Purpose?, _ action: @escaping () -> Void
+  ) {
+    events.append(
+      Event(time: now + .nanoseconds(Int(seconds * 1e9)), node: node, purpose: purpose, action: action))
+  }
+
+  func deliver(_ line: [UInt8], to node: Int, at now: Instant) {}
+  func setClock(_ clock: SkewedClock, of node: Int) {}
+  func setProcessingDelay(_ delay: Duration, of node: Int) {}
+}
+
+/// A project on ``FakeHosts``. A service's main program has the name of the service.
+struct FakeProject {
+  var test: ServiceTest
+  var programs: [String: [FakeProgram]]
+
+  /// Programs whose names have the prefix of a test command run in the first service. `check-NAME` is a health check.
+  init(services: [String] = ["client"], _ programs: KeyValuePairs<String, [FakeProgram]>) {
+    self.programs = Dictionary(uniqueKeysWithValues: programs.map { ($0.key, $0.value) })
+    var composition = Composition(
+      name: "fake", services: services.map { ServiceDefinition(name: $0, program: ServiceProgram([$0])) })
+    for (index, name) in services.enumerated() where self.programs["check-\(name)"] != nil {
+      composition.services[index].healthCheck = HealthCheck(["check-\(name)"])
+      composition.services[index].healthCheck?.interval = .seconds(1)
+    }
+    let commands = programs.compactMap { name, _ in
+      CommandKind.allCases.first { name.hasPrefix($0.rawValue) }.map {
+        TestTemplate.Command($0, service: 0, path: name)
+      }
+    }
+    if !commands.isEmpty { composition.templates = [TestTemplate(name: "main", commands: commands)] }
+    test = ServiceTest(composition)
+    test.awaitsSetup = false
+  }
+
+  func plan(_ flags: [String: String] = [:]) throws -> SimulationPlan {
+    let nodes = test.composition.services.map(\.name).joined(separator: ",")
+    var plan = try SimulationPlan(flags.merging(["workload": TestOptions.selfDriven, "nodes": nodes]) { $1 })
+    plan.options.spared = test.spared
+    return plan
+  }
+
+  func run(_ plan: SimulationPlan) -> SimulationOutcome {
+    plan.run(test) { _ in FakeHosts(test.composition.services, programs) }
+  }
+
+  func run(_ flags: [String: String] = [:]) throws -> SimulationOutcome { run(try plan(flags)) }
+}
