@@ -162,6 +162,14 @@ let package = Package(
     // The files that a run leaves behind.
     library(
       "Store", in: "Workbench/", histories, system, ["EddyCheckers", "EddyNetwork", "EddyReport", "EddyRun"]),
+    // Runs, reruns and shrinks simulations of any target: built-in nodes, programs or a Compose project.
+    library(
+      "Runner", in: "Workbench/", simulator, system,
+      [
+        "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport", "EddyServices",
+        "EddyStore",
+        "EddyVirtualKernel", "EddyVirtualProcesses",
+      ]),
     // For the tests of other packages: a diagram of each failure.
     library(
       "SimulationTesting", in: "Workbench/", histories, system,
@@ -177,7 +185,7 @@ let package = Package(
       "CommandLine", in: "Programs/", simulator, system,
       [
         "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
-        "EddyReport", "EddyServices", "EddyStore", "EddyVirtualKernel", "EddyVirtualProcesses",
+        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualKernel", "EddyVirtualProcesses",
         argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
@@ -228,7 +236,7 @@ let package = Package(
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts"]),
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
-    tests("SimulationTests", simulator, ["EddyServices", "HistoryScripts", "StorageTesting"]),
+    tests("SimulationTests", simulator, ["EddyRunner", "EddyServices", "HistoryScripts", "StorageTesting"]),
     tests("ReportTests", simulator, ["EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("ServicesTests", base, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyServices"]),
@@ -249,7 +257,10 @@ let package = Package(
     // Drives the built executables as their users do, through pipes.
     tests(
       "CommandLineTests", simulator, system,
-      ["EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyStore", "Skipping"],
+      [
+        "EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
+        "Skipping",
+      ],
       ["EddyTool", "EddyNodeTool", "DurableNode", "MistakenHandler"],
       exclude: ["EarlierDisks", "Nodes", "Stored-f4a7f49"]),
   ],
@@ -260,7 +271,7 @@ let package = Package(
 // `make test` does not optimize the modules in which tests spend less time than the optimizer would.
 if Context.environment["EDDY_TEST_BUILD"] != nil {
   let modules = [
-    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyReport",
+    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyReport", "EddyRunner",
     "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark", "LoopBenchmark",
   ]
   for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }

@@ -186,10 +186,13 @@ import Testing
 
   @Test func inASwarmWhatFlagsSayIsNotDrawn() throws {
     for seed in 1...5 as ClosedRange<UInt64> {
-      let plan = try PlanFlags.parse([
-        "-w", "broadcast", "--swarm", "--seed", "\(seed)", "--node-count", "4", "--latency", "7", "--nemesis",
-        "kill",
-      ]).plan()
+      let plan = try Planner(
+        PlanFlags.parse([
+          "-w", "broadcast", "--swarm", "--seed", "\(seed)", "--node-count", "4", "--latency", "7",
+          "--nemesis",
+          "kill",
+        ])
+      ).plan()
       #expect(plan.options.nodes.count == 4 && plan.options.concurrency % 4 == 0)
       #expect(plan.options.latency.mean == 7 && plan.options.faults == [.kill])
     }

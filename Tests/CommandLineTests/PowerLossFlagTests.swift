@@ -13,7 +13,7 @@ import Testing
   private func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
 
   private func plan(_ flags: String, seed: UInt64 = 1) throws -> SimulationPlan {
-    try PlanFlags.parse(words(flags)).plan(seed: seed)
+    try Planner(PlanFlags.parse(words(flags))).plan(seed: seed)
   }
 
   @Test(arguments: [
@@ -52,7 +52,7 @@ import Testing
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
     let plan = try plan(flags)
     #expect(plan.disks != nil && plan.losesPower)
-    #expect(try PlanFlags.parse(plan.arguments).plan() == plan)
+    #expect(try Planner(PlanFlags.parse(plan.arguments)).plan() == plan)
     #expect(try SimulationPlan(json: plan.json) == plan)
   }
 

@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyNetwork
 import EddyNode
 import EddyRun
+import EddyRunner
 import EddySimulation
 import Foundation
 import Testing
@@ -55,9 +56,8 @@ import Testing
   @Test func aRunThatFailsForAnotherCauseIsNoSmallerOne() throws {
     let (lostUpdate, oldRead) = (try failure(compares: false), try failure(compares: true))
     #expect(lostUpdate.symptom == oldRead.symptom)
-    let session = ShrinkSession(of: lostUpdate, Console())
-    #expect(session.fails { lostUpdate } && !session.fails { oldRead })
-    #expect(session.end() == nil)
+    let shrinker = FailureShrinker(lostUpdate, Runner(.builtIn { Counter(compares: false) }))
+    #expect(shrinker.hasSameFailure(lostUpdate) && !shrinker.hasSameFailure(oldRead))
   }
 
   @Test func aSignalEndsItWithTheBestResultSoFar() throws {

@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyEventLoop
 import EddyProcess
 import EddyRun
+import EddyRunner
 import EddyStore
 
 /// Takes a challenge with a program, or shows which ones are solved.
@@ -79,7 +80,7 @@ struct ChallengeCommand: ParsableCommand {
   func run() throws {
     let console = Console()
     guard !chosen.isEmpty else { return try showTable(on: console) }
-    if simulate { try ProgramSimulator.checkMachine(alternative: "Without --simulate, this command") }
+    if simulate { try Runner.checkMachine(alternative: "Without --simulate, this command") }
     var rows: [ChallengeTable.Row] = []
     for (index, challenge) in chosen.enumerated() {
       let row = try take(challenge, console)

@@ -5,6 +5,7 @@ import EddyProcess
 import EddyProcessCluster
 import EddyReport
 import EddyRun
+import EddyRunner
 import EddyStore
 
 /// Runs the challenges of a plan with each submission, and counts points.
@@ -75,7 +76,7 @@ struct GradeCommand: ParsableCommand {
   func run() throws {
     let console = Console()
     let plan = try readPlan()
-    if !realTime { try ProgramSimulator.checkMachine(alternative: "With --real-time, this command") }
+    if !realTime { try Runner.checkMachine(alternative: "With --real-time, this command") }
     let folder = GradeFolder(path: output)
     try folder.checkWritable()
     for task in plan.tasks { try checkArguments(of: task) }

@@ -7,6 +7,7 @@ import EddyProcess
 import EddyProcessCluster
 import EddyRegistry
 import EddyRun
+import EddyRunner
 import EddySimulation
 import EddyStore
 import EddyTiming
@@ -80,7 +81,7 @@ struct TestCommand: ParsableCommand {
         "power-loss would only be a kill: in real time the kernel keeps what a node has written; "
           + "run in virtual time, with 'eddy simulate', or use kill")
     }
-    if bins.isEmpty, let path = arguments.first, PlanFlags.isYAML(path) {
+    if bins.isEmpty, let path = arguments.first, Planner.isYAML(path) {
       throw ValidationError("a Compose file runs only in virtual time: eddy simulate \(path)")
     }
     if !bins.isEmpty { try flags.checkForPrograms() }
@@ -100,16 +101,18 @@ struct TestCommand: ParsableCommand {
       try System.setVariable(String(parts[0]), to: String(parts[1]))
     }
     let console = Console()
-    if let remark = ignored.remark { console.print(remark) }
     var options = try flags.plan().options
+    let nodes = bins.isEmpty ? "eddy-node" : bins.enumerated(limit: 4)
+    console.print("Testing \(nodes) with the workload \(options.workload).")
+    if flags.workload == nil, ThisProgram.workloads.isEmpty {
+      console.print("No --workload is given; using \(options.workload).")
+    }
+    if let remark = ignored.remark { console.print(remark) }
     if let variable = options.initTimeoutVariable {
       try System.setVariable(variable.name, to: variable.value)
     }
     if flags.consistencyModels == nil, let models = try ownPromise(options)?.models {
       options.consistencyModels = models
-    }
-    if flags.workload == nil, ThisProgram.workloads.isEmpty {
-      console.print("No --workload is given; using \(options.workload).")
     }
     // 32 bits, so that the seed is short to type.
     if flags.seed == nil { options.seed = try System.entropy() >> 32 }
@@ -140,7 +143,7 @@ struct TestCommand: ParsableCommand {
     let conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: directory, console: console, store: store,
       facts: facts,
-      command: command(seed: options.seed), notes: try notes(on: options),
+      command: command(seed: options.seed), notes: try notes(on: options) + warnings(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
       history: directory.makeHistoryWriter(), reports: reports)
@@ -195,6 +198,13 @@ struct TestCommand: ParsableCommand {
     let promise = try ownPromise(options)
     if promise?.needsDiskWhenKilled == true { plan.giveDisks() }
     return promise?.notes(on: plan, areModelsGiven: flags.consistencyModels != nil) ?? []
+  }
+
+  /// A warning for each given flag that has no effect.
+  private func warnings(on options: TestOptions) throws -> [String] {
+    let texts = try flags.texts()
+    return PlanOption.warnings(
+      on: PlanOption.all.filter { texts[$0.name] != nil }, in: SimulationPlan(options))
   }
 
   /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.

@@ -22,6 +22,11 @@ package struct ComposeFile {
 
   package init(path: String) { self.path = path }
 
+  /// The name of the Compose file that Docker Compose would use in a directory; nil if there is none.
+  package static func name(in directory: String) -> String? {
+    Project.fileNames.first { Paths.real("\(directory)/\($0)") != nil }
+  }
+
   /// - Parameter findImage: Returns the image of a name, or throws a sentence. It is given the folder of the file.
   package func read(findImage: (_ name: String, _ folder: String) throws -> Image) throws(Problem)
     -> Composition

@@ -110,7 +110,7 @@ extension Shrinker {
   /// failure that needs a certain timing may need one of the next seeds.
   private mutating func shrinkNodes(_ plan: inout SimulationPlan) {
     // A Compose file says which services there are.
-    if plan.hasServices {
+    if plan.target == .compose {
       return minimize(&plan, from: 1, to: plan.options.concurrency) { $0.options.concurrency = $1 }
     }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
@@ -239,7 +239,7 @@ extension Shrinker {
       _ = attempt(&plan) { $0.options.latency.distribution = .constant }
     }
     // The sockets of services have no such order.
-    if plan.options.deliveryOrder != .independent, !plan.hasServices {
+    if plan.options.deliveryOrder != .independent, plan.target != .compose {
       _ = attempt(&plan) { $0.options.deliveryOrder = .independent }
     }
     if PlanOption.topology.matters(to: plan) {

@@ -22,10 +22,13 @@ public struct SimulationOutcome {
   public var reproducibility: Reproducibility?
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
   public internal(set) var unfinishedLine: [UInt8] = []
-  /// Sentences on the course of a test of one's own.
+  /// Sentences on the course of a self-driven test.
   package var notes: [String] = []
   /// Whether one of its programs has said that the set-up is complete.
   package var isSetupSaid = false
+
+  /// Where the files of a failing run's nodes are kept; nil if they are not.
+  package var dataDirectory: String?
 
   init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
     self.plan = plan
@@ -41,7 +44,7 @@ public struct SimulationOutcome {
   }
 
   /// A digest of the history: FNV-1a of the bytes of its file. Two runs with the same digest almost certainly
-  /// have the same history. Of a test of one's own it covers the commands and the events too.
+  /// have the same history. Of a self-driven test it covers the commands and the events too.
   public var digest: UInt64 {
     var digest: UInt64 = 0xCBF2_9CE4_8422_2325
     func add(_ bytes: some Sequence<UInt8>) {
@@ -73,6 +76,17 @@ extension SimulationOutcome {
         on: .withoutFaults, options.skippedFaults.filter { $0 >= run.startedFaultCount },
         "\(run.startedFaultCount.counted("fault")) would have started, numbered from 0"),
     ].compactMap(\.self) + run.faultsThatNeverStarted
+  }
+
+  /// A note on the numbers given with `--without` that no operation of the run has; nil if there are none.
+  package var unusedSkips: String? {
+    guard results.clients != nil else { return nil }
+    let invoked = run.progress.invoked
+    // Of the operations before a number that was reached, all but the skipped ones were invoked.
+    let unused = plan.options.skippedOperations.sorted().enumerated().filter {
+      $0.element - $0.offset > invoked
+    }
+    return Self.note(on: .without, Set(unused.map(\.element)), "only \(invoked.counted("operation")) ran")
   }
 
   private static func note(on option: PlanOption, _ numbers: Set<Int>, _ what: String) -> String? {

@@ -12,7 +12,7 @@ import Testing
     for _ in 0..<20 {
       let plan = generator.planOfOwnNodes()
       do {
-        #expect(try PlanFlags.parse(plan.arguments).plan() == plan, "\(plan.command)")
+        #expect(try Planner(PlanFlags.parse(plan.arguments)).plan() == plan, "\(plan.command)")
       } catch {
         Issue.record("\(PlanFlags.message(for: error)) \(plan.command)")
       }

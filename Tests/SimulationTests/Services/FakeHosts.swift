@@ -151,7 +151,7 @@ struct FakeProject {
   }
 
   func run(_ plan: SimulationPlan) -> SimulationOutcome {
-    plan.run(test) { _ in FakeHosts(test.composition.services, programs) }
+    plan.run(test, on: FakeHosts(test.composition.services, programs))
   }
 
   func run(_ flags: [String: String] = [:]) throws -> SimulationOutcome { run(try plan(flags)) }

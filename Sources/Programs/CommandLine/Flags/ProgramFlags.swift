@@ -1,12 +1,8 @@
 import ArgumentParser
 import EddyEventLoop
 import EddyProcess
-import EddyProcessCluster
-import EddyRegistry
-import EddyRun
-import EddySimulation
+import EddyRunner
 import EddyVirtualKernel
-import EddyVirtualProcesses
 
 /// The flags of runs of any program in virtual time.
 struct ProgramFlags: ParsableArguments {
@@ -18,9 +14,6 @@ struct ProgramFlags: ParsableArguments {
       stand before it, and the flag be given again for others: --bin n0,n1=./mine --bin n2=./theirs.
       """, valueName: "path"))
   var bins: [String] = []
-
-  /// The program, or one of several; nil for Eddy's own nodes.
-  var bin: String? { bins.last }
 
   @Option(
     help: ArgumentHelp(
@@ -54,21 +47,28 @@ struct ProgramFlags: ParsableArguments {
   )
   var threadPriorities = false
 
-  /// The order in which threads run.
-  var order: RunQueue.Order { threadPriorities ? .priorities : randomSchedule ? .random : .fair }
-
   @Flag(help: "Run everything twice, and show the first line that the nodes print differently.")
   var verify = false
 
   /// The processor that this process and the programs share.
   @Option(help: .hidden) var processor: Int32?
 
-  /// Refuses these flags where the nodes are Eddy's own.
-  func checkWithoutPrograms() throws {
-    for (flag, isGiven) in [
+  var settings: ProgramSettings {
+    var settings = ProgramSettings()
+    settings.environment = env
+    settings.date = date
+    settings.threadOrder = threadPriorities ? .priorities : randomSchedule ? .random : .fair
+    settings.verifies = verify
+    settings.processor = processor
+    return settings
+  }
+
+  /// The given flags that only programs can follow.
+  var givenFlags: [String] {
+    [
       ("--env", !env.isEmpty), ("--date", date != nil), ("--random-schedule", randomSchedule),
       ("--thread-priorities", threadPriorities), ("--verify", verify),
-    ] where isGiven { throw ValidationError("\(flag) is for programs: give one with --bin") }
+    ].filter(\.1).map(\.0)
   }
 
   func validate() throws {
@@ -98,36 +98,5 @@ struct ProgramFlags: ParsableArguments {
     if randomSchedule { words.append("--random-schedule") }
     if threadPriorities { words.append("--thread-priorities") }
     return words
-  }
-
-  /// The promise that a program's nodes are assumed to make: they survive kills only if they have a directory
-  /// for their data.
-  func promise(arguments: [String]) -> NodePromise {
-    NodePromise(
-      lossWhenKilled: haveDirectories(arguments) ? nil : "a program without a directory loses what it knows.")
-  }
-
-  /// Whether the nodes are programs with directories of their own. All programs of a run get the same arguments.
-  func haveDirectories(_ arguments: [String]) -> Bool {
-    bin != nil && arguments.contains { $0.contains(Program.directoryWord) }
-  }
-}
-
-extension PlanFlags {
-  /// What runs the nodes; nil for Eddy's own.
-  func simulator() throws -> ProgramSimulator? {
-    guard hasPrograms else { return nil }
-    guard ProgramLaunch.isSupported else {
-      throw ValidationError("virtual time of programs needs an x86-64 processor; 'eddy test' works without")
-    }
-    if let project = try readProject() {
-      return ProgramSimulator(subject: .project(project), flags: programs)
-    }
-    do throws(Program.Unusable) {
-      let program = try Program(ofNodes: programs.bins, arguments: nodeArguments)
-      return ProgramSimulator(subject: .program(program), flags: programs)
-    } catch {
-      throw ValidationError("\(error)")
-    }
   }
 }

@@ -99,7 +99,7 @@ struct RunFlags: ParsableArguments {
   /// Refuses `--max-line` for the programs of `--bin`, which have limits and flags of their own.
   func checkForPrograms() throws {
     guard maxLine != nil else { return }
-    throw ValidationError("--max-line is for Eddy's own nodes; give a program's own flags after --")
+    throw ValidationError("--max-line \(PlanOption.maxLine.scope.purpose)")
   }
 
   /// The maximum length of a file of nodes' names, in bytes.
@@ -206,6 +206,7 @@ extension PlanOption {
     var notes: [String] = []
     if !choices.isEmpty { notes.append("values: \(choices.joined(separator: ", "))") }
     if let standard = words ?? standard { notes.append("default: \(standard)") }
+    if let selfDrivenDefault { notes.append("in a Compose test: \(selfDrivenDefault)") }
     return help + (notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))")
   }
 }

@@ -141,6 +141,7 @@ extension RunConclusion {
     let command = outcome.plan.command
     var facts: JSONObject = ["replay": .string(command)]
     facts["project"] = project.map { .string($0) }
+    facts["data"] = outcome.dataDirectory.map { .string($0) }
     for (key, value) in outcome.plan.json where outcome.plan.options.json[key] == nil { facts[key] = value }
     self.init(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console, store: store,

@@ -10,7 +10,7 @@ struct Project {
     var name: String { value.key }
   }
 
-  private static let fileNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"]
+  static let fileNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"]
   private static let sections = ["volumes", "networks", "configs", "secrets"]
 
   private(set) var name = ""

@@ -29,7 +29,8 @@ extension PlanOption {
 
   public static let workload = PlanOption(
     "workload", short: "w", \.options.workload, .workload, isAlwaysTyped: true,
-    help: "The workload.")
+    help: "The workload."
+  ).limited(to: .clients)
 
   public static let nodeCount = PlanOption(
     "node-count", OptionFormat<Int>.integer(1...100_000), standard: nil, abbreviated: "nodes",
@@ -40,10 +41,12 @@ extension PlanOption {
     writer: { plan in
       let nodes = plan.options.nodes
       return nodes == TestOptions.nodeNames(nodes.count) ? String(nodes.count) : nil
-    })
+    }
+  ).limited(to: .nodeNames)
 
   public static let nodes = PlanOption(
-    "nodes", \.options.nodes, .nodeNames, help: "The nodes' names, separated by commas.")
+    "nodes", \.options.nodes, .nodeNames, help: "The nodes' names, separated by commas."
+  ).limited(to: .nodeNames)
 
   public static let concurrency = PlanOption(
     "concurrency", OptionFormat<Int>.integer(1...1_000_000), standard: "1n",
@@ -58,7 +61,8 @@ extension PlanOption {
       guard !overflow, count <= 1_000_000 else { throw OptionError("must be at most 1000000") }
       plan.options.concurrency = count
     },
-    writer: { String($0.options.concurrency) })
+    writer: { String($0.options.concurrency) }
+  ).limited(to: .load)
 
   public static let initTimeout = PlanOption(
     "init-timeout", \.options.initTimeout, .seconds,
@@ -71,7 +75,8 @@ extension PlanOption {
 
   public static let rate = PlanOption(
     "rate", \.options.rate, .number("number", atMost: TestOptions.highestRate),
-    help: "The mean number of operations per second, over all clients.")
+    help: "The mean number of operations per second, over all clients."
+  ).limited(to: .load)
 
   public static let seed = PlanOption(
     "seed", OptionFormat<UInt64>.seed, standard: nil,
@@ -93,11 +98,13 @@ extension PlanOption {
     help: """
       The order of delivery to a node: blocking (as in Maelstrom: a node takes the message that is due first and \
       waits for it, even if others arrive meanwhile) or independent (each message when it is due).
-      """)
+      """
+  ).limited(to: .messages)
 
   public static let topology = PlanOption(
     "topology", \.options.topology, .choice, workloads: ["broadcast"],
-    help: "The topology that the broadcast workload suggests to the nodes.")
+    help: "The topology that the broadcast workload suggests to the nodes."
+  ).limited(to: .clients)
 
   package static let capacity = PlanOption(
     "capacity", \.options.capacity, .optional(.integer(1...1_000_000_000, "messages")),
@@ -111,7 +118,8 @@ extension PlanOption {
     help:
       "Treat a restarted node as a new client of seq-kv, which may return older values than the node saw before.",
     reader: { (text, plan) throws(OptionError) in plan.options.hasStaleRestarts = try presence.parse(text) },
-    writer: { presence.print($0.options.hasStaleRestarts) })
+    writer: { presence.print($0.options.hasStaleRestarts) }
+  ).limited(to: .clients)
 
   // MARK: Faults
 
@@ -154,7 +162,8 @@ extension PlanOption {
       run is over. Nodes that are still connected must make progress.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.keepsFaults = try presence.parse(text) },
-    writer: { presence.print($0.options.keepsFaults) })
+    writer: { presence.print($0.options.keepsFaults) }
+  ).limited(to: .clients)
 
   // MARK: Expectations and operations
 
@@ -162,17 +171,18 @@ extension PlanOption {
     "idle", \.options.idlePeriod, .optional(.seconds),
     help:
       "Let all clients pause for this many seconds, after each random period of activity of up to the same length."
-  )
+  ).limited(to: .clients)
 
   package static let readOnlyNodes = PlanOption(
     "read-only-nodes", \.options.readOnlyNodes, .integer(0...100_000), workloads: workloadsWithReads,
-    onlySimulated: true, help: "The number of nodes, counted from the last, whose clients only read.")
+    onlySimulated: true, help: "The number of nodes, counted from the last, whose clients only read."
+  ).limited(to: .clients)
 
   public static let availability = PlanOption(
     "availability", \.options.availability, .optional(.availability),
     help:
       "The fraction of operations that must succeed: a number from 0 to 1, or total."
-  )
+  ).limited(to: .clients)
 
   public static let liveness = PlanOption(
     "liveness", \.options.livenessBound, .optional(.seconds),
@@ -187,11 +197,13 @@ extension PlanOption {
     help: """
       Where kafka clients begin to read a newly assigned key: at the beginning (as Maelstrom's client) or at the \
       committed offset.
-      """)
+      """
+  ).limited(to: .clients)
 
   public static let keyCount = PlanOption(
     "key-count", \.options.keyCount, .optional(.integer(1...1_000_000)), workloads: workloadsWithKeys,
-    help: "The number of keys in use at a time, in workloads with keys.")
+    help: "The number of keys in use at a time, in workloads with keys."
+  ).limited(to: .clients)
 
   public static let valueSize = PlanOption(
     "value-size", \.options.valueSize, .optional(.integer(1...(1 << 26), "bytes")),
@@ -199,23 +211,27 @@ extension PlanOption {
     help: """
       Send about one value in seven as a string of up to this many bytes, and check it in replies. The history has the \
       short values.
-      """)
+      """
+  ).limited(to: .clients)
 
   public static let maxLine = PlanOption(
     "max-line", \.options.maximumLineLength, .optional(.integer(256...(1 << 40), "bytes")),
     help: """
       The longest line that Eddy's own nodes read, in bytes. They drop longer ones, cut what they send each other, and \
       refuse values that would not fit.
-      """)
+      """
+  ).limited(to: .builtInFlags)
 
   public static let maxTxnLength = PlanOption(
     "max-txn-length", \.options.maxTxnLength, .integer(1...1_000_000), workloads: transactional,
-    help: "The largest number of micro-operations in a transaction.")
+    help: "The largest number of micro-operations in a transaction."
+  ).limited(to: .clients)
 
   public static let maxWritesPerKey = PlanOption(
     "max-writes-per-key", \.options.maxWritesPerKey, .integer(1...1_000_000_000),
     workloads: transactional,
-    help: "The number of writes after which a key is replaced.")
+    help: "The number of writes after which a key is replaced."
+  ).limited(to: .clients)
 
   public static let uniqueValues = PlanOption(
     "unique-values", presence, standard: nil, workloads: ["lin-kv"], isAlwaysWritten: false, isSwitch: true,
@@ -224,14 +240,16 @@ extension PlanOption {
     reader: { (text, plan) throws(OptionError) in
       plan.options.hasUniqueValues = try presence.parse(text)
     },
-    writer: { presence.print($0.options.hasUniqueValues) })
+    writer: { presence.print($0.options.hasUniqueValues) }
+  ).limited(to: .clients)
 
   public static let finalReads = PlanOption(
     "final-reads", presence, standard: nil, workloads: ["txn-list-append", "txn-rw-register"],
     isAlwaysWritten: false, isSwitch: true,
     help: "End transactions with reads of every key, as Jepsen does from 0.3.13 on.",
     reader: { (text, plan) throws(OptionError) in plan.options.finalReads = try presence.parse(text) },
-    writer: { presence.print($0.options.finalReads) })
+    writer: { presence.print($0.options.finalReads) }
+  ).limited(to: .clients)
 
   public static let consistencyModels = PlanOption(
     "consistency-models", \.options.consistencyModels, .list(of: .choice),
@@ -242,12 +260,14 @@ extension PlanOption {
 
   public static let operations = PlanOption(
     "operations", \.options.operationLimit, .limit, onlySimulated: true,
-    help: "Generate at most this many operations.")
+    help: "Generate at most this many operations."
+  ).limited(to: .load)
 
   public static let without = PlanOption(
     "without", \.options.skippedOperations, .numbers, onlySimulated: true,
     help:
-      "Do not invoke the operations with these numbers, counted from 0: numbers and ranges such as 0-17,20.")
+      "Do not invoke the operations with these numbers, counted from 0: numbers and ranges such as 0-17,20."
+  ).limited(to: .load)
 
   public static let faults = PlanOption(
     "faults", \.options.faultLimit, .limit, onlySimulated: true,
@@ -293,7 +313,7 @@ extension PlanOption {
     "clock-jump", \.conditions.clockJump, .integer(0...1_000_000_000, "ms"), onlySimulated: true,
     help:
       "Largest jump of a node's wall clock, forwards or backwards, once in a few seconds, in milliseconds; with --bin."
-  )
+  ).limited(to: .wallClocks)
 
   public static let slowNodes = PlanOption(
     "slow-nodes", \.conditions.slowNodes, .integer(0...100_000), onlySimulated: true,
@@ -309,7 +329,8 @@ extension PlanOption {
     help: """
       Longest time for which a busy machine does not run a node, in milliseconds. Each of Eddy's own nodes stalls about \
       once a second, mostly for much less.
-      """)
+      """
+  ).limited(to: .builtInNodes)
 
   public static let linkSpread = PlanOption(
     "link-spread", \.conditions.linkSpread, .integer(0...100, "percent"), onlySimulated: true,
@@ -347,7 +368,7 @@ extension PlanOption {
     },
     writer: { plan in
       let lacksDisks =
-        plan.kills && plan.disks == nil && plan.programFlags.isEmpty
+        plan.kills && plan.disks == nil && plan.target == .builtIn
         && durableWorkloads.contains(plan.options.workload)
       return presence.print(lacksDisks)
     })

@@ -23,6 +23,8 @@ public struct PlanOption: Sendable {
   public let standard: String?
   /// The workloads that the option affects; nil for all.
   public let workloads: [String]?
+  /// The kinds of target that the option affects.
+  package internal(set) var scope = OptionScope.all
   /// Whether the flag stands alone on a command line, without its value, which is always the same.
   public let isSwitch: Bool
   /// The option that this one abbreviates. An abbreviation is not written into files.
@@ -89,6 +91,12 @@ public struct PlanOption: Sendable {
   /// Whether the option affects the plan's workload.
   public func matters(to plan: SimulationPlan) -> Bool { workloads?.contains(plan.options.workload) ?? true }
 
+  /// The default in a self-driven test, if it differs from ``standard``.
+  package var selfDrivenDefault: String? {
+    guard standard != nil, scope.targets.contains(.compose) else { return nil }
+    return text(.selfDrivenDefaults).flatMap { $0 == standard ? nil : $0 }
+  }
+
   /// The text of a plan's value; nil if the value is that of an absent option.
   public func text(_ plan: SimulationPlan) -> String? { writer(plan) }
 
@@ -132,20 +140,6 @@ extension SimulationPlan {
     }
   }
 
-  /// Whether an option changes this run. A drawn plan has values for all, such as a topology for a counter.
-  private func isAffected(by option: PlanOption) -> Bool {
-    switch option.name {
-    case PlanOption.nemesisInterval.name, PlanOption.nemesisTarget.name: !options.faults.isEmpty
-    case PlanOption.partitions.name: options.faults.contains(.partition)
-    case PlanOption.processingDelay.name: conditions.slowNodes > 0
-    case PlanOption.longestStall.name: programFlags.isEmpty
-    case PlanOption.workload.name: !options.isSelfDriven
-    case PlanOption.nodes.name, PlanOption.nodeCount.name: !hasServices
-    // A program's own workload may read any option.
-    default: option.matters(to: self) || WorkloadRegistry.functions(of: options.workload).isEmpty
-    }
-  }
-
   /// The arguments of `eddy simulate` that give this plan.
   public var arguments: [String] { arguments(for: PlanOption.all) }
 
@@ -154,21 +148,23 @@ extension SimulationPlan {
     let abbreviated = Set(written.compactMap(\.abbreviated))
     var words: [String] = []
     for option in written where !abbreviated.contains(option.name) {
-      let standard =
-        self.options.isSelfDriven && option.standard != nil
-        ? option.text(.selfDrivenDefaults) : option.standard
+      let standard = (self.options.isSelfDriven ? option.selfDrivenDefault : nil) ?? option.standard
       guard let text = option.text(self),
         text != standard || (option.isAlwaysTyped && option.matters(to: self))
       else { continue }
       words.append(option.short.map { "-\($0)" } ?? "--\(option.name)")
       if !option.isSwitch { words.append(text) }
     }
-    words = hasServices ? programFlags + words : words + programFlags
+    words = target == .compose ? programFlags + words : words + programFlags
     return nodeArguments.isEmpty ? words : words + ["--"] + nodeArguments
   }
 
   /// ``arguments`` without those that do not affect the run.
-  package var neededArguments: [String] { arguments(for: PlanOption.all.filter(isAffected)) }
+  package var neededArguments: [String] {
+    arguments(
+      for: PlanOption.all.filter { $0.mismatch(with: self) == nil && $0.missingPrerequisite(in: self) == nil }
+    )
+  }
 
   /// The command that repeats the run, quoted for a shell.
   public var command: String {
@@ -201,6 +197,7 @@ extension SimulationPlan {
     }
     try self.init(texts)
     programFlags = json["program"]?.strings ?? []
+    composePath = programFlags.first.flatMap { $0.hasPrefix("-") ? nil : $0 }
     nodeArguments = json["arguments"]?.strings ?? []
   }
 }

@@ -25,9 +25,6 @@ extension SimulationPlan {
     return plan
   }()
 
-  /// Whether the nodes are the services of a Compose file, which names them.
-  package var hasServices: Bool { options.isSelfDriven && !programFlags.contains("--bin") }
-
   /// The plan of the same nodes without anything that a seed, a swarm or a shrink changes.
   package var withoutSeed: SimulationPlan {
     var plan = Self.selfDrivenDefaults

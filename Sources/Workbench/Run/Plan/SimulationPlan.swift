@@ -14,6 +14,14 @@ public struct SimulationPlan: Sendable, Equatable {
   /// own nodes.
   public var programFlags: [String] = []
 
+  /// The path of the Compose file or of its directory; nil if the nodes are not services.
+  package var composePath: String?
+
+  package var target: TargetKind {
+    if options.isSelfDriven { return composePath == nil ? .selfDrivenProgram : .compose }
+    return programFlags.isEmpty ? .builtIn : .program
+  }
+
   /// The disks that the run has: those of the conditions, or default ones if nodes lose their power.
   package var disks: DiskConditions? { conditions.disks(with: options) }
 

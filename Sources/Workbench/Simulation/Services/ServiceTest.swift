@@ -68,12 +68,8 @@ package struct ServiceTest {
 }
 
 extension SimulationPlan {
-  /// Runs a self-driven test.
-  ///
-  /// - Parameter makeHosts: Makes the nodes of the run from a seed; called once.
-  package func run(_ test: ServiceTest, makeHosts: (_ seed: UInt64) -> any ServiceHosts) -> SimulationOutcome
-  {
-    let hosts = makeHosts(SimulatedRun.seed(of: options))
+  /// Runs a self-driven test on hosts that have not been started.
+  package func run(_ test: ServiceTest, on hosts: any ServiceHosts) -> SimulationOutcome {
     let driver = ServiceDriver(test, options, hosts)
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)

@@ -5,7 +5,7 @@ import EddyServices
 ///
 /// The SDKs of compiled languages list a program's assertions when it starts. That for Python has a program that lists those of
 /// a folder. Without it an assertion that is never reached would be unknown.
-enum PythonCatalogue {
+enum PythonCatalog {
   /// A mount with more is no folder of one's own sources.
   private static let mostFiles = 2_000
 

@@ -6,38 +6,39 @@ import EddyProcess
 import EddyProcessCluster
 import EddyReport
 import EddyRun
+import EddyRunner
 import EddySimulation
 import EddyStore
 
 /// A range of seeds: `--seeds`.
-extension SimulateCommand {
+extension SimulationSession {
   /// Runs the seeds in other processes, or in this one if it is such a process. Then repeats the first run that fails, and
   /// keeps its files.
-  func runSweep(_ seeds: ClosedRange<UInt64>, _ console: Console) throws {
+  func runSweep(_ seeds: ClosedRange<UInt64>) throws {
     if logs.batch {
-      let code = try sweepHere(seeds, console)
+      let code = try sweepHere(seeds)
       throw code
     }
     let part = try part(of: seeds)
     let recorder = try recorder(of: part, seeds)
     let sweep = SeedSweep(
       ThisProgram.arguments, seeds: part,
-      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: flags.hasPrograms,
-      isGuided: flags.simulation.search && flags.hasPrograms, console: console, recorder: recorder)
+      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
+      isGuided: flags.simulation.search && hasPrograms, console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
     let choosesFaults = flags.simulation.isDrawn && flags.run.nemesis == nil && flags.run.fault.isEmpty
-    if flags.run.staleSeqKv, !choosesFaults, try !flags.plan().kills {
+    if flags.run.staleSeqKv, !choosesFaults, try !planner.plan().kills {
       console.report("Note: --stale-seq-kv had no effect, because no node was killed. Add --nemesis kill.")
     }
     console.report(sweep.summary)
     var table = sweep.table(areDrawn: flags.simulation.isDrawn)
     (table.title, table.summary) = (ThisProgram.command(ThisProgram.arguments), sweep.summary)
-    table.requiresSeen = coverage.requireSeen && sweep.isComplete
-    reports.write([table], console)
-    defer { show(table, of: part, console) }
+    table.requiresSeen = command.coverage.requireSeen && sweep.isComplete
+    command.reports.write([table], console)
+    defer { show(table, of: part) }
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
       throw ExitCode(interruptedBy: signal)
@@ -50,29 +51,29 @@ extension SimulateCommand {
       return
     }
     if let seed = sweep.first {
-      try repeatRun(plan(of: seed, among: sweep.guide?.plans(for: seed) ?? []), console)
+      try repeatRun(plan(of: seed, among: sweep.guide?.plans(for: seed) ?? []))
     }
     throw ExitCode(table.missesRequired ? .invalid : verdict)
   }
 
   /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
-  private func plan(of seed: UInt64, among plans: [UInt64], _ texts: [String: String]? = nil) throws
+  private func plan(of seed: UInt64, among plans: [UInt64]) throws
     -> SimulationPlan
   {
-    var plan = try flags.plan(seed: SweepGuide.planSeed(of: seed, among: plans), texts)
+    var plan = try planner.plan(seed: SweepGuide.planSeed(of: seed, among: plans))
     plan.options.seed = seed
     return plan
   }
 
   /// Prints the table and writes its page, if the sweep has assertions, commands or services.
-  private func show(_ table: CheckTable, of seeds: ClosedRange<UInt64>, _ console: Console) {
+  private func show(_ table: CheckTable, of seeds: ClosedRange<UInt64>) {
     guard table.hasChecks else { return }
     console.report("\nThe sweep: \(table.summary)")
     for line in table.lines(rest: "the page") { console.report(line) }
     let path =
-      "\(store)/sweeps/\(CalendarTime(System.wallClockNow))-\(seeds.lowerBound)-\(seeds.upperBound).html"
+      "\(command.store)/sweeps/\(CalendarTime(System.wallClockNow))-\(seeds.lowerBound)-\(seeds.upperBound).html"
     do throws(Errno) {
-      try FileSystem.makeDirectories("\(store)/sweeps")
+      try FileSystem.makeDirectories("\(command.store)/sweeps")
       try FileSystem.replace(path, with: table.html, isSynchronized: false)
       console.report("Page of the sweep: \(path)")
     } catch {
@@ -81,7 +82,7 @@ extension SimulateCommand {
   }
 
   /// Repeats the run of a seed that was not valid, and keeps its files. Throws the exit code of a run that broke off.
-  private func repeatRun(_ plan: SimulationPlan, _ console: Console) throws {
+  private func repeatRun(_ plan: SimulationPlan) throws {
     do {
       try runOnce(plan)
     } catch let code as ExitCode where code == .success {
@@ -124,36 +125,37 @@ extension SimulateCommand {
   /// Runs seeds one after the other, and prints each finding at once. Returns the exit code.
   ///
   /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
-  private func sweepHere(_ seeds: ClosedRange<UInt64>, _ console: Console) throws -> ExitCode {
+  private func sweepHere(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
     var (next, code) = (seeds.lowerBound, ExitCode.success)
     while true {
       // The fork may end before it has begun a run.
-      guardian.seed = next
-      switch try inFork({ try sweep(next...seeds.upperBound, console).rawValue }) {
-      case nil: return try sweep(next...seeds.upperBound, console) == .success ? code : ExitCode(1)
+      TrapGuard.shared.seed = next
+      switch try runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
+      case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
       case .exited(let status): return status == 0 ? code : ExitCode(status)
       case .trapped(let trap):
-        _ = try report(on: carryOut(flags.plan(seed: guardian.seed), trap: trap), console)
+        _ = try report(on: runner.run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
       case .crashed(_, let reason):
-        let command = try flags.plan(seed: guardian.seed).command
+        let replay = try planner.plan(seed: TrapGuard.shared.seed).command
         console.pass(
-          SweepFinding(seed: guardian.seed, kind: .failing, text: "eddy crashed: \(reason)", command: command)
-            .json)
+          SweepFinding(
+            seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay
+          )
+          .json)
       }
-      console.pass(SeedSweep.receipt(for: guardian.seed))
+      console.pass(SeedSweep.receipt(for: TrapGuard.shared.seed))
       code = ExitCode(1)
-      if guardian.seed == seeds.upperBound { return code }
-      next = guardian.seed + 1
+      if TrapGuard.shared.seed == seeds.upperBound { return code }
+      next = TrapGuard.shared.seed + 1
     }
   }
 
-  private func sweep(_ seeds: ClosedRange<UInt64>, _ console: Console) throws -> ExitCode {
+  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
     var code = ExitCode.success
-    let texts = try flags.texts()
     for seed in seeds {
-      guardian.seed = seed
+      TrapGuard.shared.seed = seed
       do {
-        if try report(on: carryOut(plan(of: seed, among: keptPlan, texts)), console) { code = ExitCode(1) }
+        if try report(on: runner.run(plan(of: seed, among: command.keptPlan))) { code = ExitCode(1) }
       } catch let error as ValidationError {
         // The flags may not fit the plan that this seed draws.
         console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
@@ -164,7 +166,7 @@ extension SimulateCommand {
   }
 
   /// Prints the findings of a seed's run. Returns whether it fails.
-  private func report(on outcome: SimulationOutcome, _ console: Console) -> Bool {
+  private func report(on outcome: SimulationOutcome) -> Bool {
     func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "") {
       console.pass(
         SweepFinding(seed: outcome.plan.options.seed, kind: kind, text: text, command: command).json)
@@ -172,7 +174,7 @@ extension SimulateCommand {
     if !outcome.results.checks.isEmpty {
       let seed = outcome.plan.options.seed
       let checks = CheckTally.all(of: outcome.results, failure: outcome.failure.map { "\($0)" })
-      let planSeed = SweepGuide.planSeed(of: seed, among: keptPlan)
+      let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
       console.pass(
         SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)
     }

@@ -1,15 +1,14 @@
-import ArgumentParser
-import EddyEventLoop
+package import EddyEventLoop
 import EddyProcess
-import EddySimulation
+package import EddySimulation
 
-/// Keeps a trap in the code of Eddy's own nodes, such as an index out of range, from ending the workbench.
+/// Keeps a trap in the code of built-in nodes, such as an index out of range, from ending Eddy.
 ///
 /// These nodes are objects of the process that simulates them. So each run is carried out in a fork of this process. If
 /// that ends in the code of a node, this process learns in which call, and can repeat the run, which then fails there
 /// like one whose node has crashed. A call that does not end in time is made to trap.
-struct TrapGuard {
-  enum End {
+package struct TrapGuard {
+  package enum End {
     /// The fork has exited with this code.
     case exited(Int32)
     /// The fork has ended in the code of a node.
@@ -29,14 +28,14 @@ struct TrapGuard {
   private let isEndless: UnsafeMutablePointer<Int64>?
 
   /// Used by one thread only.
-  nonisolated(unsafe) static let shared = TrapGuard(
+  nonisolated(unsafe) package static let shared = TrapGuard(
     number: System.sharedNumber(), seedNumber: System.sharedNumber(), isEndless: System.sharedNumber())
 
   /// The reason of a call that did not end.
-  static let endlessStep = "its code did not return within --step-timeout"
+  package static let endlessStep = "its code did not return within --step-timeout"
 
   /// The seed that a fork runs last.
-  var seed: UInt64 {
+  package var seed: UInt64 {
     get { UInt64(bitPattern: seedNumber?.pointee ?? 0) }
     nonmutating set { seedNumber?.pointee = Int64(bitPattern: newValue) }
   }
@@ -75,7 +74,7 @@ struct TrapGuard {
     guard let end = fork else { System.exit(try body()) }
     switch end.exit {
     case .code(let code): return .exited(code)
-    case .unknown: return .exited(ExitCode.notCarriedOut.rawValue)
+    case .unknown: return .exited(255)
     case .signal(let signal):
       let reason = [Self.fatalError(in: end.errors), "signal \(signal)"].compactMap(\.self).joined(
         separator: ", ")

@@ -1,0 +1,81 @@
+import EddyHistory
+import EddyNetwork
+import EddyProcessCluster
+import EddyRegistry
+import EddyRun
+import EddyRunner
+import EddyServices
+import EddySimulation
+
+// What the console says about the target and about flags without an effect.
+
+extension Planner {
+  /// The first line of the output: what is being tested.
+  func heading(_ plan: SimulationPlan) -> String {
+    let workload = plan.options.workload
+    let origin = flags.run.workload == nil && ThisProgram.workloads.isEmpty ? " (the default workload)" : ""
+    let programs = flags.programs.bins.enumerated(limit: 4)
+    switch target {
+    case .builtIn: return "Testing the built-in nodes of \(workload)\(origin)."
+    case .program: return "Testing \(programs) with the workload \(workload)\(origin)."
+    case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.judge.name ?? "none")."
+    case .compose(let project, _):
+      let composition = project.test.composition
+      let commands = composition.templates.reduce(0) { $0 + $1.commands.count }
+      return "Testing the Compose project \(composition.name) (\(project.file)): "
+        + "\(composition.services.count.counted("service")), \(commands.counted("test command"))."
+    }
+  }
+
+  /// Notes on the Compose file, and on what a plan requires beyond the guarantees of built-in nodes.
+  func notes(on plan: SimulationPlan) -> [String] {
+    switch target {
+    case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
+    case .program, .selfDrivenProgram: return []
+    case .compose(let project, _):
+      let hasFaults =
+        !plan.options.faults.isEmpty || !plan.options.script.isEmpty
+        || plan.disks?.faultNames.isEmpty == false
+      let advice =
+        "No faults were requested. Add --swarm for random faults, or choose them with --nemesis or --fault."
+      return project.test.composition.notes + (hasFaults || flags.simulation.isDrawn ? [] : [advice])
+    }
+  }
+
+  /// A warning for each given flag that has no effect on a plan.
+  func warnings(on plan: SimulationPlan) -> [String] {
+    let given = PlanOption.all.filter { texts[$0.name] != nil && $0.scope.targets.contains(target.kind) }
+    var warnings = warnings + PlanOption.warnings(on: given, in: plan, isDrawn: flags.simulation.isDrawn)
+    if target.project?.test.composition.templates.isEmpty == true {
+      warnings += given.filter(\.shapesLoad).map {
+        $0.warning(because: "is for test commands, and this test has none")
+      }
+    }
+    if target.kind == .builtIn, !promise.isDurable, plan.options.workload != HandlerRegistry.own?.workload {
+      let reason = "is for nodes that keep data, and the built-in nodes of \(plan.options.workload) keep none"
+      warnings += [PlanOption.disk, .diskLatency, .diskFaults].filter { texts[$0.name] != nil }.map {
+        $0.warning(because: reason)
+      }
+    }
+    return warnings
+  }
+}
+
+extension PlanOption {
+  /// - Parameter reason: The rest of a sentence whose subject is the flag.
+  func warning(because reason: String) -> String { "--\(name) has no effect: it \(reason)." }
+
+  /// A warning for each of the given options that has no effect on a plan.
+  ///
+  /// - Parameter isDrawn: Whether other seeds have other faults, for which the option may matter.
+  static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [String] {
+    // --no-disk also keeps a swarm from choosing disks for other workloads.
+    given.filter { $0.name != noDisk.name }.compactMap { option in
+      let needsLatency = [latencyDistribution.name, linkSpread.name].contains(option.name)
+      let missing =
+        needsLatency && plan.options.latency.mean == 0 ? "--latency" : option.missingPrerequisite(in: plan)
+      return (option.mismatch(with: plan) ?? (isDrawn ? nil : missing.map { "needs \($0)" })).map(
+        option.warning)
+    }
+  }
+}

@@ -1,0 +1,146 @@
+import ArgumentParser
+import EddyCompose
+import EddyHistory
+import EddyNode
+import EddyProcess
+import EddyProcessCluster
+import EddyRegistry
+import EddyRun
+import EddyRunner
+import EddyServices
+import EddySimulation
+import EddyVirtualProcesses
+
+// Finds out what the flags ask to test. No other code of `eddy simulate` looks for the target's files.
+
+extension Planner {
+  init(_ flags: PlanFlags) throws {
+    self.flags = flags
+    var texts = try flags.run.texts().merging(PlanArgument.texts(of: flags.simulation)) { first, _ in first }
+      .merging(flags.judge.texts) { first, _ in first }
+    let isUnspecified =
+      flags.programs.bins.isEmpty && flags.run.workload == nil && ThisProgram.workloads.isEmpty
+    let found = isUnspecified ? ComposeFile.name(in: ".") : nil
+    let isImplicit = found != nil && flags.nodeArguments.isEmpty
+    target = try Self.target(of: flags, composePath: isImplicit ? "." : Self.composePath(in: flags))
+    promise = Self.promise(of: target, flags)
+    // A command line for built-in nodes stays valid in a directory with a Compose file.
+    var warnings = try Self.removeOptions(notFor: target.kind, from: &texts, isLenient: isImplicit)
+    if let found, target.kind == .builtIn {
+      warnings.append("\(found) is not tested, because the flags after -- are for built-in nodes.")
+    }
+    if target.kind == .compose || target.kind == .selfDrivenProgram {
+      texts[PlanOption.workload.name] = TestOptions.selfDriven
+    }
+    if let services = target.project?.test.composition.services {
+      texts[PlanOption.nodes.name] = services.map(\.name).joined(separator: ",")
+    }
+    self.texts = texts
+    self.warnings = warnings
+  }
+
+  static func isYAML(_ path: String) -> Bool {
+    [".yaml", ".yml"].contains { path.lowercased().hasSuffix($0) }
+  }
+
+  /// The Compose file or directory among the arguments; nil if there is none.
+  private static func composePath(in flags: PlanFlags) -> String? {
+    guard flags.programs.bins.isEmpty, let path = flags.nodeArguments.first, !path.hasPrefix("-") else {
+      return nil
+    }
+    // The arguments of a custom workload can be anything.
+    let isDirectory = ThisProgram.workloads.isEmpty && (try? FileSystem.entries(of: path)) != nil
+    return isYAML(path) || isDirectory || !flags.project.words.isEmpty ? path : nil
+  }
+
+  private static func target(of flags: PlanFlags, composePath: String?) throws -> Target {
+    if composePath == nil, let flag = flags.project.words.first {
+      throw ValidationError(
+        "\(flag) is for the services of a Compose file: eddy simulate compose.yaml \(flag) …")
+    }
+    guard composePath != nil || !flags.programs.bins.isEmpty else { return try builtInTarget(of: flags) }
+    guard ProgramLaunch.isSupported else {
+      throw ValidationError("virtual time of programs needs an x86-64 processor; 'eddy test' works without")
+    }
+    if flags.run.workload != nil, composePath != nil || flags.judge.check != nil {
+      throw ValidationError(
+        "--workload brings Eddy's clients, and \(composePath ?? "--check") is for programs that are their own clients: "
+          + "leave --workload out; --check selects the checker of their operations")
+    }
+    let settings = flags.programs.settings
+    if let composePath { return .compose(try project(at: composePath, flags), settings) }
+    do throws(Program.Unusable) {
+      let program = try Program(ofNodes: flags.programs.bins, arguments: flags.nodeArguments)
+      return flags.judge.check == nil ? .program(program, settings) : .selfDrivenProgram(program, settings)
+    } catch {
+      throw ValidationError("\(error)")
+    }
+  }
+
+  private static func project(at path: String, _ flags: PlanFlags) throws -> ComposeProject {
+    if flags.nodeArguments.count > 1 {
+      throw ValidationError("\(flags.nodeArguments[1]) is one argument too many: a test has one Compose file")
+    }
+    var file = ComposeFile(path: path)
+    file.tests = flags.project.tests
+    file.template = flags.project.template
+    do throws(ComposeFile.Problem) {
+      return try ComposeProject(file, until: flags.project.until, environment: flags.programs.env)
+    } catch {
+      let hint =
+        flags.nodeArguments.isEmpty ? "\nTo test built-in nodes instead of this file, add -w WORKLOAD." : ""
+      throw FileProblem("\(error)\(hint)")
+    }
+  }
+
+  private static func builtInTarget(of flags: PlanFlags) throws -> Target {
+    if let flag = flags.programs.givenFlags.first {
+      throw ValidationError("\(flag) is for programs: give one with --bin")
+    }
+    guard flags.judge.check == nil else {
+      throw ValidationError(
+        "--check checks what programs write: name them with --bin, or give a Compose file")
+    }
+    let workload = flags.run.workload?.text ?? WorkloadRegistry.standard
+    do {
+      if let make = try HandlerRegistry.factory(workload, arguments: flags.nodeArguments) {
+        return .builtIn(makeHandler: make)
+      }
+    } catch {
+      throw ValidationError("the nodes' flags: \(error)")
+    }
+    throw ValidationError("there are no nodes for \(workload) here; name their program with --bin")
+  }
+
+  private static func promise(of target: Target, _ flags: PlanFlags) -> NodePromise {
+    let workload = flags.run.workload?.text ?? WorkloadRegistry.standard
+    switch target.kind {
+    case .compose: return NodePromise()
+    case .program, .selfDrivenProgram:
+      return NodePromise(
+        lossWhenKilled: target.hasDataDirectories ? nil : "a program without a directory loses what it knows."
+      )
+    case .builtIn where workload == HandlerRegistry.own?.workload:
+      return NodePromise(lossWhenKilled: "nodes may lose what they know, unless they have disks: --disk.")
+    case .builtIn:
+      return (try? HandlerRegistry.flags(workload, arguments: flags.nodeArguments))?.promise ?? NodePromise()
+    }
+  }
+
+  /// Removes the options that do not apply to a kind of target, and returns a warning for each.
+  ///
+  /// - Parameter isLenient: Whether options that would be usage errors get a warning too.
+  private static func removeOptions(
+    notFor kind: TargetKind, from texts: inout [String: String], isLenient: Bool
+  )
+    throws -> [String]
+  {
+    try PlanOption.all.filter { !$0.scope.targets.contains(kind) }.compactMap { option in
+      guard let text = texts.removeValue(forKey: option.name) else { return nil }
+      if option.scope.isStrict, !isLenient, text != option.standard {
+        throw ValidationError("--\(option.name) \(option.scope.purpose)")
+      }
+      return option.warning(because: option.scope.purpose)
+    }
+  }
+}

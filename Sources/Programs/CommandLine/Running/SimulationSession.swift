@@ -1,0 +1,173 @@
+import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyNetwork
+import EddyProcess
+import EddyRun
+import EddyRunner
+import EddyServices
+import EddySimulation
+import EddyStore
+import EddyTiming
+
+/// The runs of one `eddy simulate`, with their console output and their files.
+struct SimulationSession {
+  let command: SimulateCommand
+  let planner: Planner
+  var runner: Runner
+  let console: Console
+
+  var flags: PlanFlags { command.flags }
+  var logs: LogFlags { command.logs }
+  var hasPrograms: Bool { runner.target.kind != .builtIn }
+
+  /// Does as many runs as were requested, up to the first that is not valid.
+  func runInTurn() throws {
+    if hasPrograms { System.announceInterruptions() }
+    let first = try planner.plan()
+    for run in 0..<UInt64(command.repetition.testCount) {
+      do {
+        try runOnce(run == 0 ? first : planner.plan(seed: first.options.seed &+ run))
+      } catch let code as ExitCode where code == .success {}
+    }
+  }
+
+  /// Runs a plan and stores its files. Always throws, usually the exit code.
+  func runOnce(_ plan: SimulationPlan) throws {
+    switch try runner.inFork(isQuiet: false, { try runHere(plan).rawValue }) {
+    case nil: throw try runHere(plan)
+    case .exited(let code): throw ExitCode(code)
+    case .trapped(let found) where found.reason == TrapGuard.endlessStep: throw try runHere(plan, trap: found)
+    case .trapped(let found): throw try runHere(plan, trap: runner.trap(of: plan) ?? found)
+    case .crashed(let signal, _):
+      console.print("The run was interrupted by signal \(signal).")
+      throw ExitCode(interruptedBy: signal)
+    }
+  }
+
+  /// The notes on a run that do not come from its nodes.
+  func notes(on outcome: SimulationOutcome) -> [String] {
+    let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
+    return planner.notes(on: outcome.plan) + planner.warnings(on: outcome.plan) + outcome.notes
+      + outcome.unusedChanges + [skips].compactMap(\.self)
+  }
+
+  /// Runs a plan whose outcome is shown and stored.
+  private func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
+    var settings = RunSettings(recordsStates: true, trap: trap)
+    // The submissions of a grade would replace each other's data.
+    settings.keepsData = !logs.batch
+    if !logs.quiet { settings.progress = console.print }
+    return try runner.run(plan, settings)
+  }
+
+  private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
+    var outcome = try logs.timing { try runForReport(plan, trap: trap) }
+    if flags.simulation.shrink {
+      // Many smaller runs have the step that does not end, and each waits for the timeout.
+      var session = self
+      if trap?.reason == TrapGuard.endlessStep { session.runner.stepTimeout = 1 }
+      outcome = try logs.timing { try session.shrink(outcome) }
+    }
+    if let path = outcome.dataDirectory {
+      console.report("Data of the nodes: \(path), until another run fails")
+    }
+    logs.show(outcome, on: console)
+    if flags.simulation.seeds == nil { command.reports.write(outcome, console) }
+    if flags.simulation.transcript {
+      console.report(outcome.run.network.journal.transcript(log: outcome.log))
+    }
+    if !outcome.run.hasNotStarted {
+      console.report("replay: \(outcome.plan.command)")
+      // Equal digests mean equal histories.
+      console.report("digest: \(outcome.digest)")
+    }
+    let project = runner.target.project?.test.composition.name
+    let directory: RunDirectory
+    do throws(StoreError) {
+      directory = try RunDirectory(
+        store: command.store, workload: project ?? plan.options.workload, time: System.wallClockNow)
+    } catch {
+      return concludeWithoutFiles(outcome, error)
+    }
+    defer {
+      if logs.batch {
+        console.pass(RunReceipt(directory: directory.path, command: outcome.plan.command).json)
+      }
+    }
+    return RunConclusion(
+      simulated: outcome, directory: directory, store: command.store, console: console, project: project,
+      notes: notes(on: outcome), isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
+      writesEDN: flags.run.edn, trials: reruns(of: outcome)
+    ).conclude(outcome)
+  }
+
+  /// Reruns without some of the faults. With programs each takes as long as the run, so they are announced.
+  private func reruns(of outcome: SimulationOutcome) -> FaultTrials {
+    var isAnnounced = !hasPrograms
+    return runner.reruns(of: outcome) { rerun in
+      if !isAnnounced {
+        console.print(
+          "Repeating the run without some of its faults, to see which of them its anomalies need.")
+        let explanation = outcome.results.summary.explanation ?? "The run is not valid."
+        logs.pass(.repeating(.init(explanation: explanation, command: outcome.plan.command)))
+      }
+      isAnnounced = true
+      return logs.timing(rerun)
+    }
+  }
+
+  /// Reports a run whose directory cannot be made: the verdict does not depend on files. Returns the exit code.
+  private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) -> ExitCode {
+    let complaint = "This run has no files: \(error)"
+    if let failure = outcome.failure {
+      console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
+      console.print(complaint)
+      return .notCarriedOut
+    }
+    console.report(String(outcome.results.consoleText(notes: notes(on: outcome)).dropLast()))
+    console.report(complaint)
+    return ExitCode(outcome.results.validity)
+  }
+
+  /// Returns the smallest run found that fails in the same way.
+  private func shrink(_ outcome: SimulationOutcome) throws -> SimulationOutcome {
+    guard let symptom = outcome.symptom else {
+      console.report("--shrink: nothing to shrink: the run does not fail")
+      return outcome
+    }
+    let shrinker = FailureShrinker(outcome, runner)
+    let progress = ShrinkProgress(of: outcome, console)
+    let plan = shrinker.shrink(attempt: progress.attempt)
+    let interruption = progress.end()
+    let smallest = try runForReport(plan, trap: runner.trap(of: plan))
+    console.report("shrunk: from \(outcome.size) to \(smallest.size), with the same symptom: \(symptom)")
+    if let interruption {
+      console.report("The shrink was interrupted by signal \(interruption); this is its best result so far.")
+    } else if let finding = shrinker.examinePowerLoss(of: plan) {
+      console.report(finding.sentence)
+    }
+    return smallest
+  }
+}
+
+extension FailureShrinker.PowerLossFinding {
+  fileprivate var sentence: String {
+    let kills = "With kills in place of its losses of power it"
+    return switch self {
+    case .absent: "It fails without any loss of power too."
+    case .needed: "\(kills) does not fail: it needs what the disks lose."
+    case .sameFailure: "\(kills) fails in the same way."
+    case .otherFailure(let symptom): "\(kills) fails in another way" + (symptom.map { ": \($0)" } ?? ".")
+    }
+  }
+}
+
+extension TestRun {
+  /// Whether a node's program could not be started.
+  var hasNotStarted: Bool {
+    guard case .failed(let failure) = phase, case .notStarted = failure.cause else { return false }
+    return true
+  }
+}

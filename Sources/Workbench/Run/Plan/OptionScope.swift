@@ -1,0 +1,76 @@
+import EddyHistory
+
+/// The kind of system that a simulation tests.
+package enum TargetKind: CaseIterable, Sendable {
+  /// Nodes that are objects of the simulator.
+  case builtIn
+  /// A program on each node, with the clients of a Maelstrom workload.
+  case program
+  /// A program on each node that is its own client: `--bin` with `--check`.
+  case selfDrivenProgram
+  case compose
+}
+
+/// The kinds of target that an option applies to.
+package struct OptionScope: Sendable {
+  package let targets: Set<TargetKind>
+  /// What the option is for, as the rest of a sentence that begins with the flag.
+  package let purpose: String
+  /// Whether the option is a usage error for other targets. Otherwise it is ignored with a warning.
+  package let isStrict: Bool
+
+  static let all = OptionScope(targets: Set(TargetKind.allCases), purpose: "", isStrict: false)
+  static let clients = OptionScope(
+    targets: [.builtIn, .program], purpose: "is for Eddy's clients, and this test has none", isStrict: true)
+  static let nodeNames = OptionScope(
+    targets: [.builtIn, .program, .selfDrivenProgram],
+    purpose: "is not for Compose tests, in which the nodes are the services of the file", isStrict: true)
+  static let messages = OptionScope(
+    targets: [.builtIn, .program, .selfDrivenProgram],
+    purpose: "is for Maelstrom messages, and services use sockets", isStrict: false)
+  static let load = OptionScope(
+    targets: [.builtIn, .program, .compose],
+    purpose: "is for Eddy's clients and for test commands, and this test has neither", isStrict: false)
+  static let wallClocks = OptionScope(
+    targets: [.program, .selfDrivenProgram, .compose],
+    purpose: "is for programs, because built-in nodes read no wall clock", isStrict: true)
+  static let builtInFlags = OptionScope(
+    targets: [.builtIn], purpose: "is for built-in nodes; give a program's flags after --", isStrict: true)
+  static let builtInNodes = OptionScope(
+    targets: [.builtIn], purpose: "is for built-in nodes", isStrict: false)
+}
+
+extension PlanOption {
+  /// The same option for some kinds of target only.
+  func limited(to scope: OptionScope) -> PlanOption {
+    var option = self
+    option.scope = scope
+    return option
+  }
+
+  /// Whether the option sets the number or the pace of operations and test commands.
+  package var shapesLoad: Bool { scope.targets == OptionScope.load.targets }
+
+  /// Why the option has no effect on a plan's target or workload, as the rest of a sentence; nil if it has an effect.
+  package func mismatch(with plan: SimulationPlan) -> String? {
+    guard scope.targets.contains(plan.target) else { return scope.purpose }
+    let options = plan.options
+    let workload =
+      options.isSelfDriven ? options.judge.name.flatMap(JudgeRegistry.judge)?.name : options.workload
+    // A custom workload may read any option.
+    guard let workloads, !workloads.contains(workload ?? ""),
+      options.isSelfDriven || !WorkloadRegistry.functions(of: options.workload).isEmpty
+    else { return nil }
+    return "is for \(workloads.sorted().enumerated(limit: .max))"
+  }
+
+  /// The other option without which this option has no effect, if the plan lacks it.
+  package func missingPrerequisite(in plan: SimulationPlan) -> String? {
+    switch name {
+    case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
+    case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"
+    case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package import EddyCompose
+import EddyEventLoop
+import EddyHistory
+import EddyImages
+import EddyProcess
+import EddyServices
+package import EddySimulation
+import EddyVirtualProcesses
+
+/// A Compose file with its images and test commands, ready to run.
+package struct ComposeProject {
+  /// The path of the file or of its directory, as the user has given it.
+  package let path: String
+  /// The path of the file.
+  package let file: String
+  package var test: ServiceTest
+  /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
+  let inputs: [String]
+
+  /// - Parameters:
+  ///   - until: The name of the service whose exit ends the test.
+  ///   - environment: The values of `--env`.
+  package init(_ file: ComposeFile, until: String?, environment: [String]) throws(ComposeFile.Problem) {
+    var file = file
+    path = file.path
+    self.file = ComposeFile.name(in: path).map { file.path == "." ? $0 : "\(file.path)/\($0)" } ?? path
+    file.variables = System.environment
+    file.machineEnvironment = ProgramLaunch.environment(inherited: System.environment, given: [])
+      .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
+    let images = ImageStore(variables: System.environment)
+    var digests: [String] = []
+    var composition = try file.read { name, folder in
+      let image = try images.find(name, from: folder)
+      digests.append("the image \(name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
+      return image
+    }
+    for index in composition.services.indices {
+      Self.add(environment, to: &composition.services[index].program)
+    }
+    inputs = composition.variables.map { "the variable \($0)" } + digests.uniqued()
+    test = ServiceTest(composition)
+    test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
+    test.catalogues = PythonCatalog.programs(for: composition.services)
+    guard let until else { return }
+    let names = composition.services.map(\.name)
+    guard let service = names.firstIndex(of: until) else {
+      throw ComposeFile.Problem(
+        "--until: there is no service \(until); there are \(names.joined(separator: ", "))")
+    }
+    test.until = service
+  }
+
+  /// Adds the values of `--env`.
+  private static func add(_ entries: [String], to program: inout ServiceProgram) {
+    for entry in entries {
+      let name = entry.prefix { $0 != "=" }
+      program.environment.removeAll { $0.hasPrefix(name + "=") }
+      program.environment.append(entry.contains("=") ? entry : "\(name)=\(System.environment[entry] ?? "")")
+    }
+    program.environment.sort()
+  }
+
+  var hasVolumes: Bool {
+    test.composition.services.contains { service in
+      service.files.mounts.contains { if case .volume = $0.source { true } else { false } }
+    }
+  }
+}

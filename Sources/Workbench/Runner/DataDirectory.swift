@@ -1,0 +1,40 @@
+import EddyEventLoop
+import EddyProcess
+
+/// The data directories of the nodes of one run. They survive kills of the nodes, and are removed with this
+/// object, or when a signal has ended this process.
+///
+/// Their path contains the first number that no other run uses. So the path is the same in consecutive runs,
+/// and has the same length in all runs: the length of its arguments moves a program's memory.
+final class DataDirectory {
+  let path: String
+  /// Nil if no node has a directory.
+  private let removal: FileSystem.Removal?
+
+  private static let mostRuns = 1_000
+
+  init(isNeeded: Bool) {
+    for number in 0..<(isNeeded ? Self.mostRuns : 0) {
+      let path = "/tmp/eddy-data-" + String(Self.mostRuns + number).dropFirst()
+      guard let lock = try? FileSystem.lock(path + ".lock") else { continue }
+      self.path = path
+      removal = FileSystem.Removal(of: path, path + ".lock", lock)
+      return
+    }
+    path = "/tmp/eddy-data"
+    removal = nil
+  }
+
+  /// Moves the data to where they stay until this is called again. Returns that place; nil if there are no data.
+  func keep() -> String? {
+    let place = "/tmp/eddy-data-failed"
+    guard removal != nil, (try? FileSystem.entries(of: path)) != nil else { return nil }
+    try? FileSystem.removeTree(place)
+    return (try? FileSystem.rename(path, to: place)) == nil ? nil : place
+  }
+
+  /// Removes the data of the run before.
+  func empty() {
+    if removal != nil { try? FileSystem.removeTree(path) }
+  }
+}

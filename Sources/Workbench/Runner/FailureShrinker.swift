@@ -1,0 +1,80 @@
+import EddyCheckers
+import EddyHistory
+import EddyReport
+package import EddyRun
+package import EddySimulation
+import EddyStore
+
+/// Searches for a smaller run that has the same failure as a given run.
+package struct FailureShrinker {
+  /// What replacing the power losses of a shrunk run with kills has shown.
+  package enum PowerLossFinding: Equatable {
+    /// The shrunk run has no power loss.
+    case absent
+    /// The run passes with kills, so the failure needs what the disks lose.
+    case needed
+    case sameFailure
+    /// The run with kills has another failure; nil if it traps.
+    case otherFailure(Symptom?)
+  }
+
+  private let runner: Runner
+  private let original: SimulationOutcome
+  /// The causes of the original's anomalies, the first one first.
+  private let causes: [AnomalyCause]
+  /// Why the original traps in a built-in node; nil if it does not.
+  private let trapReason: String?
+
+  package init(_ original: SimulationOutcome, _ runner: Runner) {
+    self.original = original
+    self.runner = runner
+    causes = Self.causes(of: original)
+    trapReason = runner.trap(of: original.plan)?.reason
+  }
+
+  /// Returns the smallest plan that was found.
+  ///
+  /// - Parameter attempt: Calls its argument, which runs one candidate and returns its outcome if it has the same failure.
+  ///   It may return nil without the call, to end the search early.
+  package func shrink(attempt: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?) -> SimulationPlan {
+    // A run of programs takes tens of times as long.
+    var shrinker = Shrinker(attempts: runner.target.kind == .builtIn ? 2_000 : 400) { plan in
+      attempt { reproduce(plan) } != nil
+    }
+    return shrinker.shrink(original.plan)
+  }
+
+  /// Whether a run fails in the same way and for the same cause as the original.
+  package func hasSameFailure(_ candidate: SimulationOutcome) -> Bool {
+    guard candidate.symptom == original.symptom else { return false }
+    let others = Self.causes(of: candidate)
+    return (causes.first.map(others.contains) ?? true) && others.allSatisfy(causes.contains)
+  }
+
+  /// Tests whether the failure of a shrunk plan needs its power losses. Returns nil if the original has none, or traps.
+  package func examinePowerLoss(of plan: SimulationPlan) -> PowerLossFinding? {
+    guard original.plan.options.has(.powerLoss), trapReason == nil else { return nil }
+    guard plan.losesPower else { return .absent }
+    let kills = plan.keepingPower
+    guard runner.trap(of: kills) == nil, let outcome = try? runner.run(kills) else {
+      return .otherFailure(nil)
+    }
+    guard let symptom = outcome.symptom else { return .needed }
+    return hasSameFailure(outcome) ? .sameFailure : .otherFailure(symptom)
+  }
+
+  /// The outcome of a plan if it has the same failure. A fork runs the plan first, because it may trap.
+  private func reproduce(_ plan: SimulationPlan) -> SimulationOutcome? {
+    var settings = RunSettings()
+    switch runner.inFork({ (try? runner.run(plan)).map(hasSameFailure) == true ? 1 : 0 }) {
+    case nil, .exited(1): break
+    case .trapped(let trap) where trap.reason == trapReason: settings.trap = trap
+    case .exited, .trapped, .crashed: return nil
+    }
+    return (try? runner.run(plan, settings)).flatMap { hasSameFailure($0) ? $0 : nil }
+  }
+
+  private static func causes(of outcome: SimulationOutcome) -> [AnomalyCause] {
+    outcome.results.causes(by: Recording(outcome.run, log: outcome.log))
+  }
+}

@@ -1,0 +1,125 @@
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyProcessCluster
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import EddyVirtualKernel
+import EddyVirtualProcesses
+
+/// Runs plans whose nodes are programs.
+struct ProgramRunner {
+  private let target: Target
+  private let programs: ProgramSettings
+
+  /// The time between two lines about the progress of a slow run.
+  private static let progressInterval = Duration.seconds(10)
+
+  /// The number of quick instants for which the real clock is read once. While programs are traced, that costs a signal.
+  private static let instantsPerReading = 64
+
+  init(_ target: Target, _ programs: ProgramSettings) {
+    self.target = target
+    self.programs = programs
+  }
+
+  /// Runs a plan, twice if the runs are to be compared. Returns nil if there is no workload of its name.
+  func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome? {
+    // Both runs use one directory, whose path is among the programs' arguments.
+    let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true)
+    let test = test(of: plan)
+    guard let (first, lines) = try run(plan, test, in: directory, settings.progress) else { return nil }
+    var outcome = first
+    outcome.reproducibility?.inputs = target.project?.inputs ?? []
+    if programs.verifies, let (_, others) = try run(plan, test, in: directory, settings.progress),
+      let difference = PrintedLine.firstDifference(lines, others, nodes: plan.options.nodes)
+    {
+      outcome.reproducibility?.add(reason: difference)
+    }
+    if settings.keepsData, outcome.symptom != nil { outcome.dataDirectory = directory.keep() }
+    return outcome
+  }
+
+  /// Runs only the setup of a project, to find out whether a service reports its end.
+  func reportsSetup(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> Bool {
+    // Commands may as well begin late. Services that are the whole test may be over by then.
+    guard test.composition.templates.isEmpty else { return true }
+    var test = test
+    test.isOnlySetup = true
+    return try run(plan.withoutSeed, test, in: DataDirectory(isNeeded: true), nil)?.outcome.isSetupSaid
+      ?? false
+  }
+
+  /// The services and test commands; nil if Eddy's clients generate the load.
+  private func test(of plan: SimulationPlan) -> ServiceTest? {
+    guard case .selfDrivenProgram(let program, _) = target else { return target.project?.test }
+    return ServiceTest(programs: plan.options.nodes.map { ($0, (program.program(of: $0) ?? program).path) })
+  }
+
+  private func run(
+    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ progress: ((String) -> Void)?
+  ) throws(Runner.Problem) -> (outcome: SimulationOutcome, lines: [PrintedLine])? {
+    System.raiseDescriptorLimit()
+    // A node that ends while it is written to must not end this process.
+    System.ignoreBrokenPipes()
+    directory.empty()
+    let nodes = TracedNodes(
+      launch(plan.options, directory.path), names: plan.options.nodes,
+      seed: SimulatedRun.seed(of: plan.options),
+      order: programs.threadOrder, processor: programs.processor)
+    defer { nodes.end() }
+    nodes.recordsLines = programs.verifies
+    nodes.date = programs.date
+    nodes.advanced = progress.map(Self.reportProgress)
+    if let test {
+      if target.kind == .compose { nodes.giveServices(test.composition.services, folder: directory.path) }
+      nodes.reportExits()
+    }
+    if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
+    let outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
+    return outcome.map { ($0, nodes.lines) }
+  }
+
+  /// The callback for each instant of a slow run. It prints the progress now and then.
+  private static func reportProgress(to report: @escaping (String) -> Void) -> (Instant) -> Void {
+    let start = System.monotonicNow
+    var next = start + progressInterval
+    var (last, stride, left) = (start, 1, 1)
+    return { now in
+      left -= 1
+      guard left == 0 else { return }
+      let real = System.monotonicNow
+      // Slow instants, as those at the start of a server, each have their reading.
+      stride = real - last < .milliseconds(100) ? min(2 * stride, instantsPerReading) : 1
+      (last, left) = (real, stride)
+      guard real >= next else { return }
+      next = real + progressInterval
+      report("\((now - Instant.zero).short) of virtual time after \((real - start).short)")
+    }
+  }
+
+  private func launch(_ options: TestOptions, _ directory: String) -> ProgramLaunch {
+    let names = options.nodes
+    // Services have programs of their own.
+    guard let program = target.program else { return ProgramLaunch(path: "", environment: []) { _ in [] } }
+    let environment =
+      ProgramLaunch.environment(inherited: System.environment, given: programs.environment)
+      + (options.initTimeoutVariable.map { ["\($0.name)=\($0.value)"] } ?? [])
+    var launch = ProgramLaunch(path: program.path, environment: environment) {
+      [program] node throws(ProgramLaunch.CannotStart) in
+      let program = program.program(of: names[node]) ?? program
+      guard program.needsDirectory else { return program.arguments }
+      let path = "\(directory)/\(names[node])"
+      do throws(Errno) {
+        try FileSystem.makeDirectories(path)
+      } catch {
+        throw ProgramLaunch.CannotStart(reason: "\(error): the directory \(path)")
+      }
+      return program.withDirectory(path).arguments
+    }
+    for (node, name) in names.enumerated() { launch.otherPaths[node] = program.others[name]?.path }
+    return launch
+  }
+}

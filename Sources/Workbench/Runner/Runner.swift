@@ -1,0 +1,106 @@
+import EddyNode
+package import EddyRun
+package import EddySimulation
+import EddyVirtualProcesses
+
+/// What a single run records and reports, in addition to its outcome.
+package struct RunSettings {
+  /// Whether to record what built-in nodes know after each step, for the HTML report.
+  package var recordsStates = false
+  /// Whether to keep the files of the nodes if the run fails.
+  package var keepsData = false
+  /// Receives a line from time to time while a slow run lasts.
+  package var progress: ((String) -> Void)?
+  /// The call into a built-in node that is known to trap.
+  package var trap: NodeCalls.Trap?
+
+  package init(recordsStates: Bool = false, trap: NodeCalls.Trap? = nil) {
+    self.recordsStates = recordsStates
+    self.trap = trap
+  }
+}
+
+/// Runs plans against a target.
+package struct Runner {
+  /// A reason why no verdict is possible that lies neither in the plan nor in the target.
+  package struct Problem: Error, CustomStringConvertible {
+    package let description: String
+  }
+
+  package private(set) var target: Target
+  /// The real time after which a call into a built-in node counts as endless, in seconds.
+  package var stepTimeout = 10
+  /// A call into a built-in node that is made to trap, for tests.
+  package var plantedTrap: Int64?
+
+  package init(_ target: Target) { self.target = target }
+
+  /// Throws if no program can run in virtual time on this machine. Otherwise each run would fail and blame its program.
+  ///
+  /// - Parameter alternative: The way to run in real time instead, if it is not `eddy test`.
+  package static func checkMachine(alternative: String? = nil) throws {
+    guard var obstacle = ProgramLaunch.findObstacle() else { return }
+    obstacle.alternative = alternative ?? obstacle.alternative
+    throw obstacle
+  }
+
+  /// Does what all runs of this process need first.
+  ///
+  /// - Parameters:
+  ///   - plan: Any plan for the target.
+  ///   - awaitsSetup: Whether a service reports the end of its setup, if another process has found that out.
+  package mutating func prepare(for plan: SimulationPlan, awaitsSetup: Bool? = nil) throws(Problem) {
+    if target.kind == .builtIn { TrapGuard.shared.prepare() }
+    guard case .compose(var project, let settings) = target else { return }
+    let runner = ProgramRunner(target, settings)
+    if let awaitsSetup {
+      project.test.awaitsSetup = awaitsSetup
+    } else {
+      project.test.awaitsSetup = try runner.reportsSetup(project.test, plan)
+    }
+    target = .compose(project, settings)
+  }
+
+  package func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)
+    -> SimulationOutcome
+  {
+    let outcome: SimulationOutcome?
+    switch target {
+    case .builtIn(let makeHandler):
+      let calls = TrapGuard.shared.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
+      outcome = plan.run(recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
+    case .program(_, let programs), .selfDrivenProgram(_, let programs), .compose(_, let programs):
+      outcome = try ProgramRunner(target, programs).run(plan, settings)
+    }
+    guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
+    return outcome
+  }
+}
+
+// MARK: - Traps
+
+extension Runner {
+  /// See ``TrapGuard/run(isQuiet:_:)``. Returns nil without calling `body` for programs, which need no fork.
+  package func inFork(isQuiet: Bool = true, _ body: () throws -> Int32) rethrows -> TrapGuard.End? {
+    target.kind == .builtIn ? try TrapGuard.shared.run(isQuiet: isQuiet, body) : nil
+  }
+
+  /// The call of a run that traps; nil if none does.
+  package func trap(of plan: SimulationPlan) -> NodeCalls.Trap? {
+    let end = inFork { (try? run(plan, RunSettings(recordsStates: true))) == nil ? 1 : 0 }
+    return if case .trapped(let trap) = end { trap } else { nil }
+  }
+}
+
+// MARK: - Reruns
+
+extension Runner {
+  /// Reruns of a failed run without some of its faults.
+  ///
+  /// - Parameter around: Calls its argument, which does one rerun.
+  package func reruns(
+    of outcome: SimulationOutcome, around: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?
+  ) -> FaultTrials {
+    FaultTrials(of: outcome) { plan in around { try? run(plan) } }
+  }
+}

@@ -1,0 +1,49 @@
+package import EddyNode
+package import EddyProcessCluster
+package import EddyRun
+package import EddyVirtualKernel
+
+/// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.
+package enum Target {
+  case builtIn(makeHandler: () -> any Handler)
+  case program(Program, ProgramSettings)
+  case selfDrivenProgram(Program, ProgramSettings)
+  case compose(ComposeProject, ProgramSettings)
+
+  package var kind: TargetKind {
+    switch self {
+    case .builtIn: .builtIn
+    case .program: .program
+    case .selfDrivenProgram: .selfDrivenProgram
+    case .compose: .compose
+    }
+  }
+
+  /// The program of `--bin`; nil for other targets.
+  package var program: Program? {
+    switch self {
+    case .program(let program, _), .selfDrivenProgram(let program, _): program
+    case .builtIn, .compose: nil
+    }
+  }
+
+  package var project: ComposeProject? { if case .compose(let project, _) = self { project } else { nil } }
+
+  /// Whether the nodes are programs with directories that simulated disks can hold.
+  package var hasDataDirectories: Bool { project?.hasVolumes ?? program?.needsDirectory ?? false }
+}
+
+/// How programs run in virtual time.
+package struct ProgramSettings {
+  /// Entries `NAME=VALUE`, or `NAME` for the value in this process.
+  package var environment: [String] = []
+  /// The wall clocks at the start, in seconds since 1970; nil for the default.
+  package var date: Int?
+  package var threadOrder = RunQueue.Order.fair
+  /// Whether each plan runs twice, and the output of both runs is compared.
+  package var verifies = false
+  /// The CPU that this process and the programs share; nil for the one that this process runs on.
+  package var processor: Int32?
+
+  package init() {}
+}
