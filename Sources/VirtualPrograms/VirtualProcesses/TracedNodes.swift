@@ -47,6 +47,8 @@ package final class TracedNodes: ServiceHosts {
   /// Whether another run from the same seed gives the same messages.
   package var reproducibility: Reproducibility? { audit }
   private var audit = Reproducibility()
+  /// By node: the first reason why lines for the test may have been lost.
+  private var lostLines: [Int: String] = [:]
 
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
   package private(set) var lines: [PrintedLine] = []
@@ -74,6 +76,7 @@ package final class TracedNodes: ServiceHosts {
     group = nil
   }
 
+  package func reasonForLostLines(of node: Int) -> String? { lostLines[node] }
   package func unfinishedLine(of node: Int) -> [UInt8] { nodes[node].state.unfinishedLine }
 }
 
@@ -246,6 +249,7 @@ extension TracedNodes {
       diskObserver?.events(packet.takeDiskEvent())
     case .gaveUp: diskObserver?.gaveUp(node)
     case .uncertain: audit.add(reason: event.text)
+    case .lostLines: lostLines[node] = lostLines[node] ?? event.text
     case .refused: audit.add(remark: event.text)
     case .executed(let length):
       let path = event.text

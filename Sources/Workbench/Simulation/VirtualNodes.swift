@@ -25,6 +25,8 @@ package protocol VirtualNodes: AnyObject {
   var reproducibility: Reproducibility? { get }
   /// The beginning of a node's last output line, if the line has no newline; otherwise empty.
   func unfinishedLine(of node: Int) -> [UInt8]
+  /// Why assertions or operations of a node may have been lost; nil if all were read.
+  func reasonForLostLines(of node: Int) -> String?
 
   /// The time of the next event of any node; nil if there is none.
   var nextDeadline: Instant? { get }
@@ -61,6 +63,7 @@ extension VirtualNodes {
   /// Programs show their state only in their logs.
   package var states: RecordedStates { RecordedStates() }
   package func unfinishedLine(of node: Int) -> [UInt8] { [] }
+  package func reasonForLostLines(of node: Int) -> String? { nil }
   /// Only objects of the simulator stall.
   package func setStalls(upTo longest: Duration, seed: UInt64) {}
   /// Objects of the simulator have no sockets.

@@ -24,7 +24,7 @@ typedef struct {
 /// The number of ids that each of several namespaces has for itself.
 enum { EDDY_IDS_PER_WORLD = 1000 };
 
-/// The folder of a node's own in which its programs write lines for the test.
+/// The directory in which the programs of --bin write lines for the test. In a service it links to EDDY_SERVICE_OUTPUT.
 #define EDDY_OUTPUT_FOLDER "/tmp/eddy-output"
 
 /// The root of a service: a mount in the namespace of `eddy_stage_make`. It has the folders proc and sys, and the file

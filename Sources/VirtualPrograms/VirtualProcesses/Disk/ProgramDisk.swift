@@ -164,10 +164,7 @@ extension ProgramDisk {
 extension ProgramDisk {
   /// The descriptors by which the node's programs have a file open.
   func holders(of file: Inode) -> [Holder] {
-    host.processes().flatMap { process in
-      ((try? FileSystem.entries(of: "/proc/\(process)/fd")) ?? []).compactMap { Int32($0) }.sorted()
-        .map { Holder(process: process, descriptor: $0) }.filter { $0.file == file.status.id }
-    }
+    host.processes().flatMap(Holder.all).filter { $0.file == file.status.id }
   }
 
   /// Finds the emptied files that were closed: no call stops for that.

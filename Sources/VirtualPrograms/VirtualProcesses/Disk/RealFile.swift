@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyProcess
 
 /// A real file, whatever its names are.
 struct FileID: Hashable {
@@ -92,4 +93,10 @@ struct Holder: Equatable {
   /// The path by which this process reaches its file.
   var path: String { "/proc/\(process)/fd/\(descriptor)" }
   var file: FileID? { FileStatus(path, followsLink: true)?.id }
+
+  /// The open descriptors of a process, in ascending order.
+  static func all(of process: Int32) -> [Holder] {
+    ((try? FileSystem.entries(of: "/proc/\(process)/fd")) ?? []).compactMap { Int32($0) }.sorted()
+      .map { Holder(process: process, descriptor: $0) }
+  }
 }

@@ -15,6 +15,8 @@ struct NodeEvent {
     case transmitted(to: Int, isLossy: Bool)
     /// The text says what depends on more than the seed, or what the program was refused.
     case uncertain, refused
+    /// The text says why assertions or operations may have been lost.
+    case lostLines
     /// The text is the path of an executable that a process runs.
     case executed(length: Int)
     /// The bytes are a packet with an event of its disk.

@@ -50,7 +50,7 @@ final class ProgramWorld {
   /// The files that its programs see.
   var files: RootFolder { RootFolder("/proc/\(world.first_process)/root") }
 
-  /// The path by which this process reaches the node's /tmp/eddy-output; nil if it has none of its own.
+  /// The path by which this process reaches the node's directory for the lines of the test; nil if it has none of its own.
   var outputFolder: String? {
     if let root { return (try? root.get()).map { files.path + $0.output } }
     guard !isShared, let path = files.locate(EDDY_OUTPUT_FOLDER), let own = FileStatus(path) else {

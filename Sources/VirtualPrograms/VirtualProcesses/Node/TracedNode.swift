@@ -115,7 +115,9 @@ final class TracedNode {
     self.world = world
     self.setup = setup
     self.report = report
-    eventFile = world?.outputFolder.flatMap { try? EventFile(in: $0) }
+    eventFile = world?.outputFolder.flatMap {
+      try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
+    }
     machine = TracedMachine(world)
     kernel = Kernel(machine: machine, node: number, hosts: setup.hosts)
     random = SeededGenerator(seed: seed)
@@ -132,6 +134,13 @@ final class TracedNode {
     kernel.clock.wall += chance.below(1_000_000)
     disk = makeDisk(seed: seed ^ 0xD15C)
     kernel.hasDisk = disk != nil
+    eventFile?.processes = { [unowned self] in execution.processes.map(\.id) }
+    eventFile?.lostLines = { report(NodeEvent(.lostLines, $0)) }
+    if eventFile == nil, setup.stdout == .mixed {
+      report(
+        NodeEvent(
+          .refused, "without namespaces there is no sdk.jsonl, so only lines on standard output count"))
+    }
     if world == nil {
       report(
         NodeEvent(.uncertain, "process ids are the machine's, as no namespace for them may be made here"))
@@ -283,7 +292,7 @@ extension TracedNode {
   /// The node's own program, with the variables that lead to the file of events.
   func programOfNode() throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     var program = try setup.program(of: number)
-    if eventFile != nil { program.environment = EventFile.environment(added: program.environment) }
+    if let eventFile { program.environment = eventFile.environment(added: program.environment) }
     return program
   }
 

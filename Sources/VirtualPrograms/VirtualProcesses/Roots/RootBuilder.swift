@@ -45,8 +45,11 @@ struct RootBuilder {
       try makeDevices()
     }
     for mount in service.files.mounts { try add(mount) }
-    let output = try StartError.when("\(EDDY_OUTPUT_FOLDER) cannot be made") { () throws(Errno) in
-      try mountNew(at: EDDY_OUTPUT_FOLDER)
+    let output = try StartError.when("\(EDDY_SERVICE_OUTPUT) cannot be made") { () throws(Errno) in
+      try mountOutput()
+    }
+    try StartError.when("\(EDDY_VOIDSTAR_PATH) cannot be provided") { () throws(Errno) in
+      try mountSDKLibrary()
     }
     let directory = service.program.workingDirectory
     try StartError.when("its working directory \(directory) cannot be made") { () throws(Errno) in
@@ -73,6 +76,8 @@ struct RootBuilder {
       try files.adopt(folder)
       try files.add(folder: folder, mode: 0o1777)
     }
+    // Without root, the library's directory can get a new file only if that directory is in the preface.
+    if let library = files.source.resolve(EDDY_VOIDSTAR_PATH) { try files.adopt(library.parentPath) }
     guard stage.hasOneUser else { return }
     var folders = Self.usualFolders + [service.program.workingDirectory]
     folders += service.files.mounts.compactMap { files.source.resolve($0.target)?.parentPath }
@@ -95,6 +100,41 @@ struct RootBuilder {
     try mountMemory(at: "/dev/shm")
     try FileSystem.make(root.path + EDDY_SERVICE_CLOCKS)
     try Errno.check(eddy_file_set_mode(root.path + EDDY_SERVICE_CLOCKS, 0o666))
+  }
+}
+
+// MARK: - Assertions
+
+extension RootBuilder {
+  /// Mounts the directory for the lines of the test, and returns its path in the root without links.
+  private mutating func mountOutput() throws(Errno) -> String {
+    let output = try mountNew(at: EDDY_SERVICE_OUTPUT)
+    // Scripts may still use the directory's earlier path.
+    if let link = root.resolve(EDDY_OUTPUT_FOLDER, followsLast: false) {
+      try? FileSystem.removeTree(root.path + link)
+      try? FileSystem.link(root.path + link, to: EDDY_SERVICE_OUTPUT)
+      targets.append(link)
+    }
+    return output
+  }
+
+  /// Mounts Eddy's libvoidstar.so over the image's, or over a mounted one. Those discard every assertion.
+  private func mountSDKLibrary() throws(Errno) {
+    guard let target = root.resolve(EDDY_VOIDSTAR_PATH) else { throw .tooManyLinks }
+    let library = try stage.newFolder() + "/libvoidstar.so"
+    let bytes = UnsafeRawBufferPointer(start: eddy_voidstar.bytes, count: eddy_voidstar.length)
+    try RealFile(creating: library, permissions: 0o755).write(Array(bytes), at: 0)
+    var directory = root.path
+    for name in target.parentPath.pathNames {
+      directory += "/" + name
+      guard FileStatus(directory) == nil else { continue }
+      try FileSystem.makeDirectories(directory)
+      try Errno.check(eddy_file_set_mode(directory, 0o755))
+    }
+    // Docker leaves an empty directory where a mounted file was missing.
+    if FileStatus(root.path + target)?.isDirectory == true { try FileSystem.removeTree(root.path + target) }
+    if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
+    try Errno.check(eddy_mount_bind_read_only(library, root.path + target))
   }
 }
 

@@ -15,7 +15,9 @@ extension Assertion {
   package var key: Key { Key(kind: kind, id: id) }
 
   /// Reads the members of an `antithesis_assert`. Those that do not decide anything may be missing or null.
-  init(_ members: [(name: String, value: RawJSON)]) throws(Malformed) {
+  ///
+  /// - Parameter isJavaScript: Whether the SDK for JavaScript wrote it.
+  init(_ members: [(name: String, value: RawJSON)], isJavaScript: Bool) throws(Malformed) {
     func raw(_ name: String) -> RawJSON? {
       members.last { $0.name == name }.flatMap { $0.value == .null ? nil : $0.value }
     }
@@ -33,8 +35,9 @@ extension Assertion {
     let kind = try Kind(type: text("assert_type"), mustHit: try flag("must_hit"))
     var condition: Bool?
     if try flag("hit") ?? true {
-      condition = kind == .reachable || kind == .unreachable ? true : try flag("condition")
-      guard condition != nil else { throw Malformed(reason: "it has no \"condition\"") }
+      let value = members.last { $0.name == "condition" }?.value.decoded()
+      condition =
+        kind == .reachable || kind == .unreachable ? true : try Self.isTrue(value, isJavaScript: isJavaScript)
     }
     let limit = Self.longestText
     self.init(
@@ -45,6 +48,24 @@ extension Assertion {
     function = location?["function"]?.text?.shortened(to: limit) ?? ""
     line = max(0, location?["begin_line"]?.integer ?? 0)
     details = raw("details").flatMap { $0.description == "{}" ? nil : $0 }
+  }
+
+  /// The SDKs for Python and JavaScript write a condition as they get it, so its truth is that of their language.
+  private static func isTrue(_ condition: JSONValue?, isJavaScript: Bool) throws(Malformed) -> Bool {
+    switch condition {
+    // JSON.stringify leaves out what is undefined.
+    case nil where isJavaScript: false
+    case nil: throw Malformed(reason: "it has no \"condition\"")
+    case .null?: false
+    case .bool(let flag)?: flag
+    // A shell script that writes "false" does not mean a string that is not empty.
+    case .string(let text)? where ["true", "false", "0"].contains(text.lowercased()):
+      throw Malformed(reason: "its \"condition\" is a string; write true or false without quotes")
+    case .string(let text)?: !text.isEmpty
+    case .array(let elements)?: isJavaScript || !elements.isEmpty
+    case .object(let fields)?: isJavaScript || !fields.isEmpty
+    case let number?: number.number != 0
+    }
   }
 
   /// The number of characters that are kept of a name.

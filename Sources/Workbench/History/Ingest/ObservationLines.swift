@@ -43,6 +43,8 @@ package struct ObservationLines: Sendable {
 
   /// For each sort, the number of its observations and the index of the last one.
   private var sorts: [Sort: (kept: Int, last: Int)] = [:]
+  /// The processes whose conditions follow JavaScript's rules of truth.
+  private var javaScriptWriters: Set<EventWriter> = []
   private var records: [String: Double] = [:]
   // Each has its own, so that no flood of other lines hides a failure.
   private var roomForFailures = Room(lines: 2_000, bytes: 64 << 20)
@@ -64,7 +66,12 @@ package struct ObservationLines: Sendable {
     guard bytes.contains(where: { $0 > UInt8(ascii: " ") }) else { return [] }
     let place = Observation(.event(name: "", .null), time: time, node: writer.node, command: writer.command)
     let members: Members
-    do throws(JSONError) { members = try Self.members(of: bytes) } catch {
+    do throws(JSONError) {
+      members =
+        if let exact = try? Self.members(of: bytes) { exact } else {
+          try Self.members(of: LooseJSON.repaired(bytes))
+        }
+    } catch {
       let isJudged = [Self.assertion, Self.operation].contains { bytes.firstRange(of: $0.utf8) != nil }
       let name = isJudged ? Self.malformedLine : Self.strayLine
       refuse(bytes, as: name, because: "it is no JSON object: \(error)", place, &record)
@@ -75,13 +82,23 @@ package struct ObservationLines: Sendable {
       case Self.operation: break
       case Self.assertion:
         do throws(Assertion.Malformed) {
-          add(try Assertion((try? Self.members(of: Array(value.bytes))) ?? []), place, &record)
+          let fields = (try? Self.members(of: Array(value.bytes))) ?? []
+          add(
+            try Assertion(fields, isJavaScript: javaScriptWriters.contains(writer.withoutThread)), place,
+            &record)
         } catch {
           refuse(bytes, as: Self.malformedLine, because: error.reason, place, &record)
         }
       case Self.guidance: add(guidance: value, place, &record)
       // Each process begins with it.
-      case "antithesis_sdk": notice(name, Self.bounded(value), place, &record)
+      case "antithesis_sdk":
+        notice(name, Self.bounded(value), place, &record)
+        let language = value.decoded()["language"]?["name"]?.text?.lowercased() ?? ""
+        if ["javascript", "typescript", "node"].contains(where: language.hasPrefix) {
+          javaScriptWriters.insert(writer.withoutThread)
+        } else {
+          javaScriptWriters.remove(writer.withoutThread)
+        }
       default: add(event: name.shortened(to: 200), value, place, &record)
       }
     }
@@ -186,6 +203,10 @@ package struct ObservationLines: Sendable {
     sorts[sort] = ((sorts[sort]?.kept ?? 0) + 1, record.observations.count)
     record.observations.append(Observation(kind, time: place.time, node: place.node, command: place.command))
   }
+}
+
+extension EventWriter {
+  fileprivate var withoutThread: EventWriter { EventWriter(node: node, command: command, process: process) }
 }
 
 extension TestRecord {

@@ -194,7 +194,8 @@ extension ServiceDriver: LoadDriver {
     for (name, value) in line.fields {
       switch name {
       case "antithesis_setup" where line.writer.command == nil:
-        if value.decoded()["status"] == "complete" { isSetupSaid = true }
+        // The SDK for JavaScript writes the status alone.
+        if case let setup = value.decoded(), setup["status"] ?? setup == "complete" { isSetupSaid = true }
       case "eddy_stop_faults":
         guard let seconds = value.decoded().text.flatMap(Double.init), seconds >= 0 else { continue }
         run.suspendFaults(for: .milliseconds(Int(min(seconds, 1e6) * 1000)))
