@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 _Static_assert(EDDY_PATH_CAPACITY == PATH_MAX, "realpath fills PATH_MAX bytes");
@@ -136,4 +137,21 @@ int32_t eddy_real_path(const char *path, char *buffer) {
 
 int32_t eddy_working_directory(char *buffer) {
   return getcwd(buffer, EDDY_PATH_CAPACITY) == NULL ? -errno : (int32_t)strlen(buffer);
+}
+
+int32_t eddy_describe_path(const char *path, bool follows_link, eddy_path_info *info) {
+  struct stat found;
+  if ((follows_link ? stat(path, &found) : lstat(path, &found)) < 0) return -errno;
+  // Unsigned, because a time after the year 2262 overflows.
+  uint64_t modified = (uint64_t)found.st_mtim.tv_sec * 1000000000 + (uint64_t)found.st_mtim.tv_nsec;
+  *info = (eddy_path_info){S_ISREG(found.st_mode), S_ISDIR(found.st_mode), found.st_size, (int64_t)modified};
+  return 0;
+}
+
+int64_t eddy_free_space(const char *path) {
+  struct statvfs found;
+  if (statvfs(path, &found) < 0) return -errno;
+  // A file system without a limit reports no blocks, or no inodes, at all.
+  if (found.f_files > 0 && found.f_favail == 0) return 0;
+  return found.f_blocks == 0 ? INT64_MAX : (int64_t)(found.f_bavail * found.f_frsize);
 }

@@ -24,6 +24,18 @@ int32_t eddy_processor_count(void) {
   return sched_getaffinity(0, sizeof processors, &processors) < 0 ? 1 : CPU_COUNT(&processors);
 }
 
+int32_t eddy_allowed_processors(int32_t *numbers, int32_t capacity) {
+  cpu_set_t allowed;
+  int current = sched_getcpu();
+  if (current < 0 || sched_getaffinity(0, sizeof allowed, &allowed) < 0) return -errno;
+  int32_t count = 0;
+  for (int step = 0; step < CPU_SETSIZE && count < capacity; step++) {
+    int processor = (current + step) % CPU_SETSIZE;
+    if (CPU_ISSET(processor, &allowed)) numbers[count++] = processor;
+  }
+  return count;
+}
+
 int32_t eddy_raise_descriptor_limit(void) {
   struct rlimit limit;
   if (getrlimit(RLIMIT_NOFILE, &limit) < 0) return -errno;

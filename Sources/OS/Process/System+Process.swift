@@ -38,6 +38,13 @@ extension System {
   /// The number of processors this process may run on, at least 1.
   public static var processorCount: Int { max(1, Int(eddy_processor_count())) }
 
+  /// The numbers of the processors that this process may run on, beginning with the one that it runs on.
+  package static var allowedProcessors: [Int32] {
+    var numbers = [Int32](repeating: 0, count: processorCount)
+    let count = eddy_allowed_processors(&numbers, Int32(numbers.count))
+    return Array(numbers.prefix(max(0, Int(count))))
+  }
+
   /// Raises the limit of open descriptors to the maximum that the system lets this process have. The
   /// default of 1,024 is too low for a parent whose children take several descriptors each.
   public static func raiseDescriptorLimit() {

@@ -1,4 +1,4 @@
-/// A host of a test of one's own, and the program that it runs.
+/// A host of a self-driven test, and the program that it runs.
 package struct ServiceDefinition: Sendable, Equatable {
   /// The name of its node.
   package var name: String
@@ -10,6 +10,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var dependencies: [Dependency] = []
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
+  /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
+  package var exitIsResult = false
 
   package init(name: String, program: ServiceProgram) {
     (self.name, self.program) = (name, program)
@@ -38,6 +40,24 @@ package struct ServiceDefinition: Sendable, Equatable {
     package static let kill = Self(rawValue: 2)
     package static let pause = Self(rawValue: 4)
     package static let all: Self = [.network, .kill, .pause]
+  }
+}
+
+extension [ServiceDefinition] {
+  /// The names of the services whose exit another service waits for. They have ended before faults begin.
+  package var setupJobs: Set<String> {
+    Set(flatMap(\.dependencies).filter { $0.condition == .completedSuccessfully }.map(\.service))
+  }
+
+  /// The services that may write to a volume while the test runs. Only a volume with one such writer is on a simulated disk.
+  package func writers(ofVolume name: String) -> [(service: String, target: String)] {
+    let all = compactMap { service in
+      service.files.mounts.first { $0.source == .volume(name) && !$0.isReadOnly }.map {
+        (service.name, $0.target)
+      }
+    }
+    let jobs = setupJobs
+    return all.count == 1 ? all : all.filter { !jobs.contains($0.0) }
   }
 }
 

@@ -47,6 +47,8 @@ package final class TracedNodes: ServiceHosts {
   /// Whether another run from the same seed gives the same messages.
   package var reproducibility: Reproducibility? { audit }
   private var audit = Reproducibility()
+  /// Whether the run was ended because the file system of ``dataDirectory`` is full.
+  package private(set) var isHostFull = false
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
 
@@ -118,6 +120,12 @@ extension TracedNodes {
       Hosts.Service(name: $0.name, aliases: $0.aliases, address: $0.address)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
+  }
+
+  /// The host's directory that holds what the nodes write. The run ends if its file system is full.
+  package var dataDirectory: String? {
+    get { setup.dataDirectory }
+    set { setup.dataDirectory = newValue }
   }
 
   /// The nodes' wall clocks at the start, in seconds since 1970; nil for the usual date.
@@ -250,6 +258,9 @@ extension TracedNodes {
     case .gaveUp: diskObserver?.gaveUp(node)
     case .uncertain: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text
+    case .hostFull:
+      isHostFull = true
+      fail(.notStarted(reason: "the host file system is full"), node)
     case .refused: audit.add(remark: event.text)
     case .executed(let length):
       let path = event.text

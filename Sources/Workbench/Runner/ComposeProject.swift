@@ -48,6 +48,7 @@ package struct ComposeProject {
         "--until: there is no service \(until); there are \(names.joined(separator: ", "))")
     }
     test.until = service
+    test.composition.services[service].exitIsResult = true
   }
 
   /// Adds the values of `--env`.

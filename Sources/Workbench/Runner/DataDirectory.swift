@@ -11,6 +11,9 @@ final class DataDirectory {
   /// Nil if no node has a directory.
   private let removal: FileSystem.Removal?
 
+  /// Whether the nodes have directories here.
+  var exists: Bool { removal != nil }
+
   private static let mostRuns = 1_000
 
   init(isNeeded: Bool) {

@@ -72,6 +72,7 @@ struct ProgramRunner {
     defer { nodes.end() }
     nodes.recordsLines = programs.verifies
     nodes.date = programs.date
+    nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.advanced = progress.map(Self.reportProgress)
     if let test {
       if target.kind == .compose { nodes.giveServices(test.composition.services, folder: directory.path) }
@@ -79,6 +80,12 @@ struct ProgramRunner {
     }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
     let outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
+    guard !nodes.isHostFull else {
+      throw Runner.Problem(
+        description:
+          "The host's /tmp is full, so the run has no verdict. Eddy keeps the nodes' files and volumes in "
+          + "\(directory.path). Free some space there and run again.")
+    }
     return outcome.map { ($0, nodes.lines) }
   }
 

@@ -81,7 +81,8 @@ extension LineFields {
     case "broken": run.ending = .broken(try text("cause"))
     case "killed": run.ending = .killed
     case "overdue": run.ending = .overdue
-    default: throw Wrong("ending", "exited, broken, killed or overdue")
+    case "unhealthy": run.ending = .unhealthy(try text("cause"))
+    default: throw Wrong("ending", "exited, broken, killed, overdue or unhealthy")
     }
     return run
   }
@@ -147,6 +148,9 @@ extension RecordFile {
       writer.field("cause", cause)
     case .killed: writer.field("ending", "killed")
     case .overdue: writer.field("ending", "overdue")
+    case .unhealthy(let cause):
+      writer.field("ending", "unhealthy")
+      writer.field("cause", cause)
     }
     writer.field("output", run.output)
   }

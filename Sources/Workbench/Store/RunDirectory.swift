@@ -38,6 +38,7 @@ public struct RunDirectory: Sendable {
   public init(store: String, workload: String, time: Duration) throws(StoreError) {
     try self.init(unlinkedIn: store, workload: workload, time: time)
     let name = String(path.split(separator: "/").last ?? "")
+    let workload = Self.directoryName(for: workload)
     try Self.perform(on: "\(store)/\(workload)/latest") { (path) throws(Errno) in
       try FileSystem.link(path, to: name)
     }
@@ -48,6 +49,7 @@ public struct RunDirectory: Sendable {
 
   /// Creates the directory; the links still point to the run that was started last.
   public init(unlinkedIn store: String, workload: String, time: Duration) throws(StoreError) {
+    let workload = Self.directoryName(for: workload)
     var time = time
     var name = CalendarTime(time).description
     // The name is taken by another run of this millisecond.
@@ -57,6 +59,11 @@ public struct RunDirectory: Sendable {
     }
     path = "\(store)/\(workload)/\(name)"
     try Self.perform(on: nodeLogs) { (path) throws(Errno) in try FileSystem.makeDirectories(path) }
+  }
+
+  /// The name of the directory for the runs of a workload or a project. The store itself uses two names.
+  private static func directoryName(for workload: String) -> String {
+    ["latest", "sweeps"].contains(workload) ? workload + "-runs" : workload
   }
 
   /// Uses the directory at `path`, and creates it if it does not exist. The links do not change.

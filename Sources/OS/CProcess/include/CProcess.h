@@ -25,6 +25,9 @@ int32_t eddy_set_variable(const char *name, const char *value);
 /// The number of processors that this process may run on.
 int32_t eddy_processor_count(void);
 
+/// Writes the numbers of those processors, beginning with the one that this process runs on. Returns how many it wrote.
+int32_t eddy_allowed_processors(int32_t *numbers, int32_t capacity);
+
 /// Raises the limit of open descriptors to the maximum that the system lets this process have. Children
 /// inherit it.
 int32_t eddy_raise_descriptor_limit(void);
@@ -239,6 +242,18 @@ enum { EDDY_PATH_CAPACITY = 4096 };
 int32_t eddy_read_link(const char *path, char *buffer);
 int32_t eddy_real_path(const char *path, char *buffer);
 int32_t eddy_working_directory(char *buffer);
+
+typedef struct {
+  bool is_regular, is_directory;
+  int64_t size;
+  /// The time of the last modification, in nanoseconds since 1970.
+  int64_t modified;
+} eddy_path_info;
+
+int32_t eddy_describe_path(const char *path, bool follows_link, eddy_path_info *info);
+
+/// The bytes that an ordinary user may still write to the file system of a path; 0 if it has no free inode.
+int64_t eddy_free_space(const char *path);
 
 #pragma clang assume_nonnull end
 #endif

@@ -29,6 +29,8 @@ final class SeedSweep {
   private let console: Console
   /// Whether each job and its programs keep to one processor.
   private let isPinned: Bool
+  /// The CPU of each job. Empty if the jobs choose their own: a single job takes whichever CPU is free when a run starts.
+  private let processors: [Int32]
   private var finished = 0
   private var findings: SweepFindings
   private var checks = SweepChecks()
@@ -56,6 +58,7 @@ final class SeedSweep {
     self.arguments = Self.withoutSweep(arguments)
     self.seeds = seeds
     self.isPinned = isPinned
+    processors = isPinned && jobs > 1 ? System.allowedProcessors : []
     self.jobs = jobs
     self.console = console
     findings = SweepFindings(from: seeds.lowerBound)
@@ -132,7 +135,7 @@ final class SeedSweep {
 
   private func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
     guard let rest = takeSeeds(of: round.seeds) else { return nil }
-    let pin = isPinned ? ["--processor", "\(slot % System.processorCount)"] : []
+    let pin = processors.isEmpty ? [] : ["--processor", "\(processors[slot % processors.count])"]
     let plans = round.plans.map { "--kept-plan=\($0)" }
     var last: UInt64?
     return Job(

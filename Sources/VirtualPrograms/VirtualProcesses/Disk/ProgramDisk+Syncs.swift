@@ -57,7 +57,7 @@ extension ProgramDisk {
       if sync.fails { inode.uninformed = holders(of: inode).filter { holder != nil && $0 != holder } }
     }
     let wait = Wait(time: hasWork ? faults.syncTime() : .zero, fails: sync.fails || hasEarlierError)
-    if wait.fails { hasErred = true }
+    if wait.fails { lastError = now + wait.time }
     sync.end = now + wait.time
     if wait.time > .zero {
       syncs.insert(sync, at: syncs.firstIndex { $0.end > sync.end } ?? syncs.count)
@@ -104,7 +104,8 @@ extension ProgramDisk {
       let lacking = RangeSet(range).subtracting(file?.data.reserved ?? RangeSet()).ranges.first
     else { return nil }
     if reportedFullness != end { host.report(now, .full(until: end)) }
-    (reportedFullness, hasErred) = (end, true)
+    reportedFullness = end
+    lastError = now
     return lacking.lowerBound - range.lowerBound
   }
 }

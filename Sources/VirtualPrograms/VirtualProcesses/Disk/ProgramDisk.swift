@@ -45,8 +45,8 @@ final class ProgramDisk {
   var reportedFullness: Instant?
   /// Notes the last write, which the real kernel has been left to make.
   var unconcludedWrite: (() -> Void)?
-  /// Whether it has given an error to the program since its start.
-  var hasErred = false
+  /// When it last gave the program an error; nil if it has not since the program's start.
+  var lastError: Instant?
   /// Whether a service has synced a file that is not on the disk.
   var hasSyncedElsewhere = false
 
@@ -65,7 +65,9 @@ final class ProgramDisk {
   }
 
   var activity: DiskActivity {
-    DiskActivity(hasUnsynced: journal.hasUnsynced || !mapped.isEmpty, syncEnd: syncs.first?.end)
+    DiskActivity(
+      hasUnsynced: journal.hasUnsynced || !mapped.isEmpty, syncEnd: syncs.first?.end,
+      isUnused: journal.last == 0 && mapped.isEmpty)
   }
 
   /// To be called after a turn of a thread, and before its next call that concerns the disk.
@@ -136,7 +138,8 @@ final class ProgramDisk {
 extension ProgramDisk {
   func programStarts() {
     tree.open()
-    (hasErred, faults.isStarting) = (false, true)
+    lastError = nil
+    faults.isStarting = true
   }
 
   /// What the node has set up is durable. From now on syncs take time, and may fail.

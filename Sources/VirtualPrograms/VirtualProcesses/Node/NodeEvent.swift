@@ -17,6 +17,8 @@ struct NodeEvent {
     case uncertain, refused
     /// The text says why assertions or operations may have been lost.
     case lostLines
+    /// The host's file system that holds the nodes' files is full.
+    case hostFull
     /// The text is the path of an executable that a process runs.
     case executed(length: Int)
     /// The bytes are a packet with an event of its disk.

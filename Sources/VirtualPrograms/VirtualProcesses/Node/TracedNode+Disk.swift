@@ -1,11 +1,36 @@
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyHistory
+import EddyProcess
 import EddyServices
 import EddyTiming
 import EddyVirtualKernel
 
 extension TracedNode {
   private static let inputOutputError = -5
+
+  /// The time after a disk error within which the exit of a program counts as its reaction to that error.
+  private static let reactionTime = Duration.seconds(3)
+  /// SIGBUS, SIGFPE and SIGSEGV, by which no program ends on purpose.
+  private static let crashSignals: [Int32] = [7, 8, 11]
+  /// A file system of the host with fewer free bytes counts as full.
+  private static let leastFreeSpace = 64 << 10
+
+  var hasRecentDiskError: Bool { disk?.lastError.map { now <= $0 + Self.reactionTime } ?? false }
+
+  /// Whether the main program has ended because it cannot continue after a disk error. That is correct, so it is restarted.
+  func givesUp(by exit: ChildProcess.Exit?) -> Bool {
+    if case .signal(let signal) = exit, Self.crashSignals.contains(signal.rawValue) { return false }
+    // A service that exits with code 0 has finished.
+    if setup.onExit == .report, exit == .code(0) { return false }
+    return hasRecentDiskError && setup.services?.all[number].exitIsResult != true
+  }
+
+  /// Ends the run if the host's file system that holds the nodes' files is full: programs would get errors of no fault.
+  func checkHostSpace() {
+    guard let directory = setup.dataDirectory, let space = FileSystem.freeSpace(at: directory) else { return }
+    if space < Self.leastFreeSpace { report(NodeEvent(.hostFull)) }
+  }
 
   /// The disk below the node's directory, or below a service's own volumes; nil if the run has no disks.
   func makeDisk(seed: UInt64) -> ProgramDisk? {

@@ -16,8 +16,25 @@ extension TracedNode {
 
   func deliver(_ line: [UInt8]) {
     guard conditions.processingDelay > .zero else { return receive(line) }
-    let delay = Duration.nanoseconds(Int(random.unit() * Double(conditions.processingDelay.nanoseconds)))
-    events.insert(.line(line, incarnation: incarnation), at: now + delay)
+    events.insert(.line(line, incarnation: incarnation), at: now + randomDelay())
+  }
+
+  /// A slow node delays segments, in order, if they carry its load. A workload's requests are lines, and are delayed already.
+  func deliver(segment: [UInt8]) {
+    guard conditions.processingDelay > .zero, setup.stdout != .messages else {
+      return receive(segment: segment)
+    }
+    conditions.lastSegment = max(conditions.lastSegment, now + randomDelay())
+    events.insert(.segment(segment), at: conditions.lastSegment)
+  }
+
+  private func randomDelay() -> Duration {
+    .nanoseconds(Int(random.unit() * Double(conditions.processingDelay.nanoseconds)))
+  }
+
+  func receive(segment: [UInt8]) {
+    kernel.receive(segment)
+    recheck()
   }
 
   func receive(_ line: [UInt8]) {

@@ -63,7 +63,7 @@ extension TracedNode {
     guard !hasFailed else { return }
     // No thread runs until they have.
     hasFailed = true
-    execution.hasGivenUp = disk?.hasErred ?? false
+    execution.hasGivenUp = givesUp(by: exit)
     execution.ending = execution.hasGivenUp ? nil : CommandRun.Ending(exit)
     conditions.hasCompleted = execution.ending == .exited(code: 0)
   }
@@ -85,7 +85,7 @@ extension Packet {
     case .broken(let words):
       put((EndingKind.broken, 0))
       put(bytes: Array(words.utf8))
-    case .killed, .overdue: put((EndingKind.killed, 0))
+    case .killed, .overdue, .unhealthy: put((EndingKind.killed, 0))
     }
     put(list: output) { $0.put(bytes: Array($1.utf8)) }
   }

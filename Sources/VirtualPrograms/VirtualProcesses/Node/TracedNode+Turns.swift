@@ -327,12 +327,14 @@ extension TracedNode {
   /// Handles the end of a process, which is forgotten already.
   private func processEnded(_ process: VirtualProcess, _ exit: ChildProcess.Exit?) -> Step {
     let side = execution.sides[process.id]
+    // The next program may remove what this one has written.
+    checkHostSpace()
     concludeLines(hasEnded: true)
     remove(process)
     if execution.process === process {
       let cause: RunFailure.Cause =
         exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation)
-      if setup.onExit == .report { noteEnd(exit) } else { fail(cause) }
+      if setup.onExit == .report { noteEnd(exit) } else { fail(cause, exit: exit) }
     } else if let side, side.process === process {
       conclude(side, CommandRun.Ending(exit))
     } else if let parent = process.parent {

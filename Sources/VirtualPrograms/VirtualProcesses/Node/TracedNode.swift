@@ -40,12 +40,16 @@ final class TracedNode {
     /// The programs beside the node's own, by the ids of all their processes.
     var sides: [Int32: SideExecution] = [:]
     var isPaused = false
+    /// Whether a pause has interrupted its time to react to a disk error.
+    var wasPausedAfterDiskError = false
     /// Threads whose turn came while the node was paused.
     var parked: [VirtualThread] = []
   }
 
   enum Event {
     case line([UInt8], incarnation: Int)
+    /// A segment that a slow node has delayed. It is for the host, whichever program runs there.
+    case segment([UInt8])
     /// A thread that took too long goes on.
     case unpark(VirtualThread, incarnation: Int)
     /// The wall clock jumps.
@@ -84,6 +88,8 @@ final class TracedNode {
   struct Conditions {
     /// The largest delay before a line is processed.
     var processingDelay = Duration.zero
+    /// When the last delayed segment is processed.
+    var lastSegment = Instant.zero
     /// The largest jump of the wall clock; zero for none.
     var clockJump = Duration.zero
     /// Whether its program has done its work in a self-driven test, and is not started again.
@@ -167,6 +173,7 @@ final class TracedNode {
       case .unpark(let thread, incarnation) where threads[thread.id] === thread: enqueue(thread)
       case .retry(incarnation): retryUnprompted()
       case .line, .unpark, .retry: break
+      case .segment(let bytes): receive(segment: bytes)
       case .jump: jump()
       }
     }
@@ -182,7 +189,7 @@ final class TracedNode {
         end(losingPower: false)
         hasFailed = false
       } else if execution.turns == 0 {
-        guard wakeOpeners() || wakeOverdueThreads() else { return }
+        guard wakeOpeners() || wakeOverdueThreads() else { return checkHostSpace() }
       } else {
         settle()
       }
@@ -223,11 +230,12 @@ final class TracedNode {
     if execution.isPaused { execution.parked.append(thread) } else { queue.add(thread) }
   }
 
-  func fail(_ cause: RunFailure.Cause) {
+  /// - Parameter exit: How the main program has ended, if that is the cause.
+  func fail(_ cause: RunFailure.Cause, exit: ChildProcess.Exit? = nil) {
     guard !hasFailed else { return }
     hasFailed = true
     switch cause {
-    case .ended, .crashed, .closed: execution.hasGivenUp = disk?.hasErred ?? false
+    case .ended, .crashed, .closed: execution.hasGivenUp = givesUp(by: exit)
     default: break
     }
     if !execution.hasGivenUp { report(NodeEvent(failure: cause)) }
@@ -246,13 +254,12 @@ extension TracedNode {
     case .order(.cutPower): end(losingPower: true)
     case .order(.pause):
       execution.isPaused = true
+      execution.wasPausedAfterDiskError = hasRecentDiskError
       execution.parked += queue.removeAll()
       for process in execution.processes { kernel.interruptByStop(process) }
     case .order(.resume): resume()
     case .line: deliver(command.bytes)
-    case .segment:
-      kernel.receive(command.bytes)
-      recheck()
+    case .segment: deliver(segment: command.bytes)
     case .clock(let clock): kernel.clock.monotonic = clock
     case .clockJumps(let largest):
       conditions.clockJump = largest
@@ -373,6 +380,7 @@ extension TracedNode {
   private func resume() {
     guard execution.isPaused else { return }
     execution.isPaused = false
+    if execution.wasPausedAfterDiskError { disk?.lastError = now }
     let parked = execution.parked
     execution.parked = []
     for thread in parked { enqueue(thread) }

@@ -44,11 +44,7 @@ final class SharedFiles {
   }
 
   private func place(ofVolume name: String) -> String {
-    let writers = services.compactMap { service in
-      service.files.mounts.first { $0.source == .volume(name) && !$0.isReadOnly }.map {
-        (service.name, $0.target)
-      }
-    }
+    let writers = services.writers(ofVolume: name)
     let own = writers.first.flatMap { RootFolder("\(stage.folder)/\($0)/volumes").locate($1) }
     guard writers.count == 1, let own else { return "\(stage.folder)/@shared/volumes/\(name)" }
     return own

@@ -96,6 +96,8 @@ struct NodeSetup {
   var disks: (conditions: DiskConditions, folder: String)?
   /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
   var services: (all: [ServiceDefinition], folder: String)?
+  /// The host's directory that holds what the nodes write; nil if they have none.
+  var dataDirectory: String?
   var stdout = StandardOutput.messages
   var onExit = ExitPolicy.fail
 

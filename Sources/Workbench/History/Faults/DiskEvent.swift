@@ -84,8 +84,12 @@ package struct DiskActivity: Equatable, Sendable {
   package var hasUnsynced: Bool
   /// The end of the first running sync that has something to write; nil if there is none.
   package var syncEnd: Instant?
+  /// Whether the node's programs have never changed a file on the disk.
+  package var isUnused: Bool
 
-  package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil) {
-    (self.hasUnsynced, self.syncEnd) = (hasUnsynced, syncEnd)
+  package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil, isUnused: Bool = false) {
+    self.hasUnsynced = hasUnsynced
+    self.syncEnd = syncEnd
+    self.isUnused = isUnused
   }
 }

@@ -56,6 +56,8 @@ package struct CommandRun: Sendable, Equatable {
     case killed
     /// It had not ended when the run stopped waiting for it.
     case overdue
+    /// A service that was restarted did not pass its health check again. The words say how the last check ended.
+    case unhealthy(String)
   }
 
   package var node: Int

@@ -161,7 +161,7 @@ extension CommandRun.Ending {
     switch self {
     case .exited(let code): "ended with exit code \(code)"
     case .broken(let words): "failed (\(words))"
-    case .killed, .overdue: "was killed"
+    case .killed, .overdue, .unhealthy: "was killed"
     }
   }
 }

@@ -55,9 +55,7 @@ package struct ServiceTest {
     func names(_ kinds: ServiceDefinition.FaultKinds) -> Set<String> {
       Set(composition.services.filter { $0.sparedFrom.contains(kinds) }.map(\.name))
     }
-    // A service that others wait for to end is over when faults begin.
-    let over = composition.services.flatMap(\.dependencies).filter { $0.condition == .completedSuccessfully }
-      .map(\.service)
+    let over = composition.services.setupJobs
     var spared = SparedNodes()
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))

@@ -78,6 +78,7 @@ extension CommandRun {
     case .exited(let code): "ended with exit code \(code)"
     case .broken(let cause): cause.hasPrefix("SIG") ? "was ended by \(cause)" : "broke off (\(cause))"
     case .overdue: "had not ended when the run stopped waiting for it"
+    case .unhealthy(let check): "was still unhealthy after its restart (its last health check \(check))"
     }
   }
 

@@ -1,0 +1,57 @@
+import CEddyProcess
+
+extension FileSystem {
+  /// What `stat` says about a path.
+  package struct Info {
+    package let isRegular: Bool
+    package let isDirectory: Bool
+    package let size: Int
+    /// The time of the last modification, in nanoseconds since 1970.
+    package let modified: Int
+  }
+
+  /// Nil if nothing is at the path.
+  package static func info(of path: String, followsLink: Bool = true) -> Info? {
+    var info = eddy_path_info()
+    guard eddy_describe_path(path, followsLink, &info) == 0 else { return nil }
+    return Info(
+      isRegular: info.is_regular, isDirectory: info.is_directory, size: Int(info.size),
+      modified: Int(info.modified))
+  }
+
+  /// The bytes that may still be written to the file system of a path; nil if that is not known.
+  package static func freeSpace(at path: String) -> Int? {
+    let space = eddy_free_space(path)
+    return space < 0 ? nil : Int(space)
+  }
+
+  /// The regular files at or below a path, in a fixed order. Links to files count, and links to directories do not.
+  ///
+  /// - Parameters:
+  ///   - limit: The largest number of directory entries to look at.
+  ///   - skips: Whether to leave out a directory below `root`, given its name and its entries.
+  /// - Returns: The files, and whether the limit was enough to find all of them.
+  package static func files(
+    below root: String, limit: Int, skips: (_ name: String, _ entries: [String]) -> Bool
+  ) -> (files: [(path: String, info: Info)], isComplete: Bool) {
+    if let info = info(of: root), info.isRegular { return ([(root, info)], true) }
+    var files: [(path: String, info: Info)] = []
+    var directories: [(path: String, name: String?)] = [(root, nil)]
+    var count = 0
+    while let (directory, name) = directories.popLast() {
+      let names = (try? entries(of: directory)) ?? []
+      if let name, skips(name, names) { continue }
+      count += names.count
+      guard count <= limit else { return (files, false) }
+      for name in names.sorted() {
+        let path = "\(directory)/\(name)"
+        if info(of: path, followsLink: false)?.isDirectory == true {
+          directories.append((path, name))
+        } else if let info = info(of: path), info.isRegular {
+          files.append((path, info))
+        }
+      }
+    }
+    return (files, true)
+  }
+}
