@@ -110,7 +110,7 @@ import Testing
 
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
-    #expect(valid.text == "2 seeds, 0 failing\n")
+    #expect(valid.text == "Testing the built-in nodes of echo.\n2 seeds, 0 failing\n")
     #expect(try cases() == ["judge"])
     let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault kill_n0_2..2.5 --junit junit.xml"
     for seeds in ["--seed 2", "--seeds 2..3 --jobs 1"] {

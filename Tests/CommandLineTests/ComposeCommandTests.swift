@@ -153,8 +153,9 @@ import Testing
     ("compose.yaml -w echo", "leave --workload out"),
     ("compose.yaml --node-count 2", "the nodes are the services"),
     ("compose.yaml --until nobody", "there is no service nobody"),
-    ("--test client:test", "is for the services of"),
-    ("compose.yaml --topology line", "is for Eddy's clients"), ("--check lin-kv", "name them with --bin"),
+    ("-w echo --test client:test", "is for the services of"),
+    ("compose.yaml --topology line", "is for Eddy's clients"),
+    ("-w lin-kv --check lin-kv", "name them with --bin"),
     ("compose.yaml --nemesis power-loss", "give it one for its data"), ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")

@@ -173,7 +173,7 @@ import Testing
     (["--env", "A=1"], "--env is for programs"), (["--random-schedule"], "--random-schedule is for programs"),
     (["--thread-priorities"], "--thread-priorities is for programs"),
     (["--bin", "/bin/cat", "--random-schedule", "--thread-priorities"], "two orders of threads: choose one"),
-    (["--clock-jump", "5"], "Eddy's own nodes read no wall clock"),
+    (["--clock-jump", "5"], "built-in nodes read no wall clock"),
     (["--bin", "/bin/cat", "--disk"], "a program's own directory is {dir} among its arguments"),
     (["--bin", "/bin/cat", "--date", "-1"], "--date must be from 0"),
     (["--bin", "/no/such/program"], "there is no program /no/such/program"),

@@ -72,10 +72,13 @@ import Testing
     let (output, errors) = (Foundation.Pipe(), Foundation.Pipe())
     (process.standardOutput, process.standardError) = (output, errors)
     try process.run()
-    let first = errors.fileHandleForReading.availableData
-    #expect(
-      String(decoding: first, as: UTF8.self).hasPrefix(
-        "shrinking: 0 runs; the smallest that fails has 5 nodes"))
+    var progress = ""
+    while !progress.contains("shrinking"), case let more = errors.fileHandleForReading.availableData,
+      !more.isEmpty
+    {
+      progress += String(decoding: more, as: UTF8.self)
+    }
+    #expect(progress.contains("\nshrinking: 0 runs; the smallest that fails has 5 nodes"))
     kill(process.processIdentifier, SIGINT)
     let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()

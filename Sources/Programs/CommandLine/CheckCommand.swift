@@ -131,12 +131,13 @@ struct CheckCommand: ParsableCommand {
     let results =
       options.isSelfDriven
       ? Results(
-        selfDriven: recording.history, record: recording.testRecord, nodes: nodes, network: stored.network,
+        selfDriven: recording.history, record: recording.testRecord, nodes: nodes,
+        evidence: recording.evidence, network: stored.network,
         availability: options.availability, checker: checker)
       : Results(
         history: recording.history, network: stored.network, availability: options.availability,
         workload: checker, stats: stats
-      ).including(recording.testRecord, nodes: nodes)
+      ).including(recording.testRecord, nodes: nodes, evidence: recording.evidence, recording.history)
     let history = stored.recording.history
     // A run that was judged has come to its end, but its history may have been cut since.
     let isWhole =

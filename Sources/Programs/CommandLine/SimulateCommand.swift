@@ -98,13 +98,18 @@ struct SimulateCommand: ParsableCommand {
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     if !logs.batch { console.print(planner.heading(plan)) }
-    for note in notesOnFlags(planner.target, plan) { console.print(note) }
+    for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
     var runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
-    try runner.prepare(for: plan, awaitsSetup: awaitsSetup)
-    let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
-    if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
+    do {
+      try runner.prepare(for: plan, awaitsSetup: awaitsSetup)
+      let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+      if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
+    } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
+      console.pass(SeedSweep.abortion(because: "\(problem)"))
+      throw ExitCode.notCarriedOut
+    }
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.

@@ -9,8 +9,8 @@ struct SummaryCommand: ParsableCommand {
     abstract: "Merges the findings of sweeps.",
     discussion: """
       Each file is one of 'eddy simulate --findings'. Failing seeds are grouped by what is wrong, with the command that \
-      repeats the first of each group. The exit code is 0 if every seed was run and is valid, 1 if any fails, 2 if any \
-      is undecided, else 255.
+      repeats the first of each group. The exit code is 0 if every seed was run and is valid, 1 if any fails, 2 if a \
+      requested check or fault is missing, else 255.
 
         eddy simulate -w broadcast --swarm --seeds 1..10000 --part 1/4 --findings 1.jsonl
         eddy summary *.jsonl
@@ -43,14 +43,15 @@ struct SummaryCommand: ParsableCommand {
     for (command, files) in sweeps {
       let summary = SweepSummary(files)
       console.report(command)
-      for line in summary.lines { console.report("  " + line) }
-      var table = summary.table
-      (table.title, table.requiresSeen) = (command, coverage.requireSeen && summary.isComplete)
-      for line in table.hasChecks ? table.lines(rest: "the file of --junit") : [] {
-        console.report("  " + line)
-      }
-      tables.append(table)
-      verdicts.append(table.missesRequired ? .invalid : summary.verdict)
+      var conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
+      conclusion.table.title = command
+      let table = conclusion.table.hasChecks ? conclusion.table.lines(rest: "the file of --junit") : []
+      let lines =
+        summary.lines + conclusion.notes + conclusion.warnings + table
+        + [conclusion.lastLine].compactMap(\.self)
+      for line in lines { console.report("  " + line) }
+      tables.append(conclusion.table)
+      verdicts.append(conclusion.verdict)
       isComplete = isComplete && summary.isComplete
     }
     reports.write(tables, console)
@@ -82,12 +83,17 @@ struct SweepSummary {
       file.title.command.split(separator: " ").contains { $0 == "--swarm" || $0 == "--search" }
     }
     for finding in findings { checks.add(finding) }
-    for file in files { for run in file.runs { checks.add(run) } }
+    for run in files.flatMap(\.runs) { checks.add(run) }
+    for run in files.flatMap(\.evidence) where done.contains(run.seed) { checks.add(run) }
   }
 
-  var table: CheckTable { checks.table(of: done.count, verdict: verdict, isComplete: isComplete) }
-
-  var verdict: Validity { counts.verdict(on: done.count, areDrawn: areDrawn) }
+  func conclusion(requiresSeen: Bool) -> SweepConclusion {
+    SweepConclusion(
+      counts, checks,
+      .init(
+        seedCount: done.count, isComplete: isComplete, isWhole: true, areDrawn: areDrawn,
+        requiresSeen: requiresSeen))
+  }
 
   var isComplete: Bool { missing.isEmpty }
 
@@ -102,7 +108,7 @@ struct SweepSummary {
       let named = missing.prefix(8).map { "\($0.lowerBound)..\($0.upperBound)" }.joined(separator: ", ")
       lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")
     }
-    let groups = Dictionary(grouping: findings) {
+    let groups = Dictionary(grouping: findings.filter { $0.kind != .incomplete }) {
       "\($0.kind.rawValue): \($0.kind == .failing ? $0.text : "")"
     }
     let ordered = groups.sorted { (-$0.value.count, $0.value[0].seed) < (-$1.value.count, $1.value[0].seed) }

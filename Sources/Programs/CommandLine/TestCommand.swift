@@ -140,10 +140,11 @@ struct TestCommand: ParsableCommand {
     }
     try directory.write(options, with: facts)
     let run = TestRun(options, workload: workload)
+    run.evidence.warnings = try warnings(on: options)
     let conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: directory, console: console, store: store,
       facts: facts,
-      command: command(seed: options.seed), notes: try notes(on: options) + warnings(on: options),
+      command: command(seed: options.seed), notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
       history: directory.makeHistoryWriter(), reports: reports)

@@ -31,8 +31,10 @@ package struct CommandSchedule {
   package let singleton: Command?
   /// The run's end.
   package let last: Command?
-  /// The end in place of a `finally_` that cannot run, because other commands have not ended.
+  /// The end in place of a `finally_` that cannot run, because a command was killed.
   package let eventually: Command?
+  /// Whether the template has any driver. Without one, the services generate the load.
+  package let hasDrivers: Bool
   /// When ``take(at:nextFault:running:)`` is next due; nil if only the end of a command can change anything.
   package private(set) var nextDeadline: Instant?
 
@@ -49,6 +51,7 @@ package struct CommandSchedule {
     var random = SeededGenerator(seed: seed)
     func all(_ kinds: CommandKind...) -> [Command] { template.commands.filter { kinds.contains($0.kind) } }
     let drivers = all(.parallelDriver) + all(.parallelDriver, .serialDriver)
+    hasDrivers = !drivers.isEmpty || !all(.singletonDriver).isEmpty
     first = random.pick(all(.first))
     singleton = random.chance(0.25) || drivers.isEmpty ? random.pick(all(.singletonDriver)) : nil
     eventually = random.pick(all(.eventually))

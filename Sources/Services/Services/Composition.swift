@@ -1,4 +1,4 @@
-/// The services of a test of one's own, and its commands.
+/// The services of a self-driven test, and its commands.
 package struct Composition: Sendable, Equatable {
   /// The project's name, which can be a file's.
   package var name: String

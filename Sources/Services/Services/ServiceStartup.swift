@@ -26,6 +26,8 @@ package struct ServiceStartup {
     var health: Health?
     var failures = 0
     var hasCompleted = false
+    /// Since when it is checked until it passes, however often it fails; nil if `retries` counts.
+    var insistence: Instant?
   }
 
   private let services: [ServiceDefinition]
@@ -55,6 +57,7 @@ package struct ServiceStartup {
   package var unhealthy: Int? { states.firstIndex { $0.health == .unhealthy } }
   /// The first service whose health is not known yet.
   package var unchecked: Int? { states.firstIndex { ![nil, .healthy, .unhealthy].contains($0.health) } }
+  package func isHealthy(_ service: Int) -> Bool { states[service].health == .healthy }
   package func hasCompleted(_ service: Int) -> Bool { states[service].hasCompleted }
 
   /// The first service that has not started, and what it waits for.
@@ -92,10 +95,18 @@ package struct ServiceStartup {
     awaitCheck(of: service, at: now)
   }
 
+  /// Checks a service now, and then until it passes. The intervals grow with the time, because each check starts a program.
+  package mutating func checkUntilHealthy(_ service: Int, at now: Instant) {
+    guard services[service].healthCheck != nil else { return }
+    states[service].insistence = now
+    if case .checking = states[service].health { return }
+    states[service].health = .awaited(now)
+  }
+
   package mutating func noteCheck(of service: Int, hasPassed: Bool, at now: Instant) {
     guard case .checking = states[service].health, let check = services[service].healthCheck else { return }
     if !hasPassed, !isInStartPeriod(service, at: now) { states[service].failures += 1 }
-    if hasPassed || states[service].failures >= max(1, check.retries) {
+    if hasPassed || states[service].insistence == nil && states[service].failures >= max(1, check.retries) {
       states[service].health = hasPassed ? .healthy : .unhealthy
     } else {
       awaitCheck(of: service, at: now)
@@ -116,7 +127,8 @@ package struct ServiceStartup {
   private mutating func awaitCheck(of service: Int, at now: Instant) {
     guard let check = services[service].healthCheck else { return }
     let interval = isInStartPeriod(service, at: now) ? check.startInterval : check.interval
-    states[service].health = .awaited(now + max(interval, .milliseconds(1)))
+    let backoff = states[service].insistence.map { (now - $0) / 4 } ?? .zero
+    states[service].health = .awaited(now + max(interval, backoff, .milliseconds(1)))
   }
 
   private func isInStartPeriod(_ service: Int, at now: Instant) -> Bool {

@@ -59,12 +59,14 @@ extension Results {
   ///   - record: Its times count from the history's zero.
   ///   - nodes: The names of the services; empty for a file of lines, which has no times.
   package init(
-    selfDriven history: History, record: TestRecord, nodes: [String], network: NetworkStatistics?,
+    selfDriven history: History, record: TestRecord, nodes: [String], evidence: Evidence? = nil,
+    network: NetworkStatistics?,
     availability: Availability? = nil, checker: any Checker
   ) {
     let net = network.map { NetworkChecker($0).check(history) } ?? CheckResult(.valid)
     self.init(
-      selfDriven: history, record: record, nodes: nodes, net: net, availability: availability,
+      selfDriven: history, record: record, nodes: nodes, evidence: evidence, net: net,
+      availability: availability,
       checker: checker)
   }
 }

@@ -45,6 +45,7 @@ struct RunContext {
   var history = History()
   var disks = DiskRecord()
   var testRecord = TestRecord()
+  var evidence = Evidence()
   var observationLines = ObservationLines()
   var operationLines = OperationLines()
   /// The network clients, open and closed.

@@ -38,7 +38,6 @@ struct OddLines {
 
   mutating func stopReading(_ node: Int) { unread.insert(node) }
 
-  /// Reads the output of a node that is started again.
   mutating func resumeReading(_ node: Int) { unread.remove(node) }
 
   /// What was seen, with the place and the cause, and what it meant for the run.
@@ -119,9 +118,18 @@ extension TestRun {
     guard hasPrograms, !awaitsSetup(of: node) else { return fail(failure) }
     oddLines.note(failure, isRead: false, at: context.relativeNow)
     oddLines.stopReading(node)
+    context.history.append(
+      UnreadOutput.entry(isRead: false, of: options.nodes[node], at: context.relativeNow))
     if oddLines.unread.count == options.nodes.count, progress.ok == 0 {
       fail(oddLines.firstUnread ?? failure)
     }
+  }
+
+  /// Reads the output of a node that is started again.
+  func resumeReading(_ node: Int) {
+    guard oddLines.unread.contains(node) else { return }
+    oddLines.resumeReading(node)
+    context.history.append(UnreadOutput.entry(isRead: true, of: options.nodes[node], at: context.relativeNow))
   }
 
   /// The line that a program is given: that of the message with its number as `id`, as Maelstrom writes it.

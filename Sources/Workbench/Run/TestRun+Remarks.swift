@@ -9,7 +9,7 @@ extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
   public var remarks: [String] {
     (oddLines.remarks(onRead: true) + mistakes + [
-      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue, remarkOnStaleRestarts,
+      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue,
     ]).compactMap(\.self) + remarksOnEvents
   }
 
@@ -67,11 +67,6 @@ extension TestRun {
         ? "" : " At the end it was still overloaded, with a backlog of \(backlog.short)."
       return "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)"
     }
-  }
-
-  private var remarkOnStaleRestarts: String? {
-    options.hasStaleRestarts && !context.serviceNetwork.hasForgottenView
-      ? "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv." : nil
   }
 
   /// Notes how a node's output ends if its last line has no newline. The driver calls it at the end of the run.

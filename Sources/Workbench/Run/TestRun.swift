@@ -36,6 +36,10 @@ public final class TestRun {
   @exclusivity(unchecked) var nemesis: FaultInjector?
   /// The node that leads, as far as nodes have said so.
   var leader: Int?
+  /// How often a node has become the leader.
+  var leaderCount = 0
+  /// The nodes whose programs never changed a file on their simulated disks. Set when the run is over.
+  package var unusedDisks: Set<String> = []
   /// The nemesis's view of the nodes' simulated disks; nil if they have none. To be set before the run begins.
   package var diskProbe: DiskProbe?
   /// Storage of the last message parsed, reused for the next one unless a message still refers to it.

@@ -40,7 +40,6 @@ package struct ComposeProject {
     inputs = composition.variables.map { "the variable \($0)" } + digests.uniqued()
     test = ServiceTest(composition)
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
-    test.catalogues = PythonCatalog.programs(for: composition.services)
     guard let until else { return }
     let names = composition.services.map(\.name)
     guard let service = names.firstIndex(of: until) else {

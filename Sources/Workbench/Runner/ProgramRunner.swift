@@ -44,12 +44,16 @@ struct ProgramRunner {
 
   /// Runs only the setup of a project, to find out whether a service reports its end.
   func reportsSetup(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> Bool {
-    // Commands may as well begin late. Services that are the whole test may be over by then.
-    guard test.composition.templates.isEmpty else { return true }
     var test = test
     test.isOnlySetup = true
-    return try run(plan.withoutSeed, test, in: DataDirectory(isNeeded: true), nil)?.outcome.isSetupSaid
-      ?? false
+    return try runAlone(test, plan)?.isSetupSaid ?? false
+  }
+
+  /// Runs services with the default options instead of those of a seed.
+  func runAlone(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> SimulationOutcome? {
+    var plan = plan.withoutSeed
+    plan.options.nodes = test.composition.services.map(\.name)
+    return try run(plan, test, in: DataDirectory(isNeeded: true), nil)?.outcome
   }
 
   /// The services and test commands; nil if Eddy's clients generate the load.

@@ -58,6 +58,11 @@ package struct Runner {
     } else {
       project.test.awaitsSetup = try runner.reportsSetup(project.test, plan)
     }
+    let catalog = try PythonCatalog(of: project.test) { lister throws(Problem) in
+      try runner.runAlone(lister, plan)
+    }
+    project.test.declarations = catalog.declarations
+    project.test.evidence = catalog.evidence
     target = .compose(project, settings)
   }
 

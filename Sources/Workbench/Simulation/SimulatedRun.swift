@@ -113,6 +113,18 @@ public final class SimulatedRun {
         run.noteUnfinishedLine(line, of: node)
       }
     }
+    addEvidence()
+  }
+
+  /// Adds what only the hosts of the nodes know.
+  private func addEvidence() {
+    for (node, name) in run.options.nodes.enumerated() {
+      if nodes.diskActivity(of: node).isUnused { run.unusedDisks.insert(name) }
+      guard let reason = nodes.reasonForLostLines(of: node) else { continue }
+      let gap = "assertions of \(name) may have been lost: \(reason)."
+      run.evidence.add(Evidence.Item(.sdk, "output of \(name)", count: 0, need: .everyRun, gap: gap))
+    }
+    if let disks { run.addEvidence(of: disks) }
   }
 
   private func observeDisks(in cluster: VirtualTime) {

@@ -15,7 +15,7 @@ public struct SimulationOutcome {
   /// The nodes' states after each step that changed them. Empty unless they were asked for.
   public internal(set) var states = RecordedStates()
   /// The results of all checkers.
-  public let results: Results
+  public private(set) var results: Results
   /// The workload's checker.
   public let checker: any Checker
   /// Whether another run gives the same messages; nil for Eddy's own nodes, whose runs always do.
@@ -63,9 +63,18 @@ public struct SimulationOutcome {
 }
 
 extension SimulationOutcome {
+  /// Adds warnings that do not come from the run itself, such as those on flags.
+  package mutating func warn(_ warnings: [String]) {
+    run.evidence.warnings += warnings
+    results.evidence.warnings += warnings
+  }
+
   /// Notes on changes in the plan that had no effect, because the run has no message or fault with that
   /// number.
-  public var unusedChanges: [String] {
+  public var unusedChanges: [String] { unusedNumbers + run.faultsThatNeverStarted }
+
+  /// ``unusedChanges`` without the scripted faults, which are part of the run's evidence.
+  package var unusedNumbers: [String] {
     let (options, count) = (plan.options, run.network.journal.messageCount)
     let messages = "the run has \(count.counted("message")), numbered from 0"
     return [
@@ -75,7 +84,7 @@ extension SimulationOutcome {
       Self.note(
         on: .withoutFaults, options.skippedFaults.filter { $0 >= run.startedFaultCount },
         "\(run.startedFaultCount.counted("fault")) would have started, numbered from 0"),
-    ].compactMap(\.self) + run.faultsThatNeverStarted
+    ].compactMap(\.self)
   }
 
   /// A note on the numbers given with `--without` that no operation of the run has; nil if there are none.

@@ -43,6 +43,7 @@ extension Recording {
     notes = omission.map { [$0] } ?? []
     skippedFaults = run.options.skippedFaults
     injectedNumbers = run.faultNumbers
+    evidence = run.recordedEvidence
     abortTime = run.abortTime
     disks = run.disks.since(run.origin)
     testRecord = run.testRecord.since(run.origin)

@@ -91,6 +91,7 @@ public struct RunFiles {
     facts["notes"] = notes.isEmpty ? nil : .array(notes.map { .string($0) })
     facts[RecordFile.lengthOption] =
       run.testRecord.isEmpty ? nil : .integer(RecordFile.length(of: run.testRecord))
+    facts["evidence"] = .object(run.recordedEvidence.json)
     let numbers = run.faultNumbers.map { $0.map(JSONValue.integer) ?? .null }
     facts["fault-numbers"] = numbers.isEmpty ? nil : .array(numbers)
     write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }

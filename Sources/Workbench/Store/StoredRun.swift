@@ -143,6 +143,12 @@ public struct StoredRun: Sendable {
     if let length = options?[RecordFile.lengthOption]?.integer, let directory = location.directory {
       recording.testRecord = try RecordFile(in: directory, nodes: nodes.count, length: length).record
     }
+    if let json = options?["evidence"] {
+      recording.evidence = Evidence(json)
+      if recording.evidence == nil {
+        throw StoredRunError("\(path)/options.json: its \"evidence\" is damaged")
+      }
+    }
     recording.project = options?["project"]?.text
     return recording
   }

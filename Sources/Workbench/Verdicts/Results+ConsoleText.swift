@@ -11,10 +11,13 @@ extension Results {
 
   /// ``consoleText`` with notes after the causes.
   package func consoleText(notes: [String]) -> String {
+    let (warnings, reason) = (warnings, reason)
     let lines =
-      likelyCauses.map { "\(causeLabel): \($0.explanation)" } + notes.map { "Note: \($0)" }
+      likelyCauses.map { "\(causeLabel): \($0.explanation)" }
+      + notes.filter { !warnings.contains($0) && $0 != reason }.map { "Note: \($0)" }
       + CheckTally.lines(of: checks) + anomalies.flatMap(\.lines)
-      + [remarkOnMalformedReplies, silentNodes, figures, conclusion].compactMap(\.self)
+      + [remarkOnMalformedReplies, silentNodes, figures].compactMap(\.self)
+      + warnings.map { "Warning: \($0)" } + [conclusion]
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -26,10 +29,9 @@ extension Results {
   /// The verdict on one line, such as "Invalid: 2 anomalies: 1,990 lost, 3 unexpected."
   package var conclusion: String {
     switch validity {
-    case .valid where clients == nil && !isJudged && !checks.contains(where: \.isTried):
-      "Valid: nothing failed, but nothing was checked: no test command ran, no assertion was evaluated, and no "
-        + "judge saw an operation."
-    case .valid: (["Valid: all checks passed."] + remarks).joined(separator: " ")
+    case .valid:
+      (["Valid: all checks passed."] + remarks + [evidenceResult?.remark].compactMap(\.self)).joined(
+        separator: " ")
     case .unknown: "Unknown: \(reason ?? "")"
     case .invalid: "Invalid: \(anomalyCounts)"
     }

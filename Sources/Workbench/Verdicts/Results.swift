@@ -37,8 +37,12 @@ public struct Results: Sendable {
   package internal(set) var assertions: CheckResult?
   /// How each assertion, command and service has fared.
   package internal(set) var checks: [CheckTally] = []
-  /// Whether a checker has judged operations.
+  /// Whether a checker has seen operations.
   package internal(set) var isJudged = true
+  /// Whether the checker of `--check` had no operation to check.
+  var lacksOperations = false
+  /// What the run has really done. Its gaps make the verdict unknown.
+  package var evidence = Evidence()
 
   /// Runs all checkers on a history.
   ///
@@ -131,8 +135,13 @@ public struct Results: Sendable {
     validity == .unknown ? nil : clients?.silent.map { "Note: \($0.explanation)" }
   }
 
-  /// The worst verdict of all checkers.
-  public var validity: Validity { .merge(parts.map { self[keyPath: $0.path].validity }) }
+  /// The worst verdict of all checkers. Unknown instead of valid if a requested check or fault did not happen.
+  public var validity: Validity {
+    .merge(
+      parts.map { self[keyPath: $0.path].validity } + [
+        evidence.items.contains(where: \.leavesRunUnknown) ? .unknown : .valid
+      ])
+  }
 
   /// The anomalies of all checkers, the workload's first.
   public var anomalies: [Anomaly] {
@@ -143,8 +152,9 @@ public struct Results: Sendable {
   /// Why the verdict is unknown, in a sentence or two: the first reason that a checker gives. Nil for other verdicts.
   package var reason: String? {
     guard validity == .unknown else { return nil }
-    let part = parts.lazy.map { self[keyPath: $0.path] }.first { $0.reason != nil }
-    let advice = part?.needsMore ?? true && likelyCauses.isEmpty ? clients?.advice : nil
+    let part = parts.lazy.map { self[keyPath: $0.path] }.first { $0.reason != nil } ?? evidenceResult
+    let advice =
+      (part?.reason == nil || part?.needsMore == true) && likelyCauses.isEmpty ? clients?.advice : nil
     return [part?.reason ?? "too few operations to judge.", advice].compactMap(\.self).joined(separator: " ")
   }
 
@@ -152,7 +162,7 @@ public struct Results: Sendable {
   package var causeLabel: String { validity == .valid ? "Note" : "Likely cause" }
 
   /// The sentences on what the verdicts do not prove.
-  var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
+  package var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
 
   mutating func mapParts(_ change: (inout CheckResult) -> Void) {
     for (_, path) in parts { change(&self[keyPath: path]) }
@@ -169,6 +179,7 @@ public struct Results: Sendable {
   public var json: JSONValue {
     var object = JSONObject()
     for (name, path) in parts { object[name] = self[keyPath: path].json }
+    object["evidence"] = evidenceResult?.json
     if !likelyCauses.isEmpty { object["likely-causes"] = JSONValue(strings: likelyCauses.map(\.explanation)) }
     if let reproducibility { object["reproducible"] = reproducibility }
     object["valid?"] = validity.json

@@ -10,9 +10,14 @@ import Testing
   @Test func theCommandOfAPlanIsReadBackAsThePlan() throws {
     var generator = PlanGenerator(seed: 3)
     for _ in 0..<20 {
-      let plan = generator.planOfOwnNodes()
+      var plan = generator.planOfOwnNodes()
       do {
-        #expect(try Planner(PlanFlags.parse(plan.arguments)).plan() == plan, "\(plan.command)")
+        var flags = try PlanFlags.parse(plan.arguments)
+        #expect(flags.nodeArguments == plan.nodeArguments)
+        // No node takes these arguments.
+        flags.nodeArguments = []
+        plan.nodeArguments = []
+        #expect(try Planner(flags).plan() == plan, "\(plan.command)")
       } catch {
         Issue.record("\(PlanFlags.message(for: error)) \(plan.command)")
       }

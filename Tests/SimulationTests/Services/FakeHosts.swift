@@ -140,7 +140,6 @@ struct FakeProject {
     }
     if !commands.isEmpty { composition.templates = [TestTemplate(name: "main", commands: commands)] }
     test = ServiceTest(composition)
-    test.awaitsSetup = false
   }
 
   func plan(_ flags: [String: String] = [:]) throws -> SimulationPlan {

@@ -65,19 +65,26 @@ struct ReportFlags: ParsableArguments {
 
   /// Writes the files of one run.
   ///
-  /// - Parameter failure: Why the run could not be carried out; nil if it was.
-  func write(_ results: Results?, failure: String? = nil, seed: UInt64, command: String, _ console: Console) {
+  /// - Parameter failure: Why the run was aborted, and the node to blame; nil if it was not aborted.
+  func write(
+    _ results: Results?, failure: (reason: String, node: String?)? = nil, notes: [String] = [], seed: UInt64,
+    command: String, _ console: Console
+  ) {
     guard !paths.isEmpty else { return }
     var table = CheckTable()
     table.add(CheckTally.all(of: results, failure: failure), seed: seed, command: command)
-    (table.title, table.doubt) = (command, results?.reason)
+    table.title = command
+    table.doubt = failure == nil ? results?.reason : nil
+    table.warnings = (results?.warnings ?? []).map { "Warning: \($0)" } + notes.map { "Note: \($0)" }
     write([table], console)
   }
 
-  func write(_ outcome: SimulationOutcome, _ console: Console) {
+  func write(_ outcome: SimulationOutcome, notes: [String], _ console: Console) {
     guard !paths.isEmpty else { return }
-    let (plan, failure) = (outcome.plan, outcome.failure.map { "\($0)" })
-    write(outcome.results, failure: failure, seed: plan.options.seed, command: plan.command, console)
+    write(
+      outcome.results, failure: outcome.failure.map { ("\($0)", $0.node) }, notes: notes,
+      seed: outcome.plan.options.seed,
+      command: outcome.plan.command, console)
   }
 }
 
@@ -85,6 +92,9 @@ struct ReportFlags: ParsableArguments {
 struct CoverageFlags: ParsableArguments {
   static let name = "--require-seen"
 
-  @Flag(help: "Fail a range of seeds if an `always`, `sometimes` or `reachable` was seen in none of them.")
+  @Flag(
+    help:
+      "Fail a range of seeds if an `always`, a `sometimes`, a `reachable` or a test command passed in none of them."
+  )
   var requireSeen = false
 }

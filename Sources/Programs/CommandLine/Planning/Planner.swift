@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyHistory
 import EddyRegistry
 import EddyRun
 import EddyRunner
@@ -42,6 +43,9 @@ struct Planner {
       plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
       plan.programFlags = [plan.composePath].compactMap(\.self) + flags.project.words + flags.programs.words
       if let project = target.project { plan.options.spared = project.test.spared }
+      if simulation.isDrawn, run.nemesis == nil, plan.options.isSelfDriven {
+        plan.options.faults = plan.options.faults.filter(plan.options.canHit)
+      }
       try checkDisks(of: plan)
     } catch {
       throw ValidationError("\(error)")

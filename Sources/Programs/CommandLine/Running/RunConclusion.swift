@@ -63,9 +63,8 @@ struct RunConclusion {
       + noteOnDefault(results) + noteOnReproducibility
     for note in recording.notes { console.report(note) }
     console.report(String(results.consoleText(notes: notes).dropLast()))
-    if let missing = run.history.missingFaults(among: run.options.faults) { console.report(missing) }
     files.write(results, of: recording, notes: notes, edn: writesEDN)
-    reports?.write(results, seed: run.options.seed, command: command, console)
+    reports?.write(results, notes: notes, seed: run.options.seed, command: command, console)
     if let dependencies = reproducibility?.dependencies { console.report("depends on: \(dependencies)") }
     console.report(lastLine(files))
     if let reproducibility { console.report("reproducible: \(reproducibility)") }
@@ -77,9 +76,10 @@ struct RunConclusion {
     var (files, recording) = writeRun()
     let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes ?? [])).joined(
       separator: "\n")
+    for warning in run.evidence.warnings { console.print("Warning: \(warning)") }
     console.print(reason)
     files.write(failure: reason, of: recording)
-    reports?.write(nil, failure: reason, seed: run.options.seed, command: command, console)
+    reports?.write(nil, failure: (reason, nil), seed: run.options.seed, command: command, console)
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code

@@ -47,10 +47,21 @@ struct SimulationSession {
   }
 
   /// The notes on a run that do not come from its nodes.
-  func notes(on outcome: SimulationOutcome) -> [String] {
+  func notes(on outcome: SimulationOutcome) -> [String] { planner.notes(on: outcome.plan) + outcome.notes }
+
+  /// The notes on a run, with those on its nodes.
+  func allNotes(on outcome: SimulationOutcome) -> [String] {
+    let warnings = outcome.results.allWarnings
+    let ofNodes = outcome.run.remarks + (outcome.reproducibility?.notes ?? [])
+    return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0) }
+  }
+
+  /// Runs a plan, and adds the warnings on its flags.
+  func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
+    var outcome = try runner.run(plan, settings)
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
-    return planner.notes(on: outcome.plan) + planner.warnings(on: outcome.plan) + outcome.notes
-      + outcome.unusedChanges + [skips].compactMap(\.self)
+    outcome.warn(planner.warnings(on: plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
+    return outcome
   }
 
   /// Runs a plan whose outcome is shown and stored.
@@ -59,7 +70,7 @@ struct SimulationSession {
     // The submissions of a grade would replace each other's data.
     settings.keepsData = !logs.batch
     if !logs.quiet { settings.progress = console.print }
-    return try runner.run(plan, settings)
+    return try run(plan, settings)
   }
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
@@ -74,7 +85,7 @@ struct SimulationSession {
       console.report("Data of the nodes: \(path), until another run fails")
     }
     logs.show(outcome, on: console)
-    if flags.simulation.seeds == nil { command.reports.write(outcome, console) }
+    if flags.simulation.seeds == nil { command.reports.write(outcome, notes: allNotes(on: outcome), console) }
     if flags.simulation.transcript {
       console.report(outcome.run.network.journal.transcript(log: outcome.log))
     }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyEventLoop
 import EddyProcess
 import EddyReport
+import EddyWire
 
 /// Runs a range of seeds in batches, and prints what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -39,6 +40,9 @@ final class SeedSweep {
   /// The signal that interrupted the sweep; nil if none did.
   private(set) var interruption: Signal?
 
+  /// Why a batch could not run its seeds, for a reason that is not theirs; nil if all could.
+  private(set) var abortReason: String?
+
   /// Whether no more seeds are begun once one has failed.
   var endsAtFailure = false
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
@@ -74,20 +78,22 @@ final class SeedSweep {
       }
     }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) { take(run) }
+    for run in recorder?.earlier?.evidence ?? [] where done.contains(run.seed) { checks.add(run) }
     for range in done.ranges { findings.end(range) }
   }
 
   /// Whether every seed was run.
   var isComplete: Bool { finished == seeds.count }
 
-  /// The verdict on all seeds.
-  ///
-  /// - Parameter areDrawn: Whether each seed has a plan of its own.
-  func verdict(areDrawn: Bool) -> Validity { findings.counts.verdict(on: seeds.count, areDrawn: areDrawn) }
-
-  /// How the assertions, commands and services have fared.
-  func table(areDrawn: Bool) -> CheckTable {
-    checks.table(of: finished, verdict: verdict(areDrawn: areDrawn), isComplete: isComplete)
+  /// - Parameters:
+  ///   - isWhole: Whether the seeds are not a part of a larger sweep.
+  ///   - areDrawn: Whether each seed has a plan of its own.
+  func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool) -> SweepConclusion {
+    SweepConclusion(
+      findings.counts, checks,
+      .init(
+        seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
+        requiresSeen: requiresSeen))
   }
 
   /// The seed to look at first; nil if there is none.
@@ -148,8 +154,22 @@ final class SeedSweep {
           self.take(run)
           self.recorder?.append(run)
         }
+        if let run = SeedEvidence(fields) {
+          self.checks.add(run)
+          self.recorder?.append(run)
+        }
+        if let reason = fields.text("aborted") { self.abort(because: reason) }
       },
       ended: { self.end(rest, after: last, $0) })
+  }
+
+  /// The line with which a batch says that no seed can be run on this machine.
+  static func abortion(because reason: String) -> String { "{\"aborted\":\(RawJSON(string: reason))}" }
+
+  private func abort(because reason: String) {
+    abortReason = abortReason ?? reason
+    waiting = SeedRanges()
+    rests = []
   }
 
   private func take(_ run: SeedChecks) {
@@ -174,7 +194,7 @@ final class SeedSweep {
     if last == rest.seeds.upperBound {
       // A sweep that goes on from the file tries a seed again whose process has ended.
       if rest.seeds == rest.batch { recorder?.append(done: rest.batch) }
-    } else if !end.wasStopped {
+    } else if !end.wasStopped, abortReason == nil {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
       let replay = command(seed, guide?.plans(for: seed) ?? [])
       let text = ["seed \(seed)", "its process ended early (\(end.exit))", replay].compactMap(\.self)

@@ -7,6 +7,7 @@ import EddyProcessCluster
 import EddyReport
 import EddyRun
 import EddyRunner
+import EddyServices
 import EddySimulation
 import EddyStore
 
@@ -21,43 +22,47 @@ extension SimulationSession {
     }
     let part = try part(of: seeds)
     let recorder = try recorder(of: part, seeds)
+    let setup = runner.target.project.map { ["--awaits-setup", "\($0.test.awaitsSetup)"] } ?? []
     let sweep = SeedSweep(
-      ThisProgram.arguments, seeds: part,
+      ThisProgram.arguments.prefix(1) + setup + ThisProgram.arguments.dropFirst(), seeds: part,
       jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, console: console, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
     sweep.command = { try? plan(of: $0, among: $1).command }
     try sweep.run()
     if let problem = recorder?.problem { console.print("The file of findings is not complete: \(problem)") }
-    let choosesFaults = flags.simulation.isDrawn && flags.run.nemesis == nil && flags.run.fault.isEmpty
-    if flags.run.staleSeqKv, !choosesFaults, try !planner.plan().kills {
-      console.report("Note: --stale-seq-kv had no effect, because no node was killed. Add --nemesis kill.")
-    }
+    var conclusion = sweep.conclusion(
+      isWhole: part == seeds, areDrawn: flags.simulation.isDrawn, requiresSeen: command.coverage.requireSeen)
+    conclusion.table.title = ThisProgram.command(ThisProgram.arguments)
+    conclusion.table.summary = sweep.summary
+    if let reason = sweep.abortReason { conclusion.table.doubt = reason }
+    for note in conclusion.notes { console.print(note) }
+    for warning in conclusion.warnings { console.report(warning) }
     console.report(sweep.summary)
-    var table = sweep.table(areDrawn: flags.simulation.isDrawn)
-    (table.title, table.summary) = (ThisProgram.command(ThisProgram.arguments), sweep.summary)
-    table.requiresSeen = command.coverage.requireSeen && sweep.isComplete
-    command.reports.write([table], console)
-    defer { show(table, of: part) }
+    command.reports.write([conclusion.table], console)
+    defer {
+      show(conclusion.table, of: part)
+      if let line = conclusion.lastLine, sweep.isComplete { console.report(line) }
+    }
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
       throw ExitCode(interruptedBy: signal)
     }
-    let verdict = sweep.verdict(areDrawn: flags.simulation.isDrawn)
-    guard verdict != .valid else {
-      if let note = noteOnFailingRun { console.report(note) }
-      if !sweep.isComplete { throw ExitCode.notCarriedOut }
-      if table.missesRequired { throw ExitCode(.invalid) }
-      return
+    if let reason = sweep.abortReason {
+      console.print("Error: \(reason)")
+      throw ExitCode.notCarriedOut
     }
-    if let seed = sweep.first {
+    if conclusion.verdict != .valid, let seed = sweep.first {
       try repeatRun(plan(of: seed, among: sweep.guide?.plans(for: seed) ?? []))
+    } else if let note = noteOnFailingRun {
+      console.report(note)
     }
-    throw ExitCode(table.missesRequired ? .invalid : verdict)
+    if conclusion.verdict == .valid, !sweep.isComplete { throw ExitCode.notCarriedOut }
+    throw ExitCode(conclusion.verdict)
   }
 
   /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
-  private func plan(of seed: UInt64, among plans: [UInt64]) throws
+  func plan(of seed: UInt64, among plans: [UInt64]) throws
     -> SimulationPlan
   {
     var plan = try planner.plan(seed: SweepGuide.planSeed(of: seed, among: plans))
@@ -115,82 +120,14 @@ extension SimulationSession {
   /// A note on given flags that are for the first failing run of a sweep in which no run fails; nil without such
   /// flags.
   private var noteOnFailingRun: String? {
-    let given = [("--transcript", flags.simulation.transcript), ("--edn", flags.run.edn)].filter(\.1).map(\.0)
+    let given = [
+      ("--transcript", flags.simulation.transcript), ("--edn", flags.run.edn), ("--log-ops", logs.logOps),
+      ("--log-stderr", logs.logStderr), ("--log-net-send", logs.logNetSend),
+      ("--log-net-recv", logs.logNetRecv),
+    ].filter(\.1).map(\.0)
     guard !given.isEmpty else { return nil }
     return
       "Note: \(given.joined(separator: " and ")) had no effect: a sweep repeats and stores only the first run "
       + "that fails, and none did."
-  }
-
-  /// Runs seeds one after the other, and prints each finding at once. Returns the exit code.
-  ///
-  /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
-  private func sweepHere(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
-    var (next, code) = (seeds.lowerBound, ExitCode.success)
-    while true {
-      // The fork may end before it has begun a run.
-      TrapGuard.shared.seed = next
-      switch try runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
-      case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
-      case .exited(let status): return status == 0 ? code : ExitCode(status)
-      case .trapped(let trap):
-        _ = try report(on: runner.run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
-      case .crashed(_, let reason):
-        let replay = try planner.plan(seed: TrapGuard.shared.seed).command
-        console.pass(
-          SweepFinding(
-            seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay
-          )
-          .json)
-      }
-      console.pass(SeedSweep.receipt(for: TrapGuard.shared.seed))
-      code = ExitCode(1)
-      if TrapGuard.shared.seed == seeds.upperBound { return code }
-      next = TrapGuard.shared.seed + 1
-    }
-  }
-
-  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
-    var code = ExitCode.success
-    for seed in seeds {
-      TrapGuard.shared.seed = seed
-      do {
-        if try report(on: runner.run(plan(of: seed, among: command.keptPlan))) { code = ExitCode(1) }
-      } catch let error as ValidationError {
-        // The flags may not fit the plan that this seed draws.
-        console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
-      }
-      console.pass(SeedSweep.receipt(for: seed))
-    }
-    return code
-  }
-
-  /// Prints the findings of a seed's run. Returns whether it fails.
-  private func report(on outcome: SimulationOutcome) -> Bool {
-    func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "") {
-      console.pass(
-        SweepFinding(seed: outcome.plan.options.seed, kind: kind, text: text, command: command).json)
-    }
-    if !outcome.results.checks.isEmpty {
-      let seed = outcome.plan.options.seed
-      let checks = CheckTally.all(of: outcome.results, failure: outcome.failure.map { "\($0)" })
-      let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
-      console.pass(
-        SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)
-    }
-    if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
-    if let doubt = outcome.doubt { pass(.undecided, doubt, outcome.plan.command) }
-    guard let symptom = outcome.symptom else { return false }
-    // A program may have crashed because of what it was refused.
-    let notes = outcome.failure == nil ? [] : outcome.reproducibility?.remarks ?? []
-    let run = outcome.run
-    let disk =
-      outcome.failure == nil
-      ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
-      : nil
-    pass(
-      .failing, (["\(symptom)"] + [disk].compactMap(\.self) + notes).joined(separator: "; "),
-      outcome.plan.command)
-    return true
   }
 }

@@ -52,6 +52,14 @@ struct SweepChecks {
   private var table = CheckTable()
   private var seeds: Set<UInt64> = []
   private var findings: [SweepFinding] = []
+  private(set) var evidence = EvidenceSum()
+  private var seedsWithEvidence: Set<UInt64> = []
+
+  mutating func add(_ run: SeedEvidence) {
+    if seedsWithEvidence.insert(run.seed).inserted {
+      evidence.add(run.evidence, notes: run.notes, seed: run.seed)
+    }
+  }
 
   mutating func add(_ run: SeedChecks) {
     if seeds.insert(run.seed).inserted { table.add(run.checks, seed: run.seed, command: run.command) }
@@ -66,14 +74,14 @@ struct SweepChecks {
     var (table, seeds) = (table, seeds)
     let findings = findings.sorted { ($0.seed, $0.kind.rawValue) < ($1.seed, $1.kind.rawValue) }
     for finding in findings where seeds.insert(finding.seed).inserted {
-      let judge = CheckTally(judging: finding.kind == .undecided ? .unknown : .invalid, because: finding.text)
+      let judge = CheckTally(judging: finding.kind.isUnknown ? .unknown : .invalid, because: finding.text)
       table.add([judge], seed: finding.seed, command: finding.command)
     }
     if count > seeds.count || seeds.isEmpty {
       let judge = CheckTally(judging: count > 0 ? .valid : .unknown, because: "")
       table.add([judge], seed: .max, command: "", times: count - seeds.count)
     }
-    if verdict == .unknown { table.doubt = findings.first { $0.kind == .undecided }?.line }
+    if verdict == .unknown { table.doubt = findings.first(where: \.kind.isUnknown)?.line }
     if verdict == .valid, !isComplete { table.doubt = "Not every seed was run." }
     return table
   }

@@ -9,6 +9,7 @@ import EddyWire
 ///     {"sweep":"eddy simulate -w broadcast --swarm","version":"0.2.0","seeds":[1,1000],"part":[1,500]}
 ///     {"seed":17,"kind":"failing","text":"workload: 3 lost","command":"eddy simulate …"}
 ///     {"seed":17,"command":"eddy simulate …","checks":[{"kind":"always","name":"balance","count":2,"passes":2}]}
+///     {"seed":17,"evidence":{"items":[{"kind":"fault","name":"--nemesis kill","count":2,"need":"run"}]}}
 ///     {"done":[1,50]}
 ///
 /// A sweep that was interrupted, whatever ended it, goes on with the seeds that are not done. So these may be found twice.
@@ -34,6 +35,7 @@ struct SweepFile {
   private(set) var findings: [SweepFinding] = []
   /// The runs that have assertions, commands or services. A seed may be there twice.
   private(set) var runs: [SeedChecks] = []
+  private(set) var evidence: [SeedEvidence] = []
 
   /// Reads a file.
   init(path: String) throws(Problem) {
@@ -59,6 +61,8 @@ struct SweepFile {
         findings.append(finding)
       } else if let run = SeedChecks(fields) {
         runs.append(run)
+      } else if let run = SeedEvidence(fields) {
+        evidence.append(run)
       } else {
         throw Problem(description: "\(path), line \(number + 1): neither a finding nor seeds that are done")
       }
@@ -128,6 +132,8 @@ final class SweepRecorder {
   func append(_ finding: SweepFinding) { write(finding.json) }
 
   func append(_ run: SeedChecks) { write(run.json) }
+
+  func append(_ run: SeedEvidence) { write(run.json) }
 
   func append(done seeds: ClosedRange<UInt64>) {
     write("{\"done\":[\(seeds.lowerBound),\(seeds.upperBound)]}")

@@ -7,10 +7,14 @@ struct SweepFinding: Hashable {
     case failing
     /// The verdict is unknown, such as that on nodes that had stopped answering. `silent` in files of version 0.2.
     case undecided
+    /// The verdict is unknown only because the run lacks evidence that other seeds may have. Warnings say which.
+    case incomplete
     /// The run may not be reproducible.
     case doubtful
     /// The process that ran the seed ended before the run did, as when it was killed for its memory.
     case ended
+
+    var isUnknown: Bool { self == .undecided || self == .incomplete }
   }
 
   var seed: UInt64
@@ -24,7 +28,7 @@ struct SweepFinding: Hashable {
   var line: String {
     switch kind {
     case .failing: "seed \(seed): \(text): \(command)"
-    case .undecided: "undecided \(seed): \(text) \(command)"
+    case .undecided, .incomplete: "undecided \(seed): \(text) \(command)"
     case .doubtful: "doubt \(seed): \(text)"
     case .ended: text
     }

@@ -10,12 +10,14 @@ struct SweepCounts {
   mutating func add(_ finding: SweepFinding) { counts[finding.kind, default: 0] += 1 }
 
   private var failing: Int { counts[.failing, default: 0] + counts[.ended, default: 0] }
-  private var undecided: Int { counts[.undecided, default: 0] }
+  private var undecided: Int { counts[.undecided, default: 0] + counts[.incomplete, default: 0] }
 
-  /// That of the worst seed. Among drawn plans some are too small to judge anything, so that their undecided seeds count
-  /// only if there are no others.
+  /// That of the worst seed, with two exceptions that count only if no seed is valid: seeds whose gaps others can fill, and
+  /// random plans that are too small to check anything.
   func verdict(on seeds: Int, areDrawn: Bool) -> Validity {
-    failing > 0 ? .invalid : undecided > 0 && (!areDrawn || undecided >= seeds) ? .unknown : .valid
+    guard failing == 0 else { return .invalid }
+    let isUnknown = undecided > 0 && undecided >= seeds || !areDrawn && counts[.undecided, default: 0] > 0
+    return isUnknown ? .unknown : .valid
   }
 
   /// Such as `2 failing, 3 undecided, 1 in doubt: not reproducible`.
@@ -33,8 +35,8 @@ struct SweepCounts {
 struct SweepFindings {
   /// The numbers of findings, shown or not.
   private(set) var counts = SweepCounts()
-  /// The first failing seed that was taken, and the first undecided one.
-  private var (failing, undecided): (UInt64?, UInt64?) = (nil, nil)
+  /// The first seed of each kind that was taken.
+  private var firstSeeds: [SweepFinding.Kind: UInt64] = [:]
 
   /// The first seed of the first batch that is not over.
   private var front: UInt64
@@ -47,7 +49,7 @@ struct SweepFindings {
   init(from first: UInt64) { front = first }
 
   /// The seed to look at first: a failing one if there is any. Nil if there is nothing to look at.
-  var first: UInt64? { failing ?? undecided }
+  var first: UInt64? { firstSeeds[.failing] ?? firstSeeds[.undecided] ?? firstSeeds[.incomplete] }
 
   /// Adds a finding on a seed of a batch.
   mutating func add(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
@@ -76,9 +78,9 @@ struct SweepFindings {
     return noted(found)
   }
 
+  /// Returns the findings that get a line of their own.
   private mutating func noted(_ found: [SweepFinding]) -> [SweepFinding] {
-    failing = failing ?? found.first { $0.kind == .failing }?.seed
-    undecided = undecided ?? found.first { $0.kind == .undecided }?.seed
-    return found
+    for finding in found where firstSeeds[finding.kind] == nil { firstSeeds[finding.kind] = finding.seed }
+    return found.filter { $0.kind != .incomplete }
   }
 }

@@ -5,9 +5,6 @@ import EddyWire
 // The tables of sweeps and runs for other tools.
 
 extension CheckTable {
-  /// The rows that can pass or fail.
-  fileprivate var cases: [Row] { rows.filter { !$0.tally.kind.isGuidance } }
-
   /// What is to be said of a row; nil if it has passed.
   fileprivate func problem(of row: Row) -> (kind: JUnitFile.Case.Problem, text: String)? {
     if row.outcome == .failed {
@@ -34,7 +31,7 @@ extension [CheckTable] {
       }
       return (table.title, cases)
     }
-    return JUnitFile(name: "eddy", suites: suites).text
+    return JUnitFile(name: "eddy", suites: suites, output: map(\.warnings)).text
   }
 
   /// A log of SARIF 2.1.0: a run for each table, a rule for each case, and a result for each that has not passed.
@@ -49,11 +46,19 @@ extension [CheckTable] {
       let results = cases.enumerated().compactMap { index, row in
         table.problem(of: row).map { row.result(index, $0, folder: folder) }
       }
+      var invocation: JSONObject = [
+        "commandLine": .string(table.title), "executionSuccessful": .bool(table.doubt == nil),
+      ]
+      let notifications = table.warnings.map { text -> JSONValue in
+        [
+          "level": text.hasPrefix("Note") ? "note" : "warning",
+          "message": ["text": .string(text.withDoubleBraces)],
+        ]
+      }
+      if !notifications.isEmpty { invocation["toolExecutionNotifications"] = .array(notifications) }
       return [
         "tool": ["driver": ["name": "eddy", "version": .string(version), "rules": .array(rules)]],
-        "invocations": [
-          ["commandLine": .string(table.title), "executionSuccessful": .bool(table.doubt == nil)]
-        ],
+        "invocations": [.object(invocation)],
         "results": .array(results),
       ]
     }

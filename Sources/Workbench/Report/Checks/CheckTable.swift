@@ -17,9 +17,9 @@ package struct CheckTable {
 
     package var outcome: CheckTally.Outcome { failed > 0 ? .failed : passed > 0 ? .passed : .neverSeen }
 
-    /// Whether it is an assertion that should have been seen, and was not.
+    /// Whether it is an assertion or a test command that should have been seen, and was not.
     package var isMissed: Bool {
-      outcome == .neverSeen && [.always, .sometimes, .reachable].contains(tally.kind)
+      outcome == .neverSeen && [.always, .sometimes, .reachable, .command].contains(tally.kind)
     }
 
     /// Whether another run is a better one to look at.
@@ -40,7 +40,7 @@ package struct CheckTable {
         case .command:
           tally.count == 0
             ? "It never ran." : "It ran, but a fault or the end of the run killed it each time."
-        case .judge: "No run had a verdict."
+        case .judge: tally.count == 0 ? "No checker saw an operation." : "No run had a verdict."
         default: tally.count == 0 ? "It was never evaluated." : "It was evaluated, but never true."
         }
       }
@@ -60,7 +60,9 @@ package struct CheckTable {
   package var summary = ""
   /// Why the verdict is unknown or the sweep is not complete; nil if neither is so.
   package var doubt: String?
-  /// Whether an assertion that was never seen is a failure.
+  /// The warnings and notes, each with its label.
+  package var warnings: [String] = []
+  /// Whether an assertion or a test command that was never seen is a failure.
   package var requiresSeen = false
   private var byKey: [CheckTally.Key: Row] = [:]
 
@@ -82,6 +84,13 @@ package struct CheckTable {
   /// By kind and name.
   package var rows: [Row] { byKey.values.sorted { $0.tally.precedes($1.tally) } }
 
+  /// The rows that can pass or fail. An unknown verdict needs the row of the checkers, even if none has run.
+  var cases: [Row] {
+    let cases = rows.filter { !$0.tally.kind.isGuidance }
+    guard doubt != nil, !cases.contains(where: { $0.tally.kind == .judge }) else { return cases }
+    return cases + [Row(tally: CheckTally(judging: .unknown, because: ""), seed: 0, command: "")]
+  }
+
   /// Whether programs have asserted something, or the test has commands or services.
   package var hasChecks: Bool { rows.contains { $0.tally.kind != .judge } }
 
@@ -102,9 +111,14 @@ package struct CheckTable {
 
   /// A sentence or two on what was never seen; nil if all was.
   var remarkOnUnseen: String? {
-    let count = rows.count(where: \.isMissed)
-    guard count > 0 else { return nil }
-    let unseen = "\(count.counted("assertion")) \(count == 1 ? "was" : "were") never seen"
+    let missed = rows.filter(\.isMissed)
+    let commands = missed.count { $0.tally.kind == .command }
+    // Without --require-seen, a command that never ran is a gap in the evidence.
+    let counts = [(missed.count - commands, "assertion"), (requiresSeen ? commands : 0, "test command")]
+      .filter { $0.0 > 0 }
+    guard !counts.isEmpty else { return nil }
+    let subject = counts.map { $0.counted($1) }.joined(separator: " and ")
+    let unseen = "\(subject) \(counts.map(\.0) == [1] ? "was" : "were") never seen"
     return requiresSeen
       ? "\(unseen). With --require-seen that fails the sweep."
       : "\(unseen). That is usual in a short sweep, and no failure: more seeds or other faults may get there."
@@ -132,7 +146,8 @@ extension CheckTable {
     return PageShell(title: "Sweep · \(summary)", stylesheet: stylesheet).text { page in
       page.element("h1", text: summary)
       page.element("p") { $0.element("code", text: title) }
-      for note in [doubt, remarkOnUnseen].compactMap(\.self) {
+      if let doubt { page.element("p") { $0.element("b", text: "Unknown: \(doubt)") } }
+      for note in warnings + [remarkOnUnseen].compactMap(\.self) {
         page.element("p", ["class": "note"], text: note)
       }
       page.table(Self.headings) { page in

@@ -15,12 +15,14 @@ struct JUnitFile {
 
   var name: String
   var suites: [(name: String, cases: [Case])]
+  /// The lines of the `system-out` of each suite.
+  var output: [[String]] = []
 
   var text: String {
     var xml = Markup()
     xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n")
     xml.element("testsuites", ["name": name]) { xml in
-      for (name, cases) in suites {
+      for (index, (name, cases)) in suites.enumerated() {
         func count(_ kind: Case.Problem) -> String { "\(cases.count { $0.problem?.kind == kind })" }
         xml.element(
           "testsuite",
@@ -30,6 +32,8 @@ struct JUnitFile {
           ]
         ) { xml in
           for testCase in cases { Self.write(testCase, &xml) }
+          guard output.indices.contains(index), !output[index].isEmpty else { return }
+          xml.element("system-out", text: output[index].joined(separator: "\n"))
         }
       }
     }

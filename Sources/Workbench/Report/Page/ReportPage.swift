@@ -104,7 +104,9 @@ extension ReportPage {
       header.element("h1", text: title)
       header.element("p", ["class": "lead"], text: lead)
       writeCauses(&header)
-      for note in report.notes { header.element("p", text: "Note: \(note)") }
+      for warning in report.results?.warnings ?? [] { header.element("p", text: "Warning: \(warning)") }
+      let said = report.results?.allWarnings ?? []
+      for note in report.notes where !said.contains(note) { header.element("p", text: "Note: \(note)") }
       if let missing = report.missingFaults { header.element("p", text: missing) }
       if let malformed = report.results?.remarkOnMalformedReplies { header.element("p", text: malformed) }
       if let silent = report.results?.silentNodes { header.element("p", text: silent) }

@@ -25,6 +25,8 @@ public struct Recording: Sendable {
   package var disks = DiskRecord()
   /// What programs have asserted and said, and how commands have ended.
   package var testRecord = TestRecord()
+  /// The evidence that the run's driver has recorded; nil if it is not known.
+  package var evidence: Evidence?
   /// The name of the project whose services the nodes are; nil if they are none.
   package var project: String?
   /// Sentences about missing messages and states.
@@ -95,7 +97,8 @@ extension History {
 extension Report {
   /// ``History/missingFaults(among:)`` for the faults in the report's options.
   var missingFaults: String? {
-    guard case .array(let requested)? = options["nemesis"] else { return nil }
+    // Eddy's own runs have this among their warnings.
+    guard recording.evidence == nil, case .array(let requested)? = options["nemesis"] else { return nil }
     return recording.history.missingFaults(
       among: requested.compactMap { if case .string(let name) = $0 { Fault(rawValue: name) } else { nil } })
   }

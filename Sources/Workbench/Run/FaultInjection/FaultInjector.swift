@@ -16,6 +16,17 @@ import EddyWire
 /// The injector only decides. Its owner carries out the directives, in order, at the instant at which it
 /// asked for them.
 struct FaultInjector {
+  enum ScriptOutcome: Equatable {
+    /// The faults of the run ended before its time.
+    case notStarted
+    /// No node led when it was to start, or another such fault was active.
+    case noTarget
+    /// `--without-faults` omits it.
+    case skipped
+    /// It has this index among the faults of the history.
+    case started(Int)
+  }
+
   /// A fault that has started and has not ended.
   private struct StartedFault {
     let fault: FaultRecord
@@ -78,8 +89,8 @@ struct FaultInjector {
   private var state = ClusterState()
   /// The nodes that have given up, each with the time of its restart.
   private var ended: [(fault: StartedFault, restart: Instant)] = []
-  /// The scripted faults that had no effect, because no node led when they were to begin.
-  private(set) var withoutAim: [ScriptedFault] = []
+  /// What became of each scripted fault, in the order of the script.
+  private(set) var scriptOutcomes: [ScriptOutcome]
   /// The instant before which no fault begins.
   private var quietEnd = Instant.zero
 
@@ -106,6 +117,7 @@ struct FaultInjector {
     schedules = faults.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
       Schedule($0, options, start: start)
     }
+    scriptOutcomes = options.script.map { _ in .notStarted }
     script = options.script.map { scripted in
       ScriptedSchedule(
         fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
@@ -249,12 +261,13 @@ struct FaultInjector {
         !script.contains(where: { $0.started?.fault.excludes(fault) == true })
       else {
         startedCount += 1
-        withoutAim.append(script[index].fault)
+        scriptOutcomes[index] = .noTarget
         continue
       }
       directives += endConflicting(with: fault, at: now)
       let (started, beginning) = begin(fault, at: now)
       script[index].started = started
+      scriptOutcomes[index] = started.isInForce ? .started(numbers.count - 1) : .skipped
       directives += beginning
     }
     return directives

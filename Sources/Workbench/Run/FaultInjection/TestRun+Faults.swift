@@ -26,7 +26,7 @@ extension TestRun {
     case .start:
       context.network.start(node)
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
-      oddLines.resumeReading(node)
+      resumeReading(node)
       driver.nodeRestarted(node, self)
     case .pause, .resume: break
     }
@@ -65,16 +65,6 @@ extension TestRun {
   /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
   package var faultNumbers: [Int?] { nemesis?.numbers ?? [] }
 
-  /// Sentences on the faults of the script whose time never came, or that hit no node.
-  public var faultsThatNeverStarted: [String] {
-    options.script.filter { $0.start >= options.timeLimit }.map {
-      "the fault \"\($0)\" never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s."
-    }
-      + (nemesis?.withoutAim ?? []).map {
-        "the fault \"\($0)\" had no effect: no node was known to lead then, or another such fault was in force."
-      }
-  }
-
   /// Whether the run must be told what nodes log, with ``noteLogLine(_:of:)``.
   package var needsLogs: Bool {
     options.nemesisTarget == .leader && !options.faults.isEmpty
@@ -85,6 +75,7 @@ extension TestRun {
   /// other word that it does not. The last node that has said so leads.
   package func noteLogLine(_ line: UnsafeRawBufferPointer, of node: Int) {
     guard needsLogs, let role = Self.role(in: line) else { return }
+    if role == "leader", leader != node { leaderCount += 1 }
     if role == "leader" { leader = node } else if leader == node { leader = nil }
   }
 

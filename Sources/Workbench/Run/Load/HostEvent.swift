@@ -6,8 +6,6 @@ package struct SideProgram: Sendable {
     /// By its index among the commands of the run.
     case command(Int)
     case healthCheck
-    /// It lists the assertions in source files.
-    case catalogue
   }
 
   package var purpose: Purpose

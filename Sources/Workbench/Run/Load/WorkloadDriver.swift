@@ -55,7 +55,8 @@ final class WorkloadDriver: LoadDriver {
       history: run.history, network: run.network.statistics, availability: run.options.availability,
       workload: checker, stats: stats)
     results.clients?.advice = run.adviceForMoreOperations
-    return results.including(run.testRecord.since(run.origin), nodes: run.options.nodes)
+    return results.including(
+      run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history)
   }
 }
 

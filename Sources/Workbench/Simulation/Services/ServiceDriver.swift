@@ -8,19 +8,24 @@ import EddyWire
 
 /// The load of a self-driven test: starts its services, runs its commands, and tells the run when faults begin and end.
 ///
-/// This file takes what the nodes report. ServiceDriver+Stages.swift decides what follows from it.
+/// This file takes what the nodes report. The extensions decide what follows from it, stage by stage, and record the evidence.
 final class ServiceDriver {
+  /// In their order.
   enum Stage {
     /// Services start and become healthy.
     case starting
-    /// They are, since this instant, and a program may still say that the set-up is complete.
+    /// They have been up since this instant, and a service may still report the end of the setup.
     case awaitingSetup(since: Instant)
     case first, driving
-    /// Faults have ended, and commands or the service of `--until` may end by themselves.
+    /// Faults have ended, and the singleton driver runs on.
+    case finishingSingleton
+    /// Commands and the service of `--until` may end by themselves.
     case settling
     /// Services that were killed become healthy. Then this command runs.
     case recovering(TestTemplate.Command)
     case last
+    /// Every service passes its health check once more.
+    case checkingHealth
   }
 
   let test: ServiceTest
@@ -39,7 +44,10 @@ final class ServiceDriver {
   private(set) var restarted: [Int] = []
   /// The end and the output of each service's last health check, in words.
   private(set) var lastChecks: [Int: String] = [:]
-  private(set) var isSetupSaid = false
+  /// The services that have reported the end of the setup.
+  private(set) var setupReporters: Set<Int> = []
+  /// The number of instants that the run has had.
+  private(set) var instantCount = 0
   /// Sentences on the course of the run.
   var notes: [String] = []
   /// Nil until the first instant has been handled.
@@ -48,6 +56,7 @@ final class ServiceDriver {
   /// The run, which owns this driver. Set when the run begins.
   private(set) unowned var run: TestRun!
   var services: [ServiceDefinition] { test.composition.services }
+  var options: TestOptions { run.options }
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
@@ -66,12 +75,18 @@ final class ServiceDriver {
     run.perform(.startSide(SideProgram(.command(index), [command.path]), node: command.service))
   }
 
-  /// Kills the commands that run.
-  func endCommands(as ending: CommandRun.Ending) {
-    for (index, command) in running {
+  /// Kills running commands. Their ends are reported at the same instant.
+  func kill(_ commands: [(index: Int, command: TestTemplate.Command)], as ending: CommandRun.Ending = .killed)
+  {
+    for (index, command) in commands {
       run.testRecord.commands[index].ending = ending
       run.perform(.killSide(.command(index), node: command.service))
     }
+  }
+
+  /// Such as `finally_check in client`.
+  func title(of command: TestTemplate.Command) -> String {
+    CommandRun(node: command.service, name: command.name, start: .zero).title(among: options.nodes)
   }
 
   /// Ends the run. Operations without a completion may or may not have happened.
@@ -115,7 +130,6 @@ extension ServiceDriver {
       let words = ending == .killed ? "took too long" : ending.inWords
       lastChecks[node] = words + (output.last.map { ": \($0.excerpt(limit: 300))" } ?? "")
       if ending != .killed { startup.noteCheck(of: node, hasPassed: ending == .exited(code: 0), at: run.now) }
-    case .ended(.catalogue?, _, _): break
     }
   }
 
@@ -123,9 +137,6 @@ extension ServiceDriver {
     starts[node] = run.now
     let isRestart = run.phase != .setup
     if isRestart, !restarted.contains(node) { restarted.append(node) }
-    if !isRestart, let arguments = test.catalogues[node] {
-      run.perform(.startSide(SideProgram(.catalogue, arguments), node: node))
-    }
     guard test.usesMessages else { return }
     var body: JSONObject = [
       "type": "init", "msg_id": 1, "node_id": .string(services[node].name),
@@ -144,7 +155,8 @@ extension ServiceDriver {
     guard ending != .killed, !run.isFinished else { return }
     if ending == .exited(code: 0) {
       startup.noteCompletion(of: node)
-    } else if case .starting = stage, test.awaitsSetup || !startup.isSettled, node != test.until {
+      warnOfEarlyExit(of: node)
+    } else if case .starting = stage, waitsAfterStart || !startup.isSettled, node != test.until {
       return failSetup(of: node, "its program \(ending.inWords) before the services were up")
     }
     run.testRecord.endedServices.append(record(of: node, ending))
@@ -179,12 +191,15 @@ extension ServiceDriver: LoadDriver {
   func begin(_ run: TestRun) {
     self.run = run
     run.beginSetup()
+    run.evidence = test.evidence
+    run.testRecord.observations = test.declarations
     run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
       CommandRun(node: $0.service, name: $0.name, start: .zero)
     }
   }
 
   func advance(_ run: TestRun) {
+    if lastInstant != run.now { instantCount += 1 }
     lastInstant = run.now
     while !run.isFinished, advanceStage(at: run.now) {}
   }
@@ -195,13 +210,24 @@ extension ServiceDriver: LoadDriver {
       switch name {
       case "antithesis_setup" where line.writer.command == nil:
         // The SDK for JavaScript writes the status alone.
-        if case let setup = value.decoded(), setup["status"] ?? setup == "complete" { isSetupSaid = true }
+        if case let setup = value.decoded(), setup["status"] ?? setup == "complete" {
+          noteSetup(of: line.writer.node)
+        }
       case "eddy_stop_faults":
         guard let seconds = value.decoded().text.flatMap(Double.init), seconds >= 0 else { continue }
         run.suspendFaults(for: .milliseconds(Int(min(seconds, 1e6) * 1000)))
       default: continue
       }
     }
+  }
+
+  private func noteSetup(of node: Int) {
+    if setupReporters.isEmpty, run.phase != .setup {
+      run.evidence.warnings.append(
+        "\(services[node].name) reported the end of its setup only after the test had begun. Raise --init-timeout."
+      )
+    }
+    setupReporters.insert(node)
   }
 
   /// No client waits for the reply to `init`, so the node receives messages at once.
@@ -212,6 +238,6 @@ extension ServiceDriver: LoadDriver {
   func results(of run: TestRun, checker: any Checker) -> Results {
     Results(
       selfDriven: run.history, record: run.testRecord.since(run.origin), nodes: run.options.nodes,
-      network: run.network.statistics, checker: checker)
+      evidence: run.recordedEvidence, network: run.network.statistics, checker: checker)
   }
 }

@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
 package import EddyRun
 package import EddyServices
@@ -12,12 +12,14 @@ package struct ServiceTest {
   package var until: Int?
   /// Whether the nodes are programs of `--bin`: they are sent `init`, and may send messages by their standard streams.
   private(set) var usesMessages = false
-  /// Whether a program may say that the set-up is complete, so that the run waits for that.
-  package var awaitsSetup = true
-  /// Whether the run ends with its set-up.
+  /// Whether a service reports the end of its setup, so that the run waits for that.
+  package var awaitsSetup = false
+  /// Whether the run only finds that out, and ends with its setup.
   package var isOnlySetup = false
-  /// Programs that list assertions, by the numbers of their services. They run with the services' first start.
-  package var catalogues: [Int: [String]] = [:]
+  /// The assertions that the source files of the services declare.
+  package var declarations: [Observation] = []
+  /// What is known before any run, such as a list of assertions that could not be made.
+  package var evidence = Evidence()
   /// The folder from which the reader names files.
   package var workingDirectory = "."
 
@@ -27,7 +29,7 @@ package struct ServiceTest {
   package init(programs: [(node: String, path: String)]) {
     let services = programs.map { ServiceDefinition(name: $0.node, program: ServiceProgram([$0.path])) }
     composition = Composition(name: TestOptions.selfDriven, services: services)
-    (usesMessages, awaitsSetup) = (true, false)
+    usesMessages = true
   }
 
   /// The template that a seed draws, with its commands.
@@ -72,9 +74,14 @@ extension SimulationPlan {
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
+    driver.addEvidence()
+    if losesPower || disks?.faultNames.isEmpty == false {
+      run.evidence.warnings += test.warningsOnSharedVolumes
+    }
     test.locateAssertions(in: &run.testRecord)
     var outcome = self.outcome(of: cluster, checker: JudgeRegistry.checker(options))
-    (outcome.notes, outcome.isSetupSaid) = (driver.notes, driver.isSetupSaid)
+    outcome.notes = driver.notes
+    outcome.isSetupSaid = !driver.setupReporters.isEmpty
     return outcome
   }
 }

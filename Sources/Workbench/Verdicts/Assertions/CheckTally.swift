@@ -15,6 +15,8 @@ package struct CheckTally: Sendable, Equatable {
 
     package var isGuidance: Bool { self == .maximize || self == .minimize }
 
+    package var isAssertion: Bool { ![.command, .service, .judge].contains(self) && !isGuidance }
+
     /// Whether it passes although nothing was seen of it.
     var passesUnseen: Bool { self == .alwaysOrUnreachable || self == .unreachable || self == .service }
   }
@@ -59,9 +61,6 @@ package struct CheckTally: Sendable, Equatable {
   package func word(for outcome: Outcome) -> String {
     kind != .command || outcome != .neverSeen ? outcome.rawValue : count == 0 ? "never ran" : "killed"
   }
-
-  /// Whether the run has put it to the test.
-  var isTried: Bool { count > 0 && !kind.isGuidance }
 
   /// Such as `bank.py:12`; empty if the place is not known.
   package var place: String { file.isEmpty || line == 0 ? file : "\(file):\(line)" }

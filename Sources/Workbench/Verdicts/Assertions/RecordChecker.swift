@@ -32,13 +32,15 @@ struct RecordChecker {
       case .event: break
       }
     }
-    for command in record.knownCommands { _ = index(of: CheckTally(.command, id: name(of: command))) }
+    for command in record.knownCommands {
+      _ = index(of: CheckTally(.command, id: command.title(among: nodes)))
+    }
     for (number, run) in record.commands.enumerated() {
-      add(run, to: CheckTally(.command, id: name(of: run)), .command(number))
+      add(run, to: CheckTally(.command, id: run.title(among: nodes)), .command(number))
     }
     for node in hasServices ? nodes : [] { _ = index(of: CheckTally(.service, id: node)) }
     for (number, run) in record.endedServices.enumerated() {
-      add(run, to: CheckTally(.service, id: service(of: run)), .endedService(number))
+      add(run, to: CheckTally(.service, id: run.service(among: nodes)), .endedService(number))
     }
   }
 
@@ -65,12 +67,6 @@ struct RecordChecker {
       anomalies: anomalies,
       reason: doubt)
   }
-
-  private func service(of run: CommandRun) -> String {
-    nodes.indices.contains(run.node) ? nodes[run.node] : "node \(run.node)"
-  }
-
-  private func name(of command: CommandRun) -> String { "\(command.name) in \(service(of: command))" }
 
   private mutating func index(of tally: CheckTally) -> Int {
     if let index = indices[tally.key] { return index }

@@ -7,51 +7,70 @@ extension Results {
   /// - Parameters:
   ///   - record: Its times count from the history's zero.
   ///   - nodes: The names of the services; empty for a file of lines, which has no times.
+  ///   - recorded: The evidence that the run's driver has recorded; nil for a file of lines and for a run stored without it.
   package init(
-    selfDriven history: History, record: TestRecord, nodes: [String], net: CheckResult,
+    selfDriven history: History, record: TestRecord, nodes: [String], evidence recorded: Evidence?,
+    net: CheckResult,
     availability: Availability?, checker: any Checker
   ) {
     self.init(
       history, net: net, stats: StatsChecker.count(history), availability: availability,
       workload: checker.check(history), clients: nil)
     add(RecordChecker(record, nodes: nodes, hasServices: true))
-    describeOperations(hasJudge: !(checker is NoJudge))
+    addEvidence(recorded, history, record, nodes: nodes)
+    evidence.addCommands(of: record, nodes: nodes)
+    addOperations(hasChecker: !(checker is NoJudge))
+    // Only the driver knows which services are setup jobs.
+    for service in recorded == nil ? record.endedServices : [] {
+      evidence.add(
+        Evidence.Item(.checker, "exit code of \(service.service(among: nodes))", count: 1, need: .optional))
+    }
+    evidence.requireAnyCheck()
   }
 
-  /// The results of a workload, with the verdict on what its nodes have asserted.
-  package func including(_ record: TestRecord, nodes: [String]) -> Results {
+  /// The results of a workload, with the verdict on what its nodes have asserted and on the run's evidence.
+  ///
+  /// - Parameter recorded: Nil for a history without its run.
+  package func including(
+    _ record: TestRecord, nodes: [String], evidence recorded: Evidence?, _ history: History
+  ) -> Results {
     var results = self
     if !record.isEmpty { results.add(RecordChecker(record, nodes: nodes, hasServices: false)) }
+    results.addEvidence(recorded, history, record, nodes: nodes)
+    // The checkers of a workload say themselves when they have too few operations.
+    if recorded != nil {
+      results.evidence.add(Evidence.Item(.checker, "operations", count: okCount, need: .optional))
+    }
     return results
   }
+
+  private var okCount: Int { stats.details["ok-count"]?.integer ?? 0 }
 
   private mutating func add(_ checker: RecordChecker) {
     assertions = checker.result
     checks = checker.checks
   }
 
-  private mutating func describeOperations(hasJudge: Bool) {
-    let (count, ok) = (stats.details["count"]?.integer ?? 0, stats.details["ok-count"]?.integer ?? 0)
-    isJudged = hasJudge && (ok > 0 || workload.validity == .invalid)
-    guard hasJudge else {
-      if count > 0 { stats.remark = "No judge saw \(count.counted("operation")): name one with --check." }
+  /// Adds how many operations the checker of `--check` has seen.
+  private mutating func addOperations(hasChecker: Bool) {
+    let count = stats.details["count"]?.integer ?? 0
+    isJudged = hasChecker && (okCount > 0 || workload.validity == .invalid)
+    guard hasChecker else {
+      if count > 0 {
+        evidence.warnings.append("no checker saw \(count.counted("operation")). Select one with --check.")
+      }
       return
     }
-    guard !isJudged else {
-      stats.remark = remarkOnFunctions
-      return
-    }
-    // A judge of one's own histories says itself what it lacks.
-    guard workload.validity != .unknown || workload.needsMore else { return }
-    let reason =
+    if isJudged { stats.remark = remarkOnFunctions }
+    lacksOperations = !isJudged && (workload.validity != .unknown || workload.needsMore || count == 0)
+    let cause =
       count == 0
       ? "no program wrote an `eddy_operation` line." : "none of \(count.counted("operation")) succeeded."
-    // A template may have commands that write no operations, and a seed may draw only those.
-    let isTried = checks.contains(where: \.isTried)
-    workload = CheckResult(
-      isTried ? .valid : .unknown, details: workload.details,
-      reason: "the judge had nothing to check: \(reason)")
-    if isTried { workload.remark = "The judge had nothing to check: \(reason)" }
+    // A checker that has its own reason says more.
+    let reason = workload.needsMore ? nil : workload.reason
+    let gap = reason ?? "the checker of --check had nothing to check: \(cause)"
+    if !isJudged { workload = CheckResult(.unknown, details: workload.details, reason: gap) }
+    evidence.add(Evidence.Item(.checker, "operations", count: okCount, need: .run, gap: isJudged ? nil : gap))
   }
 
   /// A sentence on the functions that never succeeded; nil if there are none.
@@ -70,15 +89,29 @@ extension CheckTally {
     if validity == .invalid { failure = reason }
   }
 
-  /// The rows of a run, with that of its judge.
+  /// The rows of a run, with the row of its checkers.
   ///
-  /// - Parameter failure: Why the run could not be carried out; nil if it was.
-  package static func all(of results: Results?, failure: String?) -> [CheckTally] {
-    var others = results
-    // A line that cannot be read leaves the run undecided.
-    if others?.assertions?.validity == .invalid { others?.assertions = nil }
-    let anomalies = (others?.anomalies ?? []).flatMap(\.lines).joined(separator: "\n")
-    let validity = failure == nil ? others?.validity ?? .unknown : .invalid
-    return (results?.checks ?? []) + [CheckTally(judging: validity, because: failure ?? anomalies)]
+  /// - Parameter failure: Why the run was aborted, and the node to blame if there is one; nil if it was not aborted.
+  package static func all(of results: Results?, failure: (reason: String, node: String?)?) -> [CheckTally] {
+    if let (reason, node) = failure {
+      // The other services have shown nothing.
+      var rows = (results?.checks ?? []).filter { $0.kind != .service || $0.id == node }
+      if let index = rows.firstIndex(where: { $0.kind == .service }) {
+        rows[index].count += 1
+        rows[index].failures += 1
+        rows[index].failure = reason
+      }
+      return rows + [CheckTally(judging: .invalid, because: reason)]
+    }
+    guard var others = results else { return [CheckTally(judging: .unknown, because: "")] }
+    others.assertions = nil
+    others.evidence = Evidence()
+    var row = CheckTally(
+      judging: others.validity, because: others.anomalies.flatMap(\.lines).joined(separator: "\n"))
+    guard !others.isJudged, row.failures == 0 else { return others.checks + [row] }
+    // No checker passes that has not run.
+    row.count = 0
+    row.passes = 0
+    return others.checks + (others.lacksOperations || others.summary.operations != 0 ? [row] : [])
   }
 }

@@ -54,6 +54,7 @@ struct Excuses {
   private let disturbed: [(start: Instant, end: Instant?)]
   private let isSlow: Bool
   private let legalAnswers: LegalAnswers
+  private let unread: UnreadOutput
 
   /// - Parameter latency: The mean latency between nodes, in milliseconds.
   init(_ history: History, latency: Double) {
@@ -61,6 +62,7 @@ struct Excuses {
     disturbed = Self.disturbances(of: history)
     isSlow = latency >= Self.slowLatency
     legalAnswers = LegalAnswers(history)
+    unread = UnreadOutput(history)
   }
 
   /// The reason why an operation may not have succeeded on a correct node; nil if there is none.
@@ -72,6 +74,8 @@ struct Excuses {
     if legalAnswers.contains(end.index) || name == OperationError.tooLong { return .legalAnswer }
     guard !end.isReplyMalformed, !Self.refusals.contains(name) else { return nil }
     let start = history.invocation(of: end)?.time ?? end.time
+    // The node would have been silent without any fault.
+    if name == "net-timeout", unread.covers(start...max(start, end.time), of: end.node) { return nil }
     if isDisturbed(start...max(start, end.time)) { return .fault }
     guard Self.temporary.contains(name) else { return nil }
     guard name != "net-timeout" else { return isSlow ? .latency : nil }

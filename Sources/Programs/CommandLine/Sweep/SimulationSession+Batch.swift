@@ -1,0 +1,107 @@
+import ArgumentParser
+import EddyCheckers
+import EddyHistory
+import EddyReport
+import EddyRun
+import EddyRunner
+import EddySimulation
+
+/// The side of a sweep that runs in a batch process, and prints a line of JSON for everything that it finds.
+extension SimulationSession {
+  /// Runs seeds one after the other, and prints each finding at once. Returns the exit code.
+  ///
+  /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
+  func sweepHere(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
+    var (next, code) = (seeds.lowerBound, ExitCode.success)
+    while true {
+      // The fork may end before it has begun a run.
+      TrapGuard.shared.seed = next
+      switch try runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
+      case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
+      case .exited(let status): return status == 0 ? code : ExitCode(status)
+      case .trapped(let trap):
+        _ = try report(on: run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
+      case .crashed(_, let reason):
+        let replay = try planner.plan(seed: TrapGuard.shared.seed).command
+        console.pass(
+          SweepFinding(
+            seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay
+          )
+          .json)
+      }
+      console.pass(SeedSweep.receipt(for: TrapGuard.shared.seed))
+      code = ExitCode(1)
+      if TrapGuard.shared.seed == seeds.upperBound { return code }
+      next = TrapGuard.shared.seed + 1
+    }
+  }
+
+  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> ExitCode {
+    var code = ExitCode.success
+    for seed in seeds {
+      TrapGuard.shared.seed = seed
+      do {
+        if try report(on: run(plan(of: seed, among: command.keptPlan))) { code = ExitCode(1) }
+      } catch let error as ValidationError {
+        // The flags may not fit the plan that this seed draws.
+        console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
+      }
+      console.pass(SeedSweep.receipt(for: seed))
+    }
+    return code
+  }
+
+  /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.
+  private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
+    func isRequested(_ item: Evidence.Item) -> Bool {
+      item.kind != .fault || planner.texts[String(item.name.dropFirst(2).prefix { $0 != " " })] != nil
+    }
+    var results = outcome.results
+    results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }
+    var evidence = Evidence()
+    // An aborted run has not got to most of its items.
+    evidence.warnings = outcome.failure == nil ? results.allWarnings : results.evidence.warnings
+    evidence.items = results.evidence.items.filter {
+      isRequested($0) && ($0.need != .optional || $0.gap != nil)
+    }
+    if flags.simulation.isDrawn, results.clients == nil {
+      let flag = flags.simulation.search ? "--search" : "--swarm"
+      evidence.add(Evidence.Item(.fault, flag, count: outcome.run.effectiveFaultCount, need: .sweep))
+    }
+    let remarks = results.validity == .valid ? results.remarks : []
+    return SeedEvidence(
+      seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)
+  }
+
+  /// Prints the findings of a seed's run. Returns whether it fails.
+  private func report(on outcome: SimulationOutcome) -> Bool {
+    func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "") {
+      console.pass(
+        SweepFinding(seed: outcome.plan.options.seed, kind: kind, text: text, command: command).json)
+    }
+    if !outcome.results.checks.isEmpty {
+      let seed = outcome.plan.options.seed
+      let checks = CheckTally.all(of: outcome.results, failure: outcome.failure.map { ("\($0)", $0.node) })
+      let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
+      console.pass(
+        SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)
+    }
+    if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.pass(evidence.json) }
+    if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
+    if let doubt = outcome.doubt {
+      pass(outcome.results.isIncomplete ? .incomplete : .undecided, doubt, outcome.plan.command)
+    }
+    guard let symptom = outcome.symptom else { return false }
+    // A program may have crashed because of what it was refused.
+    let notes = outcome.failure == nil ? [] : outcome.reproducibility?.remarks ?? []
+    let run = outcome.run
+    let disk =
+      outcome.failure == nil
+      ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
+      : nil
+    pass(
+      .failing, (["\(symptom)"] + [disk].compactMap(\.self) + notes).joined(separator: "; "),
+      outcome.plan.command)
+    return true
+  }
+}

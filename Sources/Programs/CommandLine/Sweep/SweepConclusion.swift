@@ -1,0 +1,77 @@
+import EddyCheckers
+import EddyHistory
+import EddyReport
+
+/// The verdict on a sweep, with its table and its warnings: for `eddy simulate --seeds` and for `eddy summary`.
+struct SweepConclusion {
+  struct Scope {
+    /// The number of seeds that were run.
+    var seedCount: Int
+    /// Whether every seed that was asked for has run.
+    var isComplete: Bool
+    /// Whether those are all seeds of the sweep, and not a part.
+    var isWhole: Bool
+    /// Whether each seed has a plan of its own.
+    var areDrawn: Bool
+    var requiresSeen: Bool
+  }
+
+  /// The number of warnings and of notes that the console shows.
+  private static let lineLimit = (warnings: 30, notes: 8)
+
+  let verdict: Validity
+  var table: CheckTable
+  /// Why the sweep is unknown, if gaps in its evidence are the reason.
+  let gaps: String?
+  private let lines: [EvidenceSum.Line]
+  private let seedCount: Int
+
+  init(_ counts: SweepCounts, _ checks: SweepChecks, _ scope: Scope) {
+    let missing = checks.evidence.gaps(
+      isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen)
+    let ofSeeds = counts.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
+    let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
+    let more = missing.count > 3 ? ["There are \((missing.count - 3).counted("more gap"))."] : []
+    gaps =
+      verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
+    lines = checks.evidence.lines
+    seedCount = scope.seedCount
+    table = checks.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
+    table.doubt = gaps ?? table.doubt
+    table.requiresSeen = scope.requiresSeen && scope.isComplete
+    self.verdict = table.missesRequired ? .invalid : verdict
+    table.warnings = lines.map(text)
+    if scope.requiresSeen,
+      !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
+    {
+      table.warnings.append(Self.unusedRequirement)
+    }
+  }
+
+  private static let unusedRequirement =
+    "Warning: --require-seen has no effect, because no assertion or test command is known."
+
+  private func text(of line: EvidenceSum.Line) -> String {
+    let first = line.seedCount < seedCount ? ", first in seed \(line.firstSeed)" : ""
+    return "\(line.isWarning ? "Warning" : "Note") (\(line.seedCount.counted("seed"))\(first)): \(line.text)"
+  }
+
+  /// The warnings for the console, each once.
+  var warnings: [String] {
+    shown(lines.filter(\.isWarning), limit: Self.lineLimit.warnings, noun: "more warning")
+      + table.warnings.filter { $0 == Self.unusedRequirement }
+  }
+
+  /// The notes for the console, each once.
+  var notes: [String] {
+    shown(lines.filter { !$0.isWarning }, limit: Self.lineLimit.notes, noun: "more note")
+  }
+
+  private func shown(_ lines: [EvidenceSum.Line], limit: Int, noun: String) -> [String] {
+    let rest = "… and \((lines.count - limit).counted(noun)), which --junit lists."
+    return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
+  }
+
+  /// The last line, if gaps make the verdict unknown.
+  var lastLine: String? { verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil }
+}

@@ -1,0 +1,106 @@
+package import EddyWire
+
+/// What a run has really done: the commands that ran to their end, the operations that were checked, the faults that took
+/// effect, the services that were healthy at the end, and the SDK output that was readable.
+///
+/// A run without an anomaly is valid only if it has no gap. A sweep adds up the evidence of its seeds.
+package struct Evidence: Sendable, Equatable {
+  package enum Kind: String, Sendable {
+    case command, checker, fault, service, sdk
+    /// The list of assertions that may never be reached.
+    case catalog
+  }
+
+  /// What follows if an item is missing.
+  package enum Need: String, Sendable {
+    /// A warning at most.
+    case optional
+    /// The run gets a warning. A sweep is unknown if all of its seeds lack the item.
+    case sweep
+    /// The run is unknown. Another seed of a sweep can make up for it.
+    case run
+    /// The run is unknown, and so is its sweep: the gap itself may be the sign of a bug.
+    case everyRun = "every-run"
+  }
+
+  package struct Item: Sendable, Equatable {
+    package let kind: Kind
+    /// The same for all seeds, such as `finally_check in client` or `--nemesis kill`.
+    package let name: String
+    /// How often it happened.
+    package let count: Int
+    package let need: Need
+    /// What is missing and which flag changes that, in sentences. Nil if nothing is, or if the seed did not choose the item.
+    package let gap: String?
+
+    package init(_ kind: Kind, _ name: String, count: Int, need: Need, gap: String? = nil) {
+      self.kind = kind
+      self.name = name
+      self.count = count
+      self.need = need
+      self.gap = gap
+    }
+
+    /// An item that has this gap if it never happened.
+    package init(_ kind: Kind, _ name: String, count: Int, need: Need, ifNever gap: @autoclosure () -> String)
+    {
+      self.init(kind, name, count: count, need: need, gap: count == 0 ? gap() : nil)
+    }
+
+    package var leavesRunUnknown: Bool { gap != nil && (need == .run || need == .everyRun) }
+  }
+
+  package var items: [Item] = []
+  /// Sentences on what was ignored or skipped without changing the verdict.
+  package var warnings: [String] = []
+
+  package init() {}
+
+  package var isEmpty: Bool { items.isEmpty && warnings.isEmpty }
+
+  /// Adds an item, unless there already is one of that kind and name.
+  package mutating func add(_ item: Item) {
+    if !items.contains(where: { $0.kind == item.kind && $0.name == item.name }) { items.append(item) }
+  }
+
+  package mutating func add(_ other: Evidence) {
+    for item in other.items { add(item) }
+    warnings += other.warnings
+  }
+}
+
+// MARK: - JSON
+
+extension Evidence {
+  package var json: JSONObject {
+    var object: JSONObject = ["items": .array(items.map(\.json))]
+    if !warnings.isEmpty { object["warnings"] = JSONValue(strings: warnings) }
+    return object
+  }
+
+  /// Reads what ``json`` has written. Returns nil for anything else: a verdict depends on every item.
+  package init?(_ json: JSONValue) {
+    guard case .array(let rows)? = json["items"] else { return nil }
+    items = rows.compactMap(Item.init)
+    warnings = json["warnings"]?.strings ?? []
+    guard items.count == rows.count else { return nil }
+  }
+}
+
+extension Evidence.Item {
+  fileprivate var json: JSONValue {
+    var object: JSONObject = [
+      "kind": .string(kind.rawValue), "name": .string(name), "count": JSONValue(count),
+      "need": .string(need.rawValue),
+    ]
+    object["gap"] = gap.map { .string($0) }
+    return .object(object)
+  }
+
+  fileprivate init?(_ json: JSONValue) {
+    guard let kind = json["kind"]?.text.flatMap(Evidence.Kind.init), let name = json["name"]?.text,
+      let count = json["count"]?.integer, let need = json["need"]?.text.flatMap(Evidence.Need.init)
+    else { return nil }
+    self.init(kind, name, count: count, need: need, gap: json["gap"]?.text)
+  }
+}

@@ -1,0 +1,187 @@
+package import EddyHistory
+import EddyNetwork
+import EddyTiming
+
+// Which of the requested faults took effect. Each item is named after the flag that requests it.
+
+extension TestRun {
+  /// The evidence that drivers add during the run.
+  package var evidence: Evidence {
+    get { context.evidence }
+    _modify { yield &context.evidence }
+  }
+
+  /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
+  package var recordedEvidence: Evidence {
+    var all = evidence
+    for item in scriptItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
+      all.add(item)
+    }
+    for node in history.faults.filter({ $0.fault == .givingUp }).flatMap(\.record.victims).uniqued() {
+      all.warnings.append("\(node) exited after a disk error. That is allowed, so Eddy restarted it.")
+    }
+    return all
+  }
+
+  /// Sentences on the faults of the script whose time never came, or that hit no node.
+  public var faultsThatNeverStarted: [String] {
+    options.script.indices.compactMap { index in
+      options.script[index].start >= options.timeLimit || scriptOutcome(index) == .noTarget
+        ? scriptGap(index) : nil
+    }
+  }
+
+  /// The number of faults in the history that had an effect.
+  package var effectiveFaultCount: Int {
+    history.faults.count { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
+  }
+
+  /// Why a fault of the history changed nothing; nil if it had an effect.
+  private func reasonForNoEffect(of interval: FaultInterval) -> String? {
+    let victims = interval.record.victims
+    switch interval.fault.effect {
+    case .links: return interval.record.isEffective ? nil : "it separated no nodes"
+    case .messages: return options.canHit(interval.fault) ? nil : Self.tooFewServices
+    case .nodes:
+      let ended = testRecord.endedServices.filter {
+        $0.ending == .exited(code: 0) && $0.end - origin <= interval.start - .zero
+      }
+      let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
+      if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
+      guard interval.fault == .powerLoss, running.allSatisfy(unusedDisks.contains) else { return nil }
+      return
+        "it reached no file, because \(running.enumerated(limit: 4)) wrote nothing to a simulated disk. \(Self.diskAdvice)"
+    }
+  }
+
+  private static let tooFewServices = "it needs two services that are not exempt from network faults"
+
+  /// Where programs must keep their data for disk faults to reach it, without a full stop.
+  private static let diskAdvice =
+    "Keep the data in a volume that only one service writes, or in {dir} with --bin"
+
+  // MARK: Scripted faults
+
+  private func scriptOutcome(_ index: Int) -> FaultInjector.ScriptOutcome {
+    nemesis?.scriptOutcomes[index] ?? .notStarted
+  }
+
+  private func scriptGap(_ index: Int) -> String? {
+    let fault = "the fault \"\(options.script[index])\""
+    switch scriptOutcome(index) {
+    case .skipped: return nil
+    case .started(let position):
+      let faults = history.faults
+      return (faults.indices.contains(position) ? reasonForNoEffect(of: faults[position]) : nil).map {
+        "\(fault) had no effect: \($0)."
+      }
+    case .noTarget:
+      return "\(fault) had no effect: no node was known to lead then, or another such fault was in force."
+    case .notStarted where options.script[index].start >= options.timeLimit:
+      return
+        "\(fault) never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s. Raise --time-limit."
+    case .notStarted:
+      return
+        "\(fault) never started: the test had ended or stopped its faults by then. Give --fault an earlier time."
+    }
+  }
+
+  private var scriptItems: [Evidence.Item] {
+    options.script.indices.filter { scriptOutcome($0) != .skipped }.map { index in
+      let gap = scriptGap(index)
+      return Evidence.Item(
+        .fault, "--fault \(options.script[index])", count: gap == nil ? 1 : 0, need: .run, gap: gap)
+    }
+  }
+
+  // MARK: Random faults
+
+  private var nemesisItems: [Evidence.Item] {
+    // These options take faults away on purpose.
+    let isThinned = !options.skippedFaults.isEmpty || options.faultLimit < .max
+    return options.faults.uniqued().map { kind in
+      let reasons = history.faults.filter { $0.fault == kind }.map(reasonForNoEffect)
+      let count = reasons.count { $0 == nil }
+      let name = "--nemesis \(kind)"
+      if isThinned { return Evidence.Item(.fault, name, count: count, need: .optional) }
+      // Maelstrom calls a run valid in which one node had no link to cut, and a swarm chooses such runs.
+      let isVacuous = workloadDriver != nil && kind == .partition && options.nodes.count == 1
+      return Evidence.Item(
+        .fault, name, count: count, need: isVacuous ? .sweep : .run,
+        ifNever: "\(name) had no effect: \(reasons.first.flatMap(\.self) ?? reasonForNoStart(of: kind)).")
+    }
+  }
+
+  private func reasonForNoStart(of kind: Fault) -> String {
+    if options.canHit(kind) {
+      return "no such fault started before the test ended. Lower --nemesis-interval, or use --fault"
+    }
+    if case .nodes = kind.effect { return "every service is exempt from it" }
+    return Self.tooFewServices
+  }
+
+  private var leaderItem: Evidence.Item? {
+    guard options.nemesisTarget == .leader, !options.faults.isEmpty else { return nil }
+    return Evidence.Item(
+      .fault, "--nemesis-target leader", count: leaderCount, need: .sweep,
+      ifNever:
+        "--nemesis-target leader had no effect, because no node logged role=leader. Faults hit random nodes.")
+  }
+
+  private var staleRestartItem: Evidence.Item? {
+    guard options.hasStaleRestarts else { return nil }
+    let kills = SimulationPlan(options).kills
+    return Evidence.Item(
+      .fault, "--stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
+      need: kills ? .sweep : .run,
+      ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
+        + (kills ? "" : " Add --nemesis kill."))
+  }
+
+  // MARK: Disk faults
+
+  /// Adds which faults of the simulated disks took effect. To be called when the run is over.
+  package func addEvidence(of conditions: DiskConditions) {
+    var counts: [String: Int] = [:]
+    for event in disks.events {
+      switch event.kind {
+      case .full: counts["full", default: 0] += 1
+      case .sync(_, _, let outcome):
+        counts["slow", default: 0] += 1
+        if outcome == .failed { counts["fail", default: 0] += 1 }
+      case .loss: break
+      }
+    }
+    let losses = history.faults.count { interval in
+      (interval.fault == .powerLoss || interval.fault == .kill && conditions.killsLosePower)
+        && !interval.record.victims.allSatisfy(unusedDisks.contains)
+    }
+    let causes = [
+      "full": "no write met a full disk. Raise --time-limit",
+      "fail": "no fsync was chosen to fail. Raise --time-limit",
+      "slow": "no node called fsync on a simulated disk",
+    ]
+    for name in conditions.faultNames where name != "strict" {
+      let isUnused = unusedDisks.count == options.nodes.count
+      let cause =
+        isUnused
+        ? "no program wrote to a simulated disk. \(Self.diskAdvice)"
+        : causes[name] ?? "no node with files on its disk was killed. Add --nemesis kill"
+      // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
+      evidence.add(
+        Evidence.Item(
+          .fault, "--disk-faults \(name)", count: causes[name] == nil ? losses : counts[name, default: 0],
+          need: hasPrograms && name != "slow" ? .run : .sweep,
+          ifNever: "--disk-faults \(name) had no effect: \(cause)."))
+    }
+  }
+}
+
+extension TestOptions {
+  /// Whether a random fault of a kind has anything to hit. Between Eddy's nodes and Maelstrom's services one node is enough.
+  package func canHit(_ fault: Fault) -> Bool {
+    let targets = spared.targets(of: fault, among: nodes).count
+    if case .nodes = fault.effect { return targets > 0 }
+    return targets > (isSelfDriven ? 1 : 0)
+  }
+}

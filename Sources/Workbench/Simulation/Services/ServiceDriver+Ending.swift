@@ -1,0 +1,175 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+
+// The stages of a self-driven test from the drivers on. The rules for test commands are those of Antithesis.
+
+extension ServiceDriver {
+  /// The time for which a singleton driver may run on after the time limit.
+  private static let singletonOvertime = Duration.seconds(3_600)
+  /// The time that the last command waits for restarted services to become healthy.
+  private static let recoveryTime = Duration.seconds(60)
+
+  private var isSingletonRunning: Bool { running.contains { $0.command.kind == .singletonDriver } }
+
+  func drive(at now: Instant) -> Bool {
+    let isSingletonOver = schedule?.singleton != nil && !isSingletonRunning
+    guard now >= deadline || isSingletonOver || hasUntilEnded else {
+      let (nextFault, kinds) = (run.nextFault, running.map(\.command.kind))
+      for command in schedule?.take(at: now, nextFault: nextFault, running: kinds) ?? [] { start(command) }
+      return false
+    }
+    if now >= deadline { warnOfTimeLimit() }
+    run.endFaults()
+    return enter(.finishingSingleton, for: Self.singletonOvertime)
+  }
+
+  func awaitSingleton(at now: Instant) -> Bool {
+    if isSingletonRunning {
+      guard now >= deadline else { return false }
+      abandon(
+        running.filter { $0.command.kind == .singletonDriver }, after: Self.singletonOvertime,
+        raise: "--time-limit")
+      return false
+    }
+    // Before an `eventually_` the other commands are killed. One that has never taken so long may hang, and gets to show that.
+    if lastCommand?.kind == .eventually { kill(running.filter { !isUnusuallySlow($0.index) }) }
+    return enter(.settling, for: patience)
+  }
+
+  /// Whether a running command has taken longer than every earlier run of it that ended by itself.
+  private func isUnusuallySlow(_ index: Int) -> Bool {
+    let command = run.testRecord.commands[index]
+    return !run.testRecord.commands.contains {
+      $0.name == command.name && $0.node == command.node && $0.ending != .killed
+        && $0.end - $0.start >= run.now - command.start
+    }
+  }
+
+  /// Kills commands that have not ended in time. They may hang because of a bug, so the run cannot be valid.
+  private func abandon(
+    _ commands: [(index: Int, command: TestTemplate.Command)], after time: Duration, raise flag: String
+  ) {
+    for (_, command) in commands {
+      let title = title(of: command)
+      let gap =
+        "\(title) was still running \(time.short) after the faults had ended, and was killed. It may hang; if it only needs "
+        + "more time, raise \(flag)."
+      let count = run.testRecord.commands.count {
+        $0.title(among: options.nodes) == title && $0.ending != .killed
+      }
+      run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap))
+    }
+    kill(commands)
+  }
+
+  func settle(at now: Instant) -> Bool {
+    let awaited = hasUntilEnded ? nil : test.until
+    guard running.isEmpty, awaited == nil else {
+      guard now >= deadline else { return false }
+      if let awaited {
+        run.testRecord.endedServices.append(record(of: awaited, .overdue))
+        return end()
+      }
+      abandon(running, after: patience, raise: "--liveness")
+      return false
+    }
+    guard let last = chooseLastCommand() else { return beginHealthChecks() }
+    for service in services.indices where restarted.contains(service) || starts[service] == nil {
+      if !startup.hasCompleted(service) { startup.noteStart(of: service, at: now) }
+    }
+    return enter(.recovering(last), for: Self.recoveryTime)
+  }
+
+  /// The first command that a fault or the end of the drivers has killed.
+  private var firstKilled: CommandRun? {
+    let commands = run.testRecord.commands
+    return commands.indices.first { index in
+      commands[index].ending == .killed && !running.contains { $0.index == index }
+    }
+    .map { commands[$0] }
+  }
+
+  /// The command that ends the test: a `finally_` only if no command was killed, and otherwise an `eventually_`.
+  private var lastCommand: TestTemplate.Command? {
+    schedule?.last?.kind == .finally && firstKilled != nil ? schedule?.eventually : schedule?.last
+  }
+
+  /// Returns the last command if it may run, and records why one does not.
+  private func chooseLastCommand() -> TestTemplate.Command? {
+    guard let schedule else { return nil }
+    if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
+      let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
+      let gap = "no driver started\(skipped). Raise --time-limit, --rate or --operations."
+      run.evidence.add(Evidence.Item(.command, Evidence.anyDriver, count: 0, need: .run, gap: gap))
+      return nil
+    }
+    let last = lastCommand
+    if let planned = schedule.last, planned != last, let killed = firstKilled {
+      let hasHung = run.evidence.items.contains { $0.kind == .command && $0.need == .everyRun }
+      let advice = last.map { " \($0.name) ran instead." } ?? (hasHung ? "" : " " + Evidence.exemption)
+      let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
+      run.evidence.add(
+        Evidence.Item(.command, title(of: planned), count: 0, need: last == nil ? .run : .sweep, gap: gap))
+    }
+    if let last, last.kind == .eventually, !schedule.hasDrivers {
+      run.evidence.warnings.append(
+        "the test template has no driver. Antithesis would not run \(last.name); Eddy does.")
+    }
+    return last
+  }
+
+  /// The command runs whatever the health checks find, because it may be what repairs a service.
+  func recover(before command: TestTemplate.Command, at now: Instant) -> Bool {
+    guard now >= deadline || startup.isSettled && !isAnyStarting else { return false }
+    if starts[command.service] == nil {
+      let gap =
+        "\(title(of: command)) did not run, because its service had exited. Keep it up with \"command: [sleep, infinity]\"."
+      run.evidence.add(Evidence.Item(.command, title(of: command), count: 0, need: .everyRun, gap: gap))
+    }
+    start(command)
+    return enter(.last, for: patience)
+  }
+}
+
+// MARK: - Health at the end
+
+extension ServiceDriver {
+  /// When the last service that was restarted has run long enough to show that it can.
+  var endOfRestarts: Instant? { restarted.compactMap { starts[$0] }.max().map { $0 + Self.startTime } }
+
+  private var liveServices: [Int] { services.indices.filter { !startup.hasCompleted($0) } }
+
+  func beginHealthChecks() -> Bool {
+    guard run.testRecord.commands.allSatisfy({ $0.failure == nil }) else { return end() }
+    for service in liveServices { startup.checkUntilHealthy(service, at: run.now) }
+    return enter(.checkingHealth, for: max(patience, Self.startTime))
+  }
+
+  func checkHealth(at now: Instant) -> Bool {
+    let checked = liveServices.filter { services[$0].healthCheck != nil }
+    let isOver = checked.allSatisfy(startup.isHealthy) && !isAnyStarting && now >= endOfRestarts ?? now
+    guard isOver || now >= deadline else { return false }
+    for service in checked {
+      let (name, isHealthy) = (services[service].name, startup.isHealthy(service))
+      let check = lastChecks[service] ?? "took too long"
+      // A service that was never restarted may be unhealthy because the test has finished with it.
+      let isFailure = !isHealthy && restarted.contains(service)
+      if isFailure { run.testRecord.endedServices.append(record(of: service, .unhealthy(check))) }
+      let gap =
+        "\(name) was unhealthy for \(patience.short) at the end of the test. If it only needs more time, raise --liveness. "
+        + "Its last health check \(check)."
+      run.evidence.add(
+        Evidence.Item(
+          .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
+          gap: isHealthy || isFailure ? nil : gap))
+    }
+    if run.effectiveFaultCount > 0, !checked.isEmpty {
+      run.evidence.add(
+        Evidence.Item(.checker, Evidence.healthAfterFaults, count: checked.count, need: .optional))
+    }
+    return end()
+  }
+}

@@ -1,0 +1,71 @@
+package import EddyHistory
+
+// The evidence of a self-driven test that follows from its record, so that stored runs and files of lines have it too.
+
+extension Evidence {
+  /// The name of the check that services are healthy again after faults.
+  package static let healthAfterFaults = "health after faults"
+  /// The name of the item for all drivers together.
+  package static let anyDriver = "any driver"
+
+  /// Adds how often each test command ran to its end.
+  mutating func addCommands(of record: TestRecord, nodes: [String]) {
+    let runs = Dictionary(grouping: record.commands) { $0.title(among: nodes) }
+    for command in record.knownCommands + record.commands {
+      let title = command.title(among: nodes)
+      let started = runs[title] ?? []
+      let count = started.count { $0.ending != .killed }
+      let repeats = ["parallel_driver_", "serial_driver_", "anytime_"].contains(where: command.name.hasPrefix)
+      let gap =
+        "\(title) was killed before its end\(started.count > 1 ? " each time" : ""). \(Self.exemption)"
+      add(
+        Item(
+          .command, title, count: count, need: repeats ? .sweep : .run,
+          gap: count == 0 && !started.isEmpty ? gap : nil))
+    }
+    let drivers = record.commands.filter(\.isDriver)
+    guard !drivers.isEmpty else { return }
+    // The gap of a singleton or of a driver that hangs says more.
+    let isExplained = items.contains { $0.kind == .command && $0.leavesRunUnknown }
+    let count = drivers.count { $0.ending != .killed }
+    guard count > 0 || !isExplained else { return }
+    add(
+      Item(
+        .command, Self.anyDriver, count: count, need: .run,
+        ifNever: "no driver ran to its end. \(Self.exemption)"))
+  }
+
+  /// How to keep faults from killing test commands.
+  package static let exemption =
+    "To keep faults from killing test commands, give their service the label com.antithesis.exclude_from_faults: kill."
+
+  /// Adds a gap if no check at all could have failed, and a warning if only health checks could.
+  mutating func requireAnyCheck() {
+    let checks = items.filter { ($0.kind == .command || $0.kind == .checker) && $0.count > 0 }
+    if checks.map(\.name) == [Self.healthAfterFaults] {
+      warnings.append(
+        "the only check was that the services are healthy after the faults. Add test commands with --test.")
+    }
+    guard !checks.isEmpty || !items.contains(where: { $0.kind != .fault && $0.leavesRunUnknown }) else {
+      return
+    }
+    let gap =
+      "nothing was checked: no test command or service ran to its end, no assertion was evaluated, and no checker saw an "
+      + "operation. Add test commands with --test, or name the service whose exit code is the result with --until."
+    // A fault that never happened matters less.
+    items.insert(Item(.checker, "any check", count: checks.count, need: .run, ifNever: gap), at: 0)
+  }
+}
+
+extension CommandRun {
+  /// The name of a test command with its service, such as `finally_check in client`.
+  package func title(among nodes: [String]) -> String { "\(name) in \(service(among: nodes))" }
+
+  func service(among nodes: [String]) -> String {
+    nodes.indices.contains(node) ? nodes[node] : "node \(node)"
+  }
+
+  package var isDriver: Bool {
+    ["parallel_driver_", "serial_driver_", "singleton_driver_"].contains(where: name.hasPrefix)
+  }
+}

@@ -1,0 +1,89 @@
+package import EddyHistory
+
+/// The evidence of the seeds of a sweep, added up. It does not depend on the order in which seeds are added.
+package struct EvidenceSum {
+  /// A sentence, and the seeds that had it or one that differs only in its numbers.
+  package struct Line: Equatable {
+    /// The sentence of the first seed.
+    package fileprivate(set) var text: String
+    package fileprivate(set) var firstSeed: UInt64
+    package fileprivate(set) var seedCount = 0
+    /// Whether it is a warning. Otherwise it is a note, which only describes a run.
+    package let isWarning: Bool
+  }
+
+  private struct Key: Hashable {
+    let kind: Evidence.Kind
+    let name: String
+  }
+
+  private struct Total {
+    var hasHappened = false
+    /// The first seed that lacks the item and says why, preferring a gap that no other seed can fill.
+    var gap: (item: Evidence.Item, seed: UInt64)?
+    var isRequired = false
+  }
+
+  private var totals: [Key: Total] = [:]
+  private var lineByPattern: [String: Line] = [:]
+
+  package init() {}
+
+  /// Adds a seed, once.
+  ///
+  /// - Parameter evidence: Its `warnings` are all that the run has, the gaps of its items included.
+  package mutating func add(_ evidence: Evidence, notes: [String], seed: UInt64) {
+    for item in evidence.items {
+      var total = totals[Key(kind: item.kind, name: item.name)] ?? Total()
+      total.hasHappened = total.hasHappened || item.count > 0 && item.gap == nil
+      total.isRequired = total.isRequired || item.need != .optional
+      func rank(_ item: Evidence.Item) -> Int { item.need == .everyRun ? 0 : 1 }
+      if item.gap != nil, total.gap.map({ (rank(item), seed) < (rank($0.item), $0.seed) }) ?? true {
+        total.gap = (item, seed)
+      }
+      totals[Key(kind: item.kind, name: item.name)] = total
+    }
+    var seen: Set<String> = []
+    for (text, isWarning) in evidence.warnings.map({ ($0, true) }) + notes.map({ ($0, false) }) {
+      let pattern = text.withoutQuantities
+      guard seen.insert(pattern).inserted else { continue }
+      var line = lineByPattern[pattern] ?? Line(text: text, firstSeed: seed, isWarning: isWarning)
+      if seed < line.firstSeed {
+        line = Line(text: text, firstSeed: seed, seedCount: line.seedCount, isWarning: isWarning)
+      }
+      line.seedCount += 1
+      lineByPattern[pattern] = line
+    }
+  }
+
+  /// Warnings before notes, and the most frequent first.
+  package var lines: [Line] {
+    lineByPattern.values.sorted {
+      ($0.isWarning ? 0 : 1, -$0.seedCount, $0.firstSeed, $0.text) < (
+        $1.isWarning ? 0 : 1, -$1.seedCount, $1.firstSeed, $1.text
+      )
+    }
+  }
+
+  /// Why the sweep is unknown although no seed fails, in sentences; empty if its evidence suffices.
+  ///
+  /// - Parameters:
+  ///   - isWhole: Whether these are all seeds. Otherwise other seeds may still choose what none of these has.
+  ///   - needsCatalog: Whether every assertion must have been seen, so that all of them must be known.
+  package func gaps(isWhole: Bool, needsCatalog: Bool) -> [String] {
+    let sorted = totals.sorted { ($0.key.kind.rawValue, $0.key.name) < ($1.key.kind.rawValue, $1.key.name) }
+    let gaps = sorted.compactMap { key, total -> (rank: Int, text: String)? in
+      if let (item, seed) = total.gap, let gap = item.gap {
+        if item.need == .everyRun { return (0, "in seed \(seed), \(gap)") }
+        if key.kind == .catalog {
+          return needsCatalog ? (1, "--require-seen needs a list of all assertions, but \(gap)") : nil
+        }
+        return total.isRequired && !total.hasHappened ? (1, "no seed made up for this gap: \(gap)") : nil
+      }
+      guard isWhole, total.isRequired, !total.hasHappened else { return nil }
+      let missing = key.kind == .fault ? "injected no fault" : "did not run"
+      return (2, "\(key.name) \(missing) in any seed. Run more seeds.")
+    }
+    return gaps.sorted { $0.rank < $1.rank }.map(\.text)
+  }
+}

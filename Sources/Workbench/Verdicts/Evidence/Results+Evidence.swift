@@ -1,0 +1,70 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+// The part of the verdict that follows from a run's evidence.
+
+extension Results {
+  /// The gaps that leave the run unknown, those that may be signs of a bug first.
+  private var gaps: [Evidence.Item] {
+    let gaps = evidence.items.filter(\.leavesRunUnknown)
+    return gaps.filter { $0.need == .everyRun } + gaps.filter { $0.need != .everyRun }
+  }
+
+  /// The verdict on the evidence, as in `results.json`; nil if there is none, as for a history without its run.
+  var evidenceResult: CheckResult? {
+    guard !evidence.isEmpty else { return nil }
+    let gap = gaps.first?.gap
+    var result = CheckResult(gap == nil ? .valid : .unknown, details: evidence.json, reason: gap)
+    let skipped = evidence.items.filter { $0.kind == .command && $0.count == 0 && $0.gap == nil }.map(\.name)
+    if !skipped.isEmpty {
+      result.remark = "This seed did not run \(skipped.enumerated(limit: 4, conjunction: "or"))."
+    }
+    return result
+  }
+
+  /// Every sentence on something that was ignored, skipped or missing. A failure may end a run early, so an invalid run has
+  /// none on commands, checkers and random faults.
+  package var allWarnings: [String] {
+    let isInvalid = validity == .invalid
+    let items = evidence.items.filter { item in
+      !isInvalid || [.service, .sdk, .catalog].contains(item.kind) || item.name.hasPrefix("--fault ")
+    }
+    return (evidence.warnings + items.compactMap(\.gap)).uniqued()
+  }
+
+  /// ``allWarnings`` without the reason that the verdict already gives.
+  package var warnings: [String] {
+    let reason = reason
+    return allWarnings.filter { $0 != reason }
+  }
+
+  /// Whether the verdict is unknown only because of gaps that other seeds of a sweep can fill.
+  package var isIncomplete: Bool {
+    var others = self
+    others.evidence = Evidence()
+    if lacksOperations { others.workload.validity = .valid }
+    return others.validity == .valid && gaps.first?.need == .run
+  }
+
+  /// Adds the evidence that every kind of run has.
+  ///
+  /// - Parameter recorded: What the run's driver has recorded; nil if it is not known.
+  mutating func addEvidence(_ recorded: Evidence?, _ history: History, _ record: TestRecord, nodes: [String])
+  {
+    if let recorded { evidence.add(recorded) }
+    for period in UnreadOutput(history).periods {
+      let gap =
+        "Eddy stopped reading the output of \(period.node) at \(period.start.seconds), so that node was not tested from "
+        + "then on. Print only messages on standard output, and log to standard error."
+      evidence.add(Evidence.Item(.service, "output of \(period.node)", count: 0, need: .everyRun, gap: gap))
+    }
+    if let gap = record.remark(on: ObservationLines.malformedLine, nodes: nodes) {
+      evidence.add(Evidence.Item(.sdk, "readable lines", count: 0, need: .everyRun, gap: gap))
+    }
+    let evaluations = checks.filter(\.kind.isAssertion).reduce(0) { $0 + $1.count }
+    if evaluations > 0 {
+      evidence.add(Evidence.Item(.checker, "assertions", count: evaluations, need: .optional))
+    }
+  }
+}
