@@ -22,6 +22,7 @@ package struct FailureShrinker {
   private let original: SimulationOutcome
   /// The causes of the original's anomalies, the first one first.
   private let causes: [AnomalyCause]
+  private let details: FailureDetails
   /// Why the original traps in a built-in node; nil if it does not.
   private let trapReason: String?
 
@@ -29,6 +30,7 @@ package struct FailureShrinker {
     self.original = original
     self.runner = runner
     causes = Self.causes(of: original)
+    details = FailureDetails(original)
     trapReason = runner.trap(of: original.plan)?.reason
   }
 
@@ -37,16 +39,19 @@ package struct FailureShrinker {
   /// - Parameter attempt: Calls its argument, which runs one candidate and returns its outcome if it has the same failure.
   ///   It may return nil without the call, to end the search early.
   package func shrink(attempt: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?) -> SimulationPlan {
+    let needsFault = Self.hasFault(original) && reproduce(original.plan.withoutFaults) == nil
     // A run of programs takes tens of times as long.
     var shrinker = Shrinker(attempts: runner.target.kind == .builtIn ? 2_000 : 400) { plan in
-      attempt { reproduce(plan) } != nil
+      attempt { needsFault ? reproduceByFault(plan) : reproduce(plan) } != nil
     }
     return shrinker.shrink(original.plan)
   }
 
   /// Whether a run fails in the same way and for the same cause as the original.
   package func hasSameFailure(_ candidate: SimulationOutcome) -> Bool {
-    guard candidate.symptom == original.symptom else { return false }
+    guard candidate.symptom == original.symptom, FailureDetails(candidate).matches(details) else {
+      return false
+    }
     let others = Self.causes(of: candidate)
     return (causes.first.map(others.contains) ?? true) && others.allSatisfy(causes.contains)
   }
@@ -72,6 +77,21 @@ package struct FailureShrinker {
     case .exited, .trapped, .crashed: return nil
     }
     return (try? runner.run(plan, settings)).flatMap { hasSameFailure($0) ? $0 : nil }
+  }
+
+  /// The outcome of a plan if it has the same failure and still has a fault.
+  private func reproduceByFault(_ plan: SimulationPlan) -> SimulationOutcome? {
+    guard plan != plan.withoutFaults, let outcome = reproduce(plan), Self.hasFault(outcome) else {
+      return nil
+    }
+    // A test command can fail with the same words for another cause, such as a run that is too short for it. The causes of a
+    // workload's anomalies have been compared already.
+    return outcome.results.clients != nil || reproduce(plan.withoutFaults) == nil ? outcome : nil
+  }
+
+  private static func hasFault(_ outcome: SimulationOutcome) -> Bool {
+    outcome.run.effectiveFaultCount > 0
+      || outcome.results.evidence.items.contains { $0.name.hasPrefix("--disk-faults") && $0.count > 0 }
   }
 
   private static func causes(of outcome: SimulationOutcome) -> [AnomalyCause] {

@@ -1,6 +1,6 @@
 import EddyHistory
 
-// Kills in place of losses of power. A failure that stays with them does not come from what disks lose.
+// Plans with milder faults. A failure that stays with kills instead of power losses does not come from what disks lose.
 
 extension SimulationPlan {
   /// The same run, but that its nodes are only killed at the instants at which they would lose their power. No command
@@ -10,6 +10,16 @@ extension SimulationPlan {
     plan.giveDisks()
     plan.conditions.disks?.areKillsHarmless = true
     plan.conditions.disks?.keepsPower = true
+    return plan
+  }
+
+  /// The same run on the same disks, without faults of the nemesis, the script or the disks.
+  package var withoutFaults: SimulationPlan {
+    var plan = self
+    if disks != nil { plan.giveDisks() }
+    plan.conditions.disks?.faultNames = []
+    plan.options.faults = []
+    plan.options.script = []
     return plan
   }
 
