@@ -75,6 +75,9 @@ struct CheckCommand: ParsableCommand {
     let console = Console()
     path = try location()
     let stored = try StoredRun(path: path, and: others)
+    for (name, format) in [("index.html", OutputFormat.page), ("results.json", .results)] {
+      if let output { try format.checkReplaceable("\(output)/\(name)", flag: "--output") }
+    }
     try reports.prepare(sparing: [path] + others)
     for warning in stored.warnings { console.print("Warning: \(warning).") }
     let options = try options(stored)

@@ -4,6 +4,7 @@ public import EddyNode
 import EddyProcess
 import EddyRegistry
 public import EddyRun
+import EddyStore
 
 /// The command line of `eddy`, as the `main` of a program.
 public enum CommandLineTool {
@@ -55,6 +56,7 @@ public enum CommandLineTool {
       // Help and version go to standard output.
       if code.isSuccess { program.exit(withError: error) }
       Console().print(program.fullMessage(for: error))
+      ReportFlags.replaceEarlierReports(in: ThisProgram.arguments, because: program.message(for: error))
       let isOfArguments = code == .validationFailure || error is FileProblem
       program.exit(withError: isOfArguments ? ExitCode.badArguments : .notCarriedOut)
     }
@@ -98,4 +100,13 @@ struct FileProblem: Error, CustomStringConvertible {
   let description: String
 
   init(_ description: String) { self.description = description }
+}
+
+extension OutputFormat {
+  /// Throws if the file that a flag names must not be replaced.
+  func checkReplaceable(_ path: String, flag: String) throws(FileProblem) {
+    if let objection = objection(to: path) {
+      throw FileProblem("\(flag): \(objection). Name another file, or remove it.")
+    }
+  }
 }

@@ -41,6 +41,7 @@ struct CompareCommand: ParsableCommand {
     let comparison = Comparison(runs[0], runs[1])
     console.report(comparison.difference.words(("A", "B")))
     let path = output ?? "\(store)/compare.html"
+    try OutputFormat.page.checkReplaceable(path, flag: "--output")
     do {
       if output == nil { try FileSystem.makeDirectories(store) }
       try FileSystem.replace(path, with: comparison.html)

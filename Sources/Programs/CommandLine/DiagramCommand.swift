@@ -106,6 +106,7 @@ struct DiagramCommand: ParsableCommand {
     let stored = try StoredRun(directory: directory)
     let export = format.export(stored.recording, filter: try filter(stored))
     let path = output ?? "\(directory)/\(format.fileName)"
+    if output != nil, !isPiped { try format.outputFormat.checkReplaceable(path, flag: "--output") }
     do throws(Errno) {
       try write(export.text, to: path)
     } catch {

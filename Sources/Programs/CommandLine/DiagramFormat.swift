@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyNetwork
 import EddyReport
+import EddyStore
 
 /// An output format of `eddy diagram`.
 enum DiagramFormat: String, CaseIterable, ExpressibleByArgument {
@@ -30,6 +31,14 @@ enum DiagramFormat: String, CaseIterable, ExpressibleByArgument {
     case .svg: ".svg"
     case .mermaid: ".mmd"
     case .perfetto: ".json"
+    }
+  }
+
+  var outputFormat: OutputFormat {
+    switch self {
+    case .svg: .svg
+    case .mermaid: .mermaid
+    case .perfetto: .trace
     }
   }
 

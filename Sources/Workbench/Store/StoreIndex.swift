@@ -17,6 +17,7 @@ public enum StoreIndex {
     guard !runs.isEmpty else { return }
     let entries = runs.prefix(StoreIndexPage.limit).map { entry($0, in: store) }
     let path = "\(store)/index.html"
+    guard OutputFormat.page.mayReplace(path) else { throw StoreError(path: path, reason: .fileExists) }
     do throws(Errno) {
       try FileSystem.replace(
         path, with: StoreIndexPage(entries, total: runs.count).html, isSynchronized: false)

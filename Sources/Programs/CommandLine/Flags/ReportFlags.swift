@@ -6,6 +6,7 @@ import EddyProcess
 import EddyReport
 import EddyRun
 import EddySimulation
+import EddyStore
 
 /// The flags for files that other tools read.
 struct ReportFlags: ParsableArguments {
@@ -32,6 +33,8 @@ struct ReportFlags: ParsableArguments {
   /// - Parameter others: The files that the command needs for something else.
   func prepare(sparing others: [String] = []) throws {
     func real(_ path: String) -> String { (try? FileSystem.realPath(path)) ?? path }
+    if let junit, !others.contains(junit) { try OutputFormat.junit.checkReplaceable(junit, flag: "--junit") }
+    if let sarif, !others.contains(sarif) { try OutputFormat.sarif.checkReplaceable(sarif, flag: "--sarif") }
     var taken = others
     for path in paths {
       guard !taken.map(real).contains(real(path)) else {
@@ -51,16 +54,37 @@ struct ReportFlags: ParsableArguments {
 
   /// Writes the files. An error, such as a full disk, is reported and changes no exit code.
   func write(_ tables: [CheckTable], _ console: Console) {
-    func write(_ text: @autoclosure () -> String, to path: String?) {
-      guard let path else { return }
-      do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text()) } catch {
-        console.print("\(path) is not complete: \(error)")
+    if let junit { Self.write(tables, as: .junit, to: junit, console) }
+    if let sarif { Self.write(tables, as: .sarif, to: sarif, console) }
+  }
+
+  private static func write(
+    _ tables: [CheckTable], as format: OutputFormat, to path: String, _ console: Console
+  ) {
+    let text =
+      format == .junit
+      ? tables.junit
+      : tables.sarif(version: EddyVersion.current, folder: (try? FileSystem.workingDirectory()) ?? "")
+    do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
+      console.print("\(path) is not complete: \(error)")
+    }
+  }
+
+  /// Replaces the reports that a failed command line names with its error, so that CI does not show an earlier pass.
+  ///
+  /// It reads the arguments itself, because the parser may have rejected them.
+  static func replaceEarlierReports(in arguments: [String], because error: String) {
+    var table = CheckTable()
+    table.title = ThisProgram.command(arguments)
+    table.doubt = error
+    let words = arguments.prefix { $0 != "--" }
+    for (flag, format) in [("--junit", OutputFormat.junit), ("--sarif", .sarif)] {
+      let separate = zip(words, words.dropFirst()).filter { $0.0 == flag }.map(\.1)
+      let joined = words.filter { $0.hasPrefix(flag + "=") }.map { String($0.dropFirst(flag.count + 1)) }
+      for path in separate + joined where FileSystem.info(of: path, followsLink: false)?.isRegular == true {
+        if format.mayReplace(path) { write([table], as: format, to: path, Console()) }
       }
     }
-    write(tables.junit, to: junit)
-    write(
-      tables.sarif(version: EddyVersion.current, folder: (try? FileSystem.workingDirectory()) ?? ""),
-      to: sarif)
   }
 
   /// Writes the files of one run.

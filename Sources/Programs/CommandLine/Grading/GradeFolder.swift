@@ -13,8 +13,13 @@ struct GradeFolder {
 
   let path: String
 
-  /// Refuses a folder that cannot be written to, before the runs that take hours.
+  /// Rejects a directory that cannot be written to or has other files of these names, before the runs that take hours.
   func checkWritable() throws {
+    for (name, format) in [
+      ("index.html", OutputFormat.page), ("junit.xml", .junit), ("summary.md", .gradeSummary),
+    ] {
+      try format.checkReplaceable("\(path)/\(name)", flag: "--output")
+    }
     let probe = "\(path)/.writable"
     do throws(Errno) {
       try FileSystem.makeDirectories(path)
