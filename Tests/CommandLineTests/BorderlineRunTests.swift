@@ -45,7 +45,7 @@ import Testing
     ("-w echo --time-limit 2 --bin ./odd -- null-id", 1, "msg_id"),
     ("-w echo --time-limit 2 --bin ./odd -- needs-id", 0, "Valid"),
     ("-w echo --time-limit 2 --bin ./odd -- text-behind", 0, "Note: "),
-    ("-w echo --time-limit 2 --bin ./odd -- blank-line", 0, "Note: "),
+    ("-w echo --time-limit 2 --bin ./odd -- blank-line", 2, "Eddy stopped reading the output of n0"),
     ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
   ]
 

@@ -50,17 +50,17 @@ import Testing
     #expect(same.code == 0 && same.text.contains("The runs are equal: "))
   }
 
-  @Test func aNumberOfNoMessageIsSaidInANote() throws {
+  @Test func aNumberOfNoMessageGetsAWarning() throws {
     let result = try simulate([
       "--drop", "999999", "--deliver", "999997", "--delay", "999998:5", "--without-faults", "3", "--without",
       "1,5000",
     ])
     #expect(result.code == 0)
-    #expect(result.text.contains("Note: --drop 999999 has no effect: the run has "))
-    #expect(result.text.contains("Note: --deliver 999997 has no effect: the run has "))
-    #expect(result.text.contains("Note: --delay 999998 has no effect: the run has "))
-    #expect(result.text.contains("Note: --without 5000 has no effect: only "))
-    #expect(result.text.contains("Note: --without-faults 3 has no effect: 0 faults would have started"))
+    #expect(result.text.contains("Warning: --drop 999999 has no effect: the run has "))
+    #expect(result.text.contains("Warning: --deliver 999997 has no effect: the run has "))
+    #expect(result.text.contains("Warning: --delay 999998 has no effect: the run has "))
+    #expect(result.text.contains("Warning: --without 5000 has no effect: only "))
+    #expect(result.text.contains("Warning: --without-faults 3 has no effect: 0 faults would have started"))
   }
 
   @Test(arguments: [

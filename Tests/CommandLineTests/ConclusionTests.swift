@@ -60,12 +60,12 @@ import Testing
   }
 
   @Test(arguments: [
-    ("--node-count 1 --nemesis partition", "partition"), ("--faults 0 --nemesis kill,pause", "kill, pause"),
+    ("--node-count 1 --nemesis partition", "partition"), ("--faults 0 --nemesis kill,pause", "pause"),
   ])
   func aFaultThatNeverHappenedIsTold(flags: String, missing: String) throws {
     let result = try shell("$EDDY simulate -w unique-ids --time-limit 5 \(flags) --store $STORE")
-    let sentence = "Requested faults that never occurred: \(missing)."
-    #expect(result.text.split(separator: "\n").suffix(2).first.map(String.init) == sentence)
+    let sentence = "Warning: --nemesis \(missing) had no effect"
+    #expect(result.text.split(separator: "\n").suffix(3).first?.hasPrefix(sentence) == true, "\(result.text)")
     let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
     #expect(page.contains(sentence))
   }

@@ -19,7 +19,7 @@ import Testing
   func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
     let (code, text) = try simulate(
       "durable", "--concurrency 60 --time-limit 12 --rate 15 --nemesis power-loss --nemesis-interval 0.7",
-      "--disk-latency", "10", "--disk-faults", faults, "--seed", "2")
+      "--disk-latency", "10", "--disk-faults", faults, "--seed", "3")
     #expect(code == 0, "\(text)")
     let history = try String(contentsOf: store.appending(path: "latest/history.jsonl"), encoding: .utf8)
     #expect(history.contains("cut-power") && history.contains("give-up"))

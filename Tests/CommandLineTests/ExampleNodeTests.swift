@@ -13,19 +13,24 @@ import Testing
   }
 
   /// Runs a program under faults of all kinds, with slow nodes and wrong clocks. All nodes are killed, and at the end all
-  /// lose their power.
+  /// lose their power if they keep files.
   static func sweep(_ workload: String, _ program: String, seeds: String) throws -> (
     code: Int32, text: String
   ) {
     let isLight = ["broadcast", "g-set"].contains(workload)
+    let keepsFiles = isLight || workload == "txn-rw-register"
     let models = workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
     return try simulate(
       """
       -w \(workload) \(models) --node-count 3 --concurrency 4n --rate \(isLight ? 5 : 20) --time-limit 8 --latency 20 \
       --latency-dist exponential --nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2 --slow-nodes 1 \
-      --processing-delay 20 --clock-skew 5000 --clock-drift 10000 --clock-jump 60000 --disk-faults tear,strict \
+      --processing-delay 20 --clock-skew 5000 --clock-drift 10000 --clock-jump 60000 \(keepsFiles ? "--disk-faults tear,strict" : "") \
       --seeds \(ProcessInfo.processInfo.environment["EDDY_EXAMPLE_SEEDS"] ?? seeds)
-      """, ["--fault", "kill n0,n1,n2 7..7.2; power-loss n0,n1,n2 7.6..7.8", "--bin", program, "--", "{dir}"])
+      """,
+      [
+        "--fault", "kill n0,n1,n2 7..7.2; \(keepsFiles ? "power-loss" : "kill") n0,n1,n2 7.6..7.8", "--bin",
+        program, "--", "{dir}",
+      ])
   }
 
   @Test(arguments: [

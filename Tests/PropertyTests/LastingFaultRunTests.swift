@@ -105,8 +105,10 @@ import Testing
   @Test(arguments: [("stale-seq-kv", "yes", "g-counter"), ("capacity", "1000", "g-set")])
   func aFlagThatTheNodesDoNotNoticeIsReported(flag: String, value: String, affected: String) throws {
     func isReported(_ workload: String) throws -> Bool {
-      let remarks = try run(workload, [flag: value, "fault": "kill n0 2..3"]).run.remarks
-      return remarks.contains { $0.hasPrefix("--\(flag) had no effect") }
+      let outcome = try run(workload, [flag: value, "fault": "kill n0 2..3"])
+      return (outcome.run.remarks + outcome.results.warnings).contains {
+        $0.hasPrefix("--\(flag) had no effect")
+      }
     }
     #expect(try isReported("echo"))
     #expect(try !isReported(affected))

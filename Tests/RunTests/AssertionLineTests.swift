@@ -143,7 +143,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let test = try Observed()
     #expect(test.write(#"{"antithesis_setup": {"status": "complete"}}"#.utf8) == ["antithesis_setup"])
     for line in ["", "hello", "[1]"] { #expect(test.write(line.utf8) == []) }
-    #expect(test.results.validity == .valid)
+    #expect(test.results.assertions?.validity == .valid)
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].hasPrefix("2 lines for the test"))
     #expect(test.run.remarks[0].hasSuffix("hello"))
   }
@@ -178,7 +178,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     let test = try Observed()
     test.add("a", .exited(code: 0))
     test.add("b", .killed)
-    #expect(test.results.validity == .valid)
+    #expect(test.results.anomalies.isEmpty)
     test.run.testRecord.knownCommands = [CommandRun(node: 1, name: "z", start: .zero)]
     #expect(test.results.checks.prefix(3).map(\.cells[0]) == ["passed", "killed", "never ran"])
     test.add("c", .exited(code: 3), output: ["trying", "no answer", ""])
@@ -195,13 +195,13 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
       ))
   }
 
-  @Test func aRunThatChecksNothingSaysSo() throws {
+  @Test func aRunThatChecksNothingIsUnknown() throws {
     var test = try Observed()
-    #expect(test.results.consoleText.hasPrefix("Valid: nothing failed, but nothing was checked"))
-    test.judge = StatsChecker()
-    #expect(test.results.conclusion.hasPrefix("Unknown: the judge had nothing to check"))
+    #expect(test.results.conclusion.hasPrefix("Unknown: nothing was checked"))
     test.add("a", .exited(code: 0))
-    #expect(test.results.conclusion.hasPrefix("Valid: all checks passed. The judge had nothing to check"))
+    #expect(test.results.validity == .valid)
+    test.judge = StatsChecker()
+    #expect(test.results.conclusion.hasPrefix("Unknown: the checker of --check had nothing to check"))
   }
 
   @Test func operationsInARunOfAWorkloadGetOneRemark() throws {
@@ -210,6 +210,30 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
     for _ in 0..<2 { test.write(#"{"eddy_operation": {"type": "invoke", "f": "read"}}"#.utf8) }
     #expect(test.run.history.isEmpty)
     #expect(test.run.remarks.count == 1 && test.run.remarks[0].contains("--check"))
+  }
+
+  @Test(arguments: [
+    ("null", false, false), ("0", false, false), ("\"\"", false, false), ("[]", false, true),
+    ("{}", false, true),
+    ("[1]", true, true), ("0.5", true, true), ("\"row\"", true, true), ("NaN", true, true),
+  ]) func aConditionIsAsTrueAsInTheLanguageOfItsSDK(condition: String, inPython: Bool, inJavaScript: Bool)
+    throws
+  {
+    for (language, isTrue) in [("Python", inPython), ("JavaScript", inJavaScript)] {
+      let test = try Observed()
+      test.write(#"{"antithesis_sdk": {"language": {"name": "\#(language)"}}}"#.utf8)
+      test.write(assertion: #""assert_type": "always", "id": "a", "condition": \#(condition)"#)
+      #expect(test.results.validity == (isTrue ? .valid : .invalid), "\(language)")
+    }
+  }
+
+  @Test(arguments: [
+    "Infinity", "-Infinity", "[NaN, -nan, inf]", "\"a\tb\rc\"", #""\udcff \ud83d\ude00 \\ud800 NaN""#,
+  ])
+  func detailsMayBeWhatSDKsWrite(value: String) throws {
+    let test = try Observed()
+    test.write(assertion: members("always", "a", true) + #", "details": {"value": \#(value)}"#)
+    #expect(test.results.validity == .valid, "\(test.results.conclusion)")
   }
 
   @Test func aRecordOfGuidanceHasTheTimeAtWhichItWasSet() throws {

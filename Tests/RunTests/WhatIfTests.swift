@@ -137,7 +137,8 @@ import Testing
     #expect(notes[0].hasPrefix("--drop 1000000-1000001 has no effect: the run has "))
     #expect(notes[1].hasPrefix("--delay 2000000 has no effect"))
     #expect(notes[2].hasPrefix("--without-faults 1000 has no effect"))
-    #expect(notes[3] == "the fault \"pause n1 9..\" never started: operations ended after 4 s.")
+    #expect(
+      notes[3] == "the fault \"pause n1 9..\" never started: operations ended after 4 s. Raise --time-limit.")
   }
 
   // MARK: Faults

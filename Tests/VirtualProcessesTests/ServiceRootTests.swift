@@ -75,7 +75,8 @@ extension ProgramTests {
       let run = ServiceRun([.shell("a", .init(.memory, at: "/tmp"), .init(.volume("v"), at: "/tmp/in/v"))])
       run.run("touch /tmp/a /tmp/in/b /tmp/in/v/c /dev/shm/d /tmp/eddy-output/e")
       run.restart()
-      #expect(run.run("find /tmp /dev/shm -type f -name '?'") == "/tmp/eddy-output/e|/tmp/in/v/c")
+      #expect(
+        run.run("find /tmp/eddy-output/ /tmp /dev/shm -type f -name '?'") == "/tmp/eddy-output/e|/tmp/in/v/c")
     }
 
     @Test func anImageHasItsOwnUsersAndLinks() throws {

@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyCheckers
 import EddyHistory
 import EddyReport
+import EddyRunner
 
 struct SummaryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -45,9 +46,11 @@ struct SummaryCommand: ParsableCommand {
       console.report(command)
       var conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
       conclusion.table.title = command
+      let mismatch = [summary.warningOnInputs].compactMap(\.self)
+      conclusion.table.warnings += mismatch
       let table = conclusion.table.hasChecks ? conclusion.table.lines(rest: "the file of --junit") : []
       let lines =
-        summary.lines + conclusion.notes + conclusion.warnings + table
+        summary.lines + conclusion.notes + conclusion.warnings + mismatch + table
         + [conclusion.lastLine].compactMap(\.self)
       for line in lines { console.report("  " + line) }
       tables.append(conclusion.table)
@@ -69,6 +72,8 @@ struct SweepSummary {
   private var checks = SweepChecks()
   /// Whether each seed has a plan of its own.
   private let areDrawn: Bool
+  /// A warning if the parts have not tested the same files.
+  let warningOnInputs: String?
 
   init(_ files: [SweepFile]) {
     done = SeedRanges(files.flatMap(\.done.ranges))
@@ -82,6 +87,13 @@ struct SweepSummary {
     areDrawn = files.contains { file in
       file.title.command.split(separator: " ").contains { $0 == "--swarm" || $0 == "--search" }
     }
+    let inputs = files.compactMap(\.title.inputs)
+    // The configuration contains paths and environment variables that differ between machines.
+    let changed = inputs.flatMap { $0.differences(from: inputs[0]) }.uniqued().filter {
+      $0 != Fingerprint.configuration
+    }
+    warningOnInputs =
+      changed.isEmpty ? nil : "Warning: the parts did not test the same \(changed.enumerated(limit: 4))."
     for finding in findings { checks.add(finding) }
     for run in files.flatMap(\.runs) { checks.add(run) }
     for run in files.flatMap(\.evidence) where done.contains(run.seed) { checks.add(run) }

@@ -18,6 +18,9 @@ package struct FailureShrinker {
     case otherFailure(Symptom?)
   }
 
+  /// What the failure of the original needs, and so a shrunk run keeps.
+  private enum Need { case anyFault, powerLoss }
+
   private let runner: Runner
   private let original: SimulationOutcome
   /// The causes of the original's anomalies, the first one first.
@@ -39,10 +42,10 @@ package struct FailureShrinker {
   /// - Parameter attempt: Calls its argument, which runs one candidate and returns its outcome if it has the same failure.
   ///   It may return nil without the call, to end the search early.
   package func shrink(attempt: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?) -> SimulationPlan {
-    let needsFault = Self.hasFault(original) && reproduce(original.plan.withoutFaults) == nil
+    let need = findNeed()
     // A run of programs takes tens of times as long.
     var shrinker = Shrinker(attempts: runner.target.kind == .builtIn ? 2_000 : 400) { plan in
-      attempt { needsFault ? reproduceByFault(plan) : reproduce(plan) } != nil
+      attempt { reproduce(plan, with: need) } != nil
     }
     return shrinker.shrink(original.plan)
   }
@@ -79,14 +82,23 @@ package struct FailureShrinker {
     return (try? runner.run(plan, settings)).flatMap { hasSameFailure($0) ? $0 : nil }
   }
 
-  /// The outcome of a plan if it has the same failure and still has a fault.
-  private func reproduceByFault(_ plan: SimulationPlan) -> SimulationOutcome? {
-    guard plan != plan.withoutFaults, let outcome = reproduce(plan), Self.hasFault(outcome) else {
-      return nil
-    }
+  /// The faults without which the original does not have its failure; nil if it needs none.
+  private func findNeed() -> Need? {
+    guard Self.hasFault(original) else { return nil }
+    if original.plan.losesPower, reproduce(original.plan.keepingPower) == nil { return .powerLoss }
+    return reproduce(original.plan.withoutFaults) == nil ? .anyFault : nil
+  }
+
+  /// The outcome of a plan if it has the same failure, and still has the faults that the original needs.
+  private func reproduce(_ plan: SimulationPlan, with need: Need?) -> SimulationOutcome? {
+    guard let need else { return reproduce(plan) }
+    guard need == .powerLoss ? plan.losesPower : plan != plan.withoutFaults, let outcome = reproduce(plan),
+      Self.hasFault(outcome)
+    else { return nil }
     // A test command can fail with the same words for another cause, such as a run that is too short for it. The causes of a
     // workload's anomalies have been compared already.
-    return outcome.results.clients != nil || reproduce(plan.withoutFaults) == nil ? outcome : nil
+    guard outcome.results.clients == nil else { return outcome }
+    return reproduce(need == .powerLoss ? plan.keepingPower : plan.withoutFaults) == nil ? outcome : nil
   }
 
   private static func hasFault(_ outcome: SimulationOutcome) -> Bool {

@@ -111,10 +111,23 @@ extension SimulationSession {
   private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> SweepRecorder? {
     guard let path = flags.simulation.findings else { return nil }
     let arguments = SeedSweep.withoutSweep(ThisProgram.arguments, or: ["--store"])
-    let title = SweepFile.Title(command: ThisProgram.command(arguments), seeds: seeds, part: part)
-    do throws(SweepFile.Problem) { return try SweepRecorder(path: path, title) } catch {
+    let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
+    let title = SweepFile.Title(
+      command: ThisProgram.command(arguments), seeds: seeds, part: part,
+      inputs: Fingerprint(of: runner.target, ignoring: outputs))
+    let recorder: SweepRecorder
+    do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")
     }
+    guard let earlier = recorder.earlier, earlier.done.count > 0 else { return recorder }
+    console.print(
+      "Note: the results of \(earlier.done.count.counted("seed")) are taken from \(path), without running them again."
+    )
+    if earlier.title.inputs == nil, title.inputs?.digests.isEmpty == false {
+      console.print(
+        "Warning: \(path) does not record what was tested, so Eddy cannot tell whether that has changed.")
+    }
+    return recorder
   }
 
   /// A note on given flags that are for the first failing run of a sweep in which no run fails; nil without such

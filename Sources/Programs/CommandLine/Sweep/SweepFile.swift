@@ -2,11 +2,12 @@ import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
+import EddyRunner
 import EddyWire
 
 /// The file of a sweep, which grows while it runs: what it is, each finding as it comes, and the seeds that are done.
 ///
-///     {"sweep":"eddy simulate -w broadcast --swarm","version":"0.2.0","seeds":[1,1000],"part":[1,500]}
+///     {"sweep":"eddy simulate -w broadcast --swarm","version":"0.2.0","seeds":[1,1000],"part":[1,500],"inputs":{}}
 ///     {"seed":17,"kind":"failing","text":"workload: 3 lost","command":"eddy simulate …"}
 ///     {"seed":17,"command":"eddy simulate …","checks":[{"kind":"always","name":"balance","count":2,"passes":2}]}
 ///     {"seed":17,"evidence":{"items":[{"kind":"fault","name":"--nemesis kill","count":2,"need":"run"}]}}
@@ -22,6 +23,8 @@ struct SweepFile {
     /// The seeds of the whole sweep, and of the part that the file is about.
     var seeds: ClosedRange<UInt64>
     var part: ClosedRange<UInt64>
+    /// What was tested; nil in a file of an earlier version.
+    var inputs: Fingerprint?
   }
 
   /// Why a file is not that of a sweep.
@@ -82,13 +85,30 @@ extension SweepFile.Title {
       let seeds = fields.range("seeds"), let part = fields.range("part")
     else { return nil }
     self.init(command: command, version: version, seeds: seeds, part: part)
+    guard case .object(let digests)? = fields.value("inputs") else { return }
+    inputs = Fingerprint(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
+  }
+
+  /// Why a sweep with another title cannot continue in this file, as the rest of a sentence; nil if it can.
+  fileprivate func conflict(with other: Self) -> String? {
+    if command != other.command { return "of \(command); name another file" }
+    if version != other.version { return "of eddy \(version); name another file" }
+    if seeds != other.seeds || part != other.part {
+      return "of the seeds \(part.lowerBound)..\(part.upperBound); name another file"
+    }
+    guard let inputs, let changed = other.inputs?.differences(from: inputs), !changed.isEmpty else {
+      return nil
+    }
+    return "from before a change of \(changed.enumerated(limit: 4)); remove the file, or name another file"
   }
 
   fileprivate var json: String {
     let command = RawJSON(string: command)
+    let digests = JSONObject(
+      (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
     return """
       {"sweep":\(command),"version":"\(version)","seeds":[\(seeds.lowerBound),\(seeds.upperBound)],\
-      "part":[\(part.lowerBound),\(part.upperBound)]}
+      "part":[\(part.lowerBound),\(part.upperBound)],"inputs":\(JSONValue.object(digests))}
       """
   }
 }
@@ -114,13 +134,8 @@ final class SweepRecorder {
       throw SweepFile.Problem(
         description: "\(path) is saved as UTF-16 or UTF-32; save it as UTF-8 to go on with it")
     }
-    if let known = earlier?.title, known != title {
-      let difference =
-        known.command != title.command
-        ? "of \(known.command)"
-        : known.version != title.version
-          ? "of eddy \(known.version)" : "of the seeds \(known.part.lowerBound)..\(known.part.upperBound)"
-      throw SweepFile.Problem(description: "\(path) has findings \(difference); name another file")
+    if let conflict = earlier?.title.conflict(with: title) {
+      throw SweepFile.Problem(description: "\(path) has findings \(conflict)")
     }
     do throws(Errno) { file = try FileSystem.open(path, for: isCutOff ? .replace : .append) } catch {
       throw SweepFile.Problem(description: "\(path): \(error)")

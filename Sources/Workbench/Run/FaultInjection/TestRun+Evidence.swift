@@ -40,7 +40,8 @@ extension TestRun {
   private func reasonForNoEffect(of interval: FaultInterval) -> String? {
     let victims = interval.record.victims
     switch interval.fault.effect {
-    case .links: return interval.record.isEffective ? nil : "it separated no nodes"
+    case .links:
+      return interval.record.isEffective ? nil : "it separated no nodes. Use more nodes, or --partitions one"
     case .messages: return options.canHit(interval.fault) ? nil : Self.tooFewServices
     case .nodes:
       let ended = testRecord.endedServices.filter {
@@ -58,7 +59,7 @@ extension TestRun {
 
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
   private static let diskAdvice =
-    "Keep the data in a volume that only one service writes, or in {dir} with --bin"
+    "Keep the data in a volume that only one service writes, or in {dir} with --bin. If there is no data, use kill"
 
   // MARK: Scripted faults
 
@@ -103,12 +104,17 @@ extension TestRun {
       let reasons = history.faults.filter { $0.fault == kind }.map(reasonForNoEffect)
       let count = reasons.count { $0 == nil }
       let name = "--nemesis \(kind)"
-      if isThinned { return Evidence.Item(.fault, name, count: count, need: .optional) }
-      // Maelstrom calls a run valid in which one node had no link to cut, and a swarm chooses such runs.
-      let isVacuous = workloadDriver != nil && kind == .partition && options.nodes.count == 1
+      if isThinned {
+        return Evidence.Item(
+          .fault, name, count: count, need: .optional,
+          ifNever: "\(name) had no effect, because --faults or --without-faults left none of its faults.")
+      }
+      // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
+      let isAsInMaelstrom = workloadDriver != nil && kind == .partition && !reasons.isEmpty
+      let reason = options.canHit(kind) ? reasons.first.flatMap(\.self) : nil
       return Evidence.Item(
-        .fault, name, count: count, need: isVacuous ? .sweep : .run,
-        ifNever: "\(name) had no effect: \(reasons.first.flatMap(\.self) ?? reasonForNoStart(of: kind)).")
+        .fault, name, count: count, need: isAsInMaelstrom ? .sweep : .run,
+        ifNever: "\(name) had no effect: \(reason ?? reasonForNoStart(of: kind)).")
     }
   }
 

@@ -24,6 +24,7 @@ package struct EvidenceSum {
     var isRequired = false
   }
 
+  private var seedCount = 0
   private var totals: [Key: Total] = [:]
   private var lineByPattern: [String: Line] = [:]
 
@@ -33,6 +34,7 @@ package struct EvidenceSum {
   ///
   /// - Parameter evidence: Its `warnings` are all that the run has, the gaps of its items included.
   package mutating func add(_ evidence: Evidence, notes: [String], seed: UInt64) {
+    seedCount += 1
     for item in evidence.items {
       var total = totals[Key(kind: item.kind, name: item.name)] ?? Total()
       total.hasHappened = total.hasHappened || item.count > 0 && item.gap == nil
@@ -72,15 +74,18 @@ package struct EvidenceSum {
   ///   - needsCatalog: Whether every assertion must have been seen, so that all of them must be known.
   package func gaps(isWhole: Bool, needsCatalog: Bool) -> [String] {
     let sorted = totals.sorted { ($0.key.kind.rawValue, $0.key.name) < ($1.key.kind.rawValue, $1.key.name) }
+    // A sweep of one seed has the verdict of that seed's run.
+    let isSweep = seedCount > 1
     let gaps = sorted.compactMap { key, total -> (rank: Int, text: String)? in
       if let (item, seed) = total.gap, let gap = item.gap {
         if item.need == .everyRun { return (0, "in seed \(seed), \(gap)") }
         if key.kind == .catalog {
           return needsCatalog ? (1, "--require-seen needs a list of all assertions, but \(gap)") : nil
         }
-        return total.isRequired && !total.hasHappened ? (1, "no seed made up for this gap: \(gap)") : nil
+        return total.isRequired && !total.hasHappened && (isSweep || item.need == .run)
+          ? (1, "no seed made up for this gap: \(gap)") : nil
       }
-      guard isWhole, total.isRequired, !total.hasHappened else { return nil }
+      guard isWhole, isSweep, total.isRequired, !total.hasHappened else { return nil }
       let missing = key.kind == .fault ? "injected no fault" : "did not run"
       return (2, "\(key.name) \(missing) in any seed. Run more seeds.")
     }

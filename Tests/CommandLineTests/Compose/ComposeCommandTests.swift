@@ -29,10 +29,11 @@ import Testing
     let project = try ProjectFolder(
       services: client,
       commands: [
-        "parallel_driver_a": "echo begun; (sleep 30; echo child) & sleep 30; exit 1",
+        "parallel_driver_a":
+          "mkdir /once 2>&- && exec sleep 3; echo begun; (sleep 30; echo child) & sleep 30; exit 1",
         "eventually_b": "sleep 100; echo end",
       ])
-    let (code, text) = try project.simulate("--time-limit 10 --fault 'kill client 4..5'")
+    let (code, text) = try project.simulate("--time-limit 10 --fault 'kill client 6..8'")
     #expect(code == 0, "\(text)")
     #expect(Set(try project.log()) == ["[parallel_driver_a] begun", "[eventually_b] end"])
   }
@@ -42,7 +43,10 @@ import Testing
     throws
   {
     let project = try ProjectFolder(
-      services: "client: {command: sleep infinity, volumes: [data:/data]}",
+      services: """
+        client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: kill}}
+        db: {command: sleep infinity, volumes: [data:/data]}
+        """,
       commands: ["parallel_driver_a": "sleep 1", name: "sleep 50; exit 1"])
     let (code, text) = try project.simulate("--swarm --time-limit 4 --seeds 1..12 --jobs 1")
     #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
@@ -73,7 +77,7 @@ import Testing
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep infinity", "finally_b": "exit 1"])
     let (code, text) = try project.simulate()
-    #expect(code == 0 && text.contains("it was killed, and finally_b did not run"), "\(text)")
+    #expect(code == 2 && text.contains("finally_b in client did not run"), "\(text)")
   }
 
   @Test(arguments: ["first_b", "eventually_b"]) func aCommandThatTheRunWaitsForMustEnd(name: String) throws {
@@ -155,7 +159,7 @@ import Testing
     ("compose.yaml --until nobody", "there is no service nobody"),
     ("-w echo --test client:test", "is for the services of"),
     ("compose.yaml --topology line", "is for Eddy's clients"),
-    ("-w lin-kv --check lin-kv", "name them with --bin"),
+    ("--check lin-kv -- --batch-size 2", "name them with --bin"),
     ("compose.yaml --nemesis power-loss", "give it one for its data"), ("missing.yaml", "missing.yaml"),
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// A test of one's own in a folder that is removed with this object.
+/// A Compose project in a directory that is removed with this object.
 final class ProjectFolder {
   let url = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
 
@@ -11,7 +11,7 @@ final class ProjectFolder {
   init(services: String, commands: [String: String] = [:]) throws {
     let indented = services.split(separator: "\n").map { "  \($0)\n" }.joined()
     try write("compose.yaml", "name: sample\nservices:\n\(indented)volumes: {data: }\n")
-    for (name, lines) in commands { try write("test/\(name)", "#!/bin/bash\n\(Self.functions)\n\(lines)\n") }
+    for (name, lines) in commands { try writeScript("test/\(name)", lines) }
   }
 
   deinit { try? FileManager.default.removeItem(at: url) }
@@ -24,6 +24,11 @@ final class ProjectFolder {
       say "{\"antithesis_assert\": {\"assert_type\": \"always\", \"id\": \"$1\", \"message\": \"$1\", \"condition\": $2, \"hit\": true, \"must_hit\": true, \"location\": {\"file\": \"$0\", \"begin_line\": 7}}}"
     }
     """#
+
+  /// Writes a script for bash that can call ``functions``.
+  func writeScript(_ path: String, _ lines: String) throws {
+    try write(path, "#!/bin/bash\n\(Self.functions)\n\(lines)\n")
+  }
 
   /// Writes a file that can be executed.
   func write(_ path: String, _ text: String) throws {
@@ -38,6 +43,18 @@ final class ProjectFolder {
   func eddy(_ words: String) throws -> (code: Int32, text: String) {
     try output(
       of: "/bin/sh", ["-c", "EDDY_IMAGES=$PWD/images '\(Files.executable("eddy"))' \(words)"], in: url)
+  }
+
+  /// Runs a shell script here, with `eddy` on its PATH.
+  @discardableResult
+  func shell(_ script: String) throws -> (code: Int32, text: String) {
+    let products = URL(filePath: Files.executable("eddy")).deletingLastPathComponent().path
+    return try output(
+      of: "/bin/bash", ["-c", "export EDDY_IMAGES=$PWD/images PATH='\(products)':$PATH; \(script)"], in: url)
+  }
+
+  func text(of path: String) throws -> String {
+    try String(contentsOf: url.appending(path: path), encoding: .utf8)
   }
 
   /// Runs the project with its commands in the service `client`.

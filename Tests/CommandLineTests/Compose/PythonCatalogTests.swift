@@ -1,0 +1,48 @@
+import Foundation
+import Testing
+
+/// Python assertions that are never reached are known, or Eddy says that they are not.
+@Suite struct PythonCatalogTests {
+  /// A project whose lister declares one assertion.
+  private func project(services: String = "") throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: services
+        + "\nclient: {command: [sh, -c, 'od -N8 /dev/urandom'], working_dir: /app, volumes: ['.:/app']}")
+    try project.write("main.py", "import antithesis\n")
+    try project.write(
+      "antithesis/catalog.py",
+      #"print('{"antithesis_assert": {"assert_type": "sometimes", "hit": false, "id": "recovery"}}')"#)
+    return project
+  }
+
+  @Test func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
+    let project = try project()
+    let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
+    try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
+    #expect(try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0 == before)
+    let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
+    #expect(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
+  }
+
+  @Test func anotherServiceListsTheFilesIfTheFirstHasNoPython() throws {
+    let project = try project(
+      services: "first: {command: /bin/true, environment: {PATH: /nowhere}, volumes: ['.:/site']}")
+    let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
+    #expect(code == 1 && !text.contains("cannot be reported"), "\(text)")
+  }
+
+  @Test func aListerThatFailsIsNamedAndRequireSeenDoesNotPass() throws {
+    let project = try project()
+    try project.write("antithesis/catalog.py", "raise SystemExit('too old')")
+    let single = try project.eddy("simulate")
+    #expect(single.code == 0 && single.text.contains(/Warning: Python assertions.*too old/), "\(single.text)")
+    #expect(try project.eddy("simulate --seeds 1..1 --require-seen").code == 2)
+  }
+
+  @Test func filesThatWriteTheJSONByHandNeedNoLister() throws {
+    let project = try project()
+    try project.shell("rm -r antithesis; echo 'key = \"antithesis_assert\"' > main.py")
+    let (code, text) = try project.eddy("simulate")
+    #expect(code == 0 && !text.contains("Warning"), "\(text)")
+  }
+}

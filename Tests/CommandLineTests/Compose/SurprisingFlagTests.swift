@@ -1,0 +1,141 @@
+import Foundation
+import Skipping
+import Testing
+
+/// Flags do what they say, or get a warning, and overwrite nothing by mistake.
+@Suite struct SurprisingFlagTests {
+  private func project(_ command: String = "'true'") throws -> ProjectFolder {
+    try ProjectFolder(services: "client: {command: \(command)}")
+  }
+
+  @Test(arguments: ["", "--swarm --seeds 1..2", "--node-count 3 --topology line"])
+  func aComposeFileInTheWorkingDirectoryIsTested(flags: String) throws {
+    let (code, text) = try project("'false'").eddy("simulate \(flags)")
+    #expect(
+      code == 1 && text.hasPrefix("Testing the Compose project sample (compose.yaml): 1 service"), "\(text)")
+    #expect(text.contains("Warning: --topology has no effect") == flags.contains("--topology"), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("simulate -w echo --time-limit 1", "Testing the built-in nodes of echo."),
+    ("simulate --bin /bin/true --check none", "Testing /bin/true with --check none."),
+    ("test -w echo --time-limit 0.1 --rate 100", "Testing eddy-node with the workload echo."),
+  ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws {
+    let (code, text) = try project("'false'").eddy(command)
+    #expect(code == 0 && text.hasPrefix(line + "\n"), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("compose.yaml", "--stalls 900"), ("compose.yaml", "--receivers independent"),
+    ("compose.yaml", "--rate 3"),
+    ("compose.yaml", "--consistency-models serializable"), ("compose.yaml", "--step-timeout 3"),
+    ("--bin /bin/true --check none", "--concurrency 3"), ("-w echo --time-limit 1", "--key-count 3"),
+    ("-w echo --time-limit 1", "--disk"), ("-w echo --time-limit 1", "--nemesis-interval 1"),
+    ("-w echo --time-limit 1", "--processing-delay 9"), ("-w echo --time-limit 1", "--jobs 2"),
+    ("-w echo --time-limit 1 --seeds 1..2", "--topology line"),
+  ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws {
+    let (code, text) = try project().eddy("simulate \(target) \(flag)")
+    #expect(code == 0 && text.contains("\(flag.prefix { $0 != " " }) has no effect"), "\(text)")
+  }
+
+  @Test(arguments: [
+    "-w echo --node-count 1 --nemesis partition --seeds 1..2", "-w echo --fault 'pause n1 5..6'",
+    "-w g-counter --stale-seq-kv", "-w echo --disk-faults full --seeds 1..2",
+    "-w echo --nemesis pause --nemesis-target leader --nemesis-interval 0.1 --seeds 1..2",
+  ]) func aFaultThatNeverHappensDoesNotPassForWorkloadsEither(flags: String) throws {
+    let (code, text) = try project().eddy("simulate --time-limit 2 \(flags)")
+    #expect(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("simulate --junit", "compose.yaml"), ("simulate --sarif", "package.json"),
+    ("simulate --junit", "pom.xml"),
+    ("test -w echo --junit", "compose.yaml"), ("summary found.jsonl --junit", "other.jsonl"),
+    ("check latest --sarif", "compose.yaml"), ("compare latest latest --output", "site/index.html"),
+    ("diagram latest --format perfetto --output", "package.json"),
+  ]) func anOutputFlagLeavesAnotherKindOfFileAlone(command: String, path: String) throws {
+    let project = try project()
+    try project.shell(
+      """
+      eddy simulate --seeds 1..1 --findings found.jsonl; cp found.jsonl other.jsonl; eddy simulate; mkdir site
+      echo '{"name": "app"}' > package.json; echo '<project/>' > pom.xml; echo '<!DOCTYPE html>' > site/index.html
+      """)
+    let before = try project.text(of: path)
+    let (code, text) = try project.eddy("\(command) \(path)")
+    #expect(code == 254 && text.contains("\(path) exists and is not"), "\(text)")
+    #expect(try project.text(of: path) == before)
+  }
+
+  @Test(arguments: ["simulate --store site", "check latest --output site"])
+  func anOutputDirectoryKeepsAnotherIndexPage(command: String) throws {
+    let project = try project()
+    try project.shell("eddy simulate; mkdir site; echo mine > site/index.html; eddy \(command)")
+    #expect(try project.text(of: "site/index.html") == "mine\n")
+  }
+
+  @Test func aReportReplacesAnEarlierOneAndSoDoesAUsageError() throws {
+    let project = try project()
+    for _ in 1...2 { #expect(try project.eddy("simulate --junit out.xml --sarif out.sarif").code == 0) }
+    #expect(try project.eddy("simulate --junit out.xml --sarif=out.sarif --no-such-flag").code == 254)
+    for name in ["out.xml", "out.sarif"] { #expect(try project.text(of: name).contains("Unknown option")) }
+  }
+
+  @Test func theCaseOfAServiceThatDoesNotStartFails() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: 'false', healthcheck: {test: 'true'}}",
+      commands: ["singleton_driver_a": "true"])
+    #expect(try project.simulate("--junit out.xml").code == 255)
+    #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
+  }
+
+  @Test(arguments: [
+    ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test"),
+    ("echo changed > lib/helper", "./lib"),
+  ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws {
+    let project = try ProjectFolder(
+      services:
+        "client: {command: sleep infinity, environment: {CODE: '${CODE:-0}'}, volumes: [./lib:/lib2, '.:/all']}",
+      commands: ["anytime_a": "exit $CODE"])
+    let sweep =
+      "eddy simulate --test client:test --time-limit 3 --seeds 1..2 --findings found.jsonl --junit out.xml"
+    let again = try project.shell("mkdir lib; touch lib/helper; \(sweep) > /dev/null 2>&1 && \(sweep)")
+    #expect(
+      again.code == 0 && again.text.contains("the results of 2 seeds are taken from found.jsonl"),
+      "\(again.text)")
+    let changed = try project.shell("\(change); \(sweep)")
+    #expect(changed.code == 254 && changed.text.contains(input), "\(changed.text)")
+  }
+
+  @Test func findingsOfAnEarlierProgramAreNotReused() throws {
+    let project = try project()
+    try project.write("node.sh", "#!/bin/sh\n. \(project.url.path)/library.sh\n")
+    let sweep = "eddy simulate --bin ./node.sh --check none --seeds 1..1 --findings found.jsonl"
+    #expect(try project.shell("echo true > library.sh; \(sweep)").code == 0)
+    let (code, text) = try project.shell("echo false > library.sh; \(sweep)")
+    #expect(code == 254 && text.contains("before a change of ./library.sh"), "\(text)")
+  }
+
+  @Test func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
+    let project = try project("[sh, -c, 'grep Cpus_allowed_list /proc/self/status; false']")
+    let allowed = try project.shell("grep Cpus_allowed_list /proc/self/status").text
+    guard let last = allowed.firstMatch(of: /[-,](\d+)\n/)?.1 else {
+      return try skip("only one CPU is allowed")
+    }
+    for jobs in [1, 2] {
+      try project.shell("rm -f f; taskset -c \(last) eddy simulate --seeds 1..2 --jobs \(jobs) --findings f")
+      let found = try project.text(of: "f").matches(of: /Cpus_allowed_list:\\t(\d+)/).map(\.1)
+      #expect(found == [last, last])
+    }
+  }
+
+  @Test(arguments: ["latest", "sweeps"]) func aProjectMayHaveANameThatTheStoreUses(name: String) throws {
+    let project = try project()
+    let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate && eddy check latest")
+    #expect(code == 0 && !text.contains("no files"), "\(text)")
+  }
+
+  @Test func aQuietRunKeepsItsData() throws {
+    let project = try project("[sh, -c, 'touch /made; false']")
+    #expect(try project.eddy("simulate --quiet").text.contains("Data of the nodes: "))
+  }
+}

@@ -1,0 +1,127 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import Testing
+
+@testable import EddyRunner
+
+/// What a self-driven test must have done to be valid, on fake hosts.
+@Suite struct EvidenceTests {
+  @Test func servicesThatOnlyRunCheckNothing() throws {
+    let outcome = try FakeProject(services: ["server", "workload"], ["workload": [.exits(1, after: 25)]])
+      .run()
+    #expect(
+      outcome.isUnknown(because: "nothing was checked") && outcome.warns(of: "--until, or raise --time-limit")
+    )
+  }
+
+  @Test func theExitOfASetupJobIsNoCheck() throws {
+    var project = FakeProject(services: ["server", "job"], ["job": [.exits()]])
+    #expect(try project.run().results.validity == .valid)
+    project.test.composition.services[0].dependencies = [.init(on: "job", .completedSuccessfully)]
+    #expect(try project.run().isUnknown(because: "nothing was checked"))
+  }
+
+  @Test(arguments: [(0.0, "during the setup"), (40, "at 10.000 s")])
+  func aServiceThatExitsEarlyGetsAWarning(seconds: Double, time: String) throws {
+    var project = FakeProject(
+      services: ["client", "worker"],
+      [
+        "client": [.saysSetup(after: 30)], "worker": [.exits(after: seconds)],
+        "parallel_driver_a": [.exits()],
+      ])
+    project.test.awaitsSetup = true
+    #expect(try project.run().warns(of: "worker exited with code 0 \(time)"))
+  }
+
+  @Test(arguments: [true, false]) func aServiceThatIsNeverHealthyAgainFails(hasTemplate: Bool) throws {
+    var project = FakeProject(
+      services: ["client", "db"],
+      ["check-db": [.exits(), .exits(1, "locked")], "parallel_driver_a": [.exits()]])
+    if !hasTemplate { project.test.composition.templates = [] }
+    let anomalies = try project.run(["fault": "kill db 1.."]).results.anomalies
+    #expect(anomalies.map(\.name) == ["service db"] && anomalies[0].explanation.contains("locked"))
+  }
+
+  @Test func aServiceMayNeedMoreChecksThanItsRetriesToRecover() throws {
+    let checks = [FakeProgram.exits()] + Array(repeating: .exits(1), count: 12) + [.exits()]
+    let outcome = try FakeProject(services: ["db"], ["check-db": checks]).run(["fault": "kill db 1..2"])
+    #expect(outcome.results.validity == .valid && outcome.warns(of: "the only check was"))
+  }
+
+  @Test func aServiceThatBecomesUnhealthyWithoutARestartLeavesTheRunUnknown() throws {
+    let project = FakeProject(
+      services: ["client", "db"], ["check-db": [.exits(), .exits(1)], "parallel_driver_a": [.exits()]])
+    #expect(try project.run().isUnknown(because: "db was unhealthy"))
+  }
+
+  @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {
+    let project = FakeProject(["client": [.endless, .exits(1, after: 1)]])
+    #expect(try project.run(["fault": "kill client 19.."]).results.validity == .invalid)
+  }
+
+  @Test(arguments: [
+    (["fault": "kill db 30..31"], "Raise --time-limit"),
+    (["fault": "pause leader 1..2"], "no node was known to lead"),
+    (["fault": "kill job 1..2"], "job had already exited"), (["nemesis": "pause"], "every service is exempt"),
+    (["nemesis": "partition"], "two services"), (["nemesis": "loss"], "two services"),
+    (["check": "lin-kv"], "eddy_operation"),
+  ]) func aRequestThatNeverHappensLeavesTheRunIncomplete(flags: [String: String], words: String) throws {
+    var project = FakeProject(
+      services: ["client", "db", "job"], ["job": [.exits(after: 0)], "anytime_a": [.exits()]])
+    for index in 0...2 { project.test.composition.services[index].sparedFrom = index == 0 ? .pause : .all }
+    #expect(try project.run().results.validity == .valid)
+    let outcome = try project.run(flags)
+    #expect(
+      outcome.isUnknown(because: words) && outcome.results.isIncomplete, "\(outcome.results.conclusion)")
+  }
+
+  @Test(arguments: [["without-faults": "0-99"], ["faults": "0"]])
+  func faultsThatAreLeftOutOnPurposeAreNoGap(flags: [String: String]) throws {
+    let project = FakeProject(["anytime_a": [.exits()]])
+    #expect(try project.run(flags.merging(["nemesis": "pause"]) { $1 }).results.validity == .valid)
+  }
+
+  @Test func aSweepMakesUpForSomeGapsAndNotForOthers() {
+    func gaps(_ need: Evidence.Need, _ counts: [Int], isWhole: Bool = true, gap: String? = "it is missing.")
+      -> [String]
+    {
+      var sum = EvidenceSum()
+      for (seed, count) in counts.enumerated() {
+        var evidence = Evidence()
+        evidence.add(Evidence.Item(.command, "a", count: count, need: need, gap: count == 0 ? gap : nil))
+        sum.add(evidence, notes: [], seed: UInt64(seed))
+      }
+      return sum.gaps(isWhole: isWhole, needsCatalog: false)
+    }
+    #expect(gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
+    #expect(gaps(.run, [0, 0]).count == 1 && gaps(.sweep, [0, 0]).count == 1)
+    #expect(gaps(.everyRun, [1, 0, 1]) == ["in seed 1, it is missing."])
+    #expect(gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
+  }
+
+  @Test func warningsThatDifferOnlyInTheirNumbersCountAsOne() {
+    var sum = EvidenceSum()
+    let texts = ["n0 lost 3 writes in 1.5 s", "n0 lost 1 write in 20 ms", "n1 lost 3 writes in 1.5 s"]
+    for (seed, text) in texts.enumerated().reversed() {
+      var evidence = Evidence()
+      evidence.warnings = [text, text]
+      sum.add(evidence, notes: [], seed: UInt64(seed))
+    }
+    #expect(sum.lines.map(\.text) == [texts[0], texts[2]] && sum.lines.map(\.seedCount) == [2, 1])
+  }
+
+  @Test(arguments: [
+    (FakeProgram.exits(1, "lost 12 of 3f9a1c orders"), true),
+    (.exits(1, "ok 1", "ok 2", "lost 1 of 77e0 order"), true),
+    (.exits(2, "lost 7 of 4b2 orders"), false), (.exits(1, "no such file"), false), (.exits(1), false),
+    (.exits(1, "other test failed", "lost 7 of 4b2 orders"), false),
+  ]) func aShrunkRunMustFailWithTheSameStatusAndOutput(candidate: FakeProgram, isSame: Bool) throws {
+    let original = try FakeProject(["singleton_driver_a": [.exits(1, "ok 9", "lost 7 of 4b2 orders")]]).run()
+    let other = try FakeProject(["singleton_driver_a": [candidate]]).run()
+    #expect(FailureDetails(other).matches(FailureDetails(original)) == isSame)
+  }
+}

@@ -1,0 +1,137 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import Testing
+
+extension SimulationOutcome {
+  /// The names of the commands that were started, each once.
+  var commandNames: [String] { run.testRecord.commands.map(\.name).uniqued() }
+
+  func isUnknown(because words: String) -> Bool { results.reason?.contains(words) == true }
+  func warns(of words: String) -> Bool { results.warnings.contains { $0.contains(words) } }
+}
+
+/// When the commands of a self-driven test run, on fake hosts.
+@Suite struct LifecycleTests {
+  @Test(arguments: [#"{"status": "complete"}"#, #""complete""#])
+  func commandsWaitForAServiceThatReportsItsSetupLate(report: String) throws {
+    var project = FakeProject([
+      "client": [.saysSetup(after: 200, report)], "check-client": [.exits()],
+      "singleton_driver_a": [.exits()],
+    ])
+    project.test.isOnlySetup = true
+    let trial = try project.run()
+    #expect(trial.isSetupSaid && trial.commandNames.isEmpty)
+    project.test.isOnlySetup = false
+    project.test.awaitsSetup = true
+    let outcome = try project.run()
+    #expect(outcome.results.validity == .valid)
+    #expect(outcome.run.testRecord.commands.map(\.start) == [.zero + .seconds(200)])
+  }
+
+  @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
+    var project = FakeProject(["singleton_driver_a": [.exits()]])
+    project.test.awaitsSetup = true
+    #expect(try project.run().isUnknown(because: "--init-timeout"))
+  }
+
+  @Test func aReportOfTheSetupAfterTheTestHasBegunGetsAWarning() throws {
+    let project = FakeProject([
+      "client": [.saysSetup(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits()],
+    ])
+    #expect(try project.run().warns(of: "only after the test had begun. Raise --init-timeout"))
+  }
+
+  @Test(arguments: [(0, Validity.valid), (1, .invalid)])
+  func aSingletonRunsToItsEndAfterTheTimeLimit(code: Int, verdict: Validity) throws {
+    let project = FakeProject([
+      "singleton_driver_a": [.exits(code, after: 3_000)], "eventually_b": [.exits()],
+    ])
+    let outcome = try project.run()
+    #expect(outcome.results.validity == verdict)
+    #expect(outcome.run.testRecord.commands.last?.start == outcome.run.origin + .seconds(3_000))
+  }
+
+  @Test func aSingletonThatNeverEndsLeavesTheRunUnknown() throws {
+    let outcome = try FakeProject(["singleton_driver_a": [.endless], "eventually_b": [.exits()]]).run()
+    #expect(outcome.isUnknown(because: "--time-limit") && !outcome.results.isIncomplete)
+  }
+
+  @Test func aSingletonThatOutlivesTheFaultsGetsAWarning() throws {
+    let project = FakeProject(services: ["client", "db"], ["singleton_driver_a": [.exits(after: 100)]])
+    #expect(try project.run(["fault": "kill db 1..2"]).warns(of: "singleton_driver_a ran on without them"))
+  }
+
+  @Test func aSingletonThatAFaultKillsLeavesTheRunIncomplete() throws {
+    let project = FakeProject(["singleton_driver_a": [.exits(after: 5)], "eventually_b": [.exits()]])
+    let outcome = try project.run(["fault": "kill client 1..2"])
+    #expect(outcome.isUnknown(because: "exclude_from_faults") && outcome.results.isIncomplete)
+  }
+
+  @Test(arguments: ["eventually_b", "finally_b"])
+  func aDriverThatHangsAfterEarlierRunsOfItHaveEndedLeavesTheRunUnknown(last: String) throws {
+    let project = FakeProject(["parallel_driver_a": [.exits(), .exits(), .endless], last: [.exits()]])
+    let outcome = try project.run()
+    #expect(outcome.isUnknown(because: "It may hang") && !outcome.results.isIncomplete)
+    #expect(outcome.commandNames.contains(last) == last.hasPrefix("eventually"))
+  }
+
+  @Test func anEventuallyKillsTheDriversThatAreNotSlow() throws {
+    let project = FakeProject(["parallel_driver_a": [.exits(after: 3)], "eventually_b": [.exits()]])
+    let outcome = try project.run(["rate": "5"])
+    let commands = outcome.run.testRecord.commands
+    #expect(outcome.results.validity == .valid && commands.contains { $0.ending == .killed })
+    #expect(commands.last?.start == outcome.run.origin + .seconds(20))
+  }
+
+  @Test func aFinallyRunsOnlyIfNoCommandWasKilled() throws {
+    let project = FakeProject(["parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)]])
+    #expect(try project.run(["rate": "5"]).results.validity == .invalid)
+    let outcome = try project.run(["rate": "5", "fault": "kill client 5..6"])
+    #expect(outcome.isUnknown(because: "finally_b in client did not run") && outcome.results.isIncomplete)
+  }
+
+  @Test func anEventuallyTakesThePlaceOfAFinallyAfterAKill() throws {
+    let project = FakeProject([
+      "parallel_driver_a": [.exits(after: 2)], "finally_b": [.exits(1)], "eventually_c": [.exits()],
+    ])
+    let outcomes = try (1...8).map {
+      try project.run(["rate": "5", "fault": "kill client 5..6", "seed": "\($0)"])
+    }
+    #expect(outcomes.allSatisfy { $0.results.validity == .valid && $0.commandNames.last == "eventually_c" })
+    #expect(outcomes.contains { $0.warns(of: "eventually_c ran instead") })
+  }
+
+  @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandNeedsADriverThatHasStarted(last: String)
+    throws
+  {
+    let outcome = try FakeProject(["parallel_driver_a": [.exits()], last: [.exits(1)]]).run([
+      "operations": "0"
+    ])
+    #expect(outcome.commandNames.isEmpty && outcome.isUnknown(because: "no driver started"))
+  }
+
+  @Test func aTemplateWithoutDriversStillRunsItsLastCommand() throws {
+    let outcome = try FakeProject(["eventually_b": [.exits()]]).run()
+    #expect(outcome.results.validity == .valid && outcome.warns(of: "has no driver"))
+  }
+
+  @Test func aLastCommandWhoseServiceHasExitedLeavesTheRunUnknown() throws {
+    let project = FakeProject([
+      "client": [.exits(after: 10)], "check-client": [.exits()], "parallel_driver_a": [.exits(after: 0)],
+      "eventually_b": [.exits(1)],
+    ])
+    #expect(try project.run().isUnknown(because: "its service had exited"))
+  }
+
+  @Test func aValidRunSaysWhichCommandsItsSeedDidNotChoose() throws {
+    let project = FakeProject([
+      "parallel_driver_a": [.exits()], "finally_b": [.exits()], "finally_c": [.exits()],
+    ])
+    #expect(
+      try project.run().results.conclusion.contains(/^Valid.* This seed did not run finally_[bc] in client/))
+  }
+}
