@@ -174,7 +174,10 @@ import Testing
     }
     let project = try ProjectFolder(services: "client: {command: /app, volumes: [./app:/app]}")
     let module = "github.com/antithesishq/antithesis-sdk-go"
-    try project.write("go.mod", "module app\nrequire \(module) v0.0.0\nreplace \(module) => \(sdk)\n")
+    // Only the SDK's tools have dependencies, so a copy without them builds offline.
+    try #require(try project.shell("cp -r '\(sdk)' sdk && chmod -R u+w sdk").code == 0)
+    try project.write("sdk/go.mod", "module \(module)\ngo 1.24\n")
+    try project.write("go.mod", "module app\ngo 1.24\nrequire \(module) v0.0.0\nreplace \(module) => ./sdk\n")
     try project.write(
       "main.go",
       """
@@ -186,7 +189,7 @@ import Testing
         time.Sleep(time.Hour)
       }
       """)
-    let built = try project.shell("CGO_ENABLED=\(usesCgo) GOFLAGS=-mod=mod GOPROXY=off go build -o app .")
+    let built = try project.shell("CGO_ENABLED=\(usesCgo) CC=gcc GOFLAGS=-mod=mod GOPROXY=off go build -o app .")
     try #require(built.code == 0, "\(built.text)")
     try expectVerdicts(of: project)
   }
