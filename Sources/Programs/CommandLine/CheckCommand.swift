@@ -75,7 +75,8 @@ struct CheckCommand: ParsableCommand {
     let console = Console()
     path = try location()
     let stored = try StoredRun(path: path, and: others)
-    for (name, format) in [("index.html", OutputFormat.page), ("results.json", .results)] {
+    let ednFiles = edn ? [("history.edn", OutputFormat.edn), ("results.edn", .edn)] : []
+    for (name, format) in [("index.html", .page), ("results.json", .results)] + ednFiles {
       if let output { try format.checkReplaceable("\(output)/\(name)", flag: "--output") }
     }
     try reports.prepare(sparing: [path] + others)
@@ -85,6 +86,11 @@ struct CheckCommand: ParsableCommand {
       throw ValidationError(
         "\(path) is a history of \(options.workload), which eddy cannot check. It can check "
           + WorkloadRegistry.names.joined(separator: ", "))
+    }
+    if consistencyModels != nil {
+      for warning in PlanOption.warnings(on: [.consistencyModels], in: SimulationPlan(options)) {
+        console.print("Warning: \(warning)")
+      }
     }
     let history = stored.recording.history
     try refuseOtherWorkloads(options.workload, history)

@@ -32,7 +32,9 @@ struct SummaryCommand: ParsableCommand {
         throw FileProblem("\(error)")
       }
       let name = "\(file.title.command) (eddy \(file.title.version))"
-      if let index = sweeps.firstIndex(where: { $0.command == name }) {
+      if let index = sweeps.firstIndex(where: {
+        $0.command == name && !$0.files.contains(where: file.contradicts)
+      }) {
         sweeps[index].files.append(file)
       } else {
         sweeps.append((name, [file]))
@@ -46,7 +48,7 @@ struct SummaryCommand: ParsableCommand {
       console.report(command)
       var conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
       conclusion.table.title = command
-      let mismatch = [summary.warningOnInputs].compactMap(\.self)
+      let mismatch = summary.warningsOnFiles
       conclusion.table.warnings += mismatch
       let table = conclusion.table.hasChecks ? conclusion.table.lines(rest: "the file of --junit") : []
       let lines =
@@ -72,8 +74,8 @@ struct SweepSummary {
   private var checks = SweepChecks()
   /// Whether each seed has a plan of its own.
   private let areDrawn: Bool
-  /// A warning if the parts have not tested the same files.
-  let warningOnInputs: String?
+  /// Warnings if the parts have not tested the same files, or do not record what they have tested.
+  let warningsOnFiles: [String]
 
   init(_ files: [SweepFile]) {
     done = SeedRanges(files.flatMap(\.done.ranges))
@@ -92,8 +94,9 @@ struct SweepSummary {
     let changed = inputs.flatMap { $0.differences(from: inputs[0]) }.uniqued().filter {
       $0 != Fingerprint.configuration
     }
-    warningOnInputs =
-      changed.isEmpty ? nil : "Warning: the parts did not test the same \(changed.enumerated(limit: 4))."
+    let mismatch =
+      changed.isEmpty ? [] : ["Warning: the parts did not test the same \(changed.enumerated(limit: 4))."]
+    warningsOnFiles = mismatch + files.filter { !$0.runs.isEmpty }.compactMap(\.warningOnAge)
     for finding in findings { checks.add(finding) }
     for run in files.flatMap(\.runs) { checks.add(run) }
     for run in files.flatMap(\.evidence) where done.contains(run.seed) { checks.add(run) }

@@ -16,6 +16,8 @@ package struct ComposeProject {
   package var test: ServiceTest
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let inputs: [String]
+  /// The images with their digests, in words.
+  let images: [String]
 
   /// - Parameters:
   ///   - until: The name of the service whose exit ends the test.
@@ -27,17 +29,18 @@ package struct ComposeProject {
     file.variables = System.environment
     file.machineEnvironment = ProgramLaunch.environment(inherited: System.environment, given: [])
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
-    let images = ImageStore(variables: System.environment)
+    let store = ImageStore(variables: System.environment)
     var digests: [String] = []
     var composition = try file.read { name, folder in
-      let image = try images.find(name, from: folder)
+      let image = try store.find(name, from: folder)
       digests.append("the image \(name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
       return image
     }
     for index in composition.services.indices {
       Self.add(environment, to: &composition.services[index].program)
     }
-    inputs = composition.variables.map { "the variable \($0)" } + digests.uniqued()
+    images = digests.uniqued()
+    inputs = composition.variables.map { "the variable \($0)" } + images
     test = ServiceTest(composition)
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
     guard let until else { return }

@@ -11,14 +11,15 @@ import EddyTiming
 ///
 /// The SDKs of compiled languages declare a program's assertions when it starts. The SDK for Python has a program,
 /// `antithesis.catalog`, that lists them instead. Without that list, an assertion that is never reached would be unknown.
-/// The program runs once, apart from the seeds, so that it changes no run.
+/// The program runs before the seeds, and apart from them, so that it changes no run.
 struct PythonCatalog {
   /// Python files that mention the SDK, by their paths below the mount.
   private struct Sources {
     var files: [String] = []
-    /// Whether a file names the package. Otherwise the files only write its JSON by hand.
-    var namesPackage = false
-    var isComplete = true
+    /// Whether a file imports the package. Otherwise the files only write its JSON by hand.
+    var importsPackage = false
+    /// Whether the mount has Python files, and more entries than were searched.
+    var isTooLarge = false
   }
 
   /// The largest number of directory entries that are searched in a mount.
@@ -58,8 +59,8 @@ struct PythonCatalog {
           problem = problem ?? "`\(python) -m antithesis.catalog` in \(services[mount.node].name) \(failure)"
         }
       }
-      if !sources.namesPackage { problem = nil }
-      if !sources.isComplete { problem = "it has more than \(Self.entryLimit.grouped) files; mount less" }
+      if !sources.importsPackage { problem = nil }
+      if sources.isTooLarge { problem = "it has more than \(Self.entryLimit.grouped) files; mount less" }
       guard let problem else { continue }
       let name = String(source.trimmingPrefix(test.workingDirectory + "/"))
       let gap = "Python assertions in \(name) that are never reached cannot be reported: \(problem)."
@@ -105,22 +106,25 @@ struct PythonCatalog {
     }
   }
 
+  /// Whether a line of Python imports the SDK.
+  private static func isImport(_ line: ArraySlice<UInt8>) -> Bool {
+    let code = String(decoding: line.prefix { $0 != UInt8(ascii: "#") }, as: UTF8.self)
+    let words = code.split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+    return words.contains("import") && words.contains("antithesis")
+  }
+
   private static func sources(in root: String) -> Sources {
     let (files, isComplete) = FileSystem.files(below: root, limit: entryLimit) { name, entries in
       name.hasPrefix(".") || dependencyDirectories.contains(name) || entries.contains("pyvenv.cfg")
         || name == "antithesis" && entries.contains("assertions.py")
     }
-    var sources = Sources(isComplete: isComplete)
+    var sources = Sources(isTooLarge: !isComplete && files.contains { $0.path.hasSuffix(".py") })
     for (path, _) in files where path.hasSuffix(".py") {
       guard let bytes = try? FileSystem.bytes(of: path, limit: 64 << 20) else { continue }
-      let mentions = bytes.ranges(of: "antithesis".utf8)
-      guard !mentions.isEmpty else { continue }
+      guard bytes.firstRange(of: "antithesis".utf8) != nil else { continue }
       sources.files.append(String(decoding: path.utf8.dropFirst(root.utf8.count), as: UTF8.self))
-      sources.namesPackage =
-        sources.namesPackage
-        || mentions.contains { mention in
-          bytes[mention.upperBound...].first.map { !"_/".utf8.contains($0) } ?? true
-        }
+      sources.importsPackage =
+        sources.importsPackage || bytes.split(separator: UInt8(ascii: "\n")).contains(where: isImport)
     }
     return sources
   }

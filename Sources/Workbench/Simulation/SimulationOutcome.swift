@@ -69,6 +69,12 @@ extension SimulationOutcome {
     results.evidence.warnings += warnings
   }
 
+  /// Adds evidence on something that only the flags have requested.
+  package mutating func add(_ item: Evidence.Item) {
+    run.evidence.add(item)
+    results.evidence.add(item)
+  }
+
   /// Notes on changes in the plan that had no effect, because the run has no message or fault with that
   /// number.
   public var unusedChanges: [String] { unusedNumbers + run.faultsThatNeverStarted }

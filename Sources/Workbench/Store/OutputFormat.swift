@@ -9,7 +9,8 @@ package enum OutputFormat: String {
   case sarif = "a SARIF report"
   case page = "an HTML report that Eddy wrote"
   case results = "a file of results"
-  case svg = "an SVG file"
+  case edn = "a history or results in Jepsen's format"
+  case svg = "a diagram that Eddy wrote"
   case mermaid = "a Mermaid diagram"
   case trace = "a trace file"
   case gradeSummary = "a summary of grades"
@@ -30,19 +31,31 @@ package enum OutputFormat: String {
     let text = start.drop(while: \.isWhitespace)
     return switch self {
     case _ where text.isEmpty: info.size <= Self.sampleLength
-    case .junit: text.hasPrefix("<") && text.contains("<testsuite")
+    case .junit: text.hasPrefix("<") && Self.rootElement(of: text).hasPrefix("testsuite")
     case .sarif:
       text.hasPrefix("{") && (text + end).contains("\"2.1.0\"") && (text + end).contains("\"runs\"")
     case .page:
       text.hasPrefix("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=")
         && text.contains("Content-Security-Policy")
     case .results: text.hasPrefix("{") && (text + end).contains("\"valid?\"")
-    case .svg: text.hasPrefix("<") && text.contains("<svg")
+    case .svg: text.hasPrefix("<svg ") && text.contains("class=\"lamport\"")
+    case .edn: text.hasPrefix("{") && [":process", ":valid?"].contains { (text + end).contains($0) }
     case .mermaid: text.hasPrefix("sequenceDiagram")
     case .trace:
       text.hasPrefix("{") && (text.contains("\"displayTimeUnit\"") || text.contains("\"traceEvents\""))
     case .gradeSummary: text.hasPrefix("| submission | points")
     }
+  }
+
+  /// Whether a file is a JUnit or SARIF report that Eddy has written.
+  package func isOwnReport(_ path: String) -> Bool {
+    let marker = self == .junit ? #"<testsuites name="eddy""# : #""name": "eddy""#
+    return mayReplace(path) && (try? Self.sample(of: path))?.start.contains(marker) == true
+  }
+
+  /// The text of an XML document from the name of its first element on.
+  private static func rootElement(of text: Substring) -> Substring {
+    text.split(separator: "<").first { $0.first?.isLetter == true } ?? ""
   }
 
   /// Why a path must not be written, in a sentence; nil if it may.

@@ -39,9 +39,10 @@ import Testing
     #expect(try project.eddy("simulate --seeds 1..1 --require-seen").code == 2)
   }
 
-  @Test func filesThatWriteTheJSONByHandNeedNoLister() throws {
+  @Test(arguments: [#"key = "antithesis_assert""#, "# Builds the images that we import into antithesis."])
+  func filesThatDoNotImportTheSDKNeedNoLister(line: String) throws {
     let project = try project()
-    try project.shell("rm -r antithesis; echo 'key = \"antithesis_assert\"' > main.py")
+    try project.shell("rm -r antithesis; echo '\(line)' > main.py")
     let (code, text) = try project.eddy("simulate")
     #expect(code == 0 && !text.contains("Warning"), "\(text)")
   }

@@ -33,6 +33,7 @@ import Testing
     ("-w echo --time-limit 1", "--disk"), ("-w echo --time-limit 1", "--nemesis-interval 1"),
     ("-w echo --time-limit 1", "--processing-delay 9"), ("-w echo --time-limit 1", "--jobs 2"),
     ("-w echo --time-limit 1 --seeds 1..2", "--topology line"),
+    ("-w broadcast --swarm --nemesis pause", "--partitions one"),
   ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws {
     let (code, text) = try project().eddy("simulate \(target) \(flag)")
     #expect(code == 0 && text.contains("\(flag.prefix { $0 != " " }) has no effect"), "\(text)")
@@ -49,7 +50,8 @@ import Testing
 
   @Test(arguments: [
     ("simulate --junit", "compose.yaml"), ("simulate --sarif", "package.json"),
-    ("simulate --junit", "pom.xml"),
+    ("simulate --junit", "pom.xml"), ("simulate --junit", "phpunit.xml"),
+    ("diagram latest --format svg --output", "logo.svg"),
     ("test -w echo --junit", "compose.yaml"), ("summary found.jsonl --junit", "other.jsonl"),
     ("check latest --sarif", "compose.yaml"), ("compare latest latest --output", "site/index.html"),
     ("diagram latest --format perfetto --output", "package.json"),
@@ -59,6 +61,7 @@ import Testing
       """
       eddy simulate --seeds 1..1 --findings found.jsonl; cp found.jsonl other.jsonl; eddy simulate; mkdir site
       echo '{"name": "app"}' > package.json; echo '<project/>' > pom.xml; echo '<!DOCTYPE html>' > site/index.html
+      echo '<phpunit><testsuites/></phpunit>' > phpunit.xml; echo '<svg xmlns="http://www.w3.org/2000/svg"/>' > logo.svg
       """)
     let before = try project.text(of: path)
     let (code, text) = try project.eddy("\(command) \(path)")
@@ -80,39 +83,38 @@ import Testing
     for name in ["out.xml", "out.sarif"] { #expect(try project.text(of: name).contains("Unknown option")) }
   }
 
+  @Test(arguments: [
+    ("open --junit out/other.xml", "other.xml", "<testsuites name=\"pytest\"/>"),
+    ("check latest --edn --output out", "history.edn", "{:deps {}}"),
+  ]) func aRejectedCommandLeavesTheFilesOfOtherToolsAlone(command: String, name: String, content: String)
+    throws
+  {
+    let project = try project()
+    try project.write("out/\(name)", content)
+    #expect(try project.shell("eddy simulate && eddy \(command)").code == 254)
+    #expect(try project.text(of: "out/\(name)") == content)
+  }
+
+  @Test func flagsAreCheckedAgainstTheRunBeforeShrinking() throws {
+    let project = try ProjectFolder(
+      services: "a: {command: [sh, -c, 'sleep 5; false']}\nb: {command: sleep infinity}")
+    let (code, text) = try project.eddy(
+      "simulate --nemesis partition --nemesis-interval 1 --partitions one --shrink")
+    #expect(code == 1 && !text.contains("has no effect"), "\(text)")
+  }
+
+  @Test func checkWarnsOfAModelThatTheWorkloadLacks() throws {
+    let (code, text) = try project().shell(
+      "eddy simulate -w echo --time-limit 1 && eddy check latest --consistency-models serializable")
+    #expect(code == 0 && text.contains("--consistency-models has no effect"), "\(text)")
+  }
+
   @Test func theCaseOfAServiceThatDoesNotStartFails() throws {
     let project = try ProjectFolder(
       services: "client: {command: 'false', healthcheck: {test: 'true'}}",
       commands: ["singleton_driver_a": "true"])
     #expect(try project.simulate("--junit out.xml").code == 255)
     #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
-  }
-
-  @Test(arguments: [
-    ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test"),
-    ("echo changed > lib/helper", "./lib"),
-  ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws {
-    let project = try ProjectFolder(
-      services:
-        "client: {command: sleep infinity, environment: {CODE: '${CODE:-0}'}, volumes: [./lib:/lib2, '.:/all']}",
-      commands: ["anytime_a": "exit $CODE"])
-    let sweep =
-      "eddy simulate --test client:test --time-limit 3 --seeds 1..2 --findings found.jsonl --junit out.xml"
-    let again = try project.shell("mkdir lib; touch lib/helper; \(sweep) > /dev/null 2>&1 && \(sweep)")
-    #expect(
-      again.code == 0 && again.text.contains("the results of 2 seeds are taken from found.jsonl"),
-      "\(again.text)")
-    let changed = try project.shell("\(change); \(sweep)")
-    #expect(changed.code == 254 && changed.text.contains(input), "\(changed.text)")
-  }
-
-  @Test func findingsOfAnEarlierProgramAreNotReused() throws {
-    let project = try project()
-    try project.write("node.sh", "#!/bin/sh\n. \(project.url.path)/library.sh\n")
-    let sweep = "eddy simulate --bin ./node.sh --check none --seeds 1..1 --findings found.jsonl"
-    #expect(try project.shell("echo true > library.sh; \(sweep)").code == 0)
-    let (code, text) = try project.shell("echo false > library.sh; \(sweep)")
-    #expect(code == 254 && text.contains("before a change of ./library.sh"), "\(text)")
   }
 
   @Test func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
@@ -130,7 +132,7 @@ import Testing
 
   @Test(arguments: ["latest", "sweeps"]) func aProjectMayHaveANameThatTheStoreUses(name: String) throws {
     let project = try project()
-    let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate && eddy check latest")
+    let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate . && eddy check latest")
     #expect(code == 0 && !text.contains("no files"), "\(text)")
   }
 

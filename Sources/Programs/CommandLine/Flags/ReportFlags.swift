@@ -82,7 +82,7 @@ struct ReportFlags: ParsableArguments {
       let separate = zip(words, words.dropFirst()).filter { $0.0 == flag }.map(\.1)
       let joined = words.filter { $0.hasPrefix(flag + "=") }.map { String($0.dropFirst(flag.count + 1)) }
       for path in separate + joined where FileSystem.info(of: path, followsLink: false)?.isRegular == true {
-        if format.mayReplace(path) { write([table], as: format, to: path, Console()) }
+        if format.isOwnReport(path) { write([table], as: format, to: path, Console()) }
       }
     }
   }

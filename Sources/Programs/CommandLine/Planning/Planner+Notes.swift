@@ -45,7 +45,13 @@ extension Planner {
   /// A warning for each given flag that has no effect on a plan.
   func warnings(on plan: SimulationPlan) -> [String] {
     let given = PlanOption.all.filter { texts[$0.name] != nil && $0.scope.targets.contains(target.kind) }
-    var warnings = warnings + PlanOption.warnings(on: given, in: plan, isDrawn: flags.simulation.isDrawn)
+    var warnings =
+      warnings
+      + given.flatMap { option in
+        let isDecidedByFlags = option.name == PlanOption.partitions.name && flags.run.nemesis != nil
+        return PlanOption.warnings(
+          on: [option], in: plan, isDrawn: flags.simulation.isDrawn && !isDecidedByFlags)
+      }
     if target.project?.test.composition.templates.isEmpty == true {
       warnings += given.filter(\.shapesLoad).map {
         $0.warning(because: "is for test commands, and this test has none")

@@ -17,6 +17,8 @@ struct SimulationSession {
   let planner: Planner
   var runner: Runner
   let console: Console
+  /// The plan that the flags describe, while a smaller plan is run instead.
+  private(set) var unshrunkPlan: SimulationPlan?
 
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
@@ -56,12 +58,34 @@ struct SimulationSession {
     return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0) }
   }
 
+  /// The flag that makes each seed choose its faults.
+  var swarmFlag: String { flags.simulation.search ? "--search" : "--swarm" }
+
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
-    outcome.warn(planner.warnings(on: plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
+    outcome.warn(
+      planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
+    if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
     return outcome
+  }
+
+  /// Whether the swarm of a self-driven test has injected any fault.
+  private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
+    let (options, count) = (outcome.plan.options, outcome.run.effectiveFaultCount)
+    // Each fault that was chosen and had no effect has its own gap.
+    guard count == 0, options.faults.isEmpty else {
+      return Evidence.Item(.fault, swarmFlag, count: count, need: .sweep)
+    }
+    let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)
+    let reason =
+      isPossible
+      ? "this seed chose no fault that can hit these services. Run more seeds"
+      : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
+    return Evidence.Item(
+      .fault, swarmFlag, count: 0, need: isPossible ? .sweep : .run,
+      gap: "\(swarmFlag) injected no fault: \(reason).")
   }
 
   /// Runs a plan whose outcome is shown and stored.
@@ -78,6 +102,7 @@ struct SimulationSession {
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
+      session.unshrunkPlan = plan
       if trap?.reason == TrapGuard.endlessStep { session.runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
     }

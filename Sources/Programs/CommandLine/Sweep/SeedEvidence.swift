@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyWire
 
@@ -29,5 +30,19 @@ extension SeedEvidence {
       return nil
     }
     self.init(seed: seed, evidence: evidence, notes: fields.value("notes")?.strings ?? [])
+  }
+}
+
+extension SeedEvidence {
+  /// What can be recovered of a run that has no record of evidence: whether its test commands ever ran to their end.
+  init(derivedFrom run: SeedChecks) {
+    var evidence = Evidence()
+    for command in run.checks where command.kind == .command && command.count > 0 {
+      evidence.add(
+        Evidence.Item(
+          .command, command.name, count: command.passes + command.failures, need: .run,
+          ifNever: "\(command.name) was killed before its end."))
+    }
+    self.init(seed: run.seed, evidence: evidence, notes: [])
   }
 }

@@ -54,7 +54,8 @@ extension SimulationSession {
   /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.
   private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
     func isRequested(_ item: Evidence.Item) -> Bool {
-      item.kind != .fault || planner.texts[String(item.name.dropFirst(2).prefix { $0 != " " })] != nil
+      item.kind != .fault || item.name == swarmFlag
+        || planner.texts[String(item.name.dropFirst(2).prefix { $0 != " " })] != nil
     }
     var results = outcome.results
     results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }
@@ -63,10 +64,6 @@ extension SimulationSession {
     evidence.warnings = outcome.failure == nil ? results.allWarnings : results.evidence.warnings
     evidence.items = results.evidence.items.filter {
       isRequested($0) && ($0.need != .optional || $0.gap != nil)
-    }
-    if flags.simulation.isDrawn, results.clients == nil {
-      let flag = flags.simulation.search ? "--search" : "--swarm"
-      evidence.add(Evidence.Item(.fault, flag, count: outcome.run.effectiveFaultCount, need: .sweep))
     }
     let remarks = results.validity == .valid ? results.remarks : []
     return SeedEvidence(

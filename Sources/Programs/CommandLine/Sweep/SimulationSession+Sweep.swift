@@ -21,7 +21,7 @@ extension SimulationSession {
       throw code
     }
     let part = try part(of: seeds)
-    let recorder = try recorder(of: part, seeds)
+    let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
     let setup = runner.target.project.map { ["--awaits-setup", "\($0.test.awaitsSetup)"] } ?? []
     let sweep = SeedSweep(
       ThisProgram.arguments.prefix(1) + setup + ThisProgram.arguments.dropFirst(), seeds: part,
@@ -37,7 +37,8 @@ extension SimulationSession {
     conclusion.table.summary = sweep.summary
     if let reason = sweep.abortReason { conclusion.table.doubt = reason }
     for note in conclusion.notes { console.print(note) }
-    for warning in conclusion.warnings { console.report(warning) }
+    conclusion.table.warnings += warningsOnFindings
+    for warning in conclusion.warnings + warningsOnFindings { console.report(warning) }
     console.report(sweep.summary)
     command.reports.write([conclusion.table], console)
     defer {
@@ -108,8 +109,11 @@ extension SimulationSession {
     return own
   }
 
-  private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> SweepRecorder? {
-    guard let path = flags.simulation.findings else { return nil }
+  /// Opens the file of `--findings`. The warnings are on the results that it already has.
+  private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> (
+    SweepRecorder?, warnings: [String]
+  ) {
+    guard let path = flags.simulation.findings else { return (nil, []) }
     let arguments = SeedSweep.withoutSweep(ThisProgram.arguments, or: ["--store"])
     let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
     let title = SweepFile.Title(
@@ -119,15 +123,18 @@ extension SimulationSession {
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")
     }
-    guard let earlier = recorder.earlier, earlier.done.count > 0 else { return recorder }
+    guard let earlier = recorder.earlier, earlier.done.count > 0 else { return (recorder, []) }
+    // Earlier versions did not look for a Compose file.
+    if earlier.title.inputs == nil, runner.target.kind == .compose, flags.nodeArguments.isEmpty {
+      throw FileProblem("--findings: \(path) has findings of the built-in nodes; name another file")
+    }
     console.print(
       "Note: the results of \(earlier.done.count.counted("seed")) are taken from \(path), without running them again."
     )
-    if earlier.title.inputs == nil, title.inputs?.digests.isEmpty == false {
-      console.print(
-        "Warning: \(path) does not record what was tested, so Eddy cannot tell whether that has changed.")
+    let unchecked = (title.inputs?.oversizedInputs ?? []).map {
+      "Warning: \($0) has more than \(Fingerprint.entryLimit.grouped) files, so Eddy cannot tell whether it has changed."
     }
-    return recorder
+    return (recorder, unchecked + [hasPrograms ? earlier.warningOnAge : nil].compactMap(\.self))
   }
 
   /// A note on given flags that are for the first failing run of a sweep in which no run fails; nil without such
@@ -136,7 +143,7 @@ extension SimulationSession {
     let given = [
       ("--transcript", flags.simulation.transcript), ("--edn", flags.run.edn), ("--log-ops", logs.logOps),
       ("--log-stderr", logs.logStderr), ("--log-net-send", logs.logNetSend),
-      ("--log-net-recv", logs.logNetRecv),
+      ("--log-net-recv", logs.logNetRecv), ("--shrink", flags.simulation.shrink),
     ].filter(\.1).map(\.0)
     guard !given.isEmpty else { return nil }
     return

@@ -30,6 +30,7 @@ struct SweepFile {
   /// Why a file is not that of a sweep.
   struct Problem: Error, CustomStringConvertible { let description: String }
 
+  let path: String
   let title: Title
   /// Whether lines can be appended: editors may save the file in other encodings, in which it can only be read.
   let isUTF8: Bool
@@ -53,7 +54,7 @@ struct SweepFile {
       throw Problem(
         description: "\(path) is not a file of --findings: its first line does not say what was run")
     }
-    self.title = title
+    (self.path, self.title) = (path, title)
     var (done, findings) = ([ClosedRange<UInt64>](), [SweepFinding]())
     for (number, line) in lines.enumerated().dropFirst() {
       // A line that was cut off says nothing that the seeds run again do not say.
@@ -76,6 +77,20 @@ struct SweepFile {
     self.findings = findings.filter {
       ($0.kind != .ended || !ranges.contains($0.seed)) && known.insert($0).inserted
     }.sorted { $0.seed < $1.seed }
+    if title.inputs == nil { evidence += runs.map(SeedEvidence.init(derivedFrom:)) }
+  }
+
+  /// A warning if an earlier version has written the file.
+  var warningOnAge: String? {
+    title.inputs != nil
+      ? nil
+      : "Warning: \(path) is from an earlier version of Eddy, and records neither what was tested nor whether all checks "
+        + "and faults took place."
+  }
+
+  /// Whether another file has some of the same seeds for other inputs, so that the files are not parts of one sweep.
+  func contradicts(_ other: SweepFile) -> Bool {
+    title.part.overlaps(other.title.part) && title.inputs?.digests != other.title.inputs?.digests
   }
 }
 

@@ -1,0 +1,89 @@
+import Foundation
+import Testing
+
+/// The results in a file of `--findings` count only for what they have tested.
+@Suite struct ChangedFindingsTests {
+  private let idle = "client: {command: sleep infinity}"
+
+  @Test(arguments: [
+    ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test/anytime_a"),
+    ("echo changed > lib/helper", "./lib"),
+  ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws {
+    let project = try ProjectFolder(
+      services:
+        "client: {command: sleep infinity, environment: {CODE: '${CODE:-0}'}, volumes: [./lib:/lib2, '.:/all']}",
+      commands: ["anytime_a": "exit $CODE"])
+    let sweep =
+      "eddy simulate --test client:test --time-limit 3 --seeds 1..2 --findings found.jsonl --junit out.xml"
+    let again = try project.shell("mkdir lib; touch lib/helper; \(sweep) > first.log 2>&1 && \(sweep)")
+    #expect(
+      again.code == 0 && again.text.contains("the results of 2 seeds are taken from found.jsonl"),
+      "\(again.text)")
+    let changed = try project.shell("\(change); \(sweep)")
+    #expect(changed.code == 254 && changed.text.contains(input), "\(changed.text)")
+  }
+
+  @Test func findingsOfAnEarlierProgramAreNotReused() throws {
+    let project = try ProjectFolder(services: idle)
+    try project.write("node.sh", "#!/bin/sh\n. \(project.url.path)/library.sh\n")
+    let sweep = "eddy simulate --bin ./node.sh --check none --seeds 1..1 --findings found.jsonl"
+    #expect(try project.shell("echo true > library.sh; \(sweep)").code == 0)
+    let (code, text) = try project.shell("echo false > library.sh; \(sweep)")
+    #expect(code == 254 && text.contains("before a change of ./library.sh"), "\(text)")
+  }
+
+  @Test(arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
+  func importedPackagesAndInstalledProgramsCount(target: String, changed: String) throws {
+    let project = try ProjectFolder(services: "client: {command: server}")
+    try project.write("bin/server", "#!/bin/sh\n")
+    try project.write("node.py", "#!/usr/bin/python3\nimport lib.core\n")
+    try project.write("lib/core.py", "")
+    let sweep = "PATH=$PWD/bin:$PATH eddy simulate \(target) --seeds 1..1 --findings found.jsonl"
+    #expect(try project.shell("\(sweep) && \(sweep)").code == 0)
+    let (code, text) = try project.shell("echo false >> \(changed); \(sweep)")
+    #expect(code == 254 && text.contains("before a change of ./\(changed)"), "\(text)")
+  }
+
+  @Test(arguments: ["old new", "new old"]) func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws
+  {
+    let project = try ProjectFolder(services: idle, commands: ["serial_driver_a": "true"])
+    let sweep = "eddy simulate --test client:test --swarm --nemesis pause --seeds 1..2 --findings"
+    try project.shell("\(sweep) old; echo 'sleep infinity' >> test/serial_driver_a; \(sweep) new")
+    let (code, text) = try project.eddy("summary \(files)")
+    #expect(code == 2 && text.contains("2 seeds, 0 failing\n") && text.contains("2 undecided"), "\(text)")
+  }
+
+  @Test func aSummaryNoticesPartsWithDifferentComposeFiles() throws {
+    let project = try ProjectFolder(services: "client: {command: 'true'}")
+    let sweep = "eddy simulate --seeds 1..2"
+    let (_, text) = try project.shell(
+      """
+      \(sweep) --part 1/2 --findings a; sed -i s/sample/other/ compose.yaml; \(sweep) --part 2/2 --findings b
+      eddy summary a b
+      """)
+    #expect(text.contains("the parts did not test the same ./compose.yaml"), "\(text)")
+  }
+
+  /// Removes what earlier versions did not write.
+  private let downgrade =
+    #"sed -i -e 's/,"inputs":.*/}/' -e '/"evidence"/d' -e '/"kind":"incomplete"/d' found.jsonl"#
+
+  @Test func findingsOfBuiltInNodesAreNotTakenForThoseOfADiscoveredProject() throws {
+    let project = try ProjectFolder(services: "client: {command: 'true'}")
+    let sweep = "eddy simulate --seeds 1..2 --findings found.jsonl"
+    let (code, text) = try project.shell("\(sweep); \(downgrade); \(sweep)")
+    #expect(code == 254 && text.contains("has findings of the built-in nodes"), "\(text)")
+  }
+
+  @Test func aCommandThatAnEarlierVersionOnlyKilledIsAGap() throws {
+    let project = try ProjectFolder(services: idle, commands: ["singleton_driver_a": "sleep 10"])
+    let sweep =
+      "eddy simulate . --test client:test --fault 'kill client 1..2' --seeds 1..2 --findings found.jsonl"
+    try project.shell("\(sweep); \(downgrade)")
+    for command in ["eddy summary found.jsonl", sweep] {
+      let (code, text) = try project.shell("\(command) --junit out.xml")
+      #expect(code == 2 && text.contains("singleton_driver_a in client was killed"), "\(text)")
+      #expect(try project.text(of: "out.xml").contains("from an earlier version"))
+    }
+  }
+}
