@@ -10,7 +10,7 @@ import Testing
       "adding", "assertions", "commands", "compose", "design", "disks", "figures", "grading", "hardening",
       "histories", "images", "judges", "parity", "protocols", "reading-a-run", "servers", "services", "swift",
       "testing", "tutorial/1-echo", "tutorial/2-unique-ids", "tutorial/3-broadcast", "tutorial/4-faults",
-      "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "virtual-time",
+      "tutorial/5-counter", "tutorial/6-log", "tutorial/README", "verdicts", "virtual-time",
     ].map {
       "docs/\($0).md"
     }

@@ -42,7 +42,8 @@ package struct CommandSchedule {
   private let repeated: [Command]
   private var random: SeededGenerator
   private var bag: [Command] = []
-  private var drawnCount = 0
+  /// The number of repeated commands that have been chosen, including skipped commands.
+  package private(set) var drawnCount = 0
   /// The time of the last start, if none were moved.
   private var evenTime = Instant.zero
   private var waiting: [(command: Command, since: Instant)] = []

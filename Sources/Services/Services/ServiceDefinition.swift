@@ -49,15 +49,34 @@ extension [ServiceDefinition] {
     Set(flatMap(\.dependencies).filter { $0.condition == .completedSuccessfully }.map(\.service))
   }
 
-  /// The services that may write to a volume while the test runs. Only a volume with one such writer is on a simulated disk.
+  /// The services that may write to a volume at the same time. Only a volume with one such writer is on a simulated disk.
   package func writers(ofVolume name: String) -> [(service: String, target: String)] {
     let all = compactMap { service in
       service.files.mounts.first { $0.source == .volume(name) && !$0.isReadOnly }.map {
         (service.name, $0.target)
       }
     }
+    guard all.count > 1 else { return all }
     let jobs = setupJobs
-    return all.count == 1 ? all : all.filter { !jobs.contains($0.0) }
+    let lasting = all.filter { !jobs.contains($0.0) }
+    guard lasting.count == 1 else { return lasting }
+    // The owner's disk would not see what a job writes while the owner runs.
+    let earlier = dependencies(of: lasting[0].0).setupJobs
+    return all.filter { !earlier.contains($0.0) }
+  }
+
+  /// A service, and all services that must have started before it.
+  private func dependencies(of name: String) -> Self {
+    var (found, names) = (Self(), [name])
+    while let name = names.popLast() {
+      guard !found.contains(where: { $0.name == name }), let service = first(where: { $0.name == name })
+      else {
+        continue
+      }
+      found.append(service)
+      names += service.dependencies.map(\.service)
+    }
+    return found
   }
 }
 

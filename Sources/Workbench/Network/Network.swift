@@ -25,6 +25,8 @@ public struct Network {
   /// The queue that limits the network's capacity; nil for no limit.
   package var queue: SharedQueue?
 
+  /// The numbers of messages that ``loss`` and ``duplication`` have hit.
+  package private(set) var (randomlyLostCount, duplicatedCount) = (0, 0)
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
@@ -109,10 +111,12 @@ public struct Network {
     let (first, second) = drawDues(of: envelope, at: now)
     journal.sent(envelope, kind: kind, copies: second == nil ? 1 : 2, at: now)
     guard let first else {
+      randomlyLostCount += 1
       journal.dropped(envelope, at: now, because: .loss)
       return returnToSender(envelope, at: now)
     }
     guard let second else { return carry(envelope, due: first, at: now) }
+    duplicatedCount += 1
     // Only one of two copies comes back.
     var duplicate = copy envelope
     duplicate.isLossy = true

@@ -38,8 +38,8 @@ public final class TestRun {
   var leader: Int?
   /// How often a node has become the leader.
   var leaderCount = 0
-  /// The nodes whose programs never changed a file on their simulated disks. Set when the run is over.
-  package var unusedDisks: Set<String> = []
+  /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
+  package var disksUnusedUntil: [String: Instant] = [:]
   /// The nemesis's view of the nodes' simulated disks; nil if they have none. To be set before the run begins.
   package var diskProbe: DiskProbe?
   /// Storage of the last message parsed, reused for the next one unless a message still refers to it.

@@ -119,12 +119,16 @@ public final class SimulatedRun {
   /// Adds what only the hosts of the nodes know.
   private func addEvidence() {
     for (node, name) in run.options.nodes.enumerated() {
-      if nodes.diskActivity(of: node).isUnused { run.unusedDisks.insert(name) }
+      noteUnusedDisk(of: node)
       guard let reason = nodes.reasonForLostLines(of: node) else { continue }
       let gap = "assertions of \(name) may have been lost: \(reason)."
       run.evidence.add(Evidence.Item(.sdk, "output of \(name)", count: 0, need: .everyRun, gap: gap))
     }
     if let disks { run.addEvidence(of: disks) }
+  }
+
+  private func noteUnusedDisk(of node: Int) {
+    if nodes.diskActivity(of: node).isUnused { run.disksUnusedUntil[run.options.nodes[node]] = run.now }
   }
 
   private func observeDisks(in cluster: VirtualTime) {
@@ -143,6 +147,9 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
+        if case .order(let order, let node) = command, order == .cutPower || order == .kill {
+          noteUnusedDisk(of: node)
+        }
         switch command {
         case .order(.cutPower, let node) where disks?.keepsPower == true:
           nodes.carryOut(.kill, on: node, at: now)

@@ -21,6 +21,38 @@ import Testing
     #expect(code == 1, "\(text)")
   }
 
+  @Test func whatAJobSyncsNextToARunningServiceIsNeverLost() throws {
+    let project = try ProjectFolder(
+      services: """
+        job: {command: [sh, -c, 'sleep 1; echo kept >> /data/log; sync /data/log'], volumes: [data:/data]}
+        db: {command: [sh, -c, 'echo a >> /data/log; sleep 5; echo b >> /data/log; sleep infinity'], volumes: [data:/data]}
+        client: {command: sleep infinity, volumes: ['data:/data:ro'], depends_on: {job: {condition: service_completed_successfully}}}
+        """, commands: ["parallel_driver_a": "true", "eventually_b": "grep kept /data/log"])
+    let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db 8..9'")
+    #expect(code == 2 && text.contains("because job and db can write to it"), "\(text)")
+  }
+
+  @Test(arguments: [("1..2", 2), ("15..16", 0)])
+  func aPowerLossBeforeTheFirstWriteHasNoEffect(time: String, expected: Int32) throws {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: [sh, -c, 'sleep 12; echo a >> /data/log; sleep infinity'], volumes: [data:/data]}
+        client: {command: sleep infinity}
+        """, commands: ["anytime_a": "true"])
+    let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
+    #expect(code == expected && text.contains("it reached no file") == (expected == 2), "\(text)")
+  }
+
+  @Test(arguments: ["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"])
+  func aSwarmThatCanHitNothingIsUnknown(flags: String) throws {
+    let project = try ProjectFolder(
+      services:
+        "client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: 'kill,pause'}}",
+      commands: ["anytime_a": "true"])
+    let (code, text) = try project.simulate("--swarm --time-limit 5 \(flags)")
+    #expect(code == 2 && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
+  }
+
   @Test func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
     let project = try ProjectFolder(
       services: "\(client)\nother: {command: sleep infinity, volumes: [data:/data]}", commands: durability)
@@ -77,7 +109,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("exit 1", "--until client", 1), ("exit 0", "", 0),
+    ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("sh -c 'kill -SEGV $$'; exit $?", "", 1),
+    ("exit 1", "--until client", 1), ("exit 0", "", 0),
   ]) func aDiskErrorExcusesOnlyAPromptExit(reaction: String, flags: String, expected: Int32) throws {
     let project = try ProjectFolder(services: "client: {command: /app, volumes: [data:/data, ./app:/app]}")
     try project.write(
@@ -87,6 +120,7 @@ import Testing
     let (code, text) = try project.eddy("simulate --disk-faults full \(flags)")
     #expect(code == expected, "\(text)")
     #expect(try project.log().count { $0 == "[start" } == 1)
+    #expect(text.contains("Only an exit within 3 s") == reaction.hasPrefix("sleep"), "\(text)")
   }
 
   @Test func aPromptExitAfterADiskErrorIsNamed() throws {

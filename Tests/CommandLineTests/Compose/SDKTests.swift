@@ -124,6 +124,25 @@ import Testing
     #expect(code == 1 && text.contains("Invalid: 1 anomaly: assertion \"balance\" failed."), "\(text)")
   }
 
+  @Test(arguments: ["/tmp/eddy-output", "/usr/lib/libvoidstar.so"])
+  func aMountedDirectoryDoesNotSwallowAssertions(target: String) throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: ['./out:\(target)']}",
+      commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' >> /tmp/eddy-output/sdk.jsonl"])
+    try project.write("out/old", "")
+    let (code, text) = try project.simulate()
+    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+  }
+
+  @Test func anAssertionWithoutANewlineArrivesWhileItsProcessRuns() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: /app, volumes: [./app:/app]}", commands: ["anytime_a": "true"])
+    try project.writeScript(
+      "app", "printf %s '\(Self.falseAssertion)' >> $ANTITHESIS_SDK_LOCAL_OUTPUT; while :; do sleep 9; done")
+    let (code, text) = try project.simulate()
+    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+  }
+
   @Test func aFileThatIsReplacedByALinkLeavesTheRunUnknown() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
@@ -189,7 +208,8 @@ import Testing
         time.Sleep(time.Hour)
       }
       """)
-    let built = try project.shell("CGO_ENABLED=\(usesCgo) CC=gcc GOFLAGS=-mod=mod GOPROXY=off go build -o app .")
+    let built = try project.shell(
+      "CGO_ENABLED=\(usesCgo) CC=gcc GOFLAGS=-mod=mod GOPROXY=off go build -o app .")
     try #require(built.code == 0, "\(built.text)")
     try expectVerdicts(of: project)
   }

@@ -97,6 +97,9 @@ import Testing
     Sabotage(name: "kill the commands", warning: "the time limit ended the test") {
       $0.flags.append("--fault 'kill client 0.1..5.9'")
     },
+    Sabotage(name: "kill the commands at the end", warning: "killed") {
+      $0.flags.append("--fault 'kill client 7.5..7.9'")
+    },
     Sabotage(name: "stop the faults", warning: nil) {
       $0.prepend("$ANTITHESIS_STOP_FAULTS 1000", toCommands: "_")
     },
@@ -109,6 +112,17 @@ import Testing
     for (hasBug, expected) in [(false, 0), (true, 1)] as [(Bool, Int32)] {
       let (code, text) = try project.run(hasBug: hasBug, "--seed 1")
       #expect(code == expected && (hasBug || !text.contains("Warning")), "\(text)")
+    }
+  }
+
+  /// Otherwise a sabotage could satisfy the next test by breaking the project's own scripts.
+  @Test(arguments: projects.keys.sorted()) func aHarmlessSabotageLetsACorrectProjectPass(name: String) throws
+  {
+    for sabotage in Self.sabotages where ["remove the SDK's file", "empty /tmp"].contains(sabotage.name) {
+      var project = try #require(Self.projects[name])
+      sabotage.apply(&project)
+      let (code, text) = try project.run(hasBug: false, "--seed 1")
+      #expect(code == 0, "\(sabotage.name): \(text)")
     }
   }
 

@@ -58,6 +58,42 @@ import Testing
     #expect(try project.run().isUnknown(because: "db was unhealthy"))
   }
 
+  @Test func aHealthCheckThatNeverPassedIsNotBlamedOnARestart() throws {
+    let project = FakeProject(
+      services: ["client", "db"],
+      ["client": [.saysSetup(after: 0.01)], "check-db": [.exits(127)], "parallel_driver_a": [.exits()]])
+    #expect(try project.run(["fault": "kill db 2..3"]).isUnknown(because: "db never passed its health check"))
+  }
+
+  @Test(arguments: [(FakeProgram.endless, true), (.exits(), false)])
+  func aKillDoesNotHideADriverThatHangs(later: FakeProgram, isHidden: Bool) throws {
+    let project = FakeProject(["serial_driver_a": [.exits(), later], "eventually_b": [.exits()]])
+    let outcome = try project.run(["fault": "kill client 19..19.99"])
+    #expect(outcome.results.validity == .valid && outcome.warns(of: "It may hang") == isHidden)
+  }
+
+  @Test func anAnytimeCommandMayLoop() throws {
+    let project = FakeProject([
+      "parallel_driver_a": [.exits()], "anytime_b": [.endless], "eventually_c": [.exits()],
+    ])
+    let outcome = try project.run()
+    #expect(outcome.results.validity == .valid && outcome.warns(of: "anytime_b in client never ended"))
+  }
+
+  @Test func aResultFromARestartedServiceGetsAWarning() throws {
+    var project = FakeProject(["client": [.exits(1, after: 8), .exits()]])
+    project.test.until = 0
+    #expect(try project.run(["fault": "kill client 2..3"]).warns(of: "that of a later start"))
+  }
+
+  @Test(arguments: [
+    (["nemesis": "loss"], "it hit no message"), (["fault": "duplicate 1..2"], "it hit no message"),
+    (["without": "900"], "--without 900 has no effect"),
+  ]) func aRequestThatMeetsNothingGetsAWarning(flags: [String: String], words: String) throws {
+    let outcome = try FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]]).run(flags)
+    #expect(outcome.results.validity == .valid && outcome.warns(of: words))
+  }
+
   @Test func aServiceThatCrashesAfterItsLastRestartFails() throws {
     let project = FakeProject(["client": [.endless, .exits(1, after: 1)]])
     #expect(try project.run(["fault": "kill client 19.."]).results.validity == .invalid)

@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyWire
 
 /// The file into which a node's programs write their assertions, operations and other events.
 ///
@@ -72,9 +73,18 @@ final class EventFile {
     bytes += written
     let end = bytes[known...].lastIndex(of: newline).map { $0 + 1 } ?? 0
     guard end < bytes.count else { return bytes }
-    if hasEnded || bytes.count - end > Self.longestLine { return bytes + [newline] }
+    if hasEnded || bytes.count - end > Self.longestLine || Self.isWholeObject(bytes[end...]) {
+      return bytes + [newline]
+    }
     unfinished[process] = end == 0 ? bytes : Array(bytes[end...])
     return Array(bytes[..<end])
+  }
+
+  /// Whether a line without a newline is complete all the same. Its process may never write more.
+  private static func isWholeObject(_ line: ArraySlice<UInt8>) -> Bool {
+    guard line.last == UInt8(ascii: "}") else { return false }
+    var reader = JSONReader(Array(line))
+    return (try? reader.readRaw()) != nil
   }
 
   /// Empties the files, and returns what they held.

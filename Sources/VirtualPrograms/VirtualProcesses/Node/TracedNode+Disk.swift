@@ -21,8 +21,16 @@ extension TracedNode {
   /// Whether the main program has ended because it cannot continue after a disk error. That is correct, so it is restarted.
   func givesUp(by exit: ChildProcess.Exit?) -> Bool {
     if case .signal(let signal) = exit, Self.crashSignals.contains(signal.rawValue) { return false }
+    // That is how a shell reports the signal that has ended its child.
+    if case .code(let code) = exit, Self.crashSignals.contains(Int32(code) - 128) { return false }
     // A service that exits with code 0 has finished.
     if setup.onExit == .report, exit == .code(0) { return false }
+    if let error = disk?.lastError, !hasRecentDiskError {
+      let note =
+        "\(setup.hosts.names[number]) ended \((now - error).short) after its last disk error. Only an exit within "
+        + "\(Self.reactionTime.short) counts as a reaction to that error"
+      report(NodeEvent(.refused, note))
+    }
     return hasRecentDiskError && setup.services?.all[number].exitIsResult != true
   }
 

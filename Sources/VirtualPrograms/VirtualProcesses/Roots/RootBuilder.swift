@@ -44,7 +44,7 @@ struct RootBuilder {
       try files.mount()
       try makeDevices()
     }
-    for mount in service.files.mounts { try add(mount) }
+    for mount in service.files.mounts where !isReplaced(mount) { try add(mount) }
     let output = try StartError.when("\(EDDY_SERVICE_OUTPUT) cannot be made") { () throws(Errno) in
       try mountOutput()
     }
@@ -106,6 +106,13 @@ struct RootBuilder {
 // MARK: - Assertions
 
 extension RootBuilder {
+  /// Whether Eddy's own library or output directory takes the place of a mount, which would swallow assertions.
+  private func isReplaced(_ mount: ServiceFiles.Mount) -> Bool {
+    guard let target = root.resolve(mount.target) else { return false }
+    return target == root.resolve(EDDY_VOIDSTAR_PATH)
+      || root.resolve(EDDY_OUTPUT_FOLDER).flatMap(target.path(below:)) != nil
+  }
+
   /// Mounts the directory for the lines of the test, and returns its path in the root without links.
   private mutating func mountOutput() throws(Errno) -> String {
     let output = try mountNew(at: EDDY_SERVICE_OUTPUT)
@@ -118,7 +125,7 @@ extension RootBuilder {
     return output
   }
 
-  /// Mounts Eddy's libvoidstar.so over the image's, or over a mounted one. Those discard every assertion.
+  /// Mounts Eddy's libvoidstar.so over the image's library, which discards every assertion.
   private func mountSDKLibrary() throws(Errno) {
     guard let target = root.resolve(EDDY_VOIDSTAR_PATH) else { throw .tooManyLinks }
     let library = try stage.newFolder() + "/libvoidstar.so"

@@ -9,8 +9,6 @@ struct FaultAttribution {
   struct Findings {
     /// Without any single one of these faults the anomaly disappears.
     var needed: [Int] = []
-    /// The anomaly also occurs without each of these faults.
-    var unneeded: [Int] = []
     /// No rerun has tested these faults.
     var untested: [Int] = []
   }
@@ -39,7 +37,7 @@ struct FaultAttribution {
       let isSkipped = faults[fault].fault == .givingUp || stopsAtFirst && !findings.needed.isEmpty
       switch isSkipped ? nil : needs([fault]) {
       case true?: findings.needed.append(fault)
-      case false?: findings.unneeded.append(fault)
+      case false?: break
       case nil: findings.untested.append(fault)
       }
     }

@@ -42,17 +42,32 @@ extension TestRun {
     switch interval.fault.effect {
     case .links:
       return interval.record.isEffective ? nil : "it separated no nodes. Use more nodes, or --partitions one"
-    case .messages: return options.canHit(interval.fault) ? nil : Self.tooFewServices
+    case .messages:
+      guard options.canHit(interval.fault) else { return Self.tooFewServices }
+      let count = interval.fault == .loss ? network.randomlyLostCount : network.duplicatedCount
+      return count > 0
+        ? nil : "it hit no message, because few or none were sent between nodes while it lasted"
     case .nodes:
       let ended = testRecord.endedServices.filter {
         $0.ending == .exited(code: 0) && $0.end - origin <= interval.start - .zero
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
-      guard interval.fault == .powerLoss, running.allSatisfy(unusedDisks.contains) else { return nil }
+      guard interval.fault == .powerLoss, haveUnusedDisks(running, at: interval.start) else { return nil }
       return
-        "it reached no file, because \(running.enumerated(limit: 4)) wrote nothing to a simulated disk. \(Self.diskAdvice)"
+        "it reached no file, because \(running.enumerated(limit: 4)) had written nothing to a simulated disk. \(Self.diskAdvice)"
     }
+  }
+
+  /// Whether nodes had not yet written to their disks at a time of the history.
+  private func haveUnusedDisks(_ nodes: [String], at time: Instant) -> Bool {
+    nodes.allSatisfy { node in disksUnusedUntil[node].map { $0 - origin >= time - .zero } ?? false }
+  }
+
+  /// Packet loss and duplication are a matter of chance, and some workloads send no messages between nodes.
+  private func need(of fault: Fault) -> Evidence.Need {
+    guard case .messages = fault.effect, options.canHit(fault) else { return .run }
+    return options.isSelfDriven ? .sweep : .optional
   }
 
   private static let tooFewServices = "it needs two services that are not exempt from network faults"
@@ -90,8 +105,12 @@ extension TestRun {
   private var scriptItems: [Evidence.Item] {
     options.script.indices.filter { scriptOutcome($0) != .skipped }.map { index in
       let gap = scriptGap(index)
+      var need = Evidence.Need.run
+      if case .started(let position) = scriptOutcome(index), history.faults.indices.contains(position) {
+        need = self.need(of: history.faults[position].fault)
+      }
       return Evidence.Item(
-        .fault, "--fault \(options.script[index])", count: gap == nil ? 1 : 0, need: .run, gap: gap)
+        .fault, "--fault \(options.script[index])", count: gap == nil ? 1 : 0, need: need, gap: gap)
     }
   }
 
@@ -113,7 +132,7 @@ extension TestRun {
       let isAsInMaelstrom = workloadDriver != nil && kind == .partition && !reasons.isEmpty
       let reason = options.canHit(kind) ? reasons.first.flatMap(\.self) : nil
       return Evidence.Item(
-        .fault, name, count: count, need: isAsInMaelstrom ? .sweep : .run,
+        .fault, name, count: count, need: isAsInMaelstrom ? .sweep : reasons.isEmpty ? .run : need(of: kind),
         ifNever: "\(name) had no effect: \(reason ?? reasonForNoStart(of: kind)).")
     }
   }
@@ -160,7 +179,7 @@ extension TestRun {
     }
     let losses = history.faults.count { interval in
       (interval.fault == .powerLoss || interval.fault == .kill && conditions.killsLosePower)
-        && !interval.record.victims.allSatisfy(unusedDisks.contains)
+        && !haveUnusedDisks(interval.record.victims, at: interval.start)
     }
     let causes = [
       "full": "no write met a full disk. Raise --time-limit",
@@ -168,7 +187,7 @@ extension TestRun {
       "slow": "no node called fsync on a simulated disk",
     ]
     for name in conditions.faultNames where name != "strict" {
-      let isUnused = unusedDisks.count == options.nodes.count
+      let isUnused = options.nodes.allSatisfy { disksUnusedUntil[$0] == now }
       let cause =
         isUnused
         ? "no program wrote to a simulated disk. \(Self.diskAdvice)"

@@ -52,7 +52,7 @@ extension ServiceDriver {
   private func abandon(
     _ commands: [(index: Int, command: TestTemplate.Command)], after time: Duration, raise flag: String
   ) {
-    for (_, command) in commands {
+    for (index, command) in commands {
       let title = title(of: command)
       let gap =
         "\(title) was still running \(time.short) after the faults had ended, and was killed. It may hang; if it only needs "
@@ -60,7 +60,15 @@ extension ServiceDriver {
       let count = run.testRecord.commands.count {
         $0.title(among: options.nodes) == title && $0.ending != .killed
       }
-      run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap))
+      guard command.kind == .anytime, count == 0 else {
+        run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap))
+        continue
+      }
+      // It may be a monitor that loops on purpose.
+      let hasReported = run.testRecord.observations.contains { $0.command == index }
+      let warning = "\(title) never ended, and was killed. Unless it loops on purpose, it hangs."
+      run.evidence.add(
+        Evidence.Item(.command, title, count: 0, need: hasReported ? .optional : .sweep, gap: warning))
     }
     kill(commands)
   }
@@ -108,7 +116,7 @@ extension ServiceDriver {
     }
     let last = lastCommand
     if let planned = schedule.last, planned != last, let killed = firstKilled {
-      let hasHung = run.evidence.items.contains { $0.kind == .command && $0.need == .everyRun }
+      let hasHung = run.evidence.items.contains { $0.kind == .command && $0.gap != nil }
       let advice = last.map { " \($0.name) ran instead." } ?? (hasHung ? "" : " " + Evidence.exemption)
       let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
       run.evidence.add(
@@ -156,11 +164,13 @@ extension ServiceDriver {
       let (name, isHealthy) = (services[service].name, startup.isHealthy(service))
       let check = lastChecks[service] ?? "took too long"
       // A service that was never restarted may be unhealthy because the test has finished with it.
-      let isFailure = !isHealthy && restarted.contains(service)
+      let isFailure = !isHealthy && restarted.contains(service) && onceHealthy.contains(service)
       if isFailure { run.testRecord.endedServices.append(record(of: service, .unhealthy(check))) }
+      let problem =
+        onceHealthy.contains(service)
+        ? "was unhealthy for \(patience.short) at the end of the test" : "never passed its health check"
       let gap =
-        "\(name) was unhealthy for \(patience.short) at the end of the test. If it only needs more time, raise --liveness. "
-        + "Its last health check \(check)."
+        "\(name) \(problem). If it only needs more time, raise --liveness. Its last health check \(check)."
       run.evidence.add(
         Evidence.Item(
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,

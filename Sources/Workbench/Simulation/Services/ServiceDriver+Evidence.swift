@@ -38,6 +38,16 @@ extension ServiceDriver {
 
   /// Adds what is known only when the run is over.
   func addEvidence() {
+    if let until = test.until, restarted.contains(until) {
+      run.evidence.warnings.append(
+        "a fault killed \(services[until].name), so the result of --until is that of a later start. To prevent that, give "
+          + "the service the label com.antithesis.exclude_from_faults: kill.")
+    }
+    if let count = schedule?.drawnCount, let number = options.skippedOperations.filter({ $0 >= count }).min()
+    {
+      let gap = "--without \(number) has no effect: the run has only \(count.counted("test command"))."
+      run.evidence.add(Evidence.Item(.command, "--without", count: 0, need: .optional, gap: gap))
+    }
     let jobs = services.setupJobs
     for ended in run.testRecord.endedServices {
       // A setup job tests nothing.

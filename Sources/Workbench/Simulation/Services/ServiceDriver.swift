@@ -44,6 +44,8 @@ final class ServiceDriver {
   private(set) var restarted: [Int] = []
   /// The end and the output of each service's last health check, in words.
   private(set) var lastChecks: [Int: String] = [:]
+  /// The services whose health check has passed at any time.
+  private(set) var onceHealthy: Set<Int> = []
   /// The services that have reported the end of the setup.
   private(set) var setupReporters: Set<Int> = []
   /// The number of instants that the run has had.
@@ -129,6 +131,7 @@ extension ServiceDriver {
     case .ended(.healthCheck?, let ending, let output):
       let words = ending == .killed ? "took too long" : ending.inWords
       lastChecks[node] = words + (output.last.map { ": \($0.excerpt(limit: 300))" } ?? "")
+      if ending == .exited(code: 0) { onceHealthy.insert(node) }
       if ending != .killed { startup.noteCheck(of: node, hasPassed: ending == .exited(code: 0), at: run.now) }
     }
   }

@@ -1,4 +1,5 @@
 package import EddyHistory
+import EddyTiming
 
 // The evidence of a self-driven test that follows from its record, so that stored runs and files of lines have it too.
 
@@ -23,6 +24,7 @@ extension Evidence {
           .command, title, count: count, need: repeats ? .sweep : .run,
           gap: count == 0 && !started.isEmpty ? gap : nil))
     }
+    for (title, runs) in runs.sorted(by: { $0.key < $1.key }) { addSlowKill(among: runs, title: title) }
     let drivers = record.commands.filter(\.isDriver)
     guard !drivers.isEmpty else { return }
     // The gap of a singleton or of a driver that hangs says more.
@@ -33,6 +35,20 @@ extension Evidence {
       Item(
         .command, Self.anyDriver, count: count, need: .run,
         ifNever: "no driver ran to its end. \(Self.exemption)"))
+  }
+
+  /// Adds a warning if a command was killed after an unusually long time: the kill may have hidden that it hangs.
+  private mutating func addSlowKill(among runs: [CommandRun], title: String) {
+    func longest(isKilled: Bool) -> Duration? {
+      runs.filter { ($0.ending == .killed) == isKilled }.map { $0.end - $0.start }.max()
+    }
+    guard let killed = longest(isKilled: true), let completed = longest(isKilled: false),
+      killed > max(completed * 2, .seconds(1)), !items.contains(where: { $0.name == title && $0.gap != nil })
+    else { return }
+    let gap =
+      "\(title) was killed after \(killed.short), and no completed run of it took more than \(completed.short). It may "
+      + "hang. \(Self.exemption)"
+    add(Item(.command, "slow runs of \(title)", count: 0, need: .optional, gap: gap))
   }
 
   /// How to keep faults from killing test commands.

@@ -47,7 +47,9 @@ package struct EvidenceSum {
     }
     var seen: Set<String> = []
     for (text, isWarning) in evidence.warnings.map({ ($0, true) }) + notes.map({ ($0, false) }) {
-      let pattern = text.withoutQuantities
+      // The names of scripted faults may differ only in their times.
+      let pattern =
+        (evidence.items.first { $0.kind == .fault && $0.gap == text }?.name ?? "") + text.withoutQuantities
       guard seen.insert(pattern).inserted else { continue }
       var line = lineByPattern[pattern] ?? Line(text: text, firstSeed: seed, isWarning: isWarning)
       if seed < line.firstSeed {
@@ -83,7 +85,7 @@ package struct EvidenceSum {
           return needsCatalog ? (1, "--require-seen needs a list of all assertions, but \(gap)") : nil
         }
         return total.isRequired && !total.hasHappened && (isSweep || item.need == .run)
-          ? (1, "no seed made up for this gap: \(gap)") : nil
+          ? (1, "no seed filled this gap: \(gap)") : nil
       }
       guard isWhole, isSweep, total.isRequired, !total.hasHappened else { return nil }
       let missing = key.kind == .fault ? "injected no fault" : "did not run"
