@@ -164,6 +164,9 @@ public struct Results: Sendable {
   /// The sentences on what the verdicts do not prove.
   package var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
 
+  /// ``remarks`` without the list of the faults that lasted, which is different in every seed.
+  package var remarksForSweep: [String] { remarks.filter { $0 != lastingFaults?.remark } }
+
   mutating func mapParts(_ change: (inout CheckResult) -> Void) {
     for (_, path) in parts { change(&self[keyPath: path]) }
   }

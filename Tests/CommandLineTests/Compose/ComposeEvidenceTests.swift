@@ -44,13 +44,15 @@ import Testing
   }
 
   @Test(arguments: ["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"])
-  func aSwarmThatCanHitNothingIsUnknown(flags: String) throws {
+  func aSwarmThatCanHitNothingSaysSo(flags: String) throws {
     let project = try ProjectFolder(
       services:
         "client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: 'kill,pause'}}",
       commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm --time-limit 5 \(flags)")
-    #expect(code == 2 && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
+    #expect(
+      code == (flags == "--seed 1" ? 0 : 2)
+        && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
   @Test func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {

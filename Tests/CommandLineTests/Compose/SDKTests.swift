@@ -143,6 +143,13 @@ import Testing
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
+  @Test func assertionsInAnotherFileAreNotIgnoredInSilence() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}",
+      commands: ["singleton_driver_a": "echo '\(Self.falseAssertion)' > $ANTITHESIS_OUTPUT_DIR/client.jsonl"])
+    #expect(try project.simulate().text.contains("client.jsonl were ignored"))
+  }
+
   @Test func aFileThatIsReplacedByALinkLeavesTheRunUnknown() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",

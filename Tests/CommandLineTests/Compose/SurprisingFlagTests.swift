@@ -103,6 +103,11 @@ import Testing
     #expect(code == 1 && !text.contains("has no effect"), "\(text)")
   }
 
+  @Test func aSwarmOfBuiltInNodesDoesNotDescribeTheFaultsOfEachSeed() throws {
+    let (code, text) = try project().eddy("simulate -w broadcast --swarm --seeds 31..40")
+    #expect(code == 0 && !text.contains("Warning") && !text.contains("not healed"), "\(text)")
+  }
+
   @Test func checkWarnsOfAModelThatTheWorkloadLacks() throws {
     let (code, text) = try project().shell(
       "eddy simulate -w echo --time-limit 1 && eddy check latest --consistency-models serializable")

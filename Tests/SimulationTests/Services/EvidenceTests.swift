@@ -72,6 +72,12 @@ import Testing
     #expect(outcome.results.validity == .valid && outcome.warns(of: "It may hang") == isHidden)
   }
 
+  @Test func oneSlowRunDoesNotExcuseALaterHang() throws {
+    let runs = [FakeProgram.exits(after: 15)] + Array(repeating: .exits(), count: 8) + [.endless]
+    let project = FakeProject(["parallel_driver_a": runs, "eventually_b": [.exits()]])
+    #expect(try project.run().isUnknown(because: "It may hang"))
+  }
+
   @Test func anAnytimeCommandMayLoop() throws {
     let project = FakeProject([
       "parallel_driver_a": [.exits()], "anytime_b": [.endless], "eventually_c": [.exits()],

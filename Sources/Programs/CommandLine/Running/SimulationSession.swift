@@ -79,12 +79,14 @@ struct SimulationSession {
       return Evidence.Item(.fault, swarmFlag, count: count, need: .sweep)
     }
     let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)
+    // A single run must have the verdict of its replay command, which has no --swarm.
+    let isRequired = !isPossible && flags.simulation.seeds != nil
     let reason =
       isPossible
       ? "this seed chose no fault that can hit these services. Run more seeds"
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
-      .fault, swarmFlag, count: 0, need: isPossible ? .sweep : .run,
+      .fault, swarmFlag, count: 0, need: isRequired ? .run : .sweep,
       gap: "\(swarmFlag) injected no fault: \(reason).")
   }
 

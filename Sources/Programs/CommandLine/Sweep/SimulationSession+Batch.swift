@@ -65,7 +65,7 @@ extension SimulationSession {
     evidence.items = results.evidence.items.filter {
       isRequested($0) && ($0.need != .optional || $0.gap != nil)
     }
-    let remarks = results.validity == .valid ? results.remarks : []
+    let remarks = results.validity == .valid ? results.remarksForSweep : []
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)
   }

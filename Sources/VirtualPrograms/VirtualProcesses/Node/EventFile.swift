@@ -20,6 +20,7 @@ final class EventFile {
   private var replaced: [(file: RealFile, id: FileID?)] = []
   /// The beginnings of lines, by the ids of their processes.
   private var unfinished: [Int32: [UInt8]] = [:]
+  private var misplaced: Set<String> = []
   /// The processes of the node.
   var processes: () -> [Int32] = { [] }
   /// Called with the reason when lines may have been lost.
@@ -124,6 +125,19 @@ final class EventFile {
     } catch {
       lostLines("sdk.jsonl could not be opened again: \(error)")
     }
+  }
+
+  /// The names of other JSON files in the directory that contain assertions, each only once. They are not read.
+  func takeMisplacedFiles() -> [String] {
+    let names = ((try? FileSystem.entries(of: directory.outer)) ?? []).sorted().filter { name in
+      guard name != "sdk.jsonl", name.contains(".json"), !misplaced.contains(name),
+        case let path = "\(directory.outer)/\(name)", FileStatus(path)?.isRegular == true,
+        let file = try? RealFile(path, writes: false)
+      else { return false }
+      return file.read(0..<min(file.size, 4_096)).firstRange(of: "antithesis_assert".utf8) != nil
+    }
+    misplaced.formUnion(names)
+    return names
   }
 
   /// All processes were killed.

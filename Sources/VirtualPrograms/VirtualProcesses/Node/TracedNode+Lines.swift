@@ -101,6 +101,11 @@ extension TracedNode {
     if setup.stdout != .messages { reportLines(of: side) }
     if let eventFile, let process {
       pass(events: eventFile.take(from: process.id, hasEnded: hasEnded), of: side)
+      for name in hasEnded ? eventFile.takeMisplacedFiles() : [] {
+        let note =
+          "the assertions in $ANTITHESIS_OUTPUT_DIR/\(name) were ignored: Eddy reads only sdk.jsonl there"
+        report(NodeEvent(.refused, note))
+      }
     }
   }
 

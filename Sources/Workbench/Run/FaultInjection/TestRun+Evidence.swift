@@ -17,7 +17,10 @@ extension TestRun {
     for item in scriptItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
       all.add(item)
     }
-    for node in history.faults.filter({ $0.fault == .givingUp }).flatMap(\.record.victims).uniqued() {
+    // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
+    for node in history.faults.filter({ hasPrograms && $0.fault == .givingUp }).flatMap(\.record.victims)
+      .uniqued()
+    {
       all.warnings.append("\(node) exited after a disk error. That is allowed, so Eddy restarted it.")
     }
     return all
@@ -55,7 +58,7 @@ extension TestRun {
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
       guard interval.fault == .powerLoss, haveUnusedDisks(running, at: interval.start) else { return nil }
       return
-        "it reached no file, because \(running.enumerated(limit: 4)) had written nothing to a simulated disk. \(Self.diskAdvice)"
+        "it reached no file, because \(running.enumerated(limit: 4)) had written nothing to a simulated disk. \(diskAdvice)"
     }
   }
 
@@ -73,8 +76,11 @@ extension TestRun {
   private static let tooFewServices = "it needs two services that are not exempt from network faults"
 
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
-  private static let diskAdvice =
-    "Keep the data in a volume that only one service writes, or in {dir} with --bin. If there is no data, use kill"
+  private var diskAdvice: String {
+    let place =
+      options.isSelfDriven ? "a volume that only one service writes, or in {dir} with --bin" : "{dir}"
+    return "Keep the data in \(place). If there is no data, use kill"
+  }
 
   // MARK: Scripted faults
 
@@ -139,7 +145,8 @@ extension TestRun {
 
   private func reasonForNoStart(of kind: Fault) -> String {
     if options.canHit(kind) {
-      return "no such fault started before the test ended. Lower --nemesis-interval, or use --fault"
+      return
+        "no such fault started before the test ended. Make the test longer, lower --nemesis-interval, or use --fault"
     }
     if case .nodes = kind.effect { return "every service is exempt from it" }
     return Self.tooFewServices
@@ -190,7 +197,7 @@ extension TestRun {
       let isUnused = options.nodes.allSatisfy { disksUnusedUntil[$0] == now }
       let cause =
         isUnused
-        ? "no program wrote to a simulated disk. \(Self.diskAdvice)"
+        ? "no program wrote to a simulated disk. \(diskAdvice)"
         : causes[name] ?? "no node with files on its disk was killed. Add --nemesis kill"
       // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(

@@ -34,18 +34,17 @@ extension ServiceDriver {
         raise: "--time-limit")
       return false
     }
-    // Before an `eventually_` the other commands are killed. One that has never taken so long may hang, and gets to show that.
+    // Before an `eventually_` the other commands are killed. A slow command may hang, and gets time to show that.
     if lastCommand?.kind == .eventually { kill(running.filter { !isUnusuallySlow($0.index) }) }
     return enter(.settling, for: patience)
   }
 
-  /// Whether a running command has taken longer than every earlier run of it that ended by itself.
+  /// Whether a running command has already taken longer than usual, or has never ended by itself.
   private func isUnusuallySlow(_ index: Int) -> Bool {
     let command = run.testRecord.commands[index]
-    return !run.testRecord.commands.contains {
-      $0.name == command.name && $0.node == command.node && $0.ending != .killed
-        && $0.end - $0.start >= run.now - command.start
-    }
+    let usual = run.testRecord.commands.filter { $0.name == command.name && $0.node == command.node }
+      .usualDuration
+    return usual.map { run.now - command.start > $0 } ?? true
   }
 
   /// Kills commands that have not ended in time. They may hang because of a bug, so the run cannot be valid.
@@ -66,7 +65,8 @@ extension ServiceDriver {
       }
       // It may be a monitor that loops on purpose.
       let hasReported = run.testRecord.observations.contains { $0.command == index }
-      let warning = "\(title) never ended, and was killed. Unless it loops on purpose, it hangs."
+      let warning =
+        "\(title) never ended, and was killed. If it loops on purpose, let it exit after one check: Eddy starts it again."
       run.evidence.add(
         Evidence.Item(.command, title, count: 0, need: hasReported ? .optional : .sweep, gap: warning))
     }
@@ -117,7 +117,9 @@ extension ServiceDriver {
     let last = lastCommand
     if let planned = schedule.last, planned != last, let killed = firstKilled {
       let hasHung = run.evidence.items.contains { $0.kind == .command && $0.gap != nil }
-      let advice = last.map { " \($0.name) ran instead." } ?? (hasHung ? "" : " " + Evidence.exemption)
+      let advice =
+        last.map { " \($0.name) ran instead." }
+        ?? (hasHung ? " Let that command exit, or use an eventually_ command." : " " + Evidence.exemption)
       let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
       run.evidence.add(
         Evidence.Item(.command, title(of: planned), count: 0, need: last == nil ? .run : .sweep, gap: gap))

@@ -70,7 +70,8 @@ extension ServiceTest {
       guard writers.count > 1 else { return nil }
       return
         "power losses and disk faults do not reach the volume \(volume), because \(writers.enumerated(limit: 4)) "
-        + "can write to it. Mount it read-only (:ro) in all services but one."
+        + "can write to it. Mount it read-only (:ro) in all services but one, or let that service wait for the "
+        + "others with service_completed_successfully."
     }
   }
 }

@@ -39,15 +39,12 @@ extension Evidence {
 
   /// Adds a warning if a command was killed after an unusually long time: the kill may have hidden that it hangs.
   private mutating func addSlowKill(among runs: [CommandRun], title: String) {
-    func longest(isKilled: Bool) -> Duration? {
-      runs.filter { ($0.ending == .killed) == isKilled }.map { $0.end - $0.start }.max()
-    }
-    guard let killed = longest(isKilled: true), let completed = longest(isKilled: false),
-      killed > max(completed * 2, .seconds(1)), !items.contains(where: { $0.name == title && $0.gap != nil })
+    guard let killed = runs.filter({ $0.ending == .killed }).map({ $0.end - $0.start }).max(),
+      let usual = runs.usualDuration, killed > max(usual * 2, .seconds(1)),
+      !items.contains(where: { $0.name == title && $0.gap != nil })
     else { return }
     let gap =
-      "\(title) was killed after \(killed.short), and no completed run of it took more than \(completed.short). It may "
-      + "hang. \(Self.exemption)"
+      "\(title) was killed after \(killed.short), although it usually takes \(usual.short). It may hang. \(Self.exemption)"
     add(Item(.command, "slow runs of \(title)", count: 0, need: .optional, gap: gap))
   }
 
@@ -83,5 +80,13 @@ extension CommandRun {
 
   package var isDriver: Bool {
     ["parallel_driver_", "serial_driver_", "singleton_driver_"].contains(where: name.hasPrefix)
+  }
+}
+
+extension [CommandRun] {
+  /// The median duration of the runs that ended by themselves; nil if none did. A fault can make single runs much longer.
+  package var usualDuration: Duration? {
+    let durations = filter { $0.ending != .killed }.map { $0.end - $0.start }.sorted()
+    return durations.isEmpty ? nil : durations[(durations.count - 1) / 2]
   }
 }

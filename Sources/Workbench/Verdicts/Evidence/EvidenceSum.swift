@@ -85,11 +85,14 @@ package struct EvidenceSum {
           return needsCatalog ? (1, "--require-seen needs a list of all assertions, but \(gap)") : nil
         }
         return total.isRequired && !total.hasHappened && (isSweep || item.need == .run)
-          ? (1, "no seed filled this gap: \(gap)") : nil
+          ? (1, "missing from all seeds: \(gap)") : nil
       }
       guard isWhole, isSweep, total.isRequired, !total.hasHappened else { return nil }
-      let missing = key.kind == .fault ? "injected no fault" : "did not run"
-      return (2, "\(key.name) \(missing) in any seed. Run more seeds.")
+      let problem =
+        key.kind == .fault
+        ? "injected no fault in any seed. Make the test longer, or run more seeds"
+        : "did not run in any seed. Run more seeds"
+      return (2, "\(key.name) \(problem).")
     }
     return gaps.sorted { $0.rank < $1.rank }.map(\.text)
   }
