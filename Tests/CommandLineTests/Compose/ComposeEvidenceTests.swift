@@ -55,6 +55,15 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
+  @Test(arguments: ["--seed 3", "--seeds 1..4"]) func aSeedWithoutFaultsIsNormalInASweep(flags: String) throws
+  {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
+    let (code, text) = try project.simulate("--swarm \(flags)")
+    #expect(
+      code == 0 && text.contains(/Warning.*--swarm injected no fault/) == (flags == "--seed 3"), "\(text)")
+  }
+
   @Test func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
     let project = try ProjectFolder(
       services: "\(client)\nother: {command: sleep infinity, volumes: [data:/data]}", commands: durability)

@@ -83,7 +83,7 @@ struct SimulationSession {
     let isRequired = !isPossible && flags.simulation.seeds != nil
     let reason =
       isPossible
-      ? "this seed chose no fault that can hit these services. Run more seeds"
+      ? "the seed chose none that can hit these services"
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
       .fault, swarmFlag, count: 0, need: isRequired ? .run : .sweep,

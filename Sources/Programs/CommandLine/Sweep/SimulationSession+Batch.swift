@@ -65,7 +65,12 @@ extension SimulationSession {
     evidence.items = results.evidence.items.filter {
       isRequested($0) && ($0.need != .optional || $0.gap != nil)
     }
-    let remarks = results.validity == .valid ? results.remarksForSweep : []
+    var remarks = results.validity == .valid ? results.remarksForSweep : []
+    // A swarm leaves some seeds without faults on purpose.
+    if let gap = evidence.items.first(where: { $0.name == swarmFlag && $0.need == .sweep })?.gap {
+      evidence.warnings.removeAll { $0 == gap }
+      remarks.append(gap)
+    }
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)
   }
