@@ -106,7 +106,7 @@ struct RootBuilder {
 // MARK: - Assertions
 
 extension RootBuilder {
-  /// Whether Eddy's own library or output directory takes the place of a mount, which would swallow assertions.
+  /// Whether a mount would hide the SDK library or the output directory, and so swallow assertions.
   private func isReplaced(_ mount: ServiceFiles.Mount) -> Bool {
     guard let target = root.resolve(mount.target) else { return false }
     return target == root.resolve(EDDY_VOIDSTAR_PATH)
