@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the checkers on long histories, and writes docs/internals/benchmarks/checkers.md.
 
-Run it with `make checkers`, which builds what it needs.
+Run it with `make checkers`, which builds what it needs. For the comparison with Porcupine, see check_command.py.
 """
 
 import os
@@ -10,6 +10,7 @@ import tempfile
 from pathlib import Path
 
 from bench import BUILD, DOCUMENTS, EDDY, Results
+from check_command import sections
 from histories import OPERATIONS, write_history
 
 HISTORIES = {
@@ -23,16 +24,22 @@ def main():
     results = Results()
     results.say("# Checker speed and memory use")
     results.say(
-        "\n`make checkers` writes this page. Each history is valid, and has ten clients whose operations overlap. In the\n"
-        "first table, the CPU time covers only the checker, on one core. The memory includes the history.\n")
+        "\n`make checkers` writes this page. Each history is valid. In the first table, ten clients' operations overlap, and the\n"
+        "CPU time covers only the checker, on one core. The memory includes the history.\n")
     results.row("history", "CPU time", "memory")
     results.row("---", "---", "---")
     for name, title in HISTORIES.items():
         output = subprocess.run([BUILD / "CheckerBenchmark", name], check=True, capture_output=True, text=True).stdout
         seconds, memory = map(float, output.split())
         results.row(title, f"{seconds:.2f} s", f"{memory / 1024:.0f} MiB")
-    results.table(
-        "`eddy check` on 1,000,000 operations, including parsing and the HTML report", "workload", "CPU time", "memory")
+    for text in sections(EDDY):
+        results.say(text)
+    results.say("\n## Maelstrom workloads in Eddy's `history.jsonl` format\n")
+    results.say(
+        "Each measurement is one run of `eddy check -w WORKLOAD` on 1,000,000 operations, including reading the file and writing\n"
+        "the HTML report. Ten clients take turns, so their operations do not overlap, and no operation times out.\n")
+    results.row("workload", "CPU time", "memory")
+    results.row("---", "---", "---")
     with tempfile.TemporaryDirectory() as name:
         path = Path(name) / "history.jsonl"
         for workload in OPERATIONS:
