@@ -124,7 +124,7 @@ extension SetFullReport {
     }
     let vanished = lost.count - neverRead - stuck
     if vanished > 0, hasSeveralNodes {
-      sentences.append(counted(vanished, "returned by some reads, but missing from a later read"))
+      sentences.append(counted(vanished, "replicated to another node, but still missing from a read"))
     }
     return (sentences + lostOnSomeNodes).joined(separator: " ")
   }

@@ -178,7 +178,8 @@ extension PlanOption {
     "fault", OptionFormat<[ScriptedFault]>.script, standard: nil, isAlwaysWritten: false,
     help: """
       Inject a crash, network partition or other fault at a fixed time. Times in --fault are in seconds, \
-      counted from the end of the test's setup. Examples: 'partition n0,n1|n2 2..5', 'partition n0>n1 2..5' \
+      counted from the first operation, or from the start of the test phase in a Compose test. \
+      Examples: 'partition n0,n1|n2 2..5', 'partition n0>n1 2..5' \
       (blocks only n0 to n1), 'kill n2 at 3, restart at 4' (or 'kill n2 3..4'), 'pause n1 2..4', 'loss 30% \
       1..3' (packet loss), 'duplicate 1..3', 'power-loss n0,n1 8..9'. In --fault, 'leader' stands for the \
       current leader, and 'others' for all nodes that the fault does not name. You can repeat --fault and \
