@@ -44,6 +44,12 @@ package final class ObjectFields {
     return RawJSON(validated: UnsafeBufferPointer(start: text.start + range.lowerBound, count: range.count))
   }
 
+  /// The value's text, which is valid until the next object is read.
+  package func bytes(_ index: Int) -> UnsafeRawBufferPointer {
+    let range = fields[index].value
+    return UnsafeRawBufferPointer(start: text.start + range.lowerBound, count: range.count)
+  }
+
   /// The value's bytes as they are written, the first of them lowest; nil if there are more than eight.
   package func word(_ index: Int) -> UInt64? {
     let range = fields[index].value

@@ -72,7 +72,8 @@ import Testing
     let history = history(
       finalTransaction(1, on: "n0"), finalTransaction(value, on: "n1"), finalTransaction(3, on: "n2"))
     #expect(
-      Results(history: history, workload: NoJudge()).anomalies.map(\.name) == (value == 1 ? [] : ["diverged"])
+      Results(history: history, workload: NoChecker()).anomalies.map(\.name)
+        == (value == 1 ? [] : ["diverged"])
     )
   }
 

@@ -54,7 +54,7 @@ import Testing
   private func judged(_ recording: Recording) -> Results {
     Results(
       selfDriven: recording.history, record: recording.testRecord, nodes: recording.nodes, network: nil,
-      checker: NoJudge())
+      checker: NoChecker())
   }
 
   /// The circumstances of the failure, if it occurs in those repetitions for which `fails` says so.

@@ -34,7 +34,7 @@ private final class LineDriver: LoadDriver {
 private struct Observed {
   let run: TestRun
   let driver = LineDriver()
-  var judge: any Checker = NoJudge()
+  var judge: any Checker = NoChecker()
 
   init(workload: String = TestOptions.selfDriven) throws {
     let options = TestOptions(workload: workload, nodes: ["server", "client"])
@@ -252,7 +252,8 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
   @Test func aFileOfLinesIsJudgedWithoutTimes() {
     let record = TestRecord(
       lines: Array(#"{"antithesis_assert": {\#(members("always", "a", false))}}\#n"#.utf8))
-    let results = Results(selfDriven: History(), record: record, nodes: [], network: nil, checker: NoJudge())
+    let results = Results(
+      selfDriven: History(), record: record, nodes: [], network: nil, checker: NoChecker())
     #expect(results.anomalies.map(\.explanation) == [#"Assertion "a" was false."#])
   }
 }

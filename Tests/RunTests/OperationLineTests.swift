@@ -91,7 +91,7 @@ private struct Written {
             to: &written, &random)
         }
       }
-      guard LineDoubt.unusable.entries(in: written.history).isEmpty else { continue }
+      guard LineAmbiguity.unusable.entries(in: written.history).isEmpty else { continue }
       certain += 1
       #expect(pairs.allSatisfy { written.history.partner(of: $0.key) == $0.value })
     }
@@ -210,7 +210,7 @@ private struct Written {
   }
 
   @Test func `a judge without operations says how to write them`() throws {
-    for name in JudgeRegistry.names where name != "none" {
+    for name in CheckerRegistry.names where name != "none" {
       #expect(try Written().judged(by: name).reason?.contains("{\"eddy_operation\"") == true)
     }
     #expect(try Written().judged(by: "none").validity == .valid)

@@ -16,19 +16,17 @@ struct CheckCommand: ParsableCommand {
     commandName: "check",
     abstract: "Check a history file or a stored run for consistency anomalies.",
     discussion: """
-      The path can be a history file (JSON lines or EDN, optionally compressed with gzip), the directory of an Eddy or \
-      Maelstrom run, the name of a run in the results directory, or a workload name for its latest run. The exit code \
-      is 0 for Valid, 1 for Invalid and 2 for Unknown.
+      The path can be a history file (JSON lines or EDN, optionally compressed with gzip), - for standard input, the \
+      directory of an Eddy or Maelstrom run, the name of a run in the results directory, or a workload name for its \
+      latest run. The exit code is 0 for Valid, 1 for Invalid and 2 for Unknown.
 
-      For files of eddy_operation lines, select the checker with --check. If the recorded operations have \
-      timestamps, you can pass several files or a directory of *.jsonl files, and Eddy merges them into one \
-      history.
+      For a log with eddy_operation lines, such as the output of docker compose logs, select the checker with --check. \
+      If the operations have timestamps, you can pass several files or a directory, and Eddy merges the logs into one \
+      history. Eddy reports every file, line and field that it does not use.
 
-      A Maelstrom run is checked with the options in its jepsen.log. For a history from another tool, such \
-      as Jepsen, Eddy runs only the workload's consistency checker. A history from another tool can pass \
-      even if one kind of operation, such as reads, never succeeded, but Eddy prints a note. If a history \
-      was cut off before the clients read the final state, values that seem lost make the verdict Unknown \
-      instead of Invalid.
+      A Maelstrom run is checked with the options in its jepsen.log. For a history from another tool, such as Jepsen, \
+      Eddy runs the workload's consistency checker. Proving a lost value requires reads of the final state. Without \
+      those reads, a missing value makes the verdict Unknown instead of Invalid.
 
       For a run that Eddy stored, the HTML report goes into the run's directory. For a history that Eddy did \
       not store, the HTML report goes into a new subdirectory of the results directory.
@@ -36,10 +34,11 @@ struct CheckCommand: ParsableCommand {
         eddy check latest
         eddy check history.edn -w broadcast
         eddy check operations.jsonl --check lin-kv --initial-value 0
+        docker compose logs | eddy check - --check mutex
       """)
 
   @Argument(
-    help: "A history file, or a run's directory, name or workload.",
+    help: "A history file, - for standard input, or a run's directory, name or workload.",
     transform: FlagValue.path)
   var path: String
 
@@ -58,7 +57,13 @@ struct CheckCommand: ParsableCommand {
   @Option(.availability, without: "the run's setting")
   var availability: PlanArgument?
 
-  @OptionGroup var judge: JudgeFlags
+  @Option(
+    help: ArgumentHelp(
+      "The unit of the numbers in the field \"time\": s, ms, us or ns. (default: detected for Unix times, otherwise s "
+        + "if a number has a fraction and ns if none has)", valueName: "unit"), transform: FlagValue.timeUnit)
+  var timeUnit: TimeUnit?
+
+  @OptionGroup var checker: CheckerFlags
   @OptionGroup var reports: ReportFlags
 
   @Option(
@@ -80,14 +85,14 @@ struct CheckCommand: ParsableCommand {
     path = try location()
     console.show("reading \(path)")
     defer { console.clear() }
-    let stored = try StoredRun(path: path, and: others)
+    let stored = try StoredRun(path: path, and: others, timeUnit: timeUnit)
     console.clear()
     let ednFiles = edn ? [("history.edn", OutputFormat.edn), ("results.edn", .edn)] : []
     for (name, format) in [("index.html", .page), ("results.json", .results)] + ednFiles {
       if let output { try format.checkReplaceable("\(output)/\(name)", flag: "--output") }
     }
     try reports.prepare(sparing: [path] + others)
-    for warning in stored.warnings { console.print("warning: \(warning).") }
+    for warning in stored.warningsBesideEvidence { console.print("warning: \(warning).") }
     let options = try options(stored)
     guard let checker = WorkloadRegistry.checker(options) else {
       throw ValidationError(
@@ -100,7 +105,7 @@ struct CheckCommand: ParsableCommand {
       }
     }
     let history = stored.recording.history
-    try refuseOtherWorkloads(options.workload, history)
+    try rejectOtherWorkloads(options, history)
     guard options.isSelfDriven || history.clientEntries.contains(where: { _ in true }) else {
       let reason = stored.interruption.map { " The run was aborted: \($0)" } ?? ""
       console.report(
@@ -108,7 +113,7 @@ struct CheckCommand: ParsableCommand {
       throw ExitCode(.unknown)
     }
     console.show("checking \(history.invocationCount.counted("operation"))")
-    let results = stored.recalling(in: results(of: stored, options, checker))
+    let results = stored.results(options, checker)
     console.clear()
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
@@ -140,37 +145,10 @@ struct CheckCommand: ParsableCommand {
     reports.write(results, seed: seed, command: command(of: stored), console)
   }
 
-  private func results(
-    of stored: StoredRun, _ options: TestOptions, _ checker: any Checker
-  ) -> Results {
-    let recording = stored.recording
-    let nodes = stored.isOfLines ? [] : recording.nodes
-    var stats = StatsChecker()
-    stats.demandsSuccess = stored.ownDirectory != nil || stored.isMaelstroms
-    stats.latency = options.latency.mean
-    let results =
-      options.isSelfDriven
-      ? Results(
-        selfDriven: recording.history, record: recording.testRecord, nodes: nodes,
-        evidence: recording.evidence, network: stored.network,
-        availability: options.availability, checker: checker)
-      : Results(
-        history: recording.history, network: stored.network, availability: options.availability,
-        workload: checker, stats: stats
-      ).including(recording.testRecord, nodes: nodes, evidence: recording.evidence, recording.history)
-    let history = stored.recording.history
-    // A run that was judged has come to its end, but its history may have been cut since.
-    let isWhole =
-      stored.verdict != nil && (stored.isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
-    let isCut = !isWhole && !WorkloadRegistry.functions(of: options.workload).isEmpty && history.endsEarly
-    return (stored.interruption.map(results.ofInterruptedRun) ?? (isCut ? results.ofCutHistory : results))
-      .explained(by: stored.recording)
-  }
-
   /// Whether the flags ask for other files than the run has.
   private var changesFiles: Bool {
     output != nil || edn || workload != nil || consistencyModels != nil || availability != nil
-      || !judge.texts.isEmpty
+      || !checker.texts.isEmpty
   }
 
   /// Whether the stored results say the same, and the page is there.
@@ -187,13 +165,15 @@ struct CheckCommand: ParsableCommand {
   /// The path of the run or of the history: what ``path`` names as a path, or else as the name of a run.
   private func location() throws(StoredRunError) -> String {
     let isDirectory = exists("\(path)/.")
-    if exists(path), !isDirectory { return path }
+    if path == ByteStream.standardInput || FileSystem.info(of: path)?.isDirectory == false { return path }
     do throws(StoredRunError) {
       return try RunName.directory(of: path, in: store)
     } catch {
       // An error of the path is reported when it is read.
       if isDirectory || path.contains("/") { return path }
-      guard [".jsonl", ".json", ".edn", ".gz"].contains(where: { path.hasSuffix($0) }) else { throw error }
+      guard [".jsonl", ".json", ".edn", ".log", ".gz"].contains(where: { path.hasSuffix($0) }) else {
+        throw error
+      }
       throw StoredRunError(
         "there is no file \(path), and no run with that name in the results directory \(store)")
     }
@@ -227,83 +207,6 @@ struct CheckCommand: ParsableCommand {
     return ThisProgram.command(ThisProgram.arguments)
   }
 
-  /// The options that affect the verdict: those given by flags, or else the run's.
-  private func options(_ stored: StoredRun) throws -> TestOptions {
-    let judgeName = try judgeName(stored)
-    let isSelfDriven = judgeName != nil || stored.isOfLines
-    guard let workload = isSelfDriven ? TestOptions.selfDriven : workload?.text ?? stored.workload else {
-      throw ValidationError(
-        "--workload or --check is required, because \(path) does not say which workload it records"
-          + fitting(stored))
-    }
-    try judge.refuseOthers(than: judgeName)
-    let nodes = stored.recording.nodes
-    do throws(OptionError) {
-      // Only the options that affect the verdict are read; the others may be Maelstrom's.
-      let deciding =
-        [
-          PlanOption.consistencyModels, .availability, .latency,
-        ].map(\.name) + PlanOption.ofJudges.map(\.name)
-      var plan = try SimulationPlan(
-        json: JSONObject(stored.options.filter { deciding.contains($0.key) }.map { ($0.key, $0.value) }))
-      try plan.apply(PlanArgument.texts(of: self))
-      try plan.apply(
-        judge.texts.merging(judgeName.map { [PlanOption.judge.name: $0] } ?? [:]) { _, name in name })
-      plan.options.workload = workload
-      plan.options.nodes = nodes.isEmpty ? ["n0"] : nodes
-      plan.options.concurrency = stored.recording.concurrency
-      return plan.options
-    } catch {
-      throw ValidationError("\(path): \(error)")
-    }
-  }
-
-  /// The judge that flags or the run name; nil if the history is a workload's, or if no operation is judged.
-  private func judgeName(_ stored: StoredRun) throws -> String? {
-    if let check = judge.check {
-      guard workload == nil else {
-        throw ValidationError(
-          "--check and --workload cannot be used together, because both select the checker")
-      }
-      return check.text
-    }
-    guard stored.isOfLines || stored.workload == TestOptions.selfDriven else {
-      return judge.texts.isEmpty ? nil : workload?.text ?? stored.workload
-    }
-    if let name = workload?.text ?? stored.options[PlanOption.judge.name]?.text { return name }
-    guard stored.isOfLines, !stored.recording.history.isEmpty else { return nil }
-    throw ValidationError(
-      "--check is required, because \(path) does not say which checker to use" + fitting(stored))
-  }
-
-  /// A sentence on the judges that know the history's functions, after a full stop; empty if there are none.
-  private func fitting(_ stored: StoredRun) -> String {
-    let functions = stored.recording.history.clientFunctions
-    let names = functions.isEmpty ? [] : JudgeRegistry.names(knowing: functions)
-    return names.isEmpty ? "" : ". Its operations fit \(names.enumerated(limit: 8))"
-  }
-
-  /// Refuses a history with operations of another workload. A checker would ignore them or misread their
-  /// values.
-  private func refuseOtherWorkloads(_ workload: String, _ history: History) throws {
-    let known = WorkloadRegistry.functions(of: workload)
-    // A program's own workload does not say.
-    guard !known.isEmpty else { return }
-    let others = history.clientFunctions.subtracting(known)
-    guard others.isEmpty else {
-      throw ValidationError(
-        "\(path) is not a history of \(workload): it contains \(others.sorted().prefix(8).joined(separator: ", ")). "
-          + "The operations of \(workload) are \(known.joined(separator: ", "))")
-    }
-    // Both workloads of transactions have one function, txn.
-    let writes = [TxnRWRegisterWorkload.name: "append", TxnListAppendWorkload.name: "w"]
-    if let other = writes[workload], history.hasMicroOperation(other) {
-      throw ValidationError(
-        "\(path) is not a history of \(workload): its transactions contain the micro-operation \(other), "
-          + "which belongs to \(writes.keys.sorted().first { $0 != workload } ?? "")")
-    }
-  }
-
   private func directory(
     _ stored: StoredRun, _ options: TestOptions
   ) throws(StoreError) -> RunDirectory {
@@ -320,7 +223,7 @@ struct CheckCommand: ParsableCommand {
     var described = stored.options
     described["workload"] = .string(options.workload)
     described["checked"] = .string(path)
-    for option in PlanOption.ofJudges { described[option.name] = option.json(SimulationPlan(options)) }
+    for option in PlanOption.ofCheckers { described[option.name] = option.json(SimulationPlan(options)) }
     described["consistency-models"] = .array(options.consistencyModels.map { .string($0.rawValue) })
     return described
   }

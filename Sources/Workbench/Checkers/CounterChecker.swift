@@ -11,8 +11,8 @@ import EddyWire
 ///
 /// If the run did not heal its faults, a final sum only has to include the adds of its node's connected component.
 ///
-/// Where no read is marked as final, the last read of each node is, if it began after every add had ended. The verdict
-/// is unknown if there is no add or no final read.
+/// In a history without final reads, the last read of each node counts if it began after every add had ended. The verdict
+/// is unknown if there is no such read, or if no add is known to have taken effect.
 public struct CounterChecker: Checker {
   /// The function that adds.
   public var add: String
@@ -28,11 +28,12 @@ public struct CounterChecker: Checker {
   public func check(_ history: History) -> CheckResult {
     let adds = Adds(history, function: add)
     let acceptable = adds.acceptable
-    let reads = finalReads(of: history)
+    let finals = FinalReads(history, read: read, after: [add])
+    let reads = (finals.reads + finals.lastReads).map { history[$0.completion] }
     let expected = expectations(in: history, otherwise: (adds, acceptable))
     let malformed = reads.filter { $0.integer == nil }
     // Without a mark a read may only be the last one before the history was cut: an impossible sum is wrong even then.
-    let marked = reads.filter { $0.isFinal || history.invocation(of: $0)?.isFinal == true }
+    let marked = finals.areMarked ? reads : []
     let impossible = impossibleReads(in: history, besides: Set(marked.map(\.index)))
     let known = Set(impossible.map(\.read.index))
     let wrong = reads.filter { read in
@@ -51,23 +52,28 @@ public struct CounterChecker: Checker {
     // A node that returns no integers may cause the other anomalies, so it comes first.
     let anomalies =
       Anomaly.group(
-        "malformed-read", malformed, "\(malformed.count.grouped) final reads did not return an integer.",
+        "malformed-read", .malformed, malformed,
+        "\(malformed.count.grouped) final reads did not return an integer.",
         explain: explainMalformed)
       + Anomaly.group(
-        "wrong-sum", wrong,
+        "wrong-sum", .wrongSum, wrong,
         "\(wrong.count.grouped) of \(reads.count.grouped) final reads returned a wrong sum."
       ) { explainWrong($0, expected($0).adds, expected($0).sums, history) }
       + Anomaly.group(
-        "impossible-sum", impossible,
+        "impossible-sum", .impossibleSum, impossible,
         "\(impossible.count.grouped) reads returned a value that is not the sum of any subset of the adds invoked so far."
       ) { explainImpossible($0, history) }
       + CounterWitnesses.anomalies(shortfalls)
-    let isKnown = !reads.isEmpty && adds.count > 0
+    let isKnown = !reads.isEmpty && (adds.definiteCount > 0 || reads.contains { $0.integer != 0 })
     return CheckResult(
       !errors.isEmpty ? .invalid : isKnown ? .valid : .unknown, details: details, anomalies: anomalies,
       reason: reads.isEmpty
         ? "no final read succeeded, so the sum is unknown. See the reads in history.jsonl."
-        : "nothing was added.", needsMore: !reads.isEmpty)
+        : adds.count == 0 ? "nothing was added." : "no add succeeded, so the sum proves nothing.",
+      needsMore: !reads.isEmpty
+    ).covering(
+      "\(adds.definiteCount.counted("acknowledged add")) counted",
+      finals.lastReads.isEmpty ? finals.coverage : "\(reads.count.counted("read")) after the last add")
   }
 
   /// The adds that a final read must count, and their possible sums.
@@ -82,17 +88,6 @@ public struct CounterChecker: Checker {
       return (adds, adds.acceptable)
     }
     return { read in read.node.flatMap { indices[$0] }.map { byComponent[$0] } ?? all }
-  }
-
-  /// The completions of all reads marked as final, or else of the last read of each node.
-  private func finalReads(of history: History) -> [Operation] {
-    let marked = history.entries {
-      $0.isClient && ($0.isFinal || $0.partner.map { history.outline(of: $0).isFinal } ?? false)
-    }.filter { $0.function == read }
-    guard marked.isEmpty else { return marked.filter { $0.kind == .ok } }
-    return FinalReads(history, add: add, read: read, after: .zero).latest.map {
-      history[$0.completion]
-    }
   }
 
   /// A read of a sum that no adds invoked until its end can have.
@@ -215,6 +210,6 @@ private struct Adds {
 extension Operation {
   /// The value, if it is an integer.
   var integer: Int? {
-    if case .integer(let integer)? = value?.decoded() { integer } else { nil }
+    value.flatMap { Int($0.description) }
   }
 }

@@ -32,8 +32,7 @@ struct CounterLedger {
       return
     }
     let byClient = groups { add in
-      guard case .client(let process) = add.process else { return "" }
-      return "Process \(process)\(add.node.map { " on \($0)" } ?? "")"
+      "P\(history.clientName(of: add.index).dropFirst())\(add.node.map { " on \($0)" } ?? "")"
     }
     var groups =
       byClient.count <= Self.limit.clients

@@ -40,7 +40,7 @@ struct CounterWitnesses {
 
   static func anomalies(_ shortfalls: [Shortfall]) -> [Anomaly] {
     Anomaly.group(
-      "diverged", shortfalls,
+      "diverged", .stale, shortfalls,
       "\(shortfalls.count.counted("final read")) missed adds that a connected node had counted.",
       explain: explain)
   }

@@ -26,11 +26,11 @@ public struct EchoChecker: Checker {
     return CheckResult(
       errors.isEmpty ? .valid : .invalid, details: ["errors": .array(errors.map(\.json))],
       anomalies: Anomaly.group(
-        "changed", changed,
+        "changed", .fabricated, changed,
         "\(changed.count.grouped) echoes returned a payload that differs from the request.",
         explain: explainChanged)
         + Anomaly.group(
-          "refused", refused, "\(refused.count.grouped) echoes failed with a definite error.",
+          "refused", .other, refused, "\(refused.count.grouped) echoes failed with a definite error.",
           explain: explainRefused))
   }
 

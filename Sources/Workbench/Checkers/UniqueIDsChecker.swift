@@ -47,13 +47,14 @@ public struct UniqueIDsChecker: Checker {
     ]
     let copies = duplicates.map(\.count).reduce(0, +)
     let anomalies = Anomaly.group(
-      "duplicated", duplicates,
+      "duplicated", .duplicated, duplicates,
       "\(duplicates.count.grouped) IDs were returned more than once, \(copies.grouped) times in total."
     ) { explain($0) }.map { $0.remarking(Self.pattern(of: duplicates)) }
     return CheckResult(
       !anomalies.isEmpty ? .invalid : acknowledged > 1 ? .valid : .unknown, details: details,
       anomalies: anomalies, reason: "fewer than two IDs were generated, so uniqueness was not tested.",
-      needsMore: true)
+      needsMore: true
+    ).covering("\(acknowledged.counted("ID")) compared")
   }
 
   /// A sentence on what the duplicates have in common; nil if nothing is found.

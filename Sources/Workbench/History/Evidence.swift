@@ -9,6 +9,8 @@ package struct Evidence: Sendable, Equatable {
     case command, checker, fault, service, sdk
     /// The list of assertions that may never be reached.
     case catalog
+    /// A history file that `eddy check` has read.
+    case input
   }
 
   /// What follows if an item is missing.

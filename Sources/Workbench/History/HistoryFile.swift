@@ -54,6 +54,8 @@ public struct HistoryFileError: Error, Hashable, CustomStringConvertible {
   public var line: Int
   /// The defect of the line.
   public var reason: String
+  /// Whether the file has too much white space before an operation.
+  package var isAboutBlanks = false
 
   package init(line: Int, reason: String) {
     self.line = line

@@ -12,6 +12,8 @@ package struct HistoryImporter {
   /// The number of entries with an earlier time than the entry before them. The order of entries decides what came
   /// first; the times are only shown.
   package private(set) var backwardsCount = 0
+  /// Whether any entry has an index, as the entries of Eddy and Jepsen have.
+  package private(set) var hasIndices = false
   /// The number of completions without an invocation.
   package private(set) var orphanCount = 0
   /// The processes with an open invocation, in a history without processes.
@@ -29,6 +31,7 @@ package struct HistoryImporter {
   package mutating func append(_ fields: consuming UncheckedOperation) throws(UncheckedOperation.Malformed) {
     if fields.process != .nemesis { fields.process = try process(of: fields) }
     let index = fields.index
+    if index != nil { hasIndices = true }
     // A completion may lack the value that shows what it is.
     if fields.kind != .invoke, let function = fields.function, let process = fields.process,
       UncheckedOperation.isNameOfTransactions(function), history.openFunction(of: process) == "txn"

@@ -7,7 +7,18 @@ package struct HistoryParser {
   private let members = ObjectFields()
   private var names = MemberNames()
 
-  package init() {}
+  /// Whether the file has lines of JSON.
+  package private(set) var isJSON = false
+  /// The line of each entry.
+  package private(set) var lines: [Int32] = []
+  private var ignoredFields = IgnoredFields()
+  private let name: String
+
+  /// - Parameter name: The name of the file, for warnings.
+  package init(name: String) { self.name = name }
+
+  /// A sentence without a full stop on the fields that Eddy does not know; nil if there are none.
+  package var warningOnFields: String? { ignoredFields.warning }
 
   package var isCut: Bool { splitter.isCut }
   package var line: Int { splitter.currentLine }
@@ -18,6 +29,7 @@ package struct HistoryParser {
       let line = UnsafeRawBufferPointer(rebasing: rest[..<end])
       // Nearly all lines are an operation each.
       if splitter.isAtLine, members.read(line) {
+        isJSON = true
         try appendMembers()
         splitter.skipLine()
       } else {
@@ -30,20 +42,30 @@ package struct HistoryParser {
 
   private mutating func appendMembers() throws(HistoryFileError) {
     do {
-      try importer.append(UncheckedOperation(members, &names))
+      try append(UncheckedOperation(members, &names), at: splitter.currentLine)
     } catch {
       throw HistoryFileError(line: splitter.currentLine, reason: "\(error)")
     }
   }
 
   private mutating func split(_ bytes: UnsafeRawBufferPointer) throws(HistoryFileError) {
+    // The splitter is busy while it passes on a form.
+    var splitter = FormSplitter()
+    swap(&splitter, &self.splitter)
+    defer { swap(&splitter, &self.splitter) }
     try splitter.feed(bytes) { (form) throws(HistoryFileError) in
       do {
-        try importer.append(UncheckedOperation(form.bytes[...]))
+        try append(UncheckedOperation(form.bytes[...]), at: form.line)
       } catch {
         throw HistoryFileError(line: form.line, reason: "\(error)")
       }
     }
+  }
+
+  private mutating func append(_ fields: consuming UncheckedOperation, at line: Int) throws {
+    if fields.process != .nemesis { ignoredFields.add(fields.unknownFields, at: "\(name):\(line)") }
+    try importer.append(fields)
+    lines.append(Int32(clamping: line))
   }
 }
 

@@ -48,6 +48,8 @@ public struct Operation: Sendable {
   public var error: OperationError?
   /// Whether the operation belongs to the final phase, after recovery.
   public var isFinal: Bool
+  /// False if the operation comes from a file without timestamps.
+  package internal(set) var hasTime = true
   /// The node that the client talks to; nil for the nemesis.
   public var node: String?
   /// The process's name on the network, which relates an operation to its messages.

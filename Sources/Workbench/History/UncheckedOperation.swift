@@ -23,6 +23,8 @@ package struct UncheckedOperation {
   package var isFinal = false
   package var node: String?
   package var client: String?
+  /// The names of the fields that ``HistoryFile`` does not have.
+  var unknownFields: [String] = []
 
   /// No fields.
   package init() {}
@@ -47,7 +49,7 @@ package struct UncheckedOperation {
   private mutating func set(
     _ field: MemberNames.Field, to members: ObjectFields, _ index: Int, _ names: inout MemberNames
   ) -> Bool {
-    // Larger numbers are judged elsewhere.
+    // Larger numbers are checked elsewhere.
     func number() -> Int? { members.integer(index).flatMap { 0..<1 << 53 ~= $0 ? $0 : nil } }
     func take<Value>(_ value: Value?, _ field: inout Value?) -> Bool {
       field = value
@@ -66,8 +68,7 @@ package struct UncheckedOperation {
     }
   }
 
-  /// Sets a field from a member of a JSON object or EDN map. Names that ``HistoryFile`` does not have are
-  /// ignored. Throws `JSONError`, ``Malformed`` or ``ImpossibleTime``.
+  /// Sets a field from a member of a JSON object or EDN map. Throws `JSONError`, ``Malformed`` or ``ImpossibleTime``.
   package mutating func set(_ name: String, to value: RawJSON) throws {
     var reader = value.reader
     let isNull = reader.peek() == .null
@@ -87,10 +88,10 @@ package struct UncheckedOperation {
     case "key": key = isNull ? nil : value
     case "error": error = isNull ? nil : try OperationError(parsing: value)
     // The second is Jepsen's name in an `assign` that starts at the beginning of each log.
-    case "final?", "seek-to-beginning?": isFinal = isFinal || value.decoded() == true
+    case "final?", "final", "seek-to-beginning?": isFinal = isFinal || value.decoded() == true
     case "node": node = isNull ? nil : try reader.readString()
     case "client": client = isNull ? nil : try reader.readString()
-    default: break
+    default: unknownFields.append(name)
     }
   }
 
@@ -125,17 +126,22 @@ package struct UncheckedOperation {
 extension UncheckedOperation {
   /// Whether the value is a list of reads and writes, of registers or of lists.
   private func isTransaction(orEmpty: Bool) -> Bool {
-    guard var reader = value?.reader, reader.peek() == .array else { return false }
-    do {
-      try reader.beginArray()
-      guard try reader.nextElement() else { return orEmpty }
-      guard reader.peek() == .array else { return false }
-      try reader.beginArray()
-      guard try reader.nextElement(), reader.peek() == .string else { return false }
-      return ["r", "w", "append"].contains(try reader.readString())
-    } catch {
-      return false
-    }
+    value?.withText { text in
+      // Most values are told apart by their first bytes.
+      guard text.isArray,
+        text.bytes[1] == UInt8(ascii: "[") || text.bytes[1] == UInt8(ascii: "]") || text.bytes[1] <= 32
+      else { return false }
+      var result = orEmpty
+      _ = text.forEachElement { step in
+        result = false
+        _ = step.forEachElement { name in
+          result = name.isString && ["r", "w", "append"].contains(name.json.string)
+          return false
+        }
+        return false
+      }
+      return result
+    } ?? false
   }
 }
 

@@ -3,33 +3,26 @@ import EddyWire
 
 /// Numbers the accounts, locks, owners, messages or keys of a history from 0, in the order of their first occurrence.
 struct Names {
-  private var numbers: [ByteString: Int] = [:]
-  private(set) var all: [String] = []
+  private var table = TextTable()
 
-  var count: Int { all.count }
+  var count: Int { table.count }
+  /// O(count).
+  var all: [String] { (0..<count).map { table[$0] } }
 
-  mutating func number(of name: String) -> Int {
-    if let known = numbers[ByteString(name)] { return known }
-    numbers[ByteString(name)] = count
-    all.append(name)
-    return count - 1
-  }
+  mutating func number(of name: String) -> Int { table.number(of: name) }
 
-  func find(_ name: String) -> Int? { numbers[ByteString(name)] }
+  func find(_ name: String) -> Int? { table.find(name) }
 
   /// The name, shortened to fit a sentence.
-  subscript(number: Int) -> String { all[number].shortened(to: 80) }
+  subscript(number: Int) -> String { table[number].shortened(to: 80) }
 }
 
 extension RawJSON {
   /// The text by which values are compared. `7` and `"7"` have the same: keys of objects are strings, and so are the
   /// answers of many clients.
   var name: String {
-    bytes.first == UInt8(ascii: "\"") ? decoded().text ?? description : CanonicalJSON(self).json.description
+    string ?? CanonicalJSON(self).json.description
   }
-
-  /// The elements of an array as they were written; nil for other values.
-  var items: [RawJSON]? { try? decoded(as: [RawJSON].self) }
 }
 
 extension JSONValue {

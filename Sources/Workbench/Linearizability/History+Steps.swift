@@ -19,11 +19,11 @@ extension History {
     let start = self[Int(operation.invocation)].time.seconds
     guard operation.completion != RegisterOperation.never else {
       return
-        "\(relation) \(deed) (operation \(operation.invocation), invoked at \(start)). "
+        "\(relation) \(deed) (operation \(operation.invocation)\(hasTimes ? ", invoked at \(start)" : "")). "
         + "It may take effect at any later time, but at most once."
     }
     let end = self[Int(operation.completion)].time.seconds
-    return
-      "\(relation) \(deed) (operation \(operation.completion), \(start == end ? "at \(end)" : "from \(start) to \(end)"))."
+    let times = !hasTimes ? "" : start == end ? ", at \(end)" : ", from \(start) to \(end)"
+    return "\(relation) \(deed) (operation \(operation.completion)\(times))."
   }
 }

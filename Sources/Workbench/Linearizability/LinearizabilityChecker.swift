@@ -11,11 +11,14 @@ import EddyWire
 /// always accepted, and a read that failed because the key was missing claims nothing.
 ///
 /// A register with too many possible orders is undecided, and the verdict `unknown` if no other is invalid.
+/// The verdict is also `unknown` if no register was read after a write.
 public struct LinearizabilityChecker: Checker {
   /// The number of configurations of one register after which the search gives up.
   public var configurationLimit: Int
   /// What registers hold at the beginning, where that is not `null`.
   package var initialValues = InitialValues()
+  /// Whether the explanation of a value that nobody wrote mentions `--initial-value`.
+  package var suggestsInitialValue = false
 
   /// A checker that gives up on a register after this number of configurations, by default about a gigabyte.
   public init(configurationLimit: Int? = nil) {
@@ -37,22 +40,49 @@ public struct LinearizabilityChecker: Checker {
     let anomalies =
       explainer.explain(malformed: histories.malformed)
       + Anomaly.group(
-        "nonlinearizable", failures,
+        "nonlinearizable", .stale, failures,
         "\(failures.count.grouped) of \(histories.registers.count.counted("key")) are not linearizable."
       ) { register, offender in
         let proof = RegisterProof(register.trace, offender: offender, limit: configurationLimit)
-        return RegisterAccount(proof, of: register, explainer).example
+        let account = RegisterAccount(proof, of: register, explainer)
+        var example = account.example
+        if suggestsInitialValue, account.isValueUnexplained {
+          example.explanation += " If this is the initial value, specify it with --initial-value."
+        }
+        return example
       }
     let names = { (registers: [RegisterHistories.Register]) in
-      JSONValue.array(registers.map { histories.arguments.values.value($0.key).decoded() })
+      JSONValue.array(
+        registers.map {
+          histories.arguments.isKeyed ? histories.arguments.values.value($0.key).decoded() : .null
+        })
     }
     var details: JSONObject = [
       "key-count": JSONValue(histories.registers.count), "failures": names(failures.map(\.register)),
     ]
     if !undecided.isEmpty { details["undecided"] = names(undecided) }
+    let tested = histories.registers.count { $0.trace.isTested(hasGivenValue: !initialValues.isEmpty) }
+    let observations = histories.registers.reduce(0) {
+      $0 + $1.trace.operations.count { $0.isDefinite && $0.observes }
+    }
     return CheckResult(
-      !anomalies.isEmpty ? .invalid : !undecided.isEmpty || histories.registers.isEmpty ? .unknown : .valid,
+      !anomalies.isEmpty ? .invalid : !undecided.isEmpty || tested == 0 ? .unknown : .valid,
       details: details, anomalies: anomalies,
-      reason: explainer.reason(undecided: undecided, configurationLimit), needsMore: undecided.isEmpty)
+      reason: explainer.reason(undecided: undecided, configurationLimit), needsMore: undecided.isEmpty
+    ).covering(
+      "\(observations.counted("result")) compared",
+      histories.registers.count > 1
+        ? "\(tested.grouped) of \(histories.registers.count.grouped) keys read after a write" : nil)
+  }
+}
+
+extension RegisterTrace {
+  /// Whether a result could have been wrong. Writes alone are always linearizable, and so are reads of the initial value
+  /// among writes that timed out.
+  fileprivate func isTested(hasGivenValue: Bool) -> Bool {
+    let firstWrite = operations.first { $0.isDefinite && !$0.changesNothing }?.invocation ?? .max
+    return operations.contains {
+      $0.isDefinite && $0.observes && (hasGivenValue || $0.expected != initial || $0.completion > firstWrite)
+    }
   }
 }

@@ -20,7 +20,7 @@ struct LinearizabilityExplainer {
   /// Acknowledged operations whose value has another form than the protocol's.
   func explain(malformed: [Int]) -> [Anomaly] {
     Anomaly.group(
-      "malformed-value", malformed,
+      "malformed-value", .malformed, malformed,
       "\(malformed.count.grouped) operations have a value that is not [key, value]."
     ) { index in
       let completion = history[index]
@@ -31,10 +31,13 @@ struct LinearizabilityExplainer {
     }
   }
 
+  static let reasonWithoutReads =
+    "no read succeeded after a successful write to the same key, so linearizability was not tested."
+
   /// Why the verdict is unknown.
   func reason(undecided: [RegisterHistories.Register], _ limit: Int) -> String {
     guard let first = undecided.first else {
-      return "no operation took effect."
+      return histories.registers.isEmpty ? "no operation took effect." : Self.reasonWithoutReads
     }
     let others =
       undecided.count > 1 ? "The search also gave up on \((undecided.count - 1).counted("other key")). " : ""

@@ -36,8 +36,10 @@ extension RegisterAccount {
       }
     var process = 0
     if case .client(let number) = invocation.process { process = number }
-    return RegisterTimeline.Bar(
+    var bar = RegisterTimeline.Bar(
       process: process, node: invocation.node, invocation: invocation.index, completion: completion?.index,
       start: invocation.time, end: completion?.time, label: label, place: place, value: value)
+    bar.clientName = history.clientName(of: invocation.index)
+    return bar
   }
 }

@@ -42,6 +42,9 @@ struct RegisterAccount {
     return example
   }
 
+  /// Whether no operation of the history has anything to do with the value that was read.
+  var isValueUnexplained: Bool { proof.others.isEmpty && otherOrigin.sentences.isEmpty }
+
   private var offender: RegisterOperation { proof.offender.operation }
   var needed: String { text(offender.expected) }
   func text(_ value: Int32) -> String { histories.text(value) }

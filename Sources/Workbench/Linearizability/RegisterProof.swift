@@ -27,7 +27,8 @@ struct RegisterProof {
   /// - Parameter offender: An operation that cannot be ordered together with what was invoked before it completed.
   init(_ trace: RegisterTrace, offender: Int, limit: Int) {
     var search = ProofSearch(trace, offender: offender, limit: limit)
-    members = search.smallest()
+    members = search.smallest(
+      suspecting: UniqueValueZones(trace, until: trace.operations[offender].completion)?.conflict)
     self.offender = Member(index: offender, operation: trace.operations[offender])
     initial = trace.initial
   }
@@ -92,11 +93,17 @@ private struct ProofSearch {
     writers = Dictionary(grouping: writes.sorted(by: Member.completesBefore), by: \.operation.written)
   }
 
-  mutating func smallest() -> [Member] {
+  /// - Parameter suspects: Operations that are known to contradict each other, however far apart they are.
+  mutating func smallest(suspecting suspects: [Int]?) -> [Member] {
     let all = (candidates + [offender]).sorted { $0.index < $1.index }
     best = all
     attempt([])
     if best.count > 1 { tryPairs() }
+    if best.count > 3, let suspects = suspects.map(Set.init),
+      attempt(candidates.filter { suspects.contains($0.index) }, mustShrink: true)
+    {
+      while budget > 0, takeAway() || weaken() {}
+    }
     if best.count > 3 {
       let found = best
       (chosen, best) = (candidates, all)

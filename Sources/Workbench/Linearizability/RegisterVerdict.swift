@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// Whether the operations on one register can be ordered.
 enum RegisterVerdict: Equatable {
   case linearizable
@@ -12,14 +14,21 @@ enum RegisterVerdict: Equatable {
 
   /// Judges the operations on one register.
   ///
-  /// - Complexity: O(n log n) for distinct writes without compare-and-set, if the history is linearizable; else
-  ///   see ``ConfigurationSearch``.
+  /// - Complexity: O(n log² n) if no value is written twice; else see ``ConfigurationSearch``.
   init(_ trace: RegisterTrace, limit: Int = configurationLimit) {
-    if let zones = UniqueValueZones(trace), zones.isLinearizable {
-      self = .linearizable
-    } else {
+    guard let zones = UniqueValueZones(trace) else {
       self.init(searching: trace, limit: limit)
+      return
     }
+    guard !zones.isLinearizable else {
+      self = .linearizable
+      return
+    }
+    let completed = trace.events.filter(\.isCompletion).map(\.operation)
+    let first = completed.partitioningIndex {
+      UniqueValueZones(trace, until: trace.operations[$0].completion)?.isLinearizable == false
+    }
+    self = .impossible(operation: completed[first])
   }
 
   /// Judges by search alone.

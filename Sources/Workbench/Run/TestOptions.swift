@@ -84,7 +84,7 @@ public struct TestOptions: Sendable, Equatable {
   /// The nodes that random faults never hit. No flag names them: a Compose file does.
   package var spared = SparedNodes()
   /// The judge of the operations that programs write themselves.
-  package var judge = JudgeOptions()
+  package var check = CheckerOptions()
 
   /// One operation per nanosecond. With more, operations would share an instant and virtual time would not
   /// advance.

@@ -1,115 +1,223 @@
-import EddyEventLoop
 public import EddyHistory
-import EddyProcess
+import EddyTiming
 import EddyWire
 
-/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, or `eddy_operation` lines, each
+/// Reads a history from a file: Eddy's `history.jsonl`, Jepsen's `history.edn`, or a log with `eddy_operation` lines, each
 /// compressed by gzip or not.
 ///
-/// The format of each operation is detected by its first bytes, not by the file's name. The file is read as a
-/// stream, so that only the history is in memory.
+/// The format is detected by the content, not by the file's name. The file is read once, as a stream, so it may be a pipe.
 public struct HistoryReader {
   /// The history.
-  public let history: History
-  /// Sentences on what the file lacks; empty for a complete file.
-  public private(set) var warnings: [String] = []
+  public private(set) var history = History()
+  /// What was not used of the input.
+  private(set) var report = InputReport()
   /// The assertions and events among `eddy_operation` lines; nil for other formats.
   private(set) var record: TestRecord?
 
-  /// Reads a file.
+  /// Sentences on what the file lacks, and on what was ignored; empty if everything was used.
+  public var warnings: [String] { report.gaps + report.warnings }
+
+  /// The number of entries after which a file is known to be a history and not a log.
+  private static let sampleCount = 1_000
+
+  /// Reads a file, or the logs in a directory.
   ///
   /// A truncated file is read as far as it goes, with a warning. Any other damage is an error that names the
   /// file and the line.
   ///
   /// - Complexity: O(length of the file).
-  public init(path: String) throws(StoredRunError) {
-    if !Self.files(in: path).isEmpty {
-      try self.init(lines: [path])
+  public init(path: String) throws(StoredRunError) { try self.init(paths: [path], unit: nil) }
+
+  /// - Parameter unit: The unit of `--time-unit`.
+  init(paths: [String], unit: TimeUnit?) throws(StoredRunError) {
+    let input = InputFiles(paths)
+    if paths.count == 1, input.logs == [paths] {
+      try read(file: paths[0], unit: unit)
+    } else {
+      try read(input, named: paths.enumerated(limit: 4), unit: unit)
+    }
+  }
+
+  /// Reads the history of a directory that is not a run, and reports the files next to it.
+  init(file: String, in directory: String, unit: TimeUnit?) throws(StoredRunError) {
+    try read(file: file, unit: unit)
+    guard record == nil else {
+      // One of several logs may be named as a history is.
+      self = try HistoryReader(paths: [directory], unit: unit)
       return
     }
-    do throws(StoredRunError) {
-      try self.init(entries: path)
-    } catch {
-      guard let files = try? Self.read([path]), files.isRecognized else { throw error }
-      try self.init(files)
+    let input = InputFiles([directory])
+    // Jepsen writes the same history in several formats.
+    let others = (input.logs.joined() + input.others).filter {
+      $0.split(separator: "/").last?.hasPrefix("history.") == false
     }
+    let end = history.last?.time ?? .zero
+    for sentence in survey(others) { history.append(LineAmbiguity.missingInput.entry(sentence, at: end)) }
   }
+}
 
-  /// Reads files of `eddy_operation` lines, and folders of such files.
-  init(lines paths: [String]) throws(StoredRunError) {
-    let files = try Self.read(
-      paths.flatMap { path in Self.files(in: path).isEmpty ? [path] : Self.files(in: path) })
-    guard files.isRecognized else {
-      throw StoredRunError(
-        "found no eddy_operation lines in \(paths.enumerated(limit: 4)). A history in any other format must be a single file"
-      )
-    }
-    try self.init(files)
-  }
+// MARK: - One file
 
-  private init(_ files: consuming OperationFiles) throws(StoredRunError) {
-    do { history = try files.history() } catch { throw StoredRunError("\(error)") }
-    (warnings, record) = (files.warnings, files.record)
-  }
-
-  /// The paths of the files of JSON lines in a folder, sorted; none for anything else.
-  static func files(in folder: String) -> [String] {
-    let names = ((try? FileSystem.entries(of: folder)) ?? []).sorted()
-    return names.filter {
-      $0.hasSuffix(".jsonl") || $0.hasSuffix(".jsonl.gz") && !names.contains(String($0.dropLast(3)))
-    }
-    .map { folder.hasSuffix("/") ? folder + $0 : "\(folder)/\($0)" }
-  }
-
-  private static func read(_ paths: [String]) throws(StoredRunError) -> OperationFiles {
-    var files = OperationFiles()
-    var seen: Set<String> = []
-    for path in paths where seen.insert((try? FileSystem.realPath(path)) ?? path).inserted {
-      files.begin(path)
-      let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
-        do throws(HistoryFileError) {
-          try files.feed(bytes)
-        } catch {
-          throw StoredRunError("\(path), line \(error.line): \(error.reason)")
+extension HistoryReader {
+  /// Reads the beginning both as a history and as a log, until it is clear which it is.
+  private mutating func read(file path: String, unit: TimeUnit?) throws(StoredRunError) {
+    let stream = ByteStream(path: path)
+    var parser: HistoryParser? = HistoryParser(name: stream.name)
+    var log: OperationFiles? = OperationFiles()
+    var failure: (error: StoredRunError, isAtFirstEntry: Bool)?
+    log?.begin(stream.name)
+    let isWhole = try stream.read { (bytes) throws(StoredRunError) in
+      do throws(HistoryFileError) {
+        try parser?.feed(bytes)
+      } catch {
+        let count = parser?.importer.history.count ?? 0
+        failure = (StoredRunError(error, in: stream), count == 0)
+        parser = nil
+        // Megabytes of white space or zeros are no log either.
+        if count >= Self.sampleCount || count == 0 && error.isAboutBlanks {
+          throw StoredRunError(error, in: stream)
         }
       }
-      guard isWhole else { throw StoredRunError("\(path) is truncated or corrupt") }
-      files.end()
+      do throws(HistoryFileError) { try log?.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
+      guard parser?.importer.history.count ?? 0 >= Self.sampleCount, let sample = log else { return }
+      if Self.needsClock(sample, unit, parser) { parser = nil } else { log = nil }
     }
-    return files
+    log?.end()
+    if let log, let found = parser?.importer.history.count, log.operationCount > 0 || log.hasKnownKeys,
+      found == 0 || Self.needsClock(log, unit, parser)
+    {
+      parser = nil
+    }
+    if let parser { return try take(parser, of: stream, isWhole: isWhole, unit: unit) }
+    guard var files = log.take() else { preconditionFailure("one of the two readers is left") }
+    if let failure, !files.hasKnownKeys {
+      // A log may hold operations without the key, but a history with one damaged entry is not such a log.
+      let isLog = files.operationCount > 0 && files.unusableCount == 0
+      guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else { throw failure.error }
+    }
+    guard isWhole else { throw StoredRunError("\(stream.name) is truncated or corrupt") }
+    try take(&files, unit: unit)
   }
 
-  private init(entries path: String) throws(StoredRunError) {
-    var parser = HistoryParser()
-    let isWhole = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
-      do throws(HistoryFileError) {
-        try parser.feed(bytes)
-      } catch {
-        throw StoredRunError("\(path), line \(error.line): \(error.reason)")
-      }
-    }
-    let importer = parser.importer
+  /// Whether JSON entries must be read as a log, because their times are not Jepsen's nanoseconds.
+  private static func needsClock(_ log: OperationFiles, _ unit: TimeUnit?, _ parser: HistoryParser?) -> Bool {
+    guard log.operationCount > 0, log.unusableCount == 0 else { return false }
+    return unit != nil || parser?.importer.hasIndices != true && log.hasEpochTimes
+  }
+
+  private mutating func take(_ parser: HistoryParser, of stream: ByteStream, isWhole: Bool, unit: TimeUnit?)
+    throws(StoredRunError)
+  {
+    let (importer, name) = (parser.importer, stream.name)
     history = importer.history
-    let count = history.count
-    guard count > 0 || !parser.isCut else {
-      throw StoredRunError("\(path), line \(parser.line): the first operation is not complete")
+    guard !history.isEmpty || !parser.isCut else {
+      throw StoredRunError("\(name), line \(parser.line): the first operation is not complete")
     }
-    if parser.isCut || !isWhole {
-      warnings.append(
-        "\(path) is truncated at line \(parser.line). Only the \(count) entries before that line are checked")
-    }
+    history.source.files = [name]
+    if !importer.hasIndices, parser.isJSON { history.source.assumedTimeUnit = .nanoseconds }
+    history.source.places = parser.lines.map { .init(file: 0, line: Int($0)) }
+    if parser.isCut || !isWhole { report.gaps.append(InputReport.truncation(of: name, at: parser.line)) }
     if importer.renumberedCount > 0 {
-      warnings.append(
-        "\(path): \(importer.renumberedCount) entries have an index that does not match their position. "
+      report.warnings.append(
+        "\(name): \(importer.renumberedCount) entries have an index that does not match their position. "
           + "Entries are renumbered from 0 in file order")
     }
     if importer.backwardsCount > 0 {
-      warnings.append(
-        "\(path): timestamps are out of order in \(importer.backwardsCount.counted("place")). Operations are "
+      report.warnings.append(
+        "\(name): timestamps are out of order in \(importer.backwardsCount.counted("place")). Operations are "
           + "checked in line order, so the lines must be in the order in which operations began and ended")
     }
     if importer.orphanCount > 0 {
-      warnings.append("\(path): \(importer.orphanCount) completions have no preceding invocation")
+      report.warnings.append("\(name): \(importer.orphanCount) completions have no preceding invocation")
     }
+    if let warning = parser.warningOnFields { report.warnings.append(warning) }
+    if let unit, unit != .nanoseconds {
+      throw StoredRunError(
+        "--time-unit \(unit.rawValue) does not apply to \(name), whose format has times in nanoseconds")
+    }
+  }
+}
+
+// MARK: - Several files
+
+extension HistoryReader {
+  private mutating func read(_ input: InputFiles, named name: String, unit: TimeUnit?) throws(StoredRunError)
+  {
+    var files = OperationFiles()
+    for log in input.logs {
+      for (number, path) in log.enumerated() {
+        try Self.read(path, continuesPrevious: number > 0, into: &files)
+      }
+    }
+    let missing = survey(input.others)
+    guard files.hasKnownKeys || files.operationCount > 0 else {
+      let advice = missing.first ?? "A history in any other format must be a single file"
+      throw StoredRunError("found no eddy_operation lines in \(name). \(advice)")
+    }
+    for sentence in missing { files.noteMissingInput(sentence) }
+    for directory in input.crowded {
+      files.noteMissingInput(
+        "\(directory) has too many files to search for operations. Specify the files to check.")
+    }
+    try take(&files, unit: unit)
+  }
+
+  private static func read(_ path: String, continuesPrevious: Bool, into files: inout OperationFiles)
+    throws(StoredRunError)
+  {
+    let stream = ByteStream(path: path)
+    files.begin(stream.name, continuesPrevious: continuesPrevious)
+    let isWhole = try stream.read { (bytes) throws(StoredRunError) in
+      do throws(HistoryFileError) { try files.feed(bytes) } catch { throw StoredRunError(error, in: stream) }
+    }
+    guard isWhole else { throw StoredRunError("\(stream.name) is truncated or corrupt") }
+    files.end()
+  }
+
+  /// Warns about files that are left out. Returns a sentence on each file that has operations, or may have some.
+  private mutating func survey(_ paths: [String]) -> [String] {
+    var (ignored, missing) = ([String](), [String]())
+    for path in paths {
+      var files = OperationFiles()
+      files.begin(path)
+      do throws(StoredRunError) {
+        _ = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
+          // A line of that length is binary data.
+          guard (try? files.feed(bytes)) != nil, files.operationCount == 0 else { throw StoredRunError("") }
+        }
+        files.end()
+      } catch {
+        if !error.description.isEmpty {
+          missing.append(
+            "\(error). That file may hold operations. If it does not, move it out of the directory.")
+          continue
+        }
+      }
+      if files.operationCount == 0 {
+        ignored.append(path)
+      } else {
+        missing.append(
+          "\(path) holds operations, but Eddy does not read a file with that name or in a subdirectory. "
+            + "Pass it as an argument, or move it out of the directory.")
+      }
+    }
+    if !ignored.isEmpty {
+      report.warnings.append(
+        "ignored \(ignored.count.counted("file")) without operations: \(ignored.enumerated(limit: 6))")
+    }
+    return missing
+  }
+
+  private mutating func take(_ files: inout OperationFiles, unit: TimeUnit?) throws(StoredRunError) {
+    do { history = try files.history(unit: unit) } catch { throw StoredRunError("\(error)") }
+    record = files.record
+    report.gaps += files.report.gaps
+    report.warnings += files.report.warnings
+  }
+}
+
+extension StoredRunError {
+  fileprivate init(_ error: HistoryFileError, in stream: ByteStream) {
+    self.init("\(stream.name), line \(error.line): \(error.reason)")
   }
 }

@@ -99,7 +99,8 @@ public struct RunDirectory: Sendable {
 
   /// Writes `history.jsonl`.
   public func write(_ history: History) throws(StoreError) {
-    try write(lines: history.operations, to: "history.jsonl")
+    try write(lines: history, to: "history.jsonl")
+    if !history.source.isEmpty { try write(lines: [SourceFile(history.source)], to: SourceFile.name) }
   }
 
   /// Writes `history.edn` and `results.edn` in Jepsen's format.
@@ -165,6 +166,7 @@ public struct RunDirectory: Sendable {
     let record = recording.testRecord
     var facts: JSONObject = ["checked": .string(path)]
     facts[RecordFile.lengthOption] = record.isEmpty ? nil : .integer(RecordFile.length(of: record))
+    facts["evidence"] = recording.evidence.map { .object($0.json) }
     try write(recording.history)
     try write(record, of: options.nodes)
     try write(options, with: facts)

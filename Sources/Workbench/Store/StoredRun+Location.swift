@@ -13,13 +13,15 @@ extension StoredRun {
     let history: String
 
     init(_ path: String) throws(StoredRunError) {
-      if let found = StoredFile.history(in: path) {
+      if path == ByteStream.standardInput {
+        (directory, history) = (nil, path)
+      } else if let found = StoredFile.history(in: path) {
         (directory, history) = (path, found.path)
       } else if Self.exists("\(path)/."),
-        HistoryReader.files(in: path).isEmpty || Self.exists("\(path)/options.json")
+        InputFiles.logs(in: path).isEmpty || Self.exists("\(path)/options.json")
       {
         throw StoredRunError(
-          "\(path) contains no history. Expected history.jsonl or history.edn (optionally gzipped)")
+          "\(path) contains no history. Expected history.jsonl, history.edn, or logs named *.jsonl or *.log")
       } else {
         (directory, history) = (nil, path)
       }
@@ -28,6 +30,32 @@ extension StoredRun {
     private static func exists(_ path: String) -> Bool { (try? FileSystem.realPath(path)) != nil }
 
     private func file(_ name: String) -> StoredFile? { directory.flatMap { StoredFile("\($0)/\(name)") } }
+
+    /// Whether Eddy, Maelstrom or Jepsen wrote the directory, so that its other files hold no further operations.
+    var isRun: Bool {
+      ["options.json", "results.json", "results.edn", "jepsen.log"].contains { file($0) != nil }
+    }
+
+    /// Reads the history, with further files of `eddy_operation` lines.
+    func reader(and others: [String], unit: TimeUnit?) throws(StoredRunError) -> HistoryReader {
+      guard let directory, others.isEmpty else {
+        return try HistoryReader(paths: [directory ?? history] + others, unit: unit)
+      }
+      guard isRun else { return try HistoryReader(file: history, in: directory, unit: unit) }
+      guard unit == nil || file("options.json") == nil else {
+        throw StoredRunError(
+          "--time-unit does not apply to the stored run \(directory). Check the original files instead")
+      }
+      let reader = try HistoryReader(paths: [history], unit: unit)
+      // `eddy check --output` may have written its results next to the logs.
+      return reader.record == nil ? reader : try HistoryReader(paths: [directory], unit: unit)
+    }
+
+    /// The source of the history of a run that Eddy stored.
+    func source(entryCount: Int) throws(StoredRunError) -> HistorySource {
+      guard let file = file(SourceFile.name) else { return HistorySource() }
+      return try SourceFile(file, entryCount: entryCount).source
+    }
 
     func options() throws(StoredRunError) -> JSONValue? { try file("options.json")?.json() }
 

@@ -1,6 +1,6 @@
 package import EddyCheckers
 import EddyEventLoop
-import EddyHistory
+package import EddyHistory
 public import EddyNetwork
 import EddyProcess
 public import EddyReport
@@ -34,6 +34,10 @@ public struct StoredRun: Sendable {
   public let interruption: String?
   /// Whether the history was made of `eddy_operation` lines in files.
   package let isOfLines: Bool
+  /// Whether the history comes from another source than the clients of Eddy or Maelstrom, so that it may have any form.
+  package let isImported: Bool
+  /// The ``warnings`` that are not part of the recording's evidence.
+  package let warningsBesideEvidence: [String]
 
   /// The first example of each stored anomaly, by the anomaly's name. The wording differs between versions.
   private let examples: [String: JSONValue]
@@ -45,18 +49,15 @@ public struct StoredRun: Sendable {
   public init(path: String) throws(StoredRunError) { try self.init(path: path, and: []) }
 
   /// The same, with further files of `eddy_operation` lines.
-  package init(path: String, and others: [String]) throws(StoredRunError) {
+  ///
+  /// - Parameter timeUnit: The unit of `--time-unit`.
+  package init(path: String, and others: [String], timeUnit: TimeUnit? = nil) throws(StoredRunError) {
     let location = try Location(path)
-    var reader =
-      try others.isEmpty ? HistoryReader(path: location.history) : HistoryReader(lines: [path] + others)
-    // One of a folder's files of lines may be named as a history is.
-    if reader.record != nil, others.isEmpty, location.directory != nil {
-      reader = try HistoryReader(lines: [path])
-    }
+    let reader = try location.reader(and: others, unit: timeUnit)
     isOfLines = reader.record != nil
-    var warnings = reader.warnings
-    let history = reader.history
+    var history = reader.history
     let options = try location.options()
+    if options != nil { history.source = try location.source(entryCount: history.count) }
     let log = options == nil ? location.maelstromLog() : nil
     if case .object(let members)? = options {
       self.options = members
@@ -65,7 +66,6 @@ public struct StoredRun: Sendable {
     }
     workload = Self.workload(.object(self.options), path)
     let (results, warning) = location.results()
-    if let warning { warnings.append(warning) }
     let summary = results.map { RunSummary($0) }
     let found = ["workload", "assertions"].flatMap { results?[$0]?["anomalies"]?.elements ?? [] }
     let named = found.compactMap { anomaly in
@@ -82,8 +82,13 @@ public struct StoredRun: Sendable {
     var recording = try Self.recording(of: history, options, at: location, path)
     recording.abortReason = interruption
     if let record = reader.record { recording.take(recordOfFiles: record) }
+    isImported = options == nil ? !isMaelstroms : options?["checked"] != nil
+    // The evidence of a run says more about a truncated history than the file can.
+    let isInEvidence = options == nil && !isMaelstroms
+    if isInEvidence { recording.evidence = reader.report.evidence }
     self.recording = recording
-    self.warnings = warnings
+    warnings = reader.warnings + [warning].compactMap(\.self)
+    warningsBesideEvidence = isInEvidence ? [warning].compactMap(\.self) : warnings
     proof = summary.flatMap { Self.proof(of: $0.anomalies, recording) }
   }
 

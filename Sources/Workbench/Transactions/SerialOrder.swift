@@ -21,11 +21,10 @@ struct SerialOrder {
   /// The maximum number of attempts per transaction, on average.
   private static let attempts = 32
 
-  /// Whether the search finds such an order.
+  /// The first transaction that the search cannot place; nil if the search finds an order.
   ///
   /// - Complexity: O(edges + accesses) for an order close to that of the history.
-  static func exists(_ index: TransactionHistory, _ graph: DependencyGraph) -> Bool {
-    guard index.type == .register else { return false }
+  static func firstUnplaced(_ index: TransactionHistory, _ graph: DependencyGraph) -> Int? {
     var search = SerialOrder(index, graph)
     return search.run()
   }
@@ -42,9 +41,9 @@ struct SerialOrder {
     isReady = Array(repeating: false, count: index.transactions.count)
   }
 
-  private mutating func run() -> Bool {
+  private mutating func run() -> Int? {
     for vertex in blockers.indices where blockers[vertex] == 0 { release(vertex) }
-    var taken = 0
+    var isTaken = isReady.map { _ in false }
     var attempts = Self.attempts * isReady.count
     while next < isReady.count, attempts > 0 {
       guard isReady[next] else {
@@ -58,10 +57,10 @@ struct SerialOrder {
         waiting[key].append(transaction)
       } else {
         take(transaction)
-        taken += 1
+        isTaken[transaction] = true
       }
     }
-    return taken == index.transactions.indices.count(where: index.hasTakenEffect)
+    return isTaken.indices.first { !isTaken[$0] && index.hasTakenEffect($0) }
   }
 
   /// Makes a vertex without blockers ready, and passes over junctions.

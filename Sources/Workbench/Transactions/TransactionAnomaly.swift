@@ -1,3 +1,5 @@
+import EddyVerdicts
+
 /// The kinds of anomalies of transactions, with Elle's names as far as Elle has them.
 enum TransactionAnomaly: Hashable, Comparable {
   /// A transaction read a value that no transaction wrote, or an element that none appended.
@@ -44,6 +46,18 @@ enum TransactionAnomaly: Hashable, Comparable {
     case .lostUpdate: "lost-update"
     case .missedConflict: "missed-conflict"
     case .cycle(let kind, let order): kind.rawValue + order.suffix
+    }
+  }
+
+  var category: AnomalyCategory {
+    switch self {
+    case .garbageRead: .fabricated
+    case .duplicateElements: .duplicated
+    case .futureRead, .g1a, .g1b, .internal: .dirtyRead
+    case .cycle(.g0, _), .cycle(.g1c, _): .interleaved
+    // A later read proves a lost append, so it needs no final read.
+    case .incompatibleOrder, .cyclicVersions, .dirtyUpdate, .lostAppend, .lostUpdate, .missedConflict, .cycle:
+      .stale
     }
   }
 

@@ -71,6 +71,13 @@ extension TransactionChecker {
       found.insert(conflict.anomaly)
     }
     let doubt = explainer.reasonForDoubt
+    var unproved = models.filter { !$0.isDecided(index.type) }
+    if index.type == .register, reported.isEmpty, unconditional.isEmpty, doubt == nil,
+      let conflict = checkWriteOrders(index, history, graph, proving: &unproved)
+    {
+      (reported, anomalies) = ([conflict.anomaly], explainer.explain(conflict))
+      found.insert(conflict.anomaly)
+    }
     // A node that forgets every write has no anomaly under the weaker models. Of few transactions none may see another.
     let seesNothing = !graph.relations.contains(.wr) && index.transactions.count >= 10
     // The order of time gives a single transaction an edge too.
@@ -86,8 +93,39 @@ extension TransactionChecker {
           ? "no transaction depends on another."
           : "no read saw another transaction's write, so isolation was not tested."),
       needsMore: doubt == nil && isUnrelated)
-    if result.validity == .valid { result.remark = remark(on: index, graph) ?? unread?.remark }
-    return result
+    if result.validity == .valid { result.remark = remark(on: unproved, index.type) ?? unread?.remark }
+    return result.covering(coverage(of: index))
+  }
+
+  /// Looks for an order of the writes to registers. Removes the models that such an order proves.
+  private func checkWriteOrders(
+    _ index: TransactionHistory, _ history: History, _ graph: DependencyGraph,
+    proving models: inout [ConsistencyModel]
+  ) -> WriteOrders.Conflict? {
+    guard !models.isEmpty, let suspect = SerialOrder.firstUnplaced(index, graph) else {
+      models = []
+      return nil
+    }
+    let rules = models.map { model -> WriteOrders.Rule? in
+      [false, true].map { WriteOrders.Rule(hasSnapshots: $0, order: model.order) }.first {
+        model.rulesOut($0.anomaly)
+      }
+    }
+    var distinct: [WriteOrders.Rule] = []
+    for case let rule? in rules where !distinct.contains(rule) { distinct.append(rule) }
+    let orders = WriteOrders(index, history, rules: distinct, suspect: suspect)
+    models = zip(models, rules).filter { $1.map(orders.satisfied.contains) != true }.map(\.0)
+    return orders.conflict
+  }
+
+  private func coverage(of index: TransactionHistory) -> String {
+    let written = index.versions.indices.lazy.filter {
+      index.committedWriter(of: $0) != nil && !index.versions[$0].isIntermediate
+    }
+    let model = models.map(\.rawValue).enumerated(limit: 3)
+    let committed = index.transactions.indices.count(where: index.hasTakenEffect)
+    return
+      "\(committed.counted("committed transaction")) with \(written.count.counted("write")) compared under \(model)"
   }
 
   /// Cycles of every kind that the models forbid.
@@ -117,11 +155,10 @@ extension TransactionChecker {
   }
 
   /// A sentence on what a verdict of valid does not prove; nil if the verdict is certain.
-  private func remark(on index: TransactionHistory, _ graph: DependencyGraph) -> String? {
-    let open = models.filter { !$0.isDecided(index.type) }.map(\.rawValue)
-    guard !open.isEmpty, !SerialOrder.exists(index, graph) else { return nil }
-    let names = open.joined(separator: ", ")
-    return index.type == .list
+  private func remark(on unproved: [ConsistencyModel], _ type: TransactionReader.DataType) -> String? {
+    guard !unproved.isEmpty else { return nil }
+    let names = unproved.map(\.rawValue).joined(separator: ", ")
+    return type == .list
       ? "For \(names), the checker only looks for anomalies between two transactions."
       : "No anomaly was found, but that does not prove \(names), "
         + "because the order of some register writes is unknown. "

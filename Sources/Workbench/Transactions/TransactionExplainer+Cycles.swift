@@ -9,7 +9,7 @@ extension TransactionExplainer {
     let told = cycles.sorted { $0.steps.count < $1.steps.count }.prefix(Anomaly.exampleLimit).map(edges(of:))
     let examples = told.map { explain(kind, cycle: $0) }
     let anomaly = Anomaly(
-      kind.name, count: cycles.count,
+      kind.name, kind.category, count: cycles.count,
       cycles.count == 1 ? examples[0].explanation : diagnosis(first.kind, cycles.count.grouped, told),
       examples: examples)
     let isAssumed = told.allSatisfy { $0.contains { $0.overwrite?.assumed != nil } }

@@ -7,8 +7,10 @@ extension TransactionExplainer {
   /// The anomalies of one kind, except cycles.
   func explain(_ kind: TransactionAnomaly, _ found: DirectAnomalies) -> [Anomaly] {
     let findings = found.findings[kind] ?? []
-    return Anomaly.group(kind.name, findings, diagnosis(kind, findings.count.grouped)) { explain(kind, $0) }
-      .map { $0.remarking(remark(on: kind)) }
+    return Anomaly.group(kind.name, kind.category, findings, diagnosis(kind, findings.count.grouped)) {
+      explain(kind, $0)
+    }
+    .map { $0.remarking(remark(on: kind)) }
   }
 
   /// Maelstrom's verdict on an anomaly, in a sentence; nil if it names the anomaly too.

@@ -82,7 +82,7 @@ extension TransactionExplainer.Edge {
 extension TransactionExplainer {
   private func label(_ edge: Edge) -> String {
     switch edge.reason {
-    case .process: return operation(edge.source).process.name
+    case .process: return history.clientName(of: entry(of: edge.source))
     case .realtime: return "completed before the next began"
     case .wr(let version, _): return "\(key(version)): \(value(version)), then read"
     case .ww(let version, let next, _):

@@ -25,7 +25,8 @@ extension TransactionExplainer {
         + "The second transaction should have seen the first or aborted."
       : "No read shows the order of some appends, but every possible order leads to a contradiction."
     let example = proof.example(claim, wrong: max(order.first, order.second))
-    let anomaly = Anomaly(conflict.anomaly.name, count: 1, example.explanation, examples: [example])
+    let anomaly = Anomaly(
+      conflict.anomaly.name, conflict.anomaly.category, count: 1, example.explanation, examples: [example])
     return [anomaly.remarking(Self.notInMaelstrom)]
   }
 

@@ -55,7 +55,7 @@ extension TransactionExplainer {
   /// The completions whose micro-operations are not those requested.
   func explain(altered: [Int]) -> [Anomaly] {
     Anomaly.group(
-      "altered", altered,
+      "altered", .fabricated, altered,
       "\(altered.count.grouped) replies contain a different transaction from the one requested.",
       explain: explainAltered
     ).map { $0.remarking(Self.notInMaelstrom) }
@@ -74,7 +74,7 @@ extension TransactionExplainer {
   func explain(malformed: [Int]) -> [Anomaly] {
     let rejected = history.entries { $0.isClient && $0.hasError }.filter(\.isReplyMalformed).map(\.index)
     return Anomaly.group(
-      "malformed-reply", (malformed + rejected).sorted(),
+      "malformed-reply", .malformed, (malformed + rejected).sorted(),
       "\((malformed.count + rejected.count).grouped) replies are not valid list-append transactions.",
       explain: explainMalformed)
   }

@@ -59,8 +59,8 @@ extension TransactionProof {
     return "\(isOwn ? wrote(version) : read(transaction, version)) and then wrote \(explainer.value(next))"
   }
 
-  private func executed(_ first: Int, before second: Int) -> String {
-    "\(explainer.operation(first).process.name) executed \(mention(first)) before \(mention(second))"
+  func executed(_ first: Int, before second: Int) -> String {
+    "\(explainer.history.clientName(of: explainer.entry(of: first))) executed \(mention(first)) before \(mention(second))"
   }
 
   /// An access to a version of a register, the write of a newer one, and why that is newer.
@@ -97,15 +97,5 @@ extension TransactionProof {
     let sequence =
       order.basis == .process ? executed(first, before: second) : completed(first, before: second)
     return "\(accesses[0]), \(accesses[1]), and \(sequence)"
-  }
-}
-
-extension Operation.Process {
-  /// The process in words, such as "process 3".
-  var name: String {
-    switch self {
-    case .client(let number): "process \(number)"
-    case .nemesis: "the nemesis"
-    }
   }
 }

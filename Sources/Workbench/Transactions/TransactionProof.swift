@@ -129,6 +129,9 @@ extension TransactionProof {
 
   /// "T1 completed at 0.010 s, before T2 began at 0.020 s".
   func completed(_ first: Int, before second: Int) -> String {
+    guard explainer.history.hasTimes else {
+      return "\(mention(first)) completed before \(mention(second)) began"
+    }
     let began = explainer.history[Int(index.transactions[second].invocation)].time.seconds
     return
       "\(mention(first)) completed at \(explainer.operation(first).time.seconds), before \(mention(second)) began at \(began)"

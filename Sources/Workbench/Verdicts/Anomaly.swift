@@ -65,6 +65,7 @@ public struct Anomaly: Sendable {
 
   /// A short name, such as `lost` or `duplicated`.
   public var name: String
+  package var category: AnomalyCategory
   /// The number of occurrences.
   public var count: Int
   /// A sentence or two about all occurrences; the example's explanation if there is only one.
@@ -79,8 +80,15 @@ public struct Anomaly: Sendable {
 
   /// An anomaly that occurred `count` times. There is at least one example and at most `count`.
   public init(_ name: String, count: Int, _ explanation: String, examples: [Example]) {
+    self.init(name, AnomalyCategory(ofCustomAnomaly: name), count: count, explanation, examples: examples)
+  }
+
+  package init(
+    _ name: String, _ category: AnomalyCategory, count: Int, _ explanation: String, examples: [Example]
+  ) {
     precondition(!examples.isEmpty && count >= examples.count, "an anomaly has 1 to count examples")
     self.name = name
+    self.category = category
     self.count = count
     self.explanation = explanation
     self.examples = examples
@@ -123,14 +131,15 @@ extension Anomaly {
   ///
   /// - Parameter diagnosis: The explanation of the anomaly if there is more than one finding.
   package static func group<Finding>(
-    _ name: String, _ findings: [Finding], _ diagnosis: @autoclosure () -> String,
+    _ name: String, _ category: AnomalyCategory, _ findings: [Finding],
+    _ diagnosis: @autoclosure () -> String,
     explain: (Finding) -> Example
   ) -> [Anomaly] {
     guard !findings.isEmpty else { return [] }
     let examples = findings.prefix(exampleLimit).map(explain)
     return [
       Anomaly(
-        name, count: findings.count, findings.count == 1 ? examples[0].explanation : diagnosis(),
+        name, category, count: findings.count, findings.count == 1 ? examples[0].explanation : diagnosis(),
         examples: examples)
     ]
   }

@@ -39,6 +39,8 @@ public struct CheckResult: Sendable {
   public var needsMore: Bool
   /// A sentence on what the verdict does not prove; nil for none.
   public var remark: String?
+  /// What the checker could compare, in clauses such as "FIFO order compared for 61% of the messages".
+  package var coverage: [String] = []
 
   /// A verdict with its findings. The reason is dropped unless the verdict is unknown.
   public init(
@@ -50,6 +52,13 @@ public struct CheckResult: Sendable {
     self.anomalies = anomalies
     self.reason = validity == .unknown ? reason : nil
     self.needsMore = validity == .unknown && needsMore
+  }
+
+  /// The result with these clauses as its ``coverage``.
+  package func covering(_ clauses: String?...) -> CheckResult {
+    var result = self
+    result.coverage = clauses.compactMap(\.self)
+    return result
   }
 
   /// The result as in `results.json`.
@@ -71,9 +80,18 @@ public protocol Checker: Sendable {
   func check(_ history: History) -> CheckResult
 }
 
-/// The checker of a test that has no judge.
-package struct NoJudge: Checker {
+/// The checker of a test that selects no checker.
+package struct NoChecker: Checker {
   package init() {}
 
   package func check(_ history: History) -> CheckResult { CheckResult(.valid) }
+}
+
+/// A checker whose result is already known.
+package struct FixedResult: Checker {
+  private let result: CheckResult
+
+  package init(_ result: CheckResult) { self.result = result }
+
+  package func check(_ history: History) -> CheckResult { result }
 }

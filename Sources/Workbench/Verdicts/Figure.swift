@@ -62,6 +62,8 @@ public struct RegisterTimeline: Sendable {
   public struct Bar: Sendable {
     /// The client process.
     public var process: Int
+    /// The client as the history calls it, such as "process worker-a".
+    package var clientName: String
     /// The node that the client talks to, if known.
     public var node: String?
     /// The index of the invocation in the history.
@@ -84,6 +86,7 @@ public struct RegisterTimeline: Sendable {
       label: String, place: Int?, value: String?
     ) {
       self.process = process
+      clientName = "process \(process)"
       self.node = node
       self.invocation = invocation
       self.completion = completion

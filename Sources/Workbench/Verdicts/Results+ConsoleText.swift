@@ -42,8 +42,8 @@ extension Results {
   package var conclusion: String {
     switch validity {
     case .valid:
-      (["Valid: all checks passed."] + remarks + [evidenceResult?.remark].compactMap(\.self)).joined(
-        separator: " ")
+      (["Valid: all checks passed.", coverage] + remarks + [evidenceResult?.remark]).compactMap(\.self)
+        .joined(separator: " ")
     case .unknown: "Unknown: \(reason ?? "")"
     case .invalid: "Invalid: \(anomalies.map(\.countedName).joined(separator: ", "))."
     }

@@ -43,6 +43,8 @@ public struct Results: Sendable {
   var lacksOperations = false
   /// What the run has really done. Its gaps make the verdict unknown.
   package var evidence = Evidence()
+  /// Whether a valid verdict says how much of the history was checked.
+  package var statesCoverage = false
 
   /// Runs all checkers on a history.
   ///
@@ -83,12 +85,12 @@ public struct Results: Sendable {
     if lastingFaults != nil,
       let reason = LastingFaults(history).flatMap(LastingFaultsChecker.reasonForNoProgress)
     {
-      leaveOut(Self.openToTheEnd, because: reason)
+      leaveOut(\.needsFinalReads, because: reason)
     }
     if let last = history.last, !last.isClient, last.function == Self.earlyEndFunction,
       case .string(let reason)? = last.value?.decoded()
     {
-      leaveOut(Self.openToTheEnd, because: reason)
+      leaveOut(\.needsFinalReads, because: reason)
       if validity == .invalid { self.workload.remark = "Also, \(reason)" }
     }
   }
@@ -162,6 +164,18 @@ public struct Results: Sendable {
   /// The word before each of ``likelyCauses``: in a valid run they have caused nothing.
   package var causeLabel: String { validity == .valid ? "Note" : "Likely cause" }
 
+  /// A sentence on how much of the history the checker has covered; nil unless the verdict is valid.
+  var coverage: String? {
+    guard statesCoverage, isJudged, validity == .valid, let count = stats.details["count"]?.integer else {
+      return nil
+    }
+    let unknown = stats.details["info-count"]?.integer ?? 0
+    let operations =
+      "\(count.counted("operation")) checked"
+      + (unknown == 0 ? "" : " (\(unknown.grouped) with an unknown outcome)")
+    return ([operations] + workload.coverage).joined(separator: "; ") + "."
+  }
+
   /// The sentences on what the verdicts do not prove.
   package var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
 
@@ -184,6 +198,7 @@ public struct Results: Sendable {
     var object = JSONObject()
     for (name, path) in parts { object[name] = self[keyPath: path].json }
     object["evidence"] = evidenceResult?.json
+    object["coverage"] = coverage.map { .string($0) }
     if !likelyCauses.isEmpty { object["likely-causes"] = JSONValue(strings: likelyCauses.map(\.explanation)) }
     if let reproducibility { object["reproducible"] = reproducibility }
     object["valid?"] = validity.json
@@ -198,9 +213,6 @@ public struct Results: Sendable {
 }
 
 extension Results {
-  /// The anomalies that final operations prove: what nodes lack before, they may still learn.
-  private static let openToTheEnd: Set = ["lost", "wrong-sum", "unseen", "lost-write"]
-
   private static let earlyEndFunction = "give-up"
 
   /// The last entry of a run that did not wait for its clients any longer. Its verdict is not valid.
@@ -217,31 +229,34 @@ extension Results {
   /// - Parameter cause: Why the run ended, in a sentence.
   package func ofInterruptedRun(because cause: String) -> Results {
     without(
-      Self.openToTheEnd.union(["unavailable", "unresponsive", "never-ok"]),
+      { $0.needsFinalReads || $0 == .unavailable },
       because: "the run ended before its final operations, which show the final state of the nodes. \(cause)")
   }
 
   /// The results of a history without final operations: what nodes lack at its end makes it unknown, not invalid.
   package var ofCutHistory: Results {
-    guard anomalies.contains(where: { Self.openToTheEnd.contains($0.name) }) else { return self }
-    return without(
-      Self.openToTheEnd,
-      because:
-        "some updates are missing on some nodes, but the history has no final reads, so the updates may have arrived "
-        + "later. Mark the final reads with \"final?\": true, or start them at least 5 s after the last update."
-    )
+    guard anomalies.contains(where: \.category.needsFinalReads) else { return self }
+    return without(\.needsFinalReads, because: FinalReads.reasonIfMissing)
   }
 
-  private func without(_ names: Set<String>, because reason: String) -> Results {
+  /// A checker's result on a history without final reads: what nodes lack makes it unknown, not invalid.
+  package static func withoutFinalReads(_ result: CheckResult) -> CheckResult {
+    var result = result
+    result.anomalies.removeAll(where: \.category.needsFinalReads)
+    guard result.validity == .invalid, result.anomalies.isEmpty else { return result }
+    return CheckResult(.unknown, details: result.details, reason: FinalReads.reasonIfMissing)
+  }
+
+  private func without(_ isLeftOut: (AnomalyCategory) -> Bool, because reason: String) -> Results {
     var results = self
-    results.leaveOut(names, because: reason)
+    results.leaveOut(isLeftOut, because: reason)
     return results
   }
 
   /// Removes anomalies. The verdict is unknown then, unless others are left.
-  private mutating func leaveOut(_ names: Set<String>, because reason: String) {
+  private mutating func leaveOut(_ isLeftOut: (AnomalyCategory) -> Bool, because reason: String) {
     mapParts { part in
-      part.anomalies.removeAll { names.contains($0.name) }
+      part.anomalies.removeAll { isLeftOut($0.category) }
       if part.validity == .invalid, part.anomalies.isEmpty { part.validity = .valid }
       part.reason = nil
     }

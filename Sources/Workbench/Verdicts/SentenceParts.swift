@@ -10,7 +10,8 @@ extension Operation {
 
   /// Node, time and index, such as "on n3 at 1.204 s (operation 17)".
   package var whereAndWhen: String {
-    "\(node.map { "on \($0) " } ?? "")at \(time.seconds) (operation \(index))"
+    (node.map { "on \($0) " } ?? "")
+      + (hasTime ? "at \(time.seconds) (operation \(index))" : "at operation \(index)")
   }
 
   /// The value, shortened to fit a sentence.

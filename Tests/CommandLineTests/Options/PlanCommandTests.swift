@@ -38,7 +38,8 @@ import Testing
   }
 
   @Test func everyOptionOfTheTableIsAFlagAndTheOtherWayRound() throws {
-    let flags = Set(try declared(RunFlags.self) + declared(SimulationFlags.self) + declared(JudgeFlags.self))
+    let flags = Set(
+      try declared(RunFlags.self) + declared(SimulationFlags.self) + declared(CheckerFlags.self))
     #expect(flags == Set(PlanOption.all.flatMap { [$0.name] + [$0.formerName].compactMap(\.self) }))
   }
 

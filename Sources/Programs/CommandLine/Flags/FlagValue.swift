@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyHistory
 
 /// Parsers of flag values. Each throws the reason if it refuses a value.
 enum FlagValue {
@@ -33,6 +34,14 @@ enum FlagValue {
   static func path(_ text: String) throws -> String {
     if text.isEmpty { throw ValidationError("must not be empty") }
     return text
+  }
+
+  static func timeUnit(_ text: String) throws -> TimeUnit {
+    let name = text.lowercased().replacing("µ", with: "u")
+    guard let unit = TimeUnit.allCases.first(where: { [$0.rawValue, $0.name].contains(name) }) else {
+      throw ValidationError("must be s, ms, us or ns")
+    }
+    return unit
   }
 
   /// Names, separated by commas.

@@ -6,7 +6,7 @@ struct PlanFlags: ParsableArguments {
   @OptionGroup var simulation: SimulationFlags
   @OptionGroup var programs: ProgramFlags
   @OptionGroup var project: ProjectFlags
-  @OptionGroup var judge: JudgeFlags
+  @OptionGroup var checker: CheckerFlags
 
   @Argument(
     help: ArgumentHelp(

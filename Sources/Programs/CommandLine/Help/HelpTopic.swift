@@ -34,7 +34,8 @@ struct HelpTopic {
     """
 
   private static let ofCheck = [
-    HelpTopic("Checks", common: "--workload --check --consistency-models", others: "--availability"),
+    HelpTopic(
+      "Checks", common: "--workload --check --consistency-models --time-unit", others: "--availability"),
     HelpTopic("Checker parameters", others: checkerParameters),
     HelpTopic("Output", common: "--output --junit", others: "--sarif --store --edn"),
   ]

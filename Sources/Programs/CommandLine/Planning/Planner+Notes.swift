@@ -18,7 +18,7 @@ extension Planner {
     switch target {
     case .builtIn: return "Testing the built-in nodes of \(workload)\(origin)."
     case .program: return "Testing \(programs) with the workload \(workload)\(origin)."
-    case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.judge.name ?? "none")."
+    case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.check.name ?? "none")."
     case .compose(let project, _):
       let composition = project.test.composition
       let commands = composition.templates.reduce(0) { $0 + $1.commands.count }

@@ -17,7 +17,7 @@ extension Planner {
   init(_ flags: PlanFlags) throws {
     self.flags = flags
     var texts = try flags.run.texts().merging(PlanArgument.texts(of: flags.simulation)) { first, _ in first }
-      .merging(flags.judge.texts) { first, _ in first }
+      .merging(flags.checker.texts) { first, _ in first }
     let isUnspecified =
       flags.programs.bins.isEmpty && flags.run.workload == nil && ThisProgram.workloads.isEmpty
     let found = isUnspecified ? ComposeFile.name(in: ".") : nil
@@ -63,7 +63,7 @@ extension Planner {
       throw ValidationError(
         "running programs in virtual time requires an x86-64 CPU. Use 'eddy test' to run them in real time")
     }
-    if flags.run.workload != nil, composePath != nil || flags.judge.check != nil {
+    if flags.run.workload != nil, composePath != nil || flags.checker.check != nil {
       throw ValidationError(
         """
         --workload cannot be combined with \(composePath ?? "--check"). A workload runs Eddy's clients, but \
@@ -76,7 +76,7 @@ extension Planner {
     if let composePath { return .compose(try project(at: composePath, flags), settings) }
     do throws(Program.Unusable) {
       let program = try Program(ofNodes: flags.programs.bins, arguments: flags.nodeArguments)
-      return flags.judge.check == nil ? .program(program, settings) : .selfDrivenProgram(program, settings)
+      return flags.checker.check == nil ? .program(program, settings) : .selfDrivenProgram(program, settings)
     } catch {
       throw ValidationError("\(error)")
     }
@@ -103,7 +103,7 @@ extension Planner {
     if let flag = flags.programs.givenFlags.first {
       throw ValidationError("\(flag) applies only to programs. Specify a program with --bin")
     }
-    guard flags.judge.check == nil else {
+    guard flags.checker.check == nil else {
       throw ValidationError(
         """
         --check requires programs that record their operations. Specify a program with --bin, or a Compose \

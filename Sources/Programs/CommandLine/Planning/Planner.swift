@@ -51,7 +51,7 @@ struct Planner {
       throw ValidationError("\(error)")
     }
     try RunFlags.check(plan)
-    try flags.judge.refuseOthers(than: plan.options.judge.name)
+    try flags.checker.refuseOthers(than: plan.options.check.name)
     return plan
   }
 

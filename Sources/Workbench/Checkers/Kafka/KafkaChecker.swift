@@ -7,7 +7,7 @@ import EddyWire
 ///
 /// The verdict is that of Jepsen's `tests/kafka.clj` as Maelstrom configures it, with two exceptions. A poll
 /// of a message that no client sent makes the history invalid; Jepsen's analysis throws and the verdict is
-/// unknown. A history without a send is unknown; in Jepsen it is valid. Polls need not return recent
+/// unknown. A history in which no poll returns a record is unknown; in Jepsen it is valid. Polls need not return recent
 /// messages, but every acknowledged message must have been polled by the end of the history.
 ///
 /// - Complexity: O(n log n) in the size of the history, and the cost of `KafkaLag.worst`.
@@ -18,10 +18,17 @@ public struct KafkaChecker: Checker {
     let analysis = KafkaAnomalies(KafkaHistory(history))
     let report = KafkaReport(analysis, history)
     let isValid = analysis.findings.allSatisfy { $0.kind.isAllowed }
-    let isKnown = analysis.history.operations.contains { !$0.writes.isEmpty }
+    let operations = analysis.history.operations
+    let polled = operations.reduce(0) {
+      $1.outcome == .ok ? $1.reads.reduce($0) { $0 + $1.sightings.count } : $0
+    }
     return CheckResult(
-      !isValid ? .invalid : isKnown ? .valid : .unknown, details: report.details,
-      anomalies: report.anomalies, reason: "nothing was sent.", needsMore: true)
+      !isValid ? .invalid : polled > 0 ? .valid : .unknown, details: report.details,
+      anomalies: report.anomalies,
+      reason: operations.contains { !$0.writes.isEmpty } ? "no poll returned a record." : "nothing was sent.",
+      needsMore: true
+    ).covering(
+      "\(polled.counted("polled record")) compared across \(analysis.history.keys.count.counted("log"))")
   }
 }
 
@@ -66,6 +73,20 @@ struct KafkaFinding {
     /// Whether a valid history may have it. Sends of several clients may interleave; all other kinds are
     /// forbidden if clients are assigned their keys, as in Maelstrom.
     var isAllowed: Bool { self == .internalSendSkip }
+
+    var category: AnomalyCategory {
+      switch self {
+      case .unwrittenRead: .fabricated
+      case .duplicate: .duplicated
+      case .lostWrite: .lost
+      case .unseen: .unread
+      case .abortedRead, .precommittedRead: .dirtyRead
+      case .prematureRead: .interleaved
+      case .inconsistentOffsets, .pollSkip, .nonmonotonicPoll, .internalPollSkip, .internalNonmonotonicPoll,
+        .nonmonotonicSend, .internalNonmonotonicSend, .internalSendSkip:
+        .stale
+      }
+    }
   }
 
   var kind: Kind

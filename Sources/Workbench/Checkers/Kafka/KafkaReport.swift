@@ -28,7 +28,8 @@ struct KafkaReport {
   var anomalies: [Anomaly] {
     findings.filter { !$0.kind.isAllowed }.flatMap { kind, found in
       var anomalies = Anomaly.group(
-        kind.rawValue, found, diagnosis(kind, found), explain: { KafkaAccount($0, analysis, history).example }
+        kind.rawValue, kind.category, found, diagnosis(kind, found),
+        explain: { KafkaAccount($0, analysis, history).example }
       )
       if kind == .unseen, !anomalies.isEmpty {
         anomalies[0].count = found.map(\.records.count).reduce(0, +)

@@ -20,7 +20,7 @@ import EddyWire
 /// The stable latency is the time from when an element was first known to the last invocation of a read
 /// that missed it, in whole milliseconds. Elements with a stable latency above 0 are *stale*. Lost elements
 /// make the history invalid. Unlike in Jepsen's checker, so do elements that a read returned more than
-/// once (Jepsen's test for that never holds) and elements read before any add of them was invoked.
+/// once (Jepsen's test for that never holds) and elements read although no add of them had been invoked, or all had failed.
 public struct SetFullChecker: Checker {
   /// The function that adds, such as `broadcast` or `add`.
   public var add: String
@@ -41,7 +41,8 @@ public struct SetFullChecker: Checker {
       anomalies: anomalies,
       reason: report.timelines.elements.isEmpty
         ? "no client submitted a value." : "no read returned a value that a client had submitted.",
-      needsMore: true)
+      needsMore: true
+    ).covering(report.coverage, report.timelines.finals.coverage)
   }
 }
 
@@ -97,6 +98,12 @@ struct SetFullReport {
   }
 
   var hasStable: Bool { !stable.isEmpty }
+
+  /// How many of the values that must be in the set were read.
+  var coverage: String {
+    let known = timelines.elements.count { $0.known != nil }
+    return "\(stable.count.grouped) of \(known.counted("added value")) read back"
+  }
 }
 
 // MARK: - Details

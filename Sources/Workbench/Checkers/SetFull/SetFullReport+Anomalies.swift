@@ -11,12 +11,13 @@ extension SetFullReport {
     let unexpected = sorted(timelines.unexpected.keys)
     let duplicated = sorted(timelines.duplicates.keys)
     return Anomaly.group(
-      "malformed-read", timelines.malformed,
+      "malformed-read", .malformed, timelines.malformed,
       "\(timelines.malformed.count.grouped) reads did not return an array.", explain: explainMalformed)
-      + Anomaly.group("unexpected", unexpected, unexpectedInAll(unexpected), explain: explainUnexpected)
-      + Anomaly.group("lost", lost.map(\.id), lostInAll, explain: explainLost)
       + Anomaly.group(
-        "duplicated", duplicated,
+        "unexpected", .fabricated, unexpected, unexpectedInAll(unexpected), explain: explainUnexpected)
+      + Anomaly.group("lost", .lost, lost.map(\.id), lostInAll, explain: explainLost)
+      + Anomaly.group(
+        "duplicated", .duplicated, duplicated,
         "\(duplicated.count.grouped) values occurred more than once in one read.",
         explain: explainDuplicate)
   }
@@ -29,6 +30,9 @@ extension SetFullReport {
   private func unexpectedInAll(_ ids: [Int]) -> String {
     let later = ids.count { timelines.elements.indices.contains($0) }
     let values = "Reads returned \(ids.count.grouped) values"
+    if case let failed = ids.count(where: { failedAdd(of: $0) != nil }), failed > 0 {
+      return "\(values) that were not in the set. For \(failed.grouped) of them, the add had failed."
+    }
     if later == 0 { return "\(values) that no client ever submitted." }
     if later == ids.count { return "\(values) before any client submitted them." }
     return
@@ -36,8 +40,23 @@ extension SetFullReport {
       + "submitted later."
   }
 
+  /// The completion of the failed add that began before an unexpected value was read; nil if no add had begun.
+  private func failedAdd(of id: Int) -> Operation? {
+    guard id < timelines.elements.count, timelines.elements[id].add < timelines.unexpected[id] ?? 0 else {
+      return nil
+    }
+    return history.completion(of: history[timelines.elements[id].add])
+  }
+
   private func explainUnexpected(_ id: Int) -> Anomaly.Example {
     let read = timelines.unexpected[id] ?? 0
+    if let add = failedAdd(of: id) {
+      return Anomaly.Example(
+        "The read that completed \(whereAndWhen(read)) returned value \(name(id)), but the `\(add.function)` of that "
+          + "value failed \(add.whereAndWhen)\(add.error.map { " with \($0)" } ?? ""). "
+          + "A definite failure means that the operation must have no effect.",
+        operations: [read, add.index])
+    }
     let add = timelines.elements.indices.contains(id) ? timelines.elements[id].add : nil
     let why =
       add.map { "which a client submitted only later, \(whereAndWhen($0))" }

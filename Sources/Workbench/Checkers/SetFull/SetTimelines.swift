@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// The timeline of each element of a grow-only set.
@@ -11,6 +12,8 @@ struct SetTimelines {
   struct Element {
     /// The first invocation of its add.
     var add: Int
+    /// Whether an add of it has begun that does not end with a definite failure.
+    var mayExist = false
     /// The completion of its add or of the first read that returned it, whichever came first.
     var known: Int?
     /// The invocation of the latest-invoked read that returned it.
@@ -45,7 +48,7 @@ struct SetTimelines {
   /// The elements, by id. Ids are in the order of the first add.
   private(set) var elements: [Element] = []
   private(set) var duplicates: [Int: Duplicate] = [:]
-  /// By id: the first read that returned an element before any add of it was invoked.
+  /// By id: the first read that returned an element before any add of it was invoked, or when all had failed.
   private(set) var unexpected: [Int: Int] = [:]
   /// The reads that did not return an array.
   private(set) var malformed: [Int] = []
@@ -60,8 +63,7 @@ struct SetTimelines {
   /// The invocations of final reads that missed some of them.
   private(set) var incompleteReads: [Int] = []
 
-  /// The final read of each node.
-  private var finalReads: [(invocation: Int, completion: Int)] = []
+  let finals: FinalReads
   private var present = BitSet()
   /// By node: its last read.
   private var latestReads: [String: ElementList] = [:]
@@ -71,6 +73,7 @@ struct SetTimelines {
   /// - Complexity: O(length of all reads + reads × elements / 64 + elements missed, over all reads).
   init(_ history: History, add: String, read: String) {
     self.read = read
+    finals = FinalReads(history, read: read, after: [add])
     // All added elements get their ids first. The elements added so far are then always those below a
     // bound, and elements that are read but never added have ids above all of them.
     let isAdd = history.entryLabels.map { $0.function == add }
@@ -89,7 +92,7 @@ struct SetTimelines {
     }
     for operation in history.entries(where: matters) {
       switch operation.kind {
-      case .invoke: attempt(operation)
+      case .invoke: attempt(operation, fails: history.span(at: operation.index).outcome == .fail)
       case .ok where operation.function == add:
         if let invocation = history.invocation(of: operation) { acknowledge(invocation, by: operation) }
       case .ok:
@@ -100,13 +103,16 @@ struct SetTimelines {
       }
     }
     latestReads = [:]
-    compareFinalReads(of: FinalReads(history, add: add, read: read), history)
+    compareFinalReads(history)
   }
 
-  private mutating func attempt(_ add: Operation) {
-    guard interner.id(of: add.element) == elements.count else { return }  // Added again.
-    elements.append(Element(add: add.index))
-    connectedLatencies.added(on: add.node)
+  private mutating func attempt(_ add: Operation, fails: Bool) {
+    let id = interner.id(of: add.element)
+    if id == elements.count {
+      elements.append(Element(add: add.index))
+      connectedLatencies.added(on: add.node)
+    }
+    if !fails { elements[id].mayExist = true }
   }
 
   private mutating func acknowledge(_ add: Operation, by completion: Operation) {
@@ -125,7 +131,7 @@ struct SetTimelines {
     for id in latestReads[node]?.ids ?? [] {
       if !present.insert(id) {
         copies[id, default: 1] += 1
-      } else if id < elements.count {
+      } else if id < elements.count, elements[id].mayExist {
         elements[id].present(in: read.index, since: invocation.index)
       } else if unexpected[id] == nil {
         unexpected[id] = read.index
@@ -153,11 +159,10 @@ extension SetTimelines {
   /// them returns must be in all of them, like one that was known before.
   ///
   /// - Complexity: O(length of the final reads + final reads × elements / 64 + elements missed).
-  private mutating func compareFinalReads(of reads: FinalReads, _ history: History) {
-    guard let begin = reads.latest.map(\.invocation).min() else { return }
-    finalReads = reads.latest
+  private mutating func compareFinalReads(_ history: History) {
+    guard let begin = finals.reads.map(\.invocation).min() else { return }
     var lacking: [(invocation: Int, ids: [Int])] = []
-    for (invocation, read) in reads.latest {
+    for (invocation, read) in finals.reads {
       guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
       present.removeAll()
       for id in ids { _ = (present.insert(id), presentAtEnd.insert(id)) }
@@ -187,7 +192,7 @@ extension SetTimelines {
   func finalReads(of id: Int, _ history: History) -> (lacking: [Int], having: [Int]) {
     var (interner, lacking, having) = (interner, [Int](), [Int]())
     let component = absentAtEnd[id].flatMap { components?.component(of: history[$0]) }
-    for (invocation, read) in finalReads where components?.component(of: history[read]) == component {
+    for (invocation, read) in finals.reads where components?.component(of: history[read]) == component {
       guard let ids = interner.ids(ofElements: history[read].returned) else { continue }
       if ids.contains(id) { having.append(invocation) } else { lacking.append(invocation) }
     }

@@ -149,7 +149,9 @@ package struct FormSplitter {
   private mutating func stepBetween(_ byte: UInt8) throws(HistoryFileError) {
     blanks += 1
     guard blanks <= Self.blankLimit else {
-      throw HistoryFileError(line: line, reason: "no operation found in 16 MiB of input")
+      var error = HistoryFileError(line: line, reason: "no operation found in 16 MiB of input")
+      error.isAboutBlanks = true
+      throw error
     }
     switch byte {
     case 0: endsInZeros = true

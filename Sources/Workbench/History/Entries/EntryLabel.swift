@@ -3,6 +3,20 @@ package struct EntryLabel: Hashable, Sendable {
   package let function: String
   package let node: String?
   package let client: String?
+  /// The first process of a client that has continued under a new process number; nil for other clients.
+  package let firstProcess: Int?
+
+  /// `history.jsonl` records the first process in the field `client`, after this prefix.
+  static let processPrefix = "process "
+
+  init(function: String, node: String?, client: String?) {
+    self.function = function
+    self.node = node
+    self.client = client
+    firstProcess = client.flatMap {
+      $0.hasPrefix(Self.processPrefix) ? Int($0.dropFirst(Self.processPrefix.count)) : nil
+    }
+  }
 }
 
 /// The labels of a history, each with a number.
@@ -14,6 +28,13 @@ struct LabelTable: Sendable {
   private static let recentCount = 128
 
   subscript(number: Int) -> EntryLabel { all[number] }
+
+  /// Replaces the function of each label.
+  mutating func rename(to functions: [String]) {
+    all = ContiguousArray(
+      zip(all, functions).map { EntryLabel(function: $1, node: $0.node, client: $0.client) })
+    numbers = [:]
+  }
 
   /// The number of an operation's label.
   mutating func number(of operation: Operation) -> Int {

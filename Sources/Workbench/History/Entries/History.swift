@@ -19,6 +19,7 @@ public struct History: Sendable {
   private var sharing = TextSharing()
   private var open = OpenInvocations()
   private(set) var list = OperationList()
+  package var source = HistorySource()
 
   /// An empty history.
   public init() {}
@@ -66,6 +67,7 @@ extension History: RandomAccessCollection {
       function: label.function, isFinal: outline.isFinal, node: label.node, client: label.client)
     if outline.hasError { operation.error = error(of: index) }
     operation.storedValue = value(of: index)
+    operation.hasTime = outline.time != .zero || hasTimes
     return operation
   }
 }
@@ -125,6 +127,19 @@ extension History {
 
   /// Whether a completion has the value of its invocation, to the byte. False may mean that the values are long.
   package func repeatsValue(_ completion: Int) -> Bool { outline(of: completion).entry.value == .ofPartner }
+
+  /// The value of an entry, without making an ``Operation``. O(length of the value).
+  package func json(of index: Int) -> RawJSON? { value(of: index)?.json }
+
+  /// Calls `body` with the text of an entry's value, which is valid only until `body` returns. Most values are not copied.
+  package func withValue<Result>(of index: Int, _ body: (JSONText?) -> Result) -> Result {
+    switch value(of: index) {
+    case nil: body(nil)
+    case .part(let bytes, let range)?:
+      bytes.withUnsafeBytes { body(JSONText(validated: UnsafeRawBufferPointer(rebasing: $0[range]))) }
+    case let value?: value.json.withText(body)
+    }
+  }
 
   /// The number of operations that clients have invoked.
   package var invocationCount: Int {
@@ -205,6 +220,16 @@ extension History {
     }
     count += 1
     return index
+  }
+
+  /// The same history with other names of functions. O(labels).
+  ///
+  /// - Parameter functions: The new function of each label.
+  package func renamingFunctions(to functions: [String]) -> History {
+    var renamed = self
+    renamed.labels.rename(to: functions)
+    renamed.list = OperationList()
+    return renamed
   }
 
   private mutating func chunkWithRoom() -> Int {

@@ -9,23 +9,17 @@ struct OpenOperations: Sendable {
     static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
   }
 
-  /// Who invokes one operation at a time: a name, or the writers of a kinship.
+  /// The writers that have a thread, a process, a command or a node in common.
   struct Owner: Hashable {
     private(set) var writer: EventWriter
     private var kinship: Kinship
-    private var name: String?
 
     init(_ kinship: Kinship, of writer: EventWriter) {
-      (self.writer, self.kinship) = (writer, kinship)
+      self.writer = writer
+      self.kinship = kinship
       if kinship > .thread { self.writer.thread = 0 }
       if kinship > .process { self.writer.process = 0 }
       if kinship > .command { self.writer.command = nil }
-    }
-
-    /// A name is local to its command, and in a service to its process.
-    init(named name: String, by writer: EventWriter) {
-      self.init(writer.command == nil ? .process : .command, of: writer)
-      self.name = name
     }
   }
 
@@ -34,12 +28,12 @@ struct OpenOperations: Sendable {
     let writer: EventWriter
     /// The entry in the history.
     let entry: Operation
-    /// The first process number of its client.
+    /// The number of its client, counted from 0.
     let client: Int
     /// The writers among which its client moves.
     let kinship: Kinship
-    /// The value, for comparison; nil if the line names its process.
-    let pattern: JSONValue?
+    /// The value, for comparison with completions. It is decoded only if invocations without a process overlap.
+    fileprivate(set) var pattern: JSONValue?
   }
 
   enum Match {
@@ -53,36 +47,66 @@ struct OpenOperations: Sendable {
   /// The most invocations without a process that may be open. A completion is compared with each.
   static let limit = 2_000
 
-  private var named: [Owner: Invocation] = [:]
+  /// The invocations that name their process, in no order.
+  private var named: [Invocation] = []
+  /// By client: the index of its invocation in `named`, or -1.
+  private var positions: [Int32] = []
   private(set) var unnamed: [Invocation] = []
 
-  func isOpen(_ owner: Owner) -> Bool { named[owner] != nil }
+  func isOpen(_ client: Int) -> Bool { client < positions.count && positions[client] >= 0 }
 
-  mutating func add(_ invocation: Invocation) {
-    guard let name = invocation.line.process else { return unnamed.append(invocation) }
-    named[Owner(named: name, by: invocation.writer)] = invocation
+  mutating func add(_ invocation: consuming Invocation) {
+    guard invocation.line.process == nil else {
+      while positions.count <= invocation.client { positions.append(-1) }
+      positions[invocation.client] = Int32(named.count)
+      return named.append(invocation)
+    }
+    unnamed.append(invocation)
+    for index in unnamed.indices.suffix(2) where unnamed.count > 1 && unnamed[index].pattern == nil {
+      unnamed[index].pattern = unnamed[index].line.value?.decoded()
+    }
   }
 
   /// Removes the invocations of some writers, and returns them in their order.
   mutating func remove(where hasEnded: (EventWriter) -> Bool) -> [Invocation] {
-    // Any order: they are sorted.
-    let ended = (Array(named.values) + unnamed).sorted { $0.entry.index < $1.entry.index }
-      .filter { hasEnded($0.writer) }
+    let ended = (named + unnamed).sorted { $0.entry.index < $1.entry.index }.filter { hasEnded($0.writer) }
     for invocation in ended { remove(invocation) }
     return ended
   }
 
   private mutating func remove(_ invocation: Invocation) {
-    if let name = invocation.line.process {
-      named[Owner(named: name, by: invocation.writer)] = nil
+    if invocation.line.process != nil {
+      _ = removeNamed(of: invocation.client)
     } else {
       unnamed.removeAll { $0.entry.index == invocation.entry.index }
     }
   }
 
+  private mutating func removeNamed(of client: Int) -> Invocation {
+    let position = Int(positions[client])
+    named.swapAt(position, named.count - 1)
+    positions[named[position].client] = Int32(position)
+    positions[client] = -1
+    return named.removeLast()
+  }
+
   /// Finds and removes the invocation of a completion.
-  mutating func take(for completion: OperationLine, by writer: EventWriter) -> Match {
-    let match = completion.process.map { find($0, completion, writer) } ?? find(completion, writer)
+  ///
+  /// - Parameter client: The client that the completion names, if its writer has used that name before.
+  mutating func take(for completion: OperationLine, by writer: EventWriter, of client: Int?) -> Match {
+    if let client, isOpen(client) {
+      let fits = completion.mayComplete(named[Int(positions[client])].line)
+      return fits ? .one(removeNamed(of: client), .thread, isGuess: false) : .none
+    }
+    if completion.process == nil, unnamed.count == 1, unnamed[0].writer == writer,
+      completion.mayComplete(unnamed[0].line)
+    {
+      return .one(unnamed.removeLast(), .thread, isGuess: false)
+    }
+    // A script that is a service has its lines written by its children, and a log may continue in another file.
+    let match =
+      completion.process == nil
+      ? find(completion, writer) : Self.match(namedCandidates(for: completion, writer), .thread) ?? .none
     switch match {
     case .one(let invocation, _, _), .ambiguous(let invocation, _): remove(invocation)
     case .none: break
@@ -90,26 +114,18 @@ struct OpenOperations: Sendable {
     return match
   }
 
-  private func find(_ name: String, _ completion: OperationLine, _ writer: EventWriter) -> Match {
-    if let own = named[Owner(named: name, by: writer)] {
-      return completion.mayComplete(own.line) ? .one(own, .thread, isGuess: false) : .none
-    }
-    guard named.count <= Self.limit else { return .none }
-    // A script that is a service has its lines written by its children, and a log may go on in another file.
-    // Any order: they are sorted.
-    let others = named.values.filter {
-      $0.line.process == name && $0.writer.node == writer.node && completion.mayComplete($0.line)
-    }
-    return Self.match(others.sorted { $0.entry.index < $1.entry.index }, .thread) ?? .none
+  private func namedCandidates(for completion: OperationLine, _ writer: EventWriter) -> [Invocation] {
+    guard named.count <= Self.limit else { return [] }
+    return named.filter {
+      $0.line.process == completion.process ?? $0.line.process && $0.writer.node == writer.node
+        && completion.mayComplete($0.line)
+    }.sorted { $0.entry.index < $1.entry.index }
   }
 
   private func find(_ completion: OperationLine, _ writer: EventWriter) -> Match {
     var possible = unnamed.filter { $0.writer.node == writer.node && completion.mayComplete($0.line) }
-    if possible.isEmpty, named.count <= Self.limit {
-      // Only the invocation names the process. Any order: they are sorted.
-      possible = named.values.filter { $0.writer.node == writer.node && completion.mayComplete($0.line) }
-        .sorted { $0.entry.index < $1.entry.index }
-    }
+    // Only the invocation may name the process.
+    if possible.isEmpty { possible = namedCandidates(for: completion, writer) }
     let result = possible.count > 1 ? completion.value?.decoded() : nil
     func fits(_ invocation: Invocation) -> Bool {
       let nodes = (completion.node, invocation.line.node)

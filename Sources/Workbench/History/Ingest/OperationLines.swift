@@ -3,9 +3,8 @@ package import EddyWire
 
 /// Makes a history of the values of `eddy_operation` lines.
 ///
-/// A client keeps its process number until an outcome is unknown, and no other client ever gets it: judges take the
-/// operations of a process for those of one session or owner. What cannot be known goes into the history as a ``LineDoubt``.
-package struct OperationLines: Sendable {
+/// What cannot be known goes into the history as a ``LineAmbiguity``.
+package struct OperationLines {
   private typealias Owner = OpenOperations.Owner
   private typealias Malformed = UncheckedOperation.Malformed
 
@@ -16,18 +15,17 @@ package struct OperationLines: Sendable {
     var overlaps = false
     /// Whether a completion was paired by its thread alone.
     var hasGuessed = false
-    var reported: Set<LineDoubt> = []
+    var reported: Set<LineAmbiguity> = []
   }
 
   private static let advice = "Give each concurrent client a different value in the \"process\" field."
 
   private var open = OpenOperations()
-  /// By owner: its clients without an open operation, each by its first process number.
+  private var clients = LineClients()
+  /// By owner: its clients that have no name and no open operation.
   private var idle: [Owner: [Int]] = [:]
-  /// By client: its process number; nil if its next operation needs a new one.
-  private var numbers: [Int: Int] = [:]
-  private var taken: Set<Int> = []
-  private var leastFree = 0
+  private lazy var parser = OperationLineParser()
+  private var ignoredFields = IgnoredFields()
   private var habits: [Owner: Habits] = [:]
   private var unusable: (count: Int, first: String)?
 
@@ -37,6 +35,9 @@ package struct OperationLines: Sendable {
   package var problems: [String] {
     unusable.map { ["\($0.count.counted("`eddy_operation` line")) could not be used. \($0.first)"] } ?? []
   }
+
+  /// A sentence on the fields that Eddy does not know; nil if there are none.
+  package var noteOnFields: String? { ignoredFields.warning.map { "Eddy \($0)." } }
 
   /// Adds an invocation or a completion to a history.
   ///
@@ -48,10 +49,11 @@ package struct OperationLines: Sendable {
     isFinal: Bool = false
   ) {
     do throws(Malformed) {
-      var line = try OperationLine(value)
+      var line = try parser.line(of: value)
+      ignoredFields.add(line.unknownFields, at: "\(time.clock) in \(node)")
       if isFinal { line.isFinal = true }
-      // A command is a client, and a service's own program is its own.
-      try add(line, by: writer, node: writer.command == nil ? node : nil, at: time, to: &history)
+      // Operations of a test command have no default node. Those of a service's main process belong to that service.
+      try add(line, by: writer, in: node, node: writer.command == nil ? node : nil, at: time, to: &history)
     } catch {
       refuse(value.description, of: "\(node) at \(time.clock)", because: "\(error)", at: time, in: &history)
     }
@@ -67,7 +69,7 @@ package struct OperationLines: Sendable {
   ) {
     let sentence = "\(place): \(text.shortened(to: 160)): \(reason)\(reason.hasSuffix(".") ? "" : ".")"
     unusable = ((unusable?.count ?? 0) + 1, unusable?.first ?? sentence)
-    history.append(LineDoubt.unusable.entry(sentence, at: time))
+    history.append(LineAmbiguity.unusable.entry(sentence, at: time))
   }
 
   /// Completes the open operations of writers that have ended: their outcome is unknown.
@@ -79,65 +81,72 @@ package struct OperationLines: Sendable {
       (entry.time, entry.kind) = (time, .info)
       entry.error = OperationError(name: "ended", text: "the program ended before it wrote the completion")
       history.append(entry)
-      numbers[invocation.client] = nil
+      if let name = invocation.line.process { clients.forget(name, of: invocation.writer) }
     }
+    clients.forgetNames(where: hasEnded)
     // A program that starts again may get the same process ids, and is another client. Any order: it is a dictionary.
     idle = idle.filter { !hasEnded($0.key.writer) }
   }
 
-  /// - Parameter node: The node of an invocation that names none.
+  /// - Parameters:
+  ///   - origin: The writer's file or node.
+  ///   - node: The node of an invocation that names none.
   mutating func add(
-    _ line: OperationLine, by writer: EventWriter, node: String?, at time: Instant, to history: inout History
+    _ line: OperationLine, by writer: EventWriter, in origin: String, node: String?, at time: Instant,
+    to history: inout History
   ) throws(UncheckedOperation.Malformed) {
     // Faults are what Eddy has done, whatever a program says.
     guard line.process != "nemesis" else { return }
-    if line.kind == .invoke {
-      try invoke(line, by: writer, node: node, at: time, in: &history)
-    } else {
-      try complete(line, by: writer, at: time, in: &history)
+    let client = line.process.flatMap { clients.client(named: $0, by: writer) }
+    guard line.kind == .invoke else {
+      return try complete(line, by: writer, of: client, at: time, in: &history)
     }
+    var entry = try Self.entry(of: line, node: node, at: time)
+    let (known, kinship) = try line.process == nil ? idleClient(of: writer) : (client, .thread)
+    if let client, open.isOpen(client) {
+      throw Malformed(
+        reason:
+          "process \(line.process ?? "") invoked an operation before completing its previous one. \(Self.advice)"
+      )
+    }
+    let invoker = known ?? clients.addClient(named: line.process, by: writer, in: origin, to: &history.source)
+    let process = clients.process(of: invoker, named: line.process)
+    entry.process = .client(process.number)
+    entry.client = process.label
+    entry.index = history.add(entry)
+    if line.process == nil { noteOverlaps(of: writer) }
+    open.add(.init(line: line, writer: writer, entry: entry, client: invoker, kinship: kinship))
+    if line.process == nil { try report(on: writer, at: time, in: &history) }
+    try Self.rejectMisplacedField(of: line, function: entry.function)
   }
 }
 
 // MARK: - Invocations
 
 extension OperationLines {
-  private mutating func invoke(
-    _ line: OperationLine, by writer: EventWriter, node: String?, at time: Instant, in history: inout History
-  ) throws(Malformed) {
+  /// The entry of an invocation, without its process.
+  private static func entry(of line: OperationLine, node: String?, at time: Instant) throws(Malformed)
+    -> Operation
+  {
     var fields = UncheckedOperation()
-    (fields.kind, fields.process, fields.function) = (.invoke, .client(0), line.function)
+    fields.kind = .invoke
+    fields.process = .client(0)
+    fields.function = line.function
     fields.value = line.key.map { .keyed(line.value, by: $0, function: line.function ?? "") } ?? line.value
-    (fields.node, fields.isFinal) = (line.node ?? node, line.isFinal)
-    guard var entry = try? fields.operation(after: time) else {
-      throw Malformed(reason: "missing field \"f\"")
-    }
-    let (known, kinship) = try idleClient(for: line, by: writer)
-    let number = known.flatMap { numbers[$0] } ?? newNumber(preferring: line.process.flatMap { Int($0) })
-    let client = known ?? number
-    numbers[client] = number
-    entry.process = .client(number)
-    if number != client { entry.client = "process \(client)" }
-    if line.process == nil { noteOverlaps(of: writer) }
-    open.add(
-      .init(
-        line: line, writer: writer, entry: history.append(entry), client: client, kinship: kinship,
-        pattern: line.process == nil ? line.value?.decoded() : nil))
-    if line.process == nil { try report(on: writer, at: time, in: &history) }
+    fields.node = line.node ?? node
+    fields.isFinal = line.isFinal
+    return try fields.operation(after: time)
   }
 
-  /// The client that goes on with an invocation; nil for a new one.
-  private mutating func idleClient(
-    for line: OperationLine, by writer: EventWriter
-  ) throws(Malformed) -> (Int?, OpenOperations.Kinship) {
-    if let name = line.process {
-      let owner = Owner(named: name, by: writer)
-      guard !open.isOpen(owner) else {
-        throw Malformed(
-          reason: "process \(name) invoked an operation before completing its previous one. \(Self.advice)")
-      }
-      return (idle[owner]?.popLast(), .thread)
-    }
+  private static func rejectMisplacedField(of line: OperationLine, function: String) throws(Malformed) {
+    guard let name = line.misplacedField(for: function) else { return }
+    throw Malformed(
+      reason: "the checkers do not read the field \"\(name)\". Put its content into the field \"value\"")
+  }
+
+  /// The client that continues with an invocation that names no process; nil for a new client.
+  private mutating func idleClient(of writer: EventWriter) throws(Malformed) -> (Int?, OpenOperations.Kinship)
+  {
     guard open.unnamed.count < OpenOperations.limit else {
       throw Malformed(
         reason: "too many operations are in progress (\(OpenOperations.limit.grouped)). \(Self.advice)")
@@ -148,13 +157,8 @@ extension OperationLines {
     return (nil, .thread)
   }
 
-  private mutating func newNumber(preferring given: Int?) -> Int {
-    if let given, (0..<1 << 31).contains(given), taken.insert(given).inserted { return given }
-    while !taken.insert(leastFree).inserted { leastFree += 1 }
-    return leastFree
-  }
-
   private mutating func noteOverlaps(of writer: EventWriter) {
+    guard !open.unnamed.isEmpty else { return }
     let (program, command) = (Owner(.process, of: writer), Owner(.command, of: writer))
     let others = open.unnamed.lazy.map(\.writer)
     guard others.contains(where: { Owner(.command, of: $0) == command }) else { return }
@@ -169,9 +173,10 @@ extension OperationLines {
 
 extension OperationLines {
   private mutating func complete(
-    _ line: OperationLine, by writer: EventWriter, at time: Instant, in history: inout History
+    _ line: OperationLine, by writer: EventWriter, of client: Int?, at time: Instant,
+    in history: inout History
   ) throws(Malformed) {
-    switch open.take(for: line, by: writer) {
+    switch open.take(for: line, by: writer, of: client) {
     case .none:
       let whose = line.process.map { " of process \($0)" } ?? ""
       throw Malformed(
@@ -182,6 +187,7 @@ extension OperationLines {
         reason: "this completion matches \(count.grouped) pending invocations. \(Self.advice)")
     case .one(let invocation, let kinship, let isGuess):
       close(invocation, with: line, by: writer, max(kinship, invocation.kinship), at: time, in: &history)
+      try Self.rejectMisplacedField(of: line, function: invocation.entry.function)
       guard invocation.line.process == nil else { return }
       if isGuess { habits[Owner(.process, of: writer), default: Habits()].hasGuessed = true }
       if kinship > .thread {
@@ -203,21 +209,23 @@ extension OperationLines {
     } else if let value = line.value {
       entry.value = value
     }
-    history.append(entry)
-    if line.kind == .info { numbers[invocation.client] = nil }
-    let owner = invocation.line.process.map { Owner(named: $0, by: invocation.writer) }
-    idle[owner ?? Owner(kinship, of: writer), default: []].append(invocation.client)
+    _ = history.add(entry)
+    if line.kind == .info { clients.retireProcess(of: invocation.client) }
+    if invocation.line.process == nil {
+      idle[Owner(kinship, of: writer), default: []].append(invocation.client)
+    }
   }
 
-  /// Notes the doubts that follow from the habits of a writer's program and command, each once.
+  /// Notes the ambiguities that follow from the habits of a writer's program and command, each once.
   private mutating func report(on writer: EventWriter, at time: Instant, in history: inout History)
     throws(Malformed)
   {
+    guard !habits.isEmpty else { return }
     for owner in [Owner(.process, of: writer), Owner(.command, of: writer)] {
       guard let known = habits[owner], known.moves, known.overlaps else { continue }
       if habits[owner]?.reported.insert(.mixedClients).inserted == true {
         let sentence = "concurrent clients share threads or processes. \(Self.advice)"
-        history.append(LineDoubt.mixedClients.entry(sentence, at: time))
+        history.append(LineAmbiguity.mixedClients.entry(sentence, at: time))
       }
       if known.hasGuessed, habits[owner]?.reported.insert(.unusable).inserted == true {
         throw Malformed(

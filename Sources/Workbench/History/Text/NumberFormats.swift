@@ -117,3 +117,11 @@ extension Instant {
     return "\((Double(microseconds) / 1e6).fixed(decimals)) s"
   }
 }
+
+extension Int {
+  /// The share of a total, rounded down, such as `61%`. A share above zero is never `0%`.
+  package func percent(of total: Int) -> String {
+    let percent = total == 0 ? 0 : 100 * self / total
+    return percent == 0 && self > 0 ? "less than 1%" : "\(percent)%"
+  }
+}

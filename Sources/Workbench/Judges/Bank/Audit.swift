@@ -45,12 +45,9 @@ struct Audit {
   init(_ bank: BankHistory, from balances: [Int], reads: [BankHistory.Read], allFresh: Bool) {
     ledger = Ledger(balances)
     search = TransferSearch(steps: Self.finalSteps + 20 * bank.calls.history.count)
-    // A process may read until a replica has caught up.
-    var lastFinal: [Int: Int] = [:]
-    for read in bank.reads where bank.calls[read.start].isFinal {
-      lastFinal[bank.calls[read.start].actor] = read.start
-    }
-    let finals = Set(lastFinal.values)  // Any order
+    // The audit allows for transfers that overlap a read, so a final read need not follow them.
+    let finalReads = FinalReads(bank.calls.history, read: "read", after: [])
+    let finals = Set(finalReads.areMarked ? finalReads.reads.map(\.invocation) : [])
     hasFreshReads = allFresh || !finals.isEmpty
     var events: [(index: Int, event: Event)] = reads.map { ($0.end, .read($0)) }
     for transfer in bank.transfers where transfer.outcome != .fail && transfer.from != transfer.to {

@@ -23,11 +23,11 @@ struct AuditAccount {
       if case .impossible = finding.kind { impossible.append(finding) } else { wrong.append(finding) }
     }
     return Anomaly.group(
-      "wrong-balance", wrong,
+      "wrong-balance", .stale, wrong,
       "\(wrong.count.grouped) reads have the correct total, but balances that do not match the transfers.",
       explain: explain)
       + Anomaly.group(
-        "impossible-balance", impossible,
+        "impossible-balance", .stale, impossible,
         "\(impossible.count.grouped) reads have the correct total, but a balance that the account never had.",
         explain: explain)
   }

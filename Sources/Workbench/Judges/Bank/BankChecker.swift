@@ -34,7 +34,7 @@ public struct BankChecker: Checker {
 
   /// - Complexity: O(operations × concurrent transfers of an account + reads × accounts).
   public func check(_ history: History) -> CheckResult {
-    Misfit.catching { () throws(Misfit) in
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       var bank = try BankHistory(history)
       let opening = try Opening(&bank, total: total, balances: initialBalances)
       let flaws = ReadFlaws(bank, opening, allowsNegativeBalances: allowsNegativeBalances)
@@ -53,7 +53,10 @@ public struct BankChecker: Checker {
         details: [
           "read-count": JSONValue(bank.reads.count), "transfer-count": JSONValue(acknowledged),
           "total": JSONValue(Int(clamping: opening.total)),
-        ], lack: lack, remark: lack == nil ? remark(bank, opening, audit) : nil)
+        ], lack: lack, remark: lack == nil ? remark(bank, opening, audit) : nil
+      ).covering(
+        "the total compared in \(bank.reads.count.counted("read"))",
+        "\(acknowledged.counted("acknowledged transfer"))")
     }
   }
 

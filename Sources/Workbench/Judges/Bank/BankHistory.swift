@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// The transfers and the successful reads of a bank, each in the order of their invocations.
@@ -37,11 +38,15 @@ struct BankHistory {
   private static let transferForm =
     #"{"from": ACCOUNT, "to": ACCOUNT, "amount": INTEGER} or [FROM, TO, AMOUNT]. An account is a string or an integer"#
 
-  init(_ history: History) throws(Misfit) {
-    calls = Calls(history: history)
+  init(_ history: History) throws(MalformedHistory) {
+    calls = Calls(history, .bank)
     var found: [Int] = []
-    try calls.each(of: ["transfer": true, "read": false]) { (call, isTransfer) throws(Misfit) in
-      if isTransfer { try add(transfer: call) } else if call.outcome == .ok { found.append(call.start) }
+    try calls.each { (call) throws(MalformedHistory) in
+      if call.function == "transfer" {
+        try add(transfer: call)
+      } else if call.outcome == .ok {
+        found.append(call.start)
+      }
     }
     let named = accounts
     var isNumbered = false
@@ -52,7 +57,7 @@ struct BankHistory {
         isNumbered = true
       }
       guard let balances = balances(value) else {
-        throw Misfit(call, has: call.result, expected: Self.balancesForm)
+        throw MalformedHistory(call, has: call.result, expected: Self.balancesForm)
       }
       reads.append(Read(start: start, end: call.end, balances: balances))
     }
@@ -67,10 +72,10 @@ struct BankHistory {
       named.count == 0 || hasZero != hasCount && named.all.allSatisfy { Int($0).map(range.contains) ?? false }
   }
 
-  private mutating func add(transfer call: Call) throws(Misfit) {
+  private mutating func add(transfer call: Call) throws(MalformedHistory) {
     // The completion knows best what was moved.
     guard let (from, to, amount) = Self.parts(call.result.decoded()) ?? Self.parts(call.argument.decoded())
-    else { throw Misfit(call, has: call.argument, expected: Self.transferForm) }
+    else { throw MalformedHistory(call, has: call.argument, expected: Self.transferForm) }
     transfers.append(
       Transfer(
         start: call.start, end: call.end, outcome: call.outcome, from: accounts.number(of: from),

@@ -16,7 +16,7 @@ struct Opening {
   /// The read that ``balances`` are from; nil if they are given.
   private(set) var balancesRead: Call?
 
-  init(_ bank: inout BankHistory, total given: Int?, balances initial: RawJSON?) throws(Misfit) {
+  init(_ bank: inout BankHistory, total given: Int?, balances initial: RawJSON?) throws(MalformedHistory) {
     let first = bank.reads.filter { read in
       !read.balances.isEmpty && read.balances.allSatisfy { $0.balance != nil }
         && Set(read.balances.map(\.account)).count == read.balances.count
@@ -28,7 +28,7 @@ struct Opening {
       list = list.map { ($0.account, each) }
     } else if let initial {
       guard let listed = bank.balances(initial.decoded()), listed.allSatisfy({ $0.balance != nil }) else {
-        throw Misfit(
+        throw MalformedHistory(
           "cannot parse the initial balances \(initial.excerpt). "
             + "Expected: a single integer that applies to all accounts, or \(BankHistory.balancesForm).")
       }
@@ -39,7 +39,7 @@ struct Opening {
     total = given.map { Int128($0) } ?? sum
     totalRead = given == nil && initial == nil ? call : nil
     if initial != nil, !list.isEmpty, sum != total {
-      throw Misfit("the initial balances add up to \(sum), but the specified total is \(total).")
+      throw MalformedHistory("the initial balances add up to \(sum), but the specified total is \(total).")
     }
     let firstTransfer = bank.transfers.first { $0.outcome != .fail }?.start ?? .max
     guard sum == total, !list.isEmpty, initial != nil || first?.end ?? .max < firstTransfer else { return }

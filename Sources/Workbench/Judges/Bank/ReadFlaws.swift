@@ -61,7 +61,7 @@ struct ReadFlaws {
     Kind.allCases.flatMap { kind in
       let found = flaws.filter { $0.kind == kind }
       return Anomaly.group(
-        kind.rawValue, found,
+        kind.rawValue, .stale, found,
         "\(found.count.grouped) of \(bank.reads.count.grouped) reads \(diagnosis(found)).",
         explain: explain)
     }

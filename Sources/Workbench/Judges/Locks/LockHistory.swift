@@ -1,21 +1,24 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// The operations on locks that did not fail, by lock.
 struct LockHistory {
-  enum Action { case acquire, release, renew }
+  enum Action: String { case acquire, release, renew }
 
   struct Step {
     /// The operation, and ``Call/end``.
     let start, end: Int
+    /// The time of the invocation, in nanoseconds.
+    let time: Int
     let action: Action
-    /// The number of a ``Claimant``.
+    /// An index of the lock's ``Lock/owners``.
     let owner: Int
-    let token: Int?
-    /// The duration of a lease in nanoseconds, if the operation has one.
+    let token: Int128?
+    /// The duration of a lease in nanoseconds; nil for a renewal that has the duration of its acquire.
     var duration: Int?
-    /// Until when the hold lasts at least after an acquire or a renewal, in nanoseconds.
+    /// Until when the hold lasts at least after an acquire or a renewal, in any order of the operations.
     var deadline = Int.max
     /// Whether it is a release that ended after the owner's lease may have ended. It may then have had no effect.
     var isLate = false
@@ -23,12 +26,27 @@ struct LockHistory {
     var isCertain: Bool { end != .max }
   }
 
-  /// An owner of one lock.
-  private struct Claimant: Hashable {
+  enum Owner: Hashable {
+    /// The number of a name that the operations give.
+    case named(Int)
+    case client(Int)
+  }
+
+  struct Lock {
+    /// "lock a" or "the lock".
+    let name: String
+    let isNamed: Bool
+    /// In the order of the invocations.
+    var steps: [Step] = []
+    var owners: [Owner] = []
+
+    /// Whether the operations name the owner, so that any client can act for it.
+    func hasName(_ owner: Int) -> Bool { if case .named = owners[owner] { true } else { false } }
+  }
+
+  private struct Claim: Hashable {
     let lock: Int
-    /// The number of the owner's name; nil for a process.
-    let name: Int?
-    let process: Int?
+    let owner: Owner
   }
 
   /// About 31 years, in nanoseconds.
@@ -36,124 +54,96 @@ struct LockHistory {
 
   let calls: Calls
   let isLease: Bool
-  /// By lock, in the order of the invocations.
-  private(set) var steps: [[Step]] = []
-  /// Whether two owners wanted the same lock.
-  private(set) var isContended = false
-  private var locks = Names()
-  private var names = Names()
-  private var claimants: [Claimant] = []
+  private(set) var locks: [Lock] = []
+  private(set) var unusedFields = UnusedLockFields()
+  private var ownerNames = Names()
 
-  var ownerCount: Int { claimants.count }
-
-  /// - Parameter duration: That of a lease whose operations have none, in nanoseconds.
-  init(_ history: History, isLease: Bool, duration: Int?) throws(Misfit) {
-    (calls, self.isLease) = (Calls(history: history), isLease)
-    var numbers: [Claimant: Int] = [:]
-    let functions: KeyValuePairs<String, Action> =
-      isLease
-      ? ["acquire": .acquire, "release": .release, "renew": .renew, "lock": .acquire, "unlock": .release]
-      : ["acquire": .acquire, "release": .release, "lock": .acquire, "unlock": .release]
-    try calls.each(of: functions) { (call, action) throws(Misfit) in
+  /// - Parameter duration: The duration of a lease whose operations have none, in nanoseconds.
+  init(_ history: History, isLease: Bool, duration: Int?) throws(MalformedHistory) {
+    calls = Calls(history, isLease ? .lease : .mutex)
+    self.isLease = isLease
+    var lockNames = Names()
+    var owners: [Claim: Int] = [:]
+    try calls.each { (call) throws(MalformedHistory) in
+      guard let action = Action(rawValue: call.function) else { return }
       let value = try LockValue(call, isAcquire: action == .acquire)
-      let lock = locks.number(of: value.lock ?? "")
-      if lock == steps.count { steps.append([]) }
-      let claimant = Claimant(
-        lock: lock, name: value.owner.map { names.number(of: $0) },
-        process: value.owner == nil ? call.actor : nil)
-      let owner = numbers[claimant] ?? claimants.count
-      if owner == claimants.count {
-        numbers[claimant] = owner
-        claimants.append(claimant)
+      unusedFields.add(value, of: call, isLease: isLease)
+      let lock = lockNames.number(of: value.lock ?? "")
+      if lock == locks.count {
+        let isNamed = value.lock?.isEmpty == false
+        locks.append(Lock(name: isNamed ? "lock \(lockNames[lock])" : "the lock", isNamed: isNamed))
+      }
+      let claim = Claim(
+        lock: lock, owner: value.owner.map { .named(ownerNames.number(of: $0)) } ?? .client(call.client))
+      let owner = owners[claim] ?? locks[lock].owners.count
+      if owner == locks[lock].owners.count {
+        owners[claim] = owner
+        locks[lock].owners.append(claim.owner)
       }
       guard call.outcome != .fail else { return }
-      steps[lock].append(
+      locks[lock].steps.append(
         Step(
-          start: call.start, end: call.end, action: action, owner: owner,
-          token: action == .acquire && call.outcome == .ok ? value.token : nil, duration: value.duration))
+          start: call.start, end: call.end, time: call.span.start.nanoseconds, action: action, owner: owner,
+          token: call.outcome == .ok ? value.token : nil, duration: value.duration))
     }
-    isContended = claimants.count > locks.count
     try checkNames()
-    guard isLease else { return }
-    try setDeadlines(duration)
-    markLateReleases()
+    for lock in locks.indices where isLease {
+      try setDurations(ofLock: lock, default: duration)
+      locks[lock].setDeadlines()
+      locks[lock].markLateReleases(in: history)
+    }
   }
 
   /// Rejects a history in which a release cannot be matched with its acquire, as only one of them names lock or owner.
-  private func checkNames() throws(Misfit) {
-    let all = steps.joined()
-    let certain = all.filter(\.isCertain)
-    for (part, isNamed) in [
-      ("lock", { (step: Step) in !locks.all[claimants[step.owner].lock].isEmpty }),
-      ("owner", { (step: Step) in hasName(step.owner) }),
-    ] {
-      let acquires = certain.filter { $0.action == .acquire }
-      guard let first = acquires.first, acquires.allSatisfy({ isNamed($0) == isNamed(first) }),
-        let odd = all.first(where: { $0.action != .acquire && isNamed($0) != isNamed(first) })
-      else { continue }
-      let (with, without) = isNamed(first) ? (first, odd) : (odd, first)
-      throw Misfit(
-        "the \(calls[with.start].sentence) specifies the \(part), but the \(calls[without.start].sentence) does not. "
-          + "Specify the \(part) in both operations or in neither.")
-    }
-  }
-
-  private mutating func setDeadlines(_ standard: Int?) throws(Misfit) {
-    // By owner: the shortest duration of its acquires so far, and of its operations of unknown outcome. One of those
-    // may shorten any later lease.
-    var acquired = [Int?](repeating: nil, count: ownerCount)
-    var doubtful = Array(repeating: Int.max, count: ownerCount)
-    for lock in steps.indices {
-      for (place, step) in steps[lock].enumerated() where step.action != .release {
-        let duration = step.duration ?? (step.action == .renew ? acquired[step.owner] : nil) ?? standard
-        guard duration != nil || step.action == .renew || !step.isCertain else {
-          let call = calls[step.start]
-          throw Misfit(
-            call, has: call.argument,
-            expected: #"a lease duration, as {"duration": SECONDS} in the value or with --lease-duration"#
-          )
-        }
-        steps[lock][place].duration = duration ?? 0
-        guard let duration else { continue }
-        if step.action == .acquire { acquired[step.owner] = min(duration, acquired[step.owner] ?? .max) }
-        if !step.isCertain { doubtful[step.owner] = min(duration, doubtful[step.owner]) }
-      }
-    }
-    for lock in steps.indices {
-      for (place, step) in steps[lock].enumerated() where step.action != .release {
-        let start = calls[step.start].span.start.nanoseconds
-        let sum = start.addingReportingOverflow(min(step.duration ?? 0, doubtful[step.owner]))
-        steps[lock][place].deadline = sum.overflow ? .max : sum.partialValue
-      }
-    }
-  }
-
-  private mutating func markLateReleases() {
-    var holds = Array(repeating: [Step](), count: ownerCount)
-    for step in steps.joined() where step.action != .release { holds[step.owner].append(step) }
-    for lock in steps.indices {
-      for (place, release) in steps[lock].enumerated() where release.action == .release && release.isCertain {
-        let (own, now) = (holds[release.owner], calls.history.outline(of: release.end).time.nanoseconds)
-        // Back to the last lease that the owner surely had when the release began.
-        for hold in own[..<own.partitioningIndex { $0.start > release.end }].reversed() {
-          steps[lock][place].isLate = hold.deadline <= now
-          if hold.deadline <= now || hold.end < release.start { break }
+  private func checkNames() throws(MalformedHistory) {
+    for part in ["lock", "owner"] {
+      // The first successful acquire and the first other operation, without the part and with it.
+      var acquires: [Int?] = [nil, nil]
+      var others: [Int?] = [nil, nil]
+      for lock in locks {
+        let isOfLock = part == "lock"
+        for step in lock.steps where step.isCertain || step.action != .acquire {
+          let side = (isOfLock ? lock.isNamed : lock.hasName(step.owner)) ? 1 : 0
+          if step.action == .acquire {
+            acquires[side] = acquires[side] ?? step.start
+          } else {
+            others[side] = others[side] ?? step.start
+          }
         }
       }
+      let side = acquires[1] == nil ? 0 : 1
+      guard let acquire = acquires[side], acquires[1 - side] == nil, let odd = others[1 - side] else {
+        continue
+      }
+      let (with, without) = side == 1 ? (acquire, odd) : (odd, acquire)
+      throw MalformedHistory(
+        "the \(calls[with].sentence) specifies the \(part), but the \(calls[without].sentence) does not. "
+          + "Specify the \(part) in both operations or in neither.", entry: without)
     }
   }
 
-  /// Whether the owner is named by the operations, and not a process.
-  func hasName(_ owner: Int) -> Bool { claimants[owner].name != nil }
+  private mutating func setDurations(ofLock lock: Int, default duration: Int?) throws(MalformedHistory) {
+    for place in locks[lock].steps.indices {
+      let step = locks[lock].steps[place]
+      guard step.action == .acquire, step.duration == nil else { continue }
+      guard duration != nil || !step.isCertain else {
+        let call = calls[step.start]
+        throw MalformedHistory(
+          call, has: call.argument,
+          expected: #"a lease duration, as {"duration": SECONDS} in the value or with --lease-duration"#)
+      }
+      locks[lock].steps[place].duration = duration
+    }
+  }
 
   /// Whether the owner may acquire what it holds, and may get its last token again.
-  func mayAcquireAgain(_ owner: Int) -> Bool { isLease && hasName(owner) }
+  func mayAcquireAgain(_ owner: Int, of lock: Lock) -> Bool { isLease && lock.hasName(owner) }
 
   /// "owner a" or "process 3".
-  func name(ofOwner owner: Int) -> String {
-    claimants[owner].name.map { "owner \(names[$0])" } ?? "process \(claimants[owner].process ?? 0)"
+  func name(ofOwner owner: Int, of lock: Lock) -> String {
+    switch lock.owners[owner] {
+    case .named(let name): "owner \(ownerNames[name])"
+    case .client(let client): calls.history.name(ofClient: client)
+    }
   }
-
-  /// "lock a" or "the lock".
-  func name(ofLock lock: Int) -> String { locks.all[lock].isEmpty ? "the lock" : "lock \(locks[lock])" }
 }

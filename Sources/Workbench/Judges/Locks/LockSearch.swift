@@ -1,179 +1,229 @@
 import EddyHistory
-import EddyTiming
 
-/// Searches for an order of the operations on one lock in which each is allowed.
+/// Searches for an order of the operations on one lock in which each operation is allowed.
 ///
-/// It follows the completions, and keeps every state that the lock can have. An operation takes effect as late as
-/// possible: at its own completion, or at that of one that it precedes (Lowe, "Testing for linearizability", 2017). One
-/// of unknown outcome takes effect only when a successful one needs it: a release just before another's acquire, an
-/// acquire just before its owner's release or renewal. So it is enough to count those by owner.
+/// The search follows the completions, and keeps the states that the lock can have. An operation takes effect as late as
+/// possible: at its own completion, or at the completion of an operation that it precedes (Lowe, "Testing for
+/// linearizability", 2017).
+///
+/// States that differ in which operations with an unknown outcome they have used can multiply without bound. So one
+/// search keeps only the best of them, and an order that it finds is legal. Another search merges them generously, and
+/// its failure is a proof. A verdict always comes from the side that is certain.
 struct LockSearch {
-  /// Operations are identified by their places in the lock's steps.
-  struct State: Hashable {
-    /// The operation that took effect last. Its owner holds the lock unless it is a release.
-    var last: Int?
-    /// The acquire with the greatest token.
-    var fence: Int?
-    /// The running operations that have taken effect, ascending.
-    var early: [Int] = []
-    /// The operations of unknown outcome that have taken effect, as ascending indices of `spare`.
-    var spent: [Int] = []
+  enum Outcome {
+    /// The state at the end of a legal order.
+    case legal(LockState)
+    case impossible(Failure)
+    /// No search was certain. The failure is that of a search that had dropped states.
+    case undecided(Failure)
   }
 
   /// The completion after which no state is left.
   struct Failure {
     let step: Int
-    /// The states before it.
-    let states: [State]
-    /// False if states were dropped, because there were too many.
-    let isProved: Bool
+    /// The states that the lock can have before that operation.
+    let states: [LockState]
+    /// The other running operations.
+    let running: [Int]
+    /// The rules at that moment, with the recorded orders.
+    let rules: LockRules
   }
 
-  /// The maximum number of states that are looked at for one completion.
-  private static let stateLimit = 256
-  /// The maximum number of ways to spend that lead to one state, and of operations in which they differ.
-  private static let spendingLimit = 8
+  /// What to do with too many states that have the same holder and early operations.
+  private enum Overflow {
+    case keepBest(Int)
+    case merge
+  }
 
-  private let locks: LockHistory
-  private var steps: [LockHistory.Step] = []
-  private let checksTokens: Bool
-  /// By twice the owner: its acquires of unknown outcome that have begun and are not spent in every state. One further:
-  /// its releases.
-  private var spare: [Int]
+  /// The maximum number of states that are tried for one completion.
+  private static let stateLimit = 512
+  /// The number of states, and of operations in which they differ, beyond which `merge` merges.
+  private static let mergeLimit = 8
+
+  private var rules: LockRules
+  private let overflow: Overflow
   /// By owner: the number of its running operations.
   private var busy: [Int]
-  /// The operations that have begun and will succeed.
+  /// The operations that have begun and will succeed, in the order of their invocations.
   private var running: [Int] = []
   private var hasDropped = false
+  private var hasMerged = false
+
+  private var steps: [LockHistory.Step] { rules.lock.steps }
 
   /// - Parameter checksTokens: Whether the tokens of acquires must grow.
-  init(_ locks: LockHistory, checksTokens: Bool) {
-    (self.locks, self.checksTokens) = (locks, checksTokens)
-    spare = Array(repeating: 0, count: 2 * locks.ownerCount)
-    busy = Array(repeating: 0, count: locks.ownerCount)
+  static func decide(_ lock: LockHistory.Lock, of locks: LockHistory, checksTokens: Bool) -> Outcome {
+    let rules = LockRules(lock, of: locks, checksTokens: checksTokens)
+    let completions = lock.steps.indices.filter { lock.steps[$0].isCertain }
+      .map { (end: lock.steps[$0].end, place: $0) }.sorted { $0.end < $1.end }.map(\.place)
+    var undecided: Failure?
+    for overflow in [Overflow.keepBest(2), .merge, .keepBest(32)] {
+      var search = LockSearch(rules, overflow)
+      switch search.run(completions) {
+      case .legal(let state): if !search.hasMerged { return .legal(state) }
+      case .undecided(let failure): undecided = failure
+      case .impossible:
+        var recording = LockSearch(rules, overflow)
+        recording.rules.orders = LockOrders()
+        return recording.run(completions)
+      }
+    }
+    guard let undecided else { preconditionFailure("a search that keeps the best states never merges") }
+    return .undecided(undecided)
   }
 
-  /// Nil if there is an order. Each lock is searched at most once.
-  mutating func failure(ofLock lock: Int) -> Failure? {
-    (steps, running, hasDropped) = (locks.steps[lock], [], false)
-    var states = [State()]
+  private init(_ rules: LockRules, _ overflow: Overflow) {
+    self.rules = rules
+    self.overflow = overflow
+    busy = Array(repeating: 0, count: rules.lock.owners.count)
+  }
+
+  private mutating func run(_ completions: [Int]) -> Outcome {
+    var states = [LockState()]
+    var after: [LockState] = []
     var next = 0
-    for step in steps.indices.filter({ steps[$0].isCertain }).sorted(by: { steps[$0].end < steps[$1].end }) {
-      while next < steps.count, steps[next].start < steps[step].end {
-        begin(next)
+    for step in completions {
+      rules.advance(to: steps[step].end)
+      while next < steps.count, steps[next].start < rules.now.index {
+        if steps[next].isCertain {
+          running.append(next)
+          busy[steps[next].owner] += 1
+        }
         next += 1
       }
-      let after = complete(step, from: states)
-      guard !after.isEmpty else { return Failure(step: step, states: states, isProved: !hasDropped) }
       running.removeAll { $0 == step }
+      complete(step, from: &states, into: &after)
+      guard !after.isEmpty else {
+        let failure = Failure(step: step, states: states, running: running, rules: rules)
+        return hasDropped ? .undecided(failure) : .impossible(failure)
+      }
       busy[steps[step].owner] -= 1
-      states = pruned(after)
+      prune(&after)
+      swap(&states, &after)
+      after.removeAll(keepingCapacity: true)
     }
-    return nil
+    return .legal(states.min { $0.delayedCount < $1.delayedCount } ?? LockState())
   }
 
-  private mutating func begin(_ place: Int) {
-    let step = steps[place]
-    if step.isCertain {
-      running.append(place)
-      busy[step.owner] += 1
-    } else if step.action != .renew {
-      spare[2 * step.owner + (step.action == .release ? 1 : 0)] += 1
-    }
-  }
-
-  /// The states in which an operation has taken effect, after any running ones.
-  private mutating func complete(_ step: Int, from states: [State]) -> [State] {
-    let now = locks.calls.history.outline(of: steps[step].end).time.nanoseconds
-    // An acquire that nothing can follow yet need not take effect early. Most of those that wait are such.
-    let others = running.filter { other in
-      let (owner, action) = (steps[other].owner, steps[other].action)
-      return other != step
-        && (action != .acquire || busy[owner] > 1 || spare[2 * owner + 1] > 0 || steps[other].deadline <= now)
-    }
-    var (queue, seen, after, place) = (states, Set(states), [State](), 0)
-    while place < queue.count {
-      var state = queue[place]
-      place += 1
-      if let index = state.early.firstIndex(of: step) {
-        state.early.remove(at: index)
+  /// Finds the states in which an operation has taken effect.
+  ///
+  /// - Parameter states: Gets the states in which running operations have taken effect first.
+  private mutating func complete(_ step: Int, from states: inout [LockState], into after: inout [LockState]) {
+    var successors: [LockState] = []
+    var index = 0
+    while index < states.count {
+      var state = states[index]
+      index += 1
+      if let position = state.early.firstIndex(of: step) {
+        state.early.remove(at: position)
         after.append(state)
         continue
       }
-      if let next = successor(of: state, by: step, at: now) { after.append(next) }
-      for other in others where !state.early.contains(other) {
-        guard var next = successor(of: state, by: other, at: now) else { continue }
-        next.early.insert(other, at: next.early.partitioningIndex { $0 > other })
-        guard seen.insert(next).inserted else { continue }
-        guard queue.count < Self.stateLimit else {
-          hasDropped = true
-          break
-        }
-        queue.append(next)
-      }
-    }
-    return after
-  }
-
-  /// The state after an operation; nil if the operation is not allowed.
-  private func successor(of state: State, by place: Int, at now: Int) -> State? {
-    let step = steps[place]
-    let hold = state.last.flatMap { steps[$0].action == .release ? nil : steps[$0] }
-    var next = state
-    next.last = place
-    let holds = hold?.owner == step.owner
-    let mayRepeat = locks.mayAcquireAgain(step.owner)
-    if step.isLate, !holds { return state }
-    if checksTokens, let token = step.token {
-      if let fence = state.fence.map({ steps[$0] }), let greatest = fence.token {
-        guard token > greatest || token == greatest && mayRepeat && fence.owner == step.owner else {
-          return nil
+      let lowest = lowestWaitingToken(in: state, besides: step)
+      if isNextByToken(step, lowest) { rules.apply(step, to: state, isAwaited: !running.isEmpty, &after) }
+      rules.insert(step, into: state, &after)
+      let holder = rules.holder(in: state)
+      for other in running where matters(other, holder: holder, lowest) && !state.early.contains(other) {
+        rules.apply(other, to: state, isAwaited: true, &successors)
+        while var next = successors.popLast() {
+          next.early.insertSorted(other)
+          guard !states.contains(where: { areAlike($0, next) && $0.dominates(next) }) else { continue }
+          if states.count < Self.stateLimit { states.append(next) } else { hasDropped = true }
         }
       }
-      next.fence = place
     }
-    if holds, step.action != .acquire || mayRepeat { return next }
-    if let hold, hold.deadline > now, !spend(2 * hold.owner + 1, in: &next) { return nil }
-    return step.action == .acquire || spend(2 * step.owner, in: &next) ? next : nil
   }
 
-  private func spend(_ kind: Int, in state: inout State) -> Bool {
-    guard state.spent.count(where: { $0 == kind }) < spare[kind] else { return false }
-    state.spent.insert(kind, at: state.spent.partitioningIndex { $0 > kind })
-    return true
+  /// The lowest token of the acquires that are running and have not taken effect; nil if tokens do not count.
+  private func lowestWaitingToken(in state: LockState, besides step: Int) -> Int128? {
+    guard rules.checksTokens else { return nil }
+    var lowest = steps[step].token
+    for place in running {
+      guard let token = steps[place].token, token < lowest ?? .max, !state.early.contains(place) else {
+        continue
+      }
+      lowest = token
+    }
+    return lowest
   }
 
-  /// The states without those that have only spent more than another. What all have spent is taken from `spare`.
-  private mutating func pruned(_ states: [State]) -> [State] {
-    var kept: [State] = []
-    var spendings: [State: [[Int]]] = [:]
-    for state in states.count == 1 ? [] : states.sorted(by: { $0.spent.count < $1.spent.count }) {
-      var rest = state
-      rest.spent = []
-      if spendings[rest]?.contains(where: { $0.subtracting(state.spent).isEmpty }) == true { continue }
-      spendings[rest, default: []].append(state.spent)
-      kept.append(state)
-    }
-    if kept.isEmpty { kept = states }
-    let common = kept.reduce(kept[0].spent) { $0.subtracting($0.subtracting($1.spent)) }
-    for kind in common { spare[kind] -= 1 }
-    for index in kept.indices where !common.isEmpty {
-      kept[index].spent = kept[index].spent.subtracting(common)
-    }
-    // Ways to spend that never meet again would multiply. To forget them allows more orders, so a failure stays a proof.
-    guard
-      spendings.count + Self.spendingLimit < kept.count
-        || kept.contains(where: { $0.spent.count > Self.spendingLimit })
-    else { return kept }
-    return kept.map { State(last: $0.last, fence: $0.fence, early: $0.early) }.uniqued()
+  private func isNextByToken(_ place: Int, _ lowest: Int128?) -> Bool {
+    lowest == nil || steps[place].token == nil || steps[place].token == lowest
+  }
+
+  /// Whether it can help another operation that a running operation takes effect now. For the rest, see
+  /// ``LockRules/insert(_:into:_:)``.
+  private func matters(_ place: Int, holder: Int?, _ lowestToken: Int128?) -> Bool {
+    if lowestToken != nil, steps[place].token != nil { return steps[place].token == lowestToken }
+    return steps[place].owner == holder || busy[steps[place].owner] > 1
   }
 }
 
-extension [Int] {
-  /// The difference of two multisets.
-  fileprivate func subtracting(_ other: [Int]) -> [Int] {
-    other.reduce(into: self) { rest, element in
-      if let index = rest.firstIndex(of: element) { rest.remove(at: index) }
+// MARK: - Keeping few states
+
+extension LockSearch {
+  /// Whether two states differ only in what ``LockState/dominates(_:)`` compares.
+  private func areAlike(_ a: LockState, _ b: LockState) -> Bool {
+    (rules.locks.isLease ? a.hold == b.hold : rules.holder(in: a) == rules.holder(in: b))
+      && a.fence == b.fence
+      && a.early == b.early
+  }
+
+  private mutating func prune(_ states: inout [LockState]) {
+    if states.count > 1 {
+      // When the lock was last free matters only to operations that were running then.
+      let oldest = running.first.map { steps[$0].start } ?? .max
+      for index in states.indices where states[index].hold == nil || states[index].lastFree < oldest {
+        states[index].lastFree = -1
+      }
+      var groups: [[LockState]] = []
+      for (state, _) in states.map({ ($0, rank(of: $0)) }).sorted(by: { $0.1 < $1.1 }) {
+        guard let group = groups.firstIndex(where: { areAlike($0[0], state) }) else {
+          groups.append([state])
+          continue
+        }
+        if !groups[group].contains(where: { $0.dominates(state) }) { groups[group].append(state) }
+      }
+      states = groups.flatMap { limited($0) }
     }
+    guard !states.contains(where: \.spent.isEmpty) else { return }
+    let common = Self.commonlySpent(in: states)
+    for pool in common { rules.pools[pool].usedCount += 1 }
+    for index in states.indices { states[index].spent = states[index].spent.subtracting(common) }
+  }
+
+  /// Lower for a state that is more likely to allow the rest of the history.
+  private func rank(of state: LockState) -> (Int, Double, Int) {
+    // An operation from a pool that is almost empty is worth the most.
+    let cost = state.spent.reduce(0.0) { sum, pool in
+      sum + 1
+        / Double(max(1, rules.begunCount(in: pool, before: rules.now.index) - rules.pools[pool].usedCount))
+    }
+    return (state.delayedCount, cost, -state.lastFree)
+  }
+
+  /// Alike states, the best first, reduced to a bounded number with bounded differences.
+  private mutating func limited(_ states: [LockState]) -> [LockState] {
+    let longest = states.map(\.spent.count).max() ?? 0
+    switch overflow {
+    case .keepBest(let width):
+      let count = longest > 8 * width ? 1 : width
+      if states.count > count { hasDropped = true }
+      return Array(states.prefix(count))
+    case .merge:
+      guard states.count > Self.mergeLimit || states.count > 1 && longest > Self.mergeLimit else {
+        return states
+      }
+      hasMerged = true
+      var merged = states[0]
+      merged.spent = Self.commonlySpent(in: states)
+      merged.lastFree = states.map(\.lastFree).max() ?? -1
+      merged.granted = states.map(\.granted).min() ?? 0
+      return [merged]
+    }
+  }
+
+  private static func commonlySpent(in states: [LockState]) -> [Int] {
+    states.dropFirst().reduce(states[0].spent) { $0.subtracting($0.subtracting($1.spent)) }
   }
 }

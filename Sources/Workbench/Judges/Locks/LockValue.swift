@@ -1,81 +1,123 @@
 import EddyHistory
 import EddyTiming
+import EddyVerdicts
 import EddyWire
 
 /// What the value of an operation on a lock says. Every part is optional.
 struct LockValue {
+  /// A field of the value that the checker does not use, or a result that is no fencing token.
+  struct Unused {
+    /// Nil for a whole result.
+    let name: String?
+    let value: RawJSON
+    let isInResult: Bool
+  }
+
   private(set) var lock: String?
   private(set) var owner: String?
-  private(set) var token: Int?
+  /// Wide enough for unsigned 64-bit tokens.
+  private(set) var token: Int128?
   /// In nanoseconds.
   private(set) var duration: Int?
+  private(set) var unused: [Unused] = []
 
   private static let form =
     #"null, a lock name, [LOCK, OWNER] or {"lock": NAME, "owner": NAME, "token": INTEGER, "duration": SECONDS}"#
     + " (all fields are optional). A name is a string or an integer"
 
   /// The value of the invocation, with what the completion adds.
-  init(_ call: Call, isAcquire: Bool) throws(Misfit) {
-    let (argument, result) = (call.argument.decoded(), call.result.decoded())
-    guard let value = LockValue(argument) else { throw Misfit(call, has: call.argument, expected: Self.form) }
-    self = value
-    guard result != argument, result != .null else { return }
-    switch result {
-    case .bool(false):
-      throw Misfit(call, has: call.result, expected: "an entry of type `fail` if the operation was denied")
-    case .array(let parts) where parts.count == 2 && parts[1] != argument[1] && parts[1].integer != nil:
-      (lock, token) = (lock ?? parts[0].label, parts[1].integer)
-    case .array, .object:
-      guard let more = LockValue(result) else { throw Misfit(call, has: call.result, expected: Self.form) }
-      (lock, owner) = (lock ?? more.lock, owner ?? more.owner)
-      (token, duration) = (more.token ?? token, more.duration ?? duration)
-    default: token = result.wholeNumber ?? token
+  init(_ call: Call, isAcquire: Bool) throws(MalformedHistory) {
+    let (argument, result) = (call.argument, call.result)
+    guard let value = LockValue(argument, isResult: false) else {
+      throw MalformedHistory(call, has: argument, expected: Self.form)
     }
+    self = value
+    if result != .null, !result.means(argument) { try add(result, to: argument, of: call) }
     if !isAcquire { token = nil }
   }
 
-  private init?(_ value: JSONValue) {
-    switch value {
-    case .null: break
-    case .string, .integer: lock = value.label
-    case .object(let members):
-      guard read(value), members.isEmpty || members.keys.contains(where: Self.keys.contains) else {
-        return nil
+  private mutating func add(_ result: RawJSON, to argument: RawJSON, of call: Call) throws(MalformedHistory) {
+    guard result.description != "false" else {
+      throw MalformedHistory(
+        call, has: result, expected: "an entry of type `fail` if the operation was denied")
+    }
+    if let parts = result.arrayElements, parts.count == 2,
+      parts[1] != argument.arrayElements?.dropFirst().first,
+      let number = Int128(parts[1].description)
+    {
+      lock = lock ?? parts[0].label
+      token = number
+    } else if result.hasParts {
+      guard let more = LockValue(result, isResult: true) else {
+        throw MalformedHistory(call, has: result, expected: Self.form)
       }
-    case .array(let parts):
-      guard 1...3 ~= parts.count, let name = parts[0].label else { return nil }
-      // Jepsen pairs the key of an independent test with the value.
-      let second = value[1] ?? .null
-      let rest: JSONValue =
-        if case .object = second { second } else { ["owner": second, "token": value[2] ?? .null] }
-      guard read(rest) else { return nil }
-      lock = name
-    default: return nil
+      lock = lock ?? more.lock
+      owner = owner ?? more.owner
+      token = more.token ?? token
+      duration = more.duration ?? duration
+      unused += more.unused
+    } else if let number = result.wholeNumber {
+      token = number
+    } else if result.description != "true", result.string?.lowercased() != "ok" {
+      unused.append(Unused(name: nil, value: result, isInResult: true))
     }
   }
 
-  private static let keys: Set = [
-    "lock", "name", "key", "resource", "owner", "holder", "client", "token", "fence", "duration", "ttl",
-    "duration_ms", "ttl_ms",
-  ]
+  private init?(_ value: RawJSON, isResult: Bool) {
+    if value == .null { return }
+    if let fields = value.objectMembers {
+      guard read(fields, isResult: isResult), fields.isEmpty || unused.count < fields.count else {
+        return nil
+      }
+    } else if let parts = value.arrayElements {
+      guard 1...3 ~= parts.count, let name = parts[0].label else { return nil }
+      lock = name
+      // Jepsen pairs the key of an independent test with the value.
+      let fields =
+        parts.dropFirst().first?.objectMembers ?? zip(["owner", "token"], parts.dropFirst()).map { ($0, $1) }
+      guard read(fields, isResult: isResult) else { return nil }
+    } else {
+      guard let name = value.label else { return nil }
+      lock = name
+    }
+  }
 
-  /// Reads the members of an object. False if one has another type.
-  private mutating func read(_ object: JSONValue) -> Bool {
+  /// Reads the fields of an object. Returns false if a field has the wrong type.
+  private mutating func read(_ fields: [(name: String, value: RawJSON)], isResult: Bool) -> Bool {
+    var rest = fields
     var fits = true
-    func part<Part>(_ member: JSONValue?, _ convert: (JSONValue) -> Part?) -> Part? {
-      let part = member.flatMap(convert)
-      if member != nil, part == nil { fits = false }
+    func take<Part>(_ names: String..., as convert: (RawJSON) -> Part?) -> Part? {
+      rest.removeAll { $0.value == .null && names.contains($0.name) }
+      guard let index = names.lazy.compactMap({ name in rest.firstIndex { $0.name == name } }).first else {
+        return nil
+      }
+      let part = convert(rest.remove(at: index).value)
+      if part == nil { fits = false }
       return part
     }
-    func nanoseconds(_ value: JSONValue, unit: Double) -> Int? {
-      value.number.flatMap { $0 > 0 ? Int(min($0 * unit, Double(LockHistory.longestLease)).rounded()) : nil }
+    func nanoseconds(_ value: RawJSON, unit: Double) -> Int? {
+      Double(value.description).flatMap {
+        $0 > 0 ? Int(min($0 * unit, Double(LockHistory.longestLease)).rounded()) : nil
+      }
     }
-    lock = part(object.member("lock", "name", "key", "resource"), \.label)
-    owner = part(object.member("owner", "holder", "client"), \.label)
-    token = part(object.member("token", "fence"), \.wholeNumber)
+    lock = lock ?? take("lock", "name", "key", "resource", as: \.label)
+    owner = take("owner", "holder", "client", as: \.label)
+    token = take("token", "fence", as: \.wholeNumber)
     duration =
-      part(object.member("duration", "ttl")) { nanoseconds($0, unit: 1e9) }
-      ?? part(object.member("duration_ms", "ttl_ms")) { nanoseconds($0, unit: 1e6) }
+      take("duration", "ttl") { nanoseconds($0, unit: 1e9) }
+      ?? take("duration_ms", "ttl_ms") { nanoseconds($0, unit: 1e6) }
+    unused = rest.map { Unused(name: $0.name, value: $0.value, isInResult: isResult) }
     return fits
+  }
+}
+
+extension RawJSON {
+  /// The name that a string or an integer gives; nil for other values.
+  fileprivate var label: String? { string ?? Int128(description).map { _ in description } }
+
+  /// An integer, also if it is written as `7.0` or `"7"`.
+  fileprivate var wholeNumber: Int128? {
+    let digits = string ?? description
+    return Int128(digits) ?? Double(digits).flatMap { Int(exactly: $0) }.map { Int128($0) }
   }
 }

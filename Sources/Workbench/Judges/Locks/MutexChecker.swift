@@ -16,7 +16,9 @@ public struct MutexChecker: Checker {
 
   /// - Complexity: O(n log n + n × concurrent operations).
   public func check(_ history: History) -> CheckResult {
-    Misfit.catching { () throws(Misfit) in try LockHistory(history, isLease: false, duration: nil).result }
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
+      try LockHistory(history, isLease: false, duration: nil).result
+    }
   }
 }
 
@@ -34,12 +36,13 @@ public struct LeaseChecker: Checker {
 
   /// - Complexity: O(n log n + n × concurrent operations).
   public func check(_ history: History) -> CheckResult {
-    Misfit.catching { () throws(Misfit) in
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       if let duration, duration <= .zero {
-        throw Misfit("the lease duration must be greater than zero.")
+        throw MalformedHistory("the lease duration must be greater than zero.")
       }
       if history.count > 1, history.clientEntries.allSatisfy({ $0.time == .zero }) {
-        throw Misfit("no operation has a timestamp, so the checker cannot tell when a lease expires.")
+        throw MalformedHistory(
+          "no operation has a timestamp, so the checker cannot tell when a lease expires.")
       }
       let nanoseconds = duration.map { min($0, .nanoseconds(LockHistory.longestLease)).nanoseconds }
       return try LockHistory(history, isLease: true, duration: nanoseconds).result
@@ -50,31 +53,65 @@ public struct LeaseChecker: Checker {
 extension LockHistory {
   /// The verdict, with the first wrong operation of each lock: what follows it has no meaning.
   fileprivate var result: CheckResult {
-    var (plain, fenced) = (LockSearch(self, checksTokens: false), LockSearch(self, checksTokens: true))
-    let accounts = steps.indices.compactMap { lock -> LockAccount? in
-      if let failure = plain.failure(ofLock: lock) {
-        return LockAccount(self, lock: lock, failure, isOfTokens: false)
+    var (proved, undecided) = ([LockExplanation](), [LockExplanation]())
+    var delays: [(lock: Lock, end: LockState)] = []
+    for lock in locks {
+      switch outcome(of: lock) {
+      case .legal(let end): if end.delayedCount > 0 { delays.append((lock, end)) }
+      case .impossible(let failure): proved.append(LockExplanation(failure))
+      case .undecided(let failure):
+        let explanation = LockExplanation(failure)
+        if explanation.hasPlainProof { proved.append(explanation) } else { undecided.append(explanation) }
       }
-      guard steps[lock].contains(where: { $0.token != nil }) else { return nil }
-      return fenced.failure(ofLock: lock).map { LockAccount(self, lock: lock, $0, isOfTokens: true) }
-    }.sorted { $0.call.entry < $1.call.entry }
-    let proved = accounts.filter(\.isProved)
-    let anomalies = LockAccount.Kind.allCases.flatMap { kind in
+    }
+    proved.sort { $0.call.entry < $1.call.entry }
+    let anomalies = LockExplanation.Kind.allCases.flatMap { kind in
       let found = proved.filter { $0.kind == kind }
       return Anomaly.group(
-        kind.rawValue, found, "\(found.count.grouped) locks \(kind.diagnosis).", explain: \.example)
+        kind.rawValue, .stale, found, "\(found.count.grouped) locks \(kind.diagnosis).", explain: \.example)
     }
-    let acquires = steps.joined().filter { $0.isCertain && $0.action == .acquire }
-    let undecided = accounts.first.map {
-      "there are too many concurrent operations to check the \($0.call.sentence)."
+    let steps = locks.lazy.flatMap(\.steps)
+    let acquireCount = steps.count { $0.isCertain && $0.action == .acquire }
+    let tokenCount = steps.count { $0.token != nil }
+    let reason = undecided.first.map {
+      "the checker gave up at the \($0.call.sentence), because too many operations on \($0.lock.name) are concurrent "
+        + "or have an unknown outcome."
     }
-    return CheckResult(
+    let isContended = locks.contains { $0.owners.count > 1 }
+    let result = CheckResult(
       anomalies: anomalies,
       details: [
-        "lock-count": JSONValue(steps.count), "acquire-count": JSONValue(acquires.count),
-        "token-count": JSONValue(acquires.count { $0.token != nil }),
-      ], lack: acquires.isEmpty ? "no acquire succeeded." : undecided,
-      remark: isContended || acquires.isEmpty
-        ? nil : "No lock was requested by more than one owner, so contention was not tested.")
+        "lock-count": JSONValue(locks.count), "acquire-count": JSONValue(acquireCount),
+        "token-count": JSONValue(tokenCount),
+      ], lack: acquireCount == 0 ? "no acquire succeeded." : reason,
+      remark: isContended || acquireCount == 0
+        ? remark(on: delays) : "No lock was requested by more than one owner, so contention was not tested."
+    ).covering(
+      "\(acquireCount.counted("successful acquire")) of \(locks.count.counted("lock"))",
+      tokenCount == 0 ? "no fencing tokens" : "\(tokenCount.counted("fencing token")) compared")
+    return unusedFields.applied(to: result)
+  }
+
+  /// Tokens narrow the search, so they come first. A failure is then blamed on them only if it goes without them.
+  private func outcome(of lock: Lock) -> LockSearch.Outcome {
+    let hasTokens = lock.steps.contains { $0.token != nil }
+    let outcome = LockSearch.decide(lock, of: self, checksTokens: hasTokens)
+    if case .legal = outcome { return outcome }
+    guard hasTokens, case .impossible(let failure) = LockSearch.decide(lock, of: self, checksTokens: false)
+    else {
+      return outcome
+    }
+    return .impossible(failure)
+  }
+
+  /// Sentences on the holds that only an old release with an unknown outcome can have ended; nil if there are none.
+  private func remark(on delays: [(lock: Lock, end: LockState)]) -> String? {
+    guard let (lock, end) = delays.first, let first = end.firstDelayed else { return nil }
+    let count = delays.reduce(0) { $0 + $1.end.delayedCount }
+    let (hold, release) = (calls[lock.steps[first.hold].start], calls[lock.steps[first.release].start])
+    return
+      "In the order that the checker found, \(count.counted("hold")) \(count == 1 ? "ends" : "end") through an earlier "
+      + "release that timed out. For example, the \(release.sentence) ends the later hold of the \(hold.sentence). "
+      + "If the server cannot apply a release that late, \(lock.name) had two holders."
   }
 }

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// The order of reads and writes of keys that are written once: a write precedes the reads that see it, and follows
@@ -27,9 +28,9 @@ struct ForkGraph {
   private static let form =
     #"only reads, such as [["r", 1, null], ["r", 2, null]], or only writes, such as [["w", 1, 1]]"#
 
-  init(_ history: History) throws(Misfit) {
-    calls = Calls(history: history)
-    try calls.each(of: ["txn": (), "read": (), "write": ()]) { (call, _) throws(Misfit) in try add(call) }
+  init(_ history: History) throws(MalformedHistory) {
+    calls = Calls(history, .longFork)
+    try calls.each { (call) throws(MalformedHistory) in try add(call) }
     var edges: [(Int, Int)] = []
     var last: (read: Int, keys: Int, hasSeen: Bool) = (-1, 0, false)
     for look in looks {
@@ -49,10 +50,12 @@ struct ForkGraph {
     successors = Groups(count: history.count, edges)
   }
 
-  private mutating func add(_ call: Call) throws(Misfit) {
-    let value = call.result.items == nil ? call.argument : call.result
+  private mutating func add(_ call: Call) throws(MalformedHistory) {
+    let result = call.result
+    let hasResult = result.withText(\.isArray)
+    let value = hasResult ? result : call.argument
     if value == .null, call.outcome != .ok, call.function == "read" { return }
-    let steps = value.items?.map { $0.items ?? [] } ?? []
+    let steps = value.arrayElements?.map { $0.arrayElements ?? [] } ?? []
     let functions = steps.map { $0.first?.name }
     let isWrite = functions.allSatisfy { $0 == "w" || $0 == "write" }
     let isRead = functions.allSatisfy { $0 == "r" || $0 == "read" }
@@ -60,10 +63,10 @@ struct ForkGraph {
       steps.allSatisfy({
         $0.count == 3 ? isRead || $0[2] != .null : $0.count == 2 && isRead && call.outcome != .ok
       })
-    else { throw Misfit(call, has: value, expected: Self.form) }
+    else { throw MalformedHistory(call, has: value, expected: Self.form) }
     guard isWrite || call.outcome == .ok else { return }
     if isRead {
-      guard call.result.items != nil else { throw Misfit(call, has: call.result, expected: Self.form) }
+      guard hasResult else { throw MalformedHistory(call, has: call.result, expected: Self.form) }
       readCount += 1
     }
     for step in steps {
@@ -72,7 +75,7 @@ struct ForkGraph {
         looks.append(Look(read: call.start, key: key, value: step[2] == .null ? nil : step[2]))
       } else if let other = writes[key].map({ calls[$0.operation] }), other.outcome != .fail {
         guard call.outcome != .fail else { continue }
-        throw Misfit(
+        throw MalformedHistory(
           "key \(keys[key]) is written \(other.place) and again \(call.place). "
             + "Expected: at most one write per key."
         )

@@ -15,22 +15,23 @@ public struct LongForkChecker: Checker {
 
   /// - Complexity: O(micro-operations).
   public func check(_ history: History) -> CheckResult {
-    Misfit.catching { () throws(Misfit) in
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       let graph = try ForkGraph(history)
       let (cycles, unexpected) = (graph.cycles, graph.unexpected)
       return CheckResult(
         anomalies: Anomaly.group(
-          "unexpected", unexpected,
+          "unexpected", .fabricated, unexpected,
           "In \(unexpected.count.grouped) cases, a read returned a value that had not been written.",
           explain: graph.explain)
           + Anomaly.group(
-            "long-fork", cycles,
+            "long-fork", .stale, cycles,
             "In at least \(cycles.count.grouped) cases, reads saw writes in contradictory orders.",
             explain: graph.explain(cycleThrough:)),
         details: ["read-count": JSONValue(graph.readCount), "key-count": JSONValue(graph.keys.count)],
         lack: graph.isTelling
           ? nil
-          : "no read both covered several written keys and saw a write, so the write order was not tested.")
+          : "no read both covered several written keys and saw a write, so the write order was not tested."
+      ).covering("\(graph.readCount.counted("read")) of \(graph.keys.count.counted("key")) compared")
     }
   }
 }
@@ -88,7 +89,7 @@ extension ForkGraph {
   private func figure(_ reads: [Call], keys shown: [Int]) -> Figure {
     let rows = reads.map { read in
       Matrix.Row(
-        name: "process \(read.process), operation \(read.entry)",
+        name: "\(calls.history.name(ofClient: read.client)), operation \(read.entry)",
         cells: shown.map { key in
           looks(of: read.start).first { $0.key == key }.map {
             Matrix.Cell($0.value?.excerpt ?? "null", $0.value == nil ? .bad : .good)

@@ -6,6 +6,8 @@ struct MissingDeliveries {
   private struct Finding {
     let message: Int
     let enqueue: Int
+    /// The index by which the message was in the queue.
+    let since: Int
   }
 
   private let queue: QueueHistory
@@ -38,20 +40,31 @@ struct MissingDeliveries {
       allowance = drains.isEmpty ? takers.count : .max
     }
     for (number, message) in queue.messages.enumerated() {
-      let enqueues = message.enqueues.map { queue.calls[$0] }.filter { $0.outcome == .ok }.sorted {
-        $0.end < $1.end
-      }
       let taken = message.deliveries.count
       let done =
         queue.hasAcks ? min(taken, message.acks.count + message.deliveries.count(where: isKept)) : taken
-      for (place, enqueue) in enqueues.enumerated().dropFirst(done) {
-        let isDrained = drain.map { enqueue.end < $0.start } ?? false
-        let finding = Finding(message: number, enqueue: enqueue.start)
+      guard done < message.enqueues.count else { continue }
+      for (place, finding) in copies(of: number).enumerated().dropFirst(done) {
+        let isDrained = drain.map { finding.since < $0.start } ?? false
         if isDrained, isSettled || place >= taken { missing.append(finding) } else { waiting.append(finding) }
       }
     }
     missing.sort { $0.enqueue < $1.enqueue }
     waiting.sort { $0.enqueue < $1.enqueue }
+  }
+
+  /// The copies of a message that are known to have been in the queue, the oldest first.
+  private func copies(of number: Int) -> [Finding] {
+    let message = queue.messages[number]
+    let enqueues = message.enqueues.map { queue.calls[$0] }
+    let acknowledged = enqueues.filter { $0.outcome == .ok }.sorted { $0.end < $1.end }
+    // A delivery proves that an enqueue with an unknown outcome took effect.
+    if acknowledged.isEmpty, let enqueue = enqueues.first(where: { $0.outcome != .fail }),
+      let delivered = message.deliveries.map({ queue.calls[$0].end }).filter({ $0 > enqueue.start }).min()
+    {
+      return [Finding(message: number, enqueue: enqueue.start, since: delivered)]
+    }
+    return acknowledged.map { Finding(message: number, enqueue: $0.start, since: $0.end) }
   }
 
   /// Whether the operation belongs to the end of a test.
@@ -94,14 +107,15 @@ struct MissingDeliveries {
       : "\(count.grouped) messages were enqueued but never \(queue.hasAcks ? "acknowledged" : "delivered"), "
         + "although the queue was drained."
     return [
-      Anomaly("lost", count: count, count == 1 ? examples[0].explanation : diagnosis, examples: examples)
+      Anomaly(
+        "lost", .lost, count: count, count == 1 ? examples[0].explanation : diagnosis, examples: examples)
     ]
   }
 
   private func explain(_ finding: Finding, _ drain: Call) -> Anomaly.Example {
     let (message, enqueue) = (queue.messages[finding.message], queue.calls[finding.enqueue])
     let copies = message.enqueues.count { queue.calls[$0].outcome == .ok }
-    let taker = copies == 1 ? message.deliveries.last.map { queue.calls[$0] } : nil
+    let taker = copies <= 1 ? message.deliveries.last.map { queue.calls[$0] } : nil
     let fate =
       copies > 1
       ? "The message was enqueued \(copies.grouped) times but \(queue.hasAcks ? "acknowledged" : "delivered") fewer times."
@@ -114,14 +128,16 @@ struct MissingDeliveries {
   }
 
   /// Why it is not known whether messages are lost; nil if it is known.
-  var doubt: String? {
-    guard let first = waiting.first else { return nil }
+  var reasonForUnknown: String? {
+    guard let first = waiting.first else { return reasonIfDrainTimedOut }
     let cause =
       if let refutation, let empty = queue.lastEmpty {
         "The \(empty.sentence) found the queue empty, "
           + "but the \(refutation.sentence) then returned an older message."
-      } else if let drain, queue.calls[first.enqueue].end < drain.start {
+      } else if let drain, first.since < drain.start {
         "That message was delivered but not acknowledged, and the last empty dequeue is not marked as final."
+      } else if let poll = queue.lastEmptyPoll, first.since < poll.start {
+        "The \(poll.sentence) found nothing, but it is not marked as final, and the test continued after it."
       } else {
         "No later operation found the queue empty."
       }
@@ -131,8 +147,17 @@ struct MissingDeliveries {
       + "until one returns null."
   }
 
+  /// A drain with an unknown outcome excuses any number of missing messages.
+  private var reasonIfDrainTimedOut: String? {
+    guard allowance == .max, !missing.isEmpty, let drain = takers.first else { return nil }
+    return
+      "no consumer received \(missing.count.counted("message")), which may be lost. The "
+      + "\(queue.calls[drain].sentence) has an unknown outcome, so it may have taken them. "
+      + "Drain the queue with single `dequeue` operations, so that a timeout hides at most one message."
+  }
+
   var remark: String? {
-    guard !missing.isEmpty, missing.count <= allowance else { return nil }
+    guard !missing.isEmpty, missing.count <= allowance, allowance < .max else { return nil }
     return
       "No consumer received \(missing.count.counted("message")), "
       + "which operations with an unknown outcome may have removed from the queue."

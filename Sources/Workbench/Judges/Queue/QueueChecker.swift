@@ -8,7 +8,7 @@ import EddyWire
 /// failure if the queue is empty; `drain`, which returns all that are left. A message that is enqueued twice counts twice.
 /// If the history has an `ack`, a delivery counts only once it is acknowledged: until then the message may come again.
 ///
-/// A message is lost only if the queue was seen to be empty after it was enqueued. The verdict is unknown if a message
+/// A message is lost only if the queue was empty at the end of the test. The verdict is unknown if a message
 /// must be delivered and may still be in the queue, if none was delivered, or if an operation has another form.
 public struct QueueChecker: Checker {
   /// How often a message is delivered whose enqueue succeeded.
@@ -34,24 +34,34 @@ public struct QueueChecker: Checker {
 
   /// - Complexity: O(n log n).
   public func check(_ history: History) -> CheckResult {
-    Misfit.catching { () throws(Misfit) in
+    MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       let queue = try QueueHistory(history)
       let (surplus, losses) = (SurplusDeliveries(queue), MissingDeliveries(queue))
       let (mayLose, mayRepeat) = (guarantee == .atMostOnce, guarantee == .atLeastOnce)
       let delivered = queue.messages.reduce(0) { $0 + $1.deliveries.count }
-      let reordered = demandsOrder ? Overtakings(queue, redelivers: mayRepeat || queue.hasAcks).anomaly : []
+      let lost = mayLose ? [] : losses.anomaly
+      let order =
+        demandsOrder
+        ? DeliveryOrder(
+          queue, redelivers: mayRepeat || queue.hasAcks, includesUndelivered: !mayLose && lost.isEmpty)
+        : nil
       let enqueues = queue.messages.flatMap(\.enqueues)
+      let received = queue.messages.count { !$0.deliveries.isEmpty }
       return CheckResult(
-        anomalies: surplus.unexpectedAnomaly + (mayLose ? [] : losses.anomaly)
-          + (mayRepeat ? [] : surplus.duplicatedAnomaly) + reordered,
+        anomalies: surplus.unexpectedAnomaly + lost + (mayRepeat ? [] : surplus.duplicatedAnomaly)
+          + (order?.anomaly ?? []),
         details: [
           "attempt-count": JSONValue(enqueues.count),
           "acknowledged-count": JSONValue(enqueues.count { queue.calls[$0].outcome == .ok }),
           "delivered-count": JSONValue(delivered), "undelivered-count": JSONValue(losses.undeliveredCount),
           "duplicated-count": JSONValue(surplus.duplicated.count),
           "unexpected-count": JSONValue(surplus.unexpected.count),
-        ], lack: (mayLose ? nil : losses.doubt) ?? (delivered == 0 ? "no message was delivered." : nil),
-        remark: mayLose ? nil : losses.remark)
+        ],
+        lack: (mayLose ? nil : losses.reasonForUnknown)
+          ?? (delivered == 0 ? "no message was delivered." : nil)
+            ?? order?.reasonForUnknown,
+        remark: mayLose ? nil : losses.remark
+      ).covering("\(received.counted("message")) delivered", order?.coverage)
     }
   }
 }

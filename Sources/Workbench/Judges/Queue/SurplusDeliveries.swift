@@ -16,7 +16,7 @@ struct SurplusDeliveries {
 
   init(_ queue: QueueHistory) {
     self.queue = queue
-    for message in queue.messages.indices { judge(message) }
+    for message in queue.messages.indices { check(message) }
     unexpected.sort { $0.operation < $1.operation }
     duplicated.sort { $0.operation < $1.operation }
   }
@@ -26,8 +26,15 @@ struct SurplusDeliveries {
     operations.map { queue.calls[$0] }.filter { $0.outcome == .ok }.sorted { $0.end < $1.end }
   }
 
-  private mutating func judge(_ number: Int) {
+  private mutating func check(_ number: Int) {
     let message = queue.messages[number]
+    // Nearly all messages are delivered once, after their only enqueue began.
+    if message.enqueues.count == 1, message.deliveries.count == 1,
+      queue.calls[message.enqueues[0]].outcome != .fail,
+      message.enqueues[0] < queue.calls[message.deliveries[0]].end
+    {
+      return
+    }
     let enqueues = message.enqueues.filter { queue.calls[$0].outcome != .fail }
     let (deliveries, acks) = (successes(message.deliveries), successes(message.acks))
     let ends = deliveries.map(\.end)
@@ -52,14 +59,14 @@ struct SurplusDeliveries {
     // One process may repeat its ack, but two that finish the same copy have both done its work.
     guard repeats == 0, !enqueues.isEmpty, endings.count > enqueues.count else { return }
     var processes: Set<Int> = []
-    for ack in endings.filter({ processes.insert($0.actor).inserted }).dropFirst(enqueues.count) {
+    for ack in endings.filter({ processes.insert($0.client).inserted }).dropFirst(enqueues.count) {
       duplicated.append(Finding(message: number, operation: ack.start))
     }
   }
 
   var unexpectedAnomaly: [Anomaly] {
     Anomaly.group(
-      "unexpected", unexpected,
+      "unexpected", .fabricated, unexpected,
       "\(unexpected.count.grouped) deliveries returned a message that was not in the queue."
     ) { finding in
       let delivery = queue.calls[finding.operation]
@@ -77,7 +84,7 @@ struct SurplusDeliveries {
 
   var duplicatedAnomaly: [Anomaly] {
     Anomaly.group(
-      "duplicated", duplicated,
+      "duplicated", .duplicated, duplicated,
       "In \(duplicated.count.grouped) cases, a message was delivered more times than it was enqueued."
     ) { finding in
       let (message, call) = (queue.messages[finding.message], queue.calls[finding.operation])

@@ -29,12 +29,21 @@ package struct StringChecker: Checker {
       spans[number].append(span)
     }
     var (failures, undecided) = ([Int](), [Int]())
+    var (testedCount, getCount) = (0, 0)
     var examples: [Int: Anomaly.Example] = [:]
     for (number, key) in keys.values.enumerated() {
       guard let initial = Self.bytes(initialValues.value(of: key) ?? .null) else {
         return CheckResult(.unknown, reason: "the initial value of key \(key.excerpt) is not a string.")
       }
       let trace = StringTrace(spans[number].compactMap { Self.operation($0, in: history) }, initial: initial)
+      let gets = trace.operations.filter { $0.function == .get }
+      let firstWrite = trace.operations.first {
+        $0.function != .get && $0.completion != RegisterOperation.never
+      }
+      if gets.contains(where: { !$0.text.isEmpty || $0.completion > firstWrite?.invocation ?? .max }) {
+        testedCount += 1
+      }
+      getCount += gets.count
       // Many hard keys take no longer than a few.
       let limit = workLimit >> min(undecided.count, 10)
       switch StringVerdict(trace, limit: limit) {
@@ -50,20 +59,23 @@ package struct StringChecker: Checker {
       }
     }
     let anomalies = Anomaly.group(
-      "nonlinearizable", failures,
+      "nonlinearizable", .stale, failures,
       "\(failures.count.grouped) of \(keys.count.counted("key")) are not linearizable."
     ) { examples[$0]! }
     let names = { (numbers: [Int]) in JSONValue.array(numbers.map { keys.values[$0].decoded() }) }
     var details: JSONObject = ["key-count": JSONValue(keys.count), "failures": names(failures)]
     if !undecided.isEmpty { details["undecided"] = names(undecided) }
     return CheckResult(
-      !anomalies.isEmpty ? .invalid : undecided.isEmpty && keys.count > 0 ? .valid : .unknown,
+      !anomalies.isEmpty ? .invalid : undecided.isEmpty && testedCount > 0 ? .valid : .unknown,
       details: details,
-      anomalies: anomalies, reason: Self.reason(undecided: undecided.map { keys.values[$0] }))
+      anomalies: anomalies, reason: Self.reason(undecided: undecided.map { keys.values[$0] })
+    ).covering(
+      "\(getCount.counted("result")) compared",
+      keys.count > 1 ? "\(testedCount.grouped) of \(keys.count.grouped) keys read after a write" : nil)
   }
 
   private static func reason(undecided: [RawJSON]) -> String {
-    guard !undecided.isEmpty else { return "no operation took effect." }
+    guard !undecided.isEmpty else { return LinearizabilityExplainer.reasonWithoutReads }
     return
       "there are too many possible operation orders to check for \(undecided.map { "key \($0.excerpt)" }.enumerated(limit: 3)). "
       + "Make each written text unique and end it with a delimiter, as in \"x 3 17 y\". "

@@ -35,8 +35,9 @@ extension Results {
       if let own, anomaly.examples[0].sighting != nil { return own.explained(anomaly) }
       let explained = anomaly.examples.map { example -> (example: Anomaly.Example, account: AnomalyAccount) in
         guard let scope = AnomalyScope(example, recording.history) else { return (example, AnomalyAccount()) }
-        var account = explainer.account(of: example, anomaly.name)
-        faults.add(to: &account, disks?.account(of: example, anomaly.name), of: example, anomaly.name, scope)
+        var account = explainer.account(of: example, anomaly.category)
+        faults.add(
+          to: &account, disks?.account(of: example, anomaly.category), of: example, anomaly.name, scope)
         var example = example
         example.circumstances = account.sentences
         example.messages = account.messages
@@ -63,7 +64,7 @@ extension Results {
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     return anomalies.flatMap { anomaly in
       anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }
-        .flatMap { explainer.account(of: $0, anomaly.name).causes }
+        .flatMap { explainer.account(of: $0, anomaly.category).causes }
     }.uniqued()
   }
 }
@@ -104,15 +105,11 @@ private struct Explainer {
     deliveries.readMessages()
   }
 
-  /// The anomalies in which something has happened twice, and those that do not come from what a node did not know.
-  private static let repetitions: Set = ["duplicate", "duplicated", "duplicate-elements"]
-  private static let local: Set = [
-    "never-ok", "unavailable", "unresponsive", "impossible-sum", "malformed-read", "unwritten-read",
-    "unexpected",
-  ]
+  /// The anomalies that do not come from what a node did not know.
+  private static let local: Set<AnomalyCategory> = [.unavailable, .impossibleSum, .malformed, .fabricated]
 
-  mutating func account(of example: Anomaly.Example, _ name: String) -> AnomalyAccount {
-    if let timeout = mistakenTimeout(in: example, name) { return timeout }
+  mutating func account(of example: Anomaly.Example, _ category: AnomalyCategory) -> AnomalyAccount {
+    if let timeout = mistakenTimeout(in: example, category) { return timeout }
     var account = deliveries.account(of: example.value)
     if account.causes == [.unsent], let add = example.operations.min() {
       tellPendingCall(during: add, to: &account)
@@ -128,10 +125,10 @@ private struct Explainer {
       }
     }
     // Only a record of all messages shows what a node could not know.
-    guard account.isEmpty, recording.hasAllMessages, !Self.local.contains(name) else { return account }
+    guard account.isEmpty, recording.hasAllMessages, !Self.local.contains(category) else { return account }
     account = knowledge.account(of: example)
     // Ids need no coordination, and neither do the weakest models of transactions.
-    let needsNone = ["G0", "G1", "internal", "duplicated"].contains(where: name.hasPrefix)
+    let needsNone = [.interleaved, .dirtyRead, .duplicated].contains(category)
     if needsNone { account.headline = nil }
     if account.headline == nil, !example.concernsWholeRun {
       store.tellRetries(during: example.operations[0], to: &account)
@@ -165,18 +162,21 @@ private struct Explainer {
     account.headline = account.headline.map { "\($0) \(sentence)" }
   }
 
-  private mutating func mistakenTimeout(in example: Anomaly.Example, _ name: String) -> AnomalyAccount? {
+  private mutating func mistakenTimeout(in example: Anomaly.Example, _ category: AnomalyCategory)
+    -> AnomalyAccount?
+  {
     let history = recording.history
     let cited = example.operations.filter { history.indices.contains($0) && history.outline(of: $0).isClient }
-    let isSum = name == "wrong-sum" || name == "impossible-sum"
-    let hasFailure = !Self.local.contains(name) && cited.contains { history.outline(of: $0).kind == .fail }
-    guard isSum ? isSumExplained == nil : hasFailure || Self.repetitions.contains(name) else { return nil }
+    let isSum = category.isAboutSum
+    let hasFailure =
+      !Self.local.contains(category) && cited.contains { history.outline(of: $0).kind == .fail }
+    guard isSum ? isSumExplained == nil : hasFailure || category == .duplicated else { return nil }
     let timeouts = MistakenTimeouts(recording, calls)
     var account = timeouts.falseFailure(among: cited)
-    if account.isEmpty, isSum || Self.repetitions.contains(name) {
+    if account.isEmpty, isSum || category == .duplicated {
       account = timeouts.repetition(among: isSum ? history.entries(of: "add", .ok).map(\.index) : cited)
     }
-    if account.isEmpty, name == "wrong-sum", let read = cited.first, let node = history[read].node,
+    if account.isEmpty, category == .wrongSum, let read = cited.first, let node = history[read].node,
       let excess = excess(of: read)
     {
       account = timeouts.lostAnswer(of: node, excess: excess)

@@ -3,8 +3,6 @@ import EddyVerdicts
 import EddyWire
 
 extension Results {
-  /// The anomalies that only say that nodes did not answer.
-  private static let standstills: Set = ["never-ok", "unavailable", "unresponsive"]
   private static let causeLimit = 2
 
   /// What most likely went wrong in a run, the most fundamental first: what keeps a node from working explains its wrong
@@ -26,7 +24,7 @@ extension Results {
     )
     let isSilent = clients?.silent != nil || 2 * counts.unknown > counts.all
     let isStuck =
-      validity == .unknown || isSilent || anomalies.contains { Self.standstills.contains($0.name) }
+      validity == .unknown || isSilent || anomalies.contains { $0.category == .unavailable }
     var causes = (mistakes + [recording.storm, exception?.isUncaught == true ? exception?.sentence : nil])
       .compactMap(plain)
     if validity != .valid || isSilent, recording.hasAllMessages, mistakes.isEmpty {
@@ -40,7 +38,7 @@ extension Results {
     }
     guard validity != .valid else { return causes + [plain(recording.unsharedCommits)].compactMap(\.self) }
     // Records that no poll returned may have been in the replies that could not be read.
-    let malformed = anomalies.first.map { $0.name == "unseen" } ?? true ? malformedReplies : nil
+    let malformed = anomalies.first.map { $0.category == .unread } ?? true ? malformedReplies : nil
     let caught = exception?.isUncaught == false && (isStuck || headline == nil) ? exception?.sentence : nil
     causes += [malformed, causes.isEmpty ? headline : nil].compactMap(plain)
     if let troubles = diskTroubles(in: recording) {
@@ -53,7 +51,7 @@ extension Results {
   /// What has happened to the disk of a node that stopped answering; nil if nothing has.
   private func diskTroubles(in recording: Recording) -> String? {
     guard !recording.disks.events.isEmpty else { return nil }
-    let stuck = anomalies.filter { $0.name == "unresponsive" }.flatMap(\.examples).compactMap(
+    let stuck = (liveness?.anomalies ?? []).flatMap(\.examples).compactMap(
       \.operations.first
     )
     .filter(recording.history.indices.contains).compactMap { recording.history[$0].node }

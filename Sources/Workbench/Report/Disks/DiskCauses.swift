@@ -24,15 +24,8 @@ struct DiskCauses {
   private var missing: MissingWrites
   private lazy var adds = missing.adds
 
-  /// The anomalies in which a node returns what nobody wrote, and those that no loss of a write explains.
-  private static let garbage: Set = [
-    "unexpected", "garbage-read", "unwritten-read", "altered", "duplicated", "duplicate",
-    "duplicate-elements",
-  ]
-  private static let unrelated: Set = [
-    "never-ok", "unavailable", "unresponsive", "malformed-read", "malformed-value", "internal", "G1a", "G1b",
-    "aborted-read", "future-read",
-  ]
+  /// The anomalies that no lost write explains.
+  private static let unrelated: Set<AnomalyCategory> = [.unavailable, .malformed, .dirtyRead]
 
   /// Nil if no disk lost power. O(events of the disks).
   init?(_ record: DiskRecord, _ history: History, nodes: [String]) {
@@ -43,16 +36,16 @@ struct DiskCauses {
   }
 
   /// The account of an example; nil if no loss of power explains it.
-  mutating func account(of example: Anomaly.Example, _ name: String) -> DiskAccount? {
+  mutating func account(of example: Anomaly.Example, _ category: AnomalyCategory) -> DiskAccount? {
     let cited = example.operations.filter { history.indices.contains($0) && history.outline(of: $0).isClient }
       .map(history.invocationIndex).uniqued()
-    guard !cited.isEmpty, !Self.unrelated.contains(name) else { return nil }
-    let isSum = name == "wrong-sum" || name == "impossible-sum"
+    guard !cited.isEmpty, !Self.unrelated.contains(category) else { return nil }
+    let isSum = category.isAboutSum
     let horizon =
       (isSum || example.value != nil ? [cited[0]] : cited).map(history.span).map { $0.end ?? $0.start }.max()
       ?? .zero
     if isSum { return account(ofSumAt: horizon) }
-    if Self.garbage.contains(name), history[cited[0]].function != "generate" {
+    if category == .fabricated || category == .duplicated, history[cited[0]].function != "generate" {
       return damage(until: horizon, reader: history[cited[0]].node)
     }
     let writes = missing.find(in: example, cited: cited)
@@ -224,7 +217,7 @@ extension Results {
     else {
       return nil
     }
-    let accounts = anomaly.examples.compactMap { causes.account(of: $0, anomaly.name) }
+    let accounts = anomaly.examples.compactMap { causes.account(of: $0, anomaly.category) }
     return (accounts.first(where: \.namesChange) ?? accounts.first)?.brief
   }
 }

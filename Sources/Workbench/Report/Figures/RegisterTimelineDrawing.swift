@@ -124,7 +124,7 @@ extension RegisterTimelineDrawing {
   private func tooltip(_ bar: RegisterTimeline.Bar) -> String {
     let end = bar.completion.map { "completed at \(bar.end?.clock ?? "") (operation \($0))" }
     return
-      "\(bar.label), process \(bar.process)\(bar.node.map { " on \($0)" } ?? ""), invoked at \(bar.start.clock) "
+      "\(bar.label), \(bar.clientName)\(bar.node.map { " on \($0)" } ?? ""), invoked at \(bar.start.clock) "
       + "(operation \(bar.invocation)), \(end ?? "outcome unknown")"
   }
 
@@ -133,9 +133,10 @@ extension RegisterTimelineDrawing {
       let y = y(process)
       svg.path("grid", "M\(px: Self.left) \(px: y + 6)H\(px: right)")
       // A process talks to one node.
-      let node = timeline.bars.first { $0.process == process }?.node
+      let bar = timeline.bars.first { $0.process == process }
       svg.label(
-        "tick", Self.left - 10, y + 10, "process \(process)\(node.map { ", \($0)" } ?? "")".shortened(to: 18),
+        "tick", Self.left - 10, y + 10,
+        "\(bar?.clientName ?? "")\(bar?.node.map { ", \($0)" } ?? "")".shortened(to: 18),
         anchor: .end)
     }
   }

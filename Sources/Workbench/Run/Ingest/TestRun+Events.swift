@@ -56,11 +56,7 @@ extension TestRun {
   }
 
   /// Whether the verdict depends on the times of operations, and not only on their order.
-  var checksTimes: Bool {
-    options.judge.name.flatMap(JudgeRegistry.judge)?.parameters.contains {
-      $0.name == PlanOption.leaseDuration.name
-    } == true
-  }
+  var checksTimes: Bool { options.check.name.flatMap(CheckerRegistry.entry)?.timeUse == .always }
 
   /// The time on the history's clock. It has no negative times, so it stands still during the set-up, unless times are judged.
   private var timeOfOperations: Instant {
@@ -71,6 +67,7 @@ extension TestRun {
   var remarksOnEvents: [String] {
     // A judge names the lines that were not used in its verdict.
     testRecord.since(origin).remarks(nodes: options.nodes)
-      + (options.judge.name == nil ? context.operationLines.problems : [])
+      + (options.check.name == nil ? context.operationLines.problems : [])
+      + [context.operationLines.noteOnFields].compactMap(\.self)
   }
 }

@@ -62,7 +62,7 @@ extension PlanOption {
     guard scope.targets.contains(plan.target) else { return scope.purpose }
     let options = plan.options
     let workload =
-      options.isSelfDriven ? options.judge.name.flatMap(JudgeRegistry.judge)?.name : options.workload
+      options.isSelfDriven ? options.check.name.flatMap(CheckerRegistry.entry)?.name : options.workload
     // A custom workload may read any option.
     guard let workloads, !workloads.contains(workload ?? ""),
       options.isSelfDriven || !WorkloadRegistry.functions(of: options.workload).isEmpty

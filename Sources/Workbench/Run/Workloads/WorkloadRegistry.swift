@@ -23,7 +23,8 @@ public enum WorkloadRegistry {
 
   /// The checker for a history of a run with these options; nil if their workload is unknown.
   package static func checker(_ options: TestOptions) -> (any Checker)? {
-    options.isSelfDriven ? JudgeRegistry.checker(options) : workload(options)?.checker
+    options.isSelfDriven || options.check.name != nil
+      ? CheckerRegistry.checker(options) : workload(options)?.checker
   }
 
   /// The functions of a workload's operations, as Maelstrom and Jepsen name them; empty for an unknown

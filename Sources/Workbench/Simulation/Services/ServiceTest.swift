@@ -79,7 +79,7 @@ extension SimulationPlan {
       run.evidence.warnings += test.warningsOnSharedVolumes
     }
     test.locateAssertions(in: &run.testRecord)
-    var outcome = self.outcome(of: cluster, checker: JudgeRegistry.checker(options))
+    var outcome = self.outcome(of: cluster, checker: CheckerRegistry.checker(options))
     outcome.notes = driver.notes
     outcome.isSetupSaid = !driver.setupReporters.isEmpty
     return outcome

@@ -56,7 +56,8 @@ struct RecordChecker {
         entry.tally.kind == .unreachable
         ? "\(count.grouped) times" : "\(count.grouped) of \(all.grouped) times"
       return Anomaly(
-        entry.name, count: count, count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
+        entry.name, .other, count: count,
+        count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
         examples: entry.examples)
     }
     let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)

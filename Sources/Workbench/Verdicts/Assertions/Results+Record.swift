@@ -16,10 +16,11 @@ extension Results {
     self.init(
       history, net: net, stats: StatsChecker.count(history), availability: availability,
       workload: checker.check(history), clients: nil)
+    statesCoverage = true
     add(RecordChecker(record, nodes: nodes, hasServices: true))
     addEvidence(recorded, history, record, nodes: nodes)
     evidence.addCommands(of: record, nodes: nodes)
-    addOperations(hasChecker: !(checker is NoJudge))
+    addOperations(hasChecker: !(checker is NoChecker))
     // Only the driver knows which services are setup jobs.
     for service in recorded == nil ? record.endedServices : [] {
       evidence.add(

@@ -42,7 +42,7 @@ public struct AvailabilityChecker: Checker {
       case .total, nil: "every operation to succeed"
       }
     let anomaly = Anomaly(
-      "unavailable", count: failed.count,
+      "unavailable", .unavailable, count: failed.count,
       "Only \(ok.grouped) of \(invoked.counted("operation")) succeeded. The availability check requires \(demanded).",
       examples: failed.prefix(Anomaly.exampleLimit).map { explain(history[$0], history) })
     return CheckResult(.invalid, details: details, anomalies: [anomaly])

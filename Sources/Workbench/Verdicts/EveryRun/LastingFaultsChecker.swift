@@ -27,7 +27,7 @@ struct LastingFaultsChecker {
     }
     let divergences = divergences(in: history, faults)
     let anomalies = Anomaly.group(
-      "diverged", divergences,
+      "diverged", .stale, divergences,
       "Connected nodes ended with different values for \(divergences.count.counted("key")).", explain: explain
     )
     if anomalies.isEmpty, let reason = missingEvidence(in: history, faults) {

@@ -45,7 +45,7 @@ public struct LivenessChecker {
       "bound": JSONValue(demand.bound.milliseconds / 1000), "unanswered": JSONValue(unanswered.count),
     ]
     details["slowest-answer"] = slowest.map { JSONValue(($0 - demand.start).milliseconds) }
-    let anomalies = Anomaly.group("unresponsive", unanswered, diagnose(unanswered, demand)) {
+    let anomalies = Anomaly.group("unresponsive", .unavailable, unanswered, diagnose(unanswered, demand)) {
       explain($0, attempts[$0] ?? Attempts(), demand)
     }
     return CheckResult(unanswered.isEmpty ? .valid : .invalid, details: details, anomalies: anomalies)

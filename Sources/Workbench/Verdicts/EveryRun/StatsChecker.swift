@@ -16,6 +16,8 @@ public struct StatsChecker: Checker {
   public var exempt: [String]
   /// Whether a function that never succeeded makes the history invalid.
   public var demandsSuccess = true
+  /// The functions that must succeed even without ``demandsSuccess``.
+  package var requiredFunctions: Set<String> = []
   /// The mean latency between the nodes, in milliseconds: with a long one clients give up on correct nodes.
   public var latency = 0.0
 
@@ -63,14 +65,15 @@ public struct StatsChecker: Checker {
           ? "no operation was invoked." : "no operation succeeded, so nothing was tested.",
         needsMore: functions.isEmpty)
     }
-    guard demandsSuccess else {
+    let required = demandsSuccess ? failed : failed.filter(requiredFunctions.contains)
+    guard !required.isEmpty else {
       return excused(failed.map { "No `\($0)` ever succeeded." }.joined(separator: " "), all, details)
     }
     let excuses = Excuses(history, latency: latency)
-    let silences = failed.map { Silence($0, history, excuses) }
+    let silences = required.map { Silence($0, history, excuses) }
     let mistakes = silences.filter { $0.excuse == nil }
     let anomalies = Anomaly.group(
-      "never-ok", mistakes,
+      "never-ok", .unavailable, mistakes,
       "No \(Silence.functions(of: mistakes)) ever succeeded.",
       explain: \.example)
     guard anomalies.isEmpty else { return CheckResult(.invalid, details: details, anomalies: anomalies) }

@@ -1,20 +1,29 @@
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 /// Why a history that was made of lines may differ from what has happened.
 ///
-/// Each is an entry of the nemesis with a sentence as its value, so that a stored run is judged as the run was.
-package enum LineDoubt: String, Sendable {
+/// Each is an entry of the nemesis with a sentence as its value, so that a stored run is checked as the run was.
+package enum LineAmbiguity: String, Sendable {
   /// A line is missing in the history, or may be paired with another one than its own. No verdict is certain.
   case unusable = "unusable-line"
   /// Operations are paired rightly, but one client's may have several process numbers, or several clients' one.
   case mixedClients = "mixed-clients"
   /// The order of the entries at this time is not known.
   case sameTime = "same-time"
+  /// Operations are in a file that was not read, or in the missing end of a file. No verdict is certain.
+  case missingInput = "missing-input"
+  /// A client's clock seems to have been set back, so sorting by time may have reordered operations.
+  case clockSetBack = "clock-set-back"
 
-  func entry(_ sentence: String, at time: Instant) -> Operation {
+  package func entry(_ sentence: String, at time: Instant) -> Operation {
     Operation(
       time: time, process: .nemesis, kind: .info, function: rawValue, value: RawJSON(string: sentence))
+  }
+
+  /// The sentences of its entries in a history. O(length of the history).
+  package func sentences(in history: History) -> [String] {
+    entries(in: history).compactMap { $0.value?.string }
   }
 
   /// Its entries in a history. O(length of the history).

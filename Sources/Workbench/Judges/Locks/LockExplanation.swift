@@ -3,7 +3,7 @@ import EddyTiming
 import EddyVerdicts
 
 /// The first operation on a lock that no order allows, in words.
-struct LockAccount {
+struct LockExplanation {
   enum Kind: String, CaseIterable {
     case twoHolders = "two-holders"
     case release = "release-without-hold"
@@ -21,60 +21,46 @@ struct LockAccount {
     }
   }
 
-  private typealias Step = LockHistory.Step
+  typealias Step = LockHistory.Step
 
   let kind: Kind
-  private let locks: LockHistory
-  private let lock: Int
-  private let failure: LockSearch.Failure
+  let failure: LockSearch.Failure
+  /// The place of the operation that has no legal position.
+  private(set) var place: Int
 
-  private var steps: [Step] { locks.steps[lock] }
-  private var step: Step { steps[failure.step] }
+  var locks: LockHistory { failure.rules.locks }
+  var lock: LockHistory.Lock { failure.rules.lock }
+  var steps: [Step] { lock.steps }
+  var step: Step { steps[place] }
   var call: Call { locks.calls[step.start] }
 
-  /// - Parameter isOfTokens: Whether there is an order if tokens do not count.
-  init(_ locks: LockHistory, lock: Int, _ failure: LockSearch.Failure, isOfTokens: Bool) {
-    (self.locks, self.lock, self.failure) = (locks, lock, failure)
-    let action = locks.steps[lock][failure.step].action
-    kind = isOfTokens ? .token : action == .acquire ? .twoHolders : action == .release ? .release : .renewal
+  /// - Parameter failure: Of a search with tokens only if there is an order in which tokens do not count.
+  init(_ failure: LockSearch.Failure) {
+    self.failure = failure
+    place = failure.step
+    let action = failure.rules.lock.steps[place].action
+    kind =
+      failure.rules.checksTokens
+      ? .token : action == .acquire ? .twoHolders : action == .release ? .release : .renewal
+    guard kind == .token else { return }
+    // An acquire with a token that is too low blocks the higher tokens while it is still running.
+    place = ([place] + failure.running).first { earlierHigherToken(than: steps[$0]) != nil } ?? place
   }
 
-  /// Whether the search has tried every order, or a few operations are a proof without it.
-  var isProved: Bool { failure.isProved || plainProof != nil }
+  /// Whether two or three operations prove the anomaly without a search.
+  var hasPlainProof: Bool { plainProof != nil }
 
   var example: Anomaly.Example {
-    if let (sentences, cited) = plainProof {
-      return Anomaly.Example(sentences, operations: ([step] + cited).map { locks.calls[$0.start].entry })
-    }
-    let known = failure.states.flatMap { [$0.last, kind == .token ? $0.fence : nil] }.compactMap(\.self)
-      .uniqued()
-    let owners = Set(known.map { steps[$0].owner } + [step.owner])
-    let open = steps.indices.reversed().filter { place in
-      let other = steps[place]
-      return other.start < step.end && other.end > step.start
-        && (other.isCertain || owners.contains(other.owner))
-    }
-    let cited = ([failure.step] + known + open).uniqued().prefix(Anomaly.operationLimit)
-    let before = known.first { $0 != failure.step }.map { " after the \(sentence(steps[$0]))" } ?? ""
-    let rule =
-      switch kind {
-      case .twoHolders: "\(locks.name(ofLock: lock)) is free for this operation"
-      case .release, .renewal: "\(locks.name(ofOwner: step.owner)) holds \(locks.name(ofLock: lock))"
-      case .token: "the fencing tokens of \(locks.name(ofLock: lock)) increase"
-      }
-    var example = Anomaly.Example(
-      "The \(sentence(step)) succeeded\(before). "
-        + "There is no order of the operations up to that point in which \(rule). "
-        + "This is true whether or not the operations with an unknown outcome took effect.",
-      operations: cited.map { locks.calls[steps[$0].start].entry })
-    example.concernsWholeRun = true
-    return example
+    guard let (sentences, cited) = plainProof else { return proofByCases }
+    return Anomaly.Example(sentences, operations: ([step] + cited).map { locks.calls[$0.start].entry })
   }
 
-  private func sentence(_ step: Step) -> String {
+  func name(ofOwner owner: Int) -> String { locks.name(ofOwner: owner, of: lock) }
+
+  func sentence(_ step: Step) -> String {
     let call = locks.calls[step.start]
     return
-      "`\(call.function)` \(locks.hasName(step.owner) ? "for \(locks.name(ofOwner: step.owner)) " : "")\(call.place)"
+      "`\(call.writtenFunction)` \(lock.hasName(step.owner) ? "for \(name(ofOwner: step.owner)) " : "")\(call.place)"
   }
 
   /// A proof of two or three operations, with those besides the wrong one.
@@ -104,21 +90,23 @@ struct LockAccount {
   }
 
   private var twoHolders: (String, [Step])? {
-    let holds = failure.states.compactMap(\.last).uniqued().map { steps[$0] }
+    let holds = failure.states.compactMap(\.hold).uniqued().map { steps[$0] }
     guard
       let hold = holds.first(where: { hold in
         hold.action != .release && hold.start != step.start && outlasts(hold, step)
           && (hold.end < step.start || outlasts(step, hold))
-          && !(hold.owner == step.owner && locks.mayAcquireAgain(hold.owner))
+          && !(hold.owner == step.owner && locks.mayAcquireAgain(hold.owner, of: lock))
       })
     else { return nil }
-    let holder = locks.name(ofOwner: hold.owner)
+    let holder = name(ofOwner: hold.owner)
     let release = steps.first { $0.owner == hold.owner && $0.action == .release && $0.start > step.end }
     var text =
-      "The \(sentence(step)) succeeded while \(holder) held \(locks.name(ofLock: lock)). "
+      "The \(sentence(step)) succeeded while \(holder) held \(lock.name). "
       + "The \(sentence(hold)) also succeeded"
     if locks.isLease { text += ", with a lease until \(Instant(nanoseconds: hold.deadline).seconds)" }
-    let time = release.map { locks.calls[$0.start].span.start.seconds }
+    let time = release.map {
+      locks.calls.history.hasTimes ? Instant(nanoseconds: $0.time).seconds : "operation \($0.start)"
+    }
     text +=
       time.map { ". The holder did not start to release the lock until \($0)." }
       ?? ". The holder did not release the lock afterward."
@@ -130,8 +118,8 @@ struct LockAccount {
 
   private var noHold: (String, [Step])? {
     let claim =
-      "The \(sentence(step)) succeeded, but \(locks.name(ofOwner: step.owner)) did not hold "
-      + locks.name(ofLock: lock)
+      "The \(sentence(step)) succeeded, but \(name(ofOwner: step.owner)) did not hold "
+      + lock.name
     func mayAcquire(after first: Step?) -> Bool {
       steps(of: step.owner, after: first, before: step).contains { $0.action == .acquire }
     }
@@ -150,16 +138,22 @@ struct LockAccount {
     )
   }
 
-  private var fallingToken: (String, [Step])? {
+  /// The last acquire that ended before an acquire began, and whose token rules out that acquire's token.
+  private func earlierHigherToken(than step: Step) -> Step? {
     guard let token = step.token else { return nil }
-    let mayRepeat = locks.mayAcquireAgain(step.owner)
-    let earlier = steps.last { other in
+    let mayRepeat = locks.mayAcquireAgain(step.owner, of: lock)
+    return steps.last { other in
       guard let theirs = other.token, other.end < step.start else { return false }
       return theirs > token || theirs == token && !(mayRepeat && other.owner == step.owner)
     }
+  }
+
+  private var fallingToken: (String, [Step])? {
+    guard let token = step.token else { return nil }
+    let earlier = earlierHigherToken(than: step)
     return earlier.map { earlier in
       (
-        "The \(sentence(step)) received fencing token \(token) for \(locks.name(ofLock: lock)). "
+        "The \(sentence(step)) received fencing token \(token) for \(lock.name). "
           + "The earlier \(sentence(earlier)) had received token \(earlier.token ?? 0). "
           + "Each token must be greater than all earlier tokens.", [earlier]
       )

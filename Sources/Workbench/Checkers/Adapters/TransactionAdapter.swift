@@ -1,27 +1,41 @@
-import EddyHistory
+package import EddyHistory
 import EddyWire
 
 /// Transactions over registers or lists.
 ///
 /// The checker knows `null` as the first value of a register. So a read of a given initial value becomes one of `null`.
-struct TransactionForm: HistoryForm {
+package struct TransactionAdapter: HistoryAdapter {
   /// The name of the micro-operation that writes: `w` or `append`.
-  let write: String
+  private let write: String
+
+  package init(write: String) { self.write = write }
 
   /// What a read of `null` becomes where the initial value is another.
   private static let missing = RawJSON(string: "no such key")
 
-  var names: KeyValuePairs<String, String> { ["txn": "txn", "transaction": "txn"] }
-  var expected: String {
+  package var functions: FunctionNames { .transaction }
+  package var expected: String {
     #"`txn` with a list of ["r", key, null] and ["\#(write)", key, value], whose `ok` returns the same list with the values that were read"#
   }
 
-  func remark(on explanation: String, initial: InitialValues) -> String? {
+  package func remark(initial: InitialValues) -> String? {
     initial.isEmpty ? nil : "Here null stands for the initial value."
   }
 
-  func rewritten(_ history: History, initial: InitialValues) throws(Misfit) -> History {
-    try map(history) { (invocation, ok, _) throws(Misfit) in
+  package func adapted(_ history: History, initial: InitialValues) throws(MalformedHistory) -> History {
+    let (isList, write) = (write == "append", write == "append" ? #""append""# as StaticString : #""w""#)
+    func isStep(_ step: JSONText) -> Bool {
+      guard case (let name, _, let value?)? = step.tuple else { return false }
+      return name.isSpelled(#""r""#) ? !isList || value.isArray || value.isNull : name.isSpelled(write)
+    }
+    let same =
+      initial.isEmpty
+      ? renamed(history) {
+        $0.argument?.forEachElement(isStep) == true && (!$0.isOK || $0.result?.forEachElement(isStep) == true)
+      }
+      : nil
+    if let same { return same }
+    return try map(history) { (invocation, ok, _) throws(MalformedHistory) in
       // A client may learn what its transaction does only as it goes.
       let source = invocation.givenValue == nil ? ok ?? invocation : invocation
       if source.givenValue == nil, history.span(at: invocation.index).outcome == .fail {
@@ -33,29 +47,32 @@ struct TransactionForm: HistoryForm {
     }
   }
 
-  private func steps(of entry: Operation, hasResults: Bool, _ initial: InitialValues) throws(Misfit)
+  private func steps(of entry: Operation, hasResults: Bool, _ initial: InitialValues) throws(MalformedHistory)
     -> RawJSON
   {
-    guard let steps = entry.value?.arrayElements else { throw Misfit(entry) }
+    guard let steps = entry.value?.arrayElements else { throw MalformedHistory(entry) }
     var rewritten: [[RawJSON]] = []
     for step in steps {
-      guard let parts = step.arrayElements, (2...3).contains(parts.count), let name = parts[0].decoded().text
-      else { throw Misfit(entry) }
+      guard let parts = step.arrayElements, (2...3).contains(parts.count), let name = parts[0].string
+      else { throw MalformedHistory(entry) }
       let first = initial.value(of: parts[1]).flatMap { $0 == .null ? nil : $0 }
       if ["r", "read"].contains(name), parts.count == 3 || !hasResults {
         var value = hasResults ? parts[2] : .null
         if hasResults, let first {
           value = value.means(first) ? .null : value == .null ? Self.missing : value
         }
-        if write == "append", value != .null, value.bytes.first != UInt8(ascii: "[") { throw Misfit(entry) }
+        if write == "append", value != .null, value.bytes.first != UInt8(ascii: "[") {
+          throw MalformedHistory(entry)
+        }
         rewritten.append([RawJSON(string: "r"), parts[1], value])
       } else if name == write || name == "write" && write == "w", parts.count == 3 {
         if let first, first.means(parts[2]) {
-          throw Misfit(entry, "it writes the initial value, and each value of a key may be written only once")
+          throw MalformedHistory(
+            entry, "it writes the initial value, and each value of a key may be written only once")
         }
         rewritten.append([RawJSON(string: write), parts[1], parts[2]])
       } else {
-        throw Misfit(entry)
+        throw MalformedHistory(entry)
       }
     }
     return RawJSON(encoding: rewritten)

@@ -2,8 +2,8 @@ import ArgumentParser
 import EddyRun
 
 /// The flags that select the checker of a custom history, and its parameters.
-struct JudgeFlags: ParsableArguments {
-  @Option(.judge) var check: PlanArgument?
+struct CheckerFlags: ParsableArguments {
+  @Option(.check) var check: PlanArgument?
   @Option(.initialValue, without: "null, or the empty string") var initialValue: PlanArgument?
   @Option(.initialValues) var initialValues: PlanArgument?
   @Option(.total) var total: PlanArgument?
@@ -16,8 +16,10 @@ struct JudgeFlags: ParsableArguments {
   /// The texts of the given flags by the options' names.
   var texts: [String: String] { PlanArgument.texts(of: self) }
 
-  /// Refuses parameters that a judge does not have.
-  func refuseOthers(than judge: String?) throws {
-    if let conflict = JudgeRegistry.conflict(of: texts.keys, with: judge) { throw ValidationError(conflict) }
+  /// Rejects parameters that a checker does not have.
+  func refuseOthers(than checker: String?) throws {
+    if let conflict = CheckerRegistry.conflict(of: texts.keys, with: checker) {
+      throw ValidationError(conflict)
+    }
   }
 }

@@ -1,9 +1,9 @@
 import EddyHistory
 package import EddyWire
 
-/// The judge of a history of one's own, and its parameters.
-package struct JudgeOptions: Sendable, Equatable {
-  /// Its name in ``JudgeRegistry``; nil if operations are not judged.
+/// The checker that `--check` selects, and its parameters.
+package struct CheckerOptions: Sendable, Equatable {
+  /// Its name in ``CheckerRegistry``; nil if no such checker is selected.
   package var name: String?
   package var initialValue: RawJSON?
   /// An object or a list of pairs.
@@ -23,35 +23,35 @@ package struct JudgeOptions: Sendable, Equatable {
 }
 
 extension PlanOption {
-  /// The options of ``JudgeOptions``. Files and commands have only those that are given.
-  package static let ofJudges = [
-    judge, initialValue, initialValues, total, initialBalances, negativeBalances, freshReads, leaseDuration,
+  /// The options of ``CheckerOptions``. Files and commands have only those that are given.
+  package static let ofCheckers = [
+    check, initialValue, initialValues, total, initialBalances, negativeBalances, freshReads, leaseDuration,
     fifo,
   ]
 
-  package static let judge = PlanOption(
-    "check", \.options.judge.name, .optional(.judge), onlySimulated: true,
+  package static let check = PlanOption(
+    "check", \.options.check.name, .optional(.checker), onlySimulated: true,
     help: """
       The checker for operations that your programs record. A program records an operation, such as a read \
       or a write, by writing an eddy_operation line of JSON.
       """)
 
   package static let initialValue = PlanOption(
-    "initial-value", \.options.judge.initialValue, .optional(.json), onlySimulated: true,
+    "initial-value", \.options.check.initialValue, .optional(.json), onlySimulated: true,
     help: "The initial value of every register or string, as JSON. Examples: 0, '\"text\"'.")
 
   package static let initialValues = PlanOption(
-    "initial-values", \.options.judge.initialValues, .optional(.valuesByKey), onlySimulated: true,
+    "initial-values", \.options.check.initialValues, .optional(.valuesByKey), onlySimulated: true,
     help: """
       The initial values of individual keys, as JSON. Examples: '{"x": 1, "y": 2}', '[[1, 10], [2, 20]]'.
       """)
 
   package static let total = PlanOption(
-    "total", \.options.judge.total, .optional(.integer(-(1 << 62)...(1 << 62))), onlySimulated: true,
+    "total", \.options.check.total, .optional(.integer(-(1 << 62)...(1 << 62))), onlySimulated: true,
     help: "The expected sum of all balances, for --check bank.")
 
   package static let initialBalances = PlanOption(
-    "initial-balances", \.options.judge.initialBalances, .optional(.json), onlySimulated: true,
+    "initial-balances", \.options.check.initialBalances, .optional(.json), onlySimulated: true,
     help:
       """
       The initial balances for --check bank, as JSON. Give --initial-balances one number for all accounts, \
@@ -59,25 +59,25 @@ extension PlanOption {
       """)
 
   package static let negativeBalances = PlanOption(
-    switch: "negative-balances", \.options.judge.allowsNegativeBalances,
+    switch: "negative-balances", \.options.check.allowsNegativeBalances,
     help: "Allow negative balances in --check bank.")
 
   package static let freshReads = PlanOption(
-    switch: "fresh-reads", \.options.judge.demandsFreshReads,
+    switch: "fresh-reads", \.options.check.demandsFreshReads,
     help: """
       Treat stale reads as failures in --check bank. With --fresh-reads, a read of the balances must reflect \
       every transfer that completed before the read began.
       """)
 
   package static let leaseDuration = PlanOption(
-    "lease-duration", \.options.judge.leaseDuration, .optional(.seconds), onlySimulated: true,
+    "lease-duration", \.options.check.leaseDuration, .optional(.seconds), onlySimulated: true,
     help: """
       The default lease duration for --check lease, in seconds. --lease-duration applies to recorded \
       operations that do not specify a lease duration.
       """)
 
   package static let fifo = PlanOption(
-    switch: "fifo", \.options.judge.demandsOrder,
+    switch: "fifo", \.options.check.demandsOrder,
     help: "Require a queue to deliver messages in FIFO order.")
 
   private init(
@@ -93,14 +93,14 @@ extension PlanOption {
 
 extension OptionFormat<String> {
   /// The name of a checker.
-  fileprivate static var judge: Self {
+  fileprivate static var checker: Self {
     Self(
-      valueName: "checker", choices: JudgeRegistry.names,
+      valueName: "checker", choices: CheckerRegistry.names,
       parse: { (text) throws(OptionError) in
-        guard let judge = JudgeRegistry.judge(named: text) else {
-          throw OptionError("must be one of \(JudgeRegistry.names.joined(separator: ", "))")
+        guard let entry = CheckerRegistry.entry(named: text) else {
+          throw OptionError("must be one of \(CheckerRegistry.names.joined(separator: ", "))")
         }
-        return judge.name
+        return entry.name
       }, print: { $0 })
   }
 }

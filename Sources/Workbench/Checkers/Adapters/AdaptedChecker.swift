@@ -1,0 +1,131 @@
+package import EddyHistory
+import EddyTiming
+import EddyWire
+
+/// A checker for histories that people write. It brings them into the form that the inner checker reads, and gives no
+/// verdict that rests on a guess about the input.
+package struct AdaptedChecker: Checker {
+  /// When the verdict depends on how much time has passed, and not only on the order of operations.
+  package enum TimeUse: Sendable {
+    case never
+    /// Only if no read is marked as final.
+    case forFinalReads
+    case always
+  }
+
+  let name: String
+  let adapter: (any HistoryAdapter)?
+  let checker: any Checker
+  let initial: InitialValues
+  /// Whether the verdict depends on which operations belong to one client.
+  let needsClients: Bool
+  let timeUse: TimeUse
+  /// Returns the names of the checkers that understand some functions.
+  let alternatives: @Sendable (Set<String>) -> [String]
+
+  package init(
+    name: String, adapter: (any HistoryAdapter)?, checker: any Checker, initial: InitialValues,
+    needsClients: Bool,
+    timeUse: TimeUse, alternatives: @escaping @Sendable (Set<String>) -> [String]
+  ) {
+    self.name = name
+    self.adapter = adapter
+    self.checker = checker
+    self.initial = initial
+    self.needsClients = needsClients
+    self.timeUse = timeUse
+    self.alternatives = alternatives
+  }
+
+  package func check(_ history: History) -> CheckResult {
+    if let reason = reasonNotToCheck(history) { return CheckResult(.unknown, reason: reason) }
+    var result = MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
+      let adapted = try adapted(history)
+      return checkingTimeUnit(self.result(of: adapted), of: adapted)
+    }
+    guard result.validity == .invalid else {
+      let hasSuccess = history.spans.contains { $0.outcome == .ok }
+      return hasSuccess ? result : CheckResult(.unknown, reason: lack(in: history))
+    }
+    result.anomalies = result.anomalies.map { $0.remarking(adapter?.remark(initial: initial)) }
+    return reasonToDistrustOrder(result, in: history).map { CheckResult(.unknown, reason: $0) } ?? result
+  }
+
+  /// The inner checker's result on a history in its form.
+  func result(of history: History) -> CheckResult {
+    let result = checker.check(history)
+    let isCut = result.validity == .invalid && timeUse == .forFinalReads && history.endsEarly
+    return isCut ? Results.withoutFinalReads(result) : result
+  }
+
+  private func adapted(_ history: History) throws(MalformedHistory) -> History {
+    guard let adapter else { return history }
+    do {
+      return try adapter.adapted(history, initial: initial)
+    } catch {
+      let others = alternatives(history.clientFunctions)
+      let hint =
+        others.isEmpty || others.contains(name)
+        ? "" : " Your operation names match --check \(others.enumerated(limit: 6, conjunction: "or"))."
+      throw MalformedHistory(
+        "the \(error.entry.map { history[$0].sentence } ?? "history") does not fit the \(name) checker"
+          + "\(error.reason.isEmpty ? "" : ": \(error.reason)"). The checker expects \(adapter.expected).\(hint)",
+        entry: error.entry)
+    }
+  }
+
+  /// Why the history may not be what has happened; nil if it is.
+  private func reasonNotToCheck(_ history: History) -> String? {
+    if case let files = LineAmbiguity.missingInput.sentences(in: history), !files.isEmpty {
+      return
+        "operations are missing, so the history was not checked. \(files.prefix(3).joined(separator: " "))"
+    }
+    if case let lines = LineAmbiguity.unusable.sentences(in: history), !lines.isEmpty {
+      return
+        "\(lines.count.counted("`eddy_operation` line")) could not be used, so the history was not checked. "
+        + lines.prefix(3).joined(separator: " ")
+    }
+    guard needsClients, let mixed = LineAmbiguity.mixedClients.sentences(in: history).first else {
+      return nil
+    }
+    return "the \(name) checker must know which client ran each operation, but \(mixed)"
+  }
+
+  /// Why the anomalies may come from the order that Eddy gave the lines; nil if an anomaly does not.
+  private func reasonToDistrustOrder(_ result: CheckResult, in history: History) -> String? {
+    if let sentence = LineAmbiguity.clockSetBack.sentences(in: history).first {
+      return
+        "the operations are inconsistent in the order of their timestamps, but \(sentence). Use a monotonic clock. "
+        + "If the clock is correct and the lines are out of order, sort the lines by \"time\"."
+    }
+    let times = Set(LineAmbiguity.sameTime.entries(in: history).map(\.time))
+    guard !times.isEmpty else { return nil }
+    let found = result.anomalies.flatMap(\.examples).map { example in
+      let spans = example.operations.map(history.invocationIndex).uniqued().map(history.span)
+      return spans.first { first in
+        first.end.map(times.contains) == true
+          && spans.contains { $0.start == first.end && $0.invocation != first.invocation }
+      }?.end
+    }
+    guard let first = found.first, let time = first, !found.contains(nil) else { return nil }
+    return
+      """
+      the operations are inconsistent in the order that Eddy assumed. Several lines have the same \
+      timestamp (\(time.seconds)), so their real order may differ. Use a clock with a higher resolution \
+      for the "time" field.
+      """
+  }
+
+  private func lack(in history: History) -> String {
+    guard history.invocationCount == 0 else {
+      return
+        "none of \(history.invocationCount.counted("operation")) succeeded, so the \(name) checker had nothing to check."
+    }
+    return """
+      the \(name) checker received no operations. Before each operation, write a line such as \
+      {"eddy_operation": {"type": "invoke", "f": …, "value": …}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl, or \
+      send that event with an SDK. After the operation, write the same line with the type "ok", "fail" or \
+      "info".
+      """ + (adapter.map { " The checker expects \($0.expected)." } ?? "")
+  }
+}

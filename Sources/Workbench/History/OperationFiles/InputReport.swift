@@ -1,0 +1,25 @@
+/// What a reader did not use of its input.
+package struct InputReport: Sendable {
+  /// Sentences without a full stop, on input that cannot change the verdict.
+  package var warnings: [String] = []
+  /// The same, on input that could hide an anomaly. The verdict cannot be valid then.
+  package var gaps: [String] = []
+
+  package init() {}
+
+  /// The report as the evidence of a run, which is stored with it.
+  package var evidence: Evidence {
+    var evidence = Evidence()
+    evidence.warnings = warnings.map { $0 + "." }
+    for (number, gap) in gaps.enumerated() {
+      evidence.add(Evidence.Item(.input, "input \(number + 1)", count: 0, need: .everyRun, gap: gap + "."))
+    }
+    return evidence
+  }
+
+  /// The gap of a file whose last line is cut off.
+  package static func truncation(of file: String, at line: Int) -> String {
+    "\(file) is truncated at line \(line), so the end of the history was not checked. If nothing else is missing, "
+      + "remove that line"
+  }
+}

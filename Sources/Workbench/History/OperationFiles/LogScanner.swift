@@ -1,0 +1,204 @@
+import EddyWire
+
+/// Finds the operations and assertions in a line of a log.
+///
+/// An operation may follow a prefix, as `docker compose logs` and most loggers write it. It may also be inside a string or
+/// an object of a JSON log, such as Docker's. A line that only resembles an operation is reported, never ignored.
+final class LogScanner {
+  enum Finding {
+    /// - Parameter isWrapped: Whether the operation has the key `eddy_operation`.
+    case operation(OperationLine, Timestamp?, isWrapped: Bool)
+    case unusable(reason: String)
+    /// A JSON object for ``ObservationLines``.
+    case event([UInt8], isOfSDK: Bool)
+    /// A part of a long line, which Docker continues in its next line.
+    case part
+  }
+
+  /// What the last line held; empty if it was other text.
+  @exclusivity(unchecked) private(set) var findings: [Finding] = []
+  /// The container that the last line's prefix names.
+  @exclusivity(unchecked) private(set) var container: String?
+  /// Whether the last line ends within a JSON object.
+  @exclusivity(unchecked) private(set) var isUnfinished = false
+
+  private let parser = OperationLineParser()
+  /// Whether the file has had an invocation without the key `eddy_operation`.
+  private var hasBareInvocations = false
+  /// By stream, such as `stdout`: the beginning of a line that Docker has split.
+  private(set) var parts: [String: [UInt8]] = [:]
+
+  private static let opening: StaticString = #"{"eddy_operation":"#
+  /// The maximum depth of logs within logs, and the maximum number of braces that may turn out not to begin JSON.
+  private static let depthLimit = 4, failureLimit = 16
+
+  func scan(_ line: UnsafeRawBufferPointer) {
+    findings.removeAll(keepingCapacity: true)
+    container = nil
+    isUnfinished = false
+    scan(line, depth: 0)
+  }
+
+  private func scan(_ line: UnsafeRawBufferPointer, depth: Int) {
+    guard let brace = line.firstIndex(ofByte: UInt8(ascii: "{")) else { return inspect(text: line) }
+    let prefix = UnsafeRawBufferPointer(rebasing: line[..<brace])
+    if brace > 0, container == nil { container = PlainLogText.container(inPrefix: prefix) }
+    // Nearly every line is one operation, after a prefix without quotes or after nothing.
+    if brace == 0 || prefix.firstIndex(ofByte: UInt8(ascii: "\"")) == nil,
+      let operation = Self.operation(in: UnsafeRawBufferPointer(rebasing: line[brace...])),
+      parser.load(operation)
+    {
+      return addLoadedOperation(isWrapped: true)
+    }
+    // Bytes that are not UTF-8 become U+FFFD: an operation on binary data is an operation all the same.
+    var text = String(decoding: line, as: UTF8.self)
+    text.withUTF8 { search(UnsafeRawBufferPointer($0), depth: depth) }
+  }
+
+  /// The value of a text of the form `{"eddy_operation": …}`.
+  private static func operation(in text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
+    let opening = UnsafeRawBufferPointer(start: opening.utf8Start, count: opening.utf8CodeUnitCount)
+    guard text.commonPrefixCount(with: opening) == opening.count,
+      let end = text.lastIndex(where: { $0 > UInt8(ascii: " ") }), text[end] == UInt8(ascii: "}")
+    else { return nil }
+    return UnsafeRawBufferPointer(rebasing: text[opening.count..<end])
+  }
+
+  /// Looks at each JSON object and quoted string of a line, and then at the text around them.
+  private func search(_ line: UnsafeRawBufferPointer, depth: Int) {
+    let count = findings.count
+    var outside: [UInt8] = []
+    var (index, failures) = (0, 0)
+    while index < line.count {
+      let rest = UnsafeRawBufferPointer(rebasing: line[index...])
+      // logfmt puts a message in quotes, as in msg="{\"eddy_operation\": …}".
+      let isMessage = rest[0] == UInt8(ascii: "\"") && outside.last == UInt8(ascii: "=")
+      if rest[0] == UInt8(ascii: "{") || isMessage, failures < Self.failureLimit {
+        if let value = JSONText(prefixOf: rest) {
+          visit(value.json, depth: depth, isInObject: false)
+          index += value.bytes.count
+          continue
+        }
+        failures += 1
+        if depth == 0, !isMessage { isUnfinished = true }
+      }
+      outside.append(rest[0])
+      index += 1
+    }
+    guard failures > 0 || findings.count == count || outside.contains(UInt8(ascii: "\"")) else { return }
+    let found = findings.count
+    outside.withUnsafeBytes { inspect(text: $0, in: line) }
+    // What is left of a damaged operation is no operation.
+    if failures > 0, findings.count > found { findings.removeSubrange(count..<found) }
+  }
+
+  /// Reports text that is not JSON, if it resembles an operation or an assertion.
+  private func inspect(text: UnsafeRawBufferPointer, in line: UnsafeRawBufferPointer? = nil) {
+    if PlainLogText.resemblesOperation(text) {
+      findings.append(.unusable(reason: "the operation is not a complete JSON object on one line"))
+    } else if text.firstRange(of: "antithesis_assert".utf8) != nil, text.contains(UInt8(ascii: "\"")) {
+      // The reader of assertions repairs what SDKs write, and reports the rest.
+      findings.append(.event(Array((line ?? text).drop { $0 != UInt8(ascii: "{") }), isOfSDK: true))
+    }
+  }
+}
+
+// MARK: - JSON values
+
+extension LogScanner {
+  private func visit(_ value: RawJSON, depth: Int, isInObject: Bool) {
+    guard depth < Self.depthLimit else { return value.withUnsafeBytes { inspect(text: $0) } }
+    if var text = value.string { return text.withUTF8 { scan(UnsafeRawBufferPointer($0), depth: depth + 1) } }
+    guard let fields = value.objectMembers else {
+      for element in value.arrayElements ?? [] { visit(element, depth: depth + 1, isInObject: isInObject) }
+      return
+    }
+    let isOfSDK = fields.contains { $0.name.hasPrefix("antithesis_") }
+    if isOfSDK { findings.append(.event(Array(value.bytes), isOfSDK: true)) }
+    if fields.contains(where: { Self.isWrapper($0.name) }) {
+      let others = fields.map(\.name).filter { !Self.isWrapper($0) && !$0.hasPrefix("antithesis_") }
+      for field in fields where Self.isWrapper(field.name) { add(field.value, beside: others) }
+    } else if isBareOperation(fields, isInObject: isInObject) {
+      addBareOperation(value, isInObject: isInObject)
+    } else if !isOfSDK, !joinDockerLine(fields, depth: depth) {
+      let count = findings.count
+      for field in fields where field.value.hasParts || field.value.bytes.contains(UInt8(ascii: ":")) {
+        visit(field.value, depth: depth + 1, isInObject: true)
+      }
+      // An SDK writes a custom event as an object with one field.
+      if findings.count == count, depth == 0, fields.count == 1 {
+        findings.append(.event(Array(value.bytes), isOfSDK: false))
+      }
+    }
+  }
+
+  /// Go and C# write the key as `EddyOperation` unless they are told otherwise.
+  private static func isWrapper(_ name: String) -> Bool {
+    name == ObservationLines.operation
+      || name.utf8.count >= 13 && name.lowercased().filter(\.isLetter) == "eddyoperation"
+  }
+
+  private func isBareOperation(_ fields: [(name: String, value: RawJSON)], isInObject: Bool) -> Bool {
+    let type = fields.first { $0.name.lowercased() == "type" }?.value.string?.lowercased()
+    guard let kind = type.flatMap(Operation.Kind.init) else { return false }
+    let names = fields.map { $0.name.lowercased() }
+    if names.contains("f") { return true }
+    guard !isInObject else { return false }
+    // Loggers write {"type": "info", "message": …}.
+    return kind == .invoke
+      ? names.contains("value")
+      : hasBareInvocations && (kind != .info || names.contains("process") || names.count == 1)
+  }
+
+  private func addBareOperation(_ value: RawJSON, isInObject: Bool) {
+    guard !isInObject else {
+      return findings.append(.unusable(reason: "the operation's key must be \"eddy_operation\""))
+    }
+    hasBareInvocations = true
+    if value.withUnsafeBytes(parser.load) { addLoadedOperation(isWrapped: false) }
+  }
+
+  /// Reads a line of Docker's `json-file` log. Returns false for other objects.
+  ///
+  /// Docker splits lines after 16 KiB, and only the last part ends with a line feed.
+  private func joinDockerLine(_ fields: [(name: String, value: RawJSON)], depth: Int) -> Bool {
+    guard let log = fields.first(where: { $0.name == "log" })?.value.string,
+      let stream = fields.first(where: { $0.name == "stream" })?.value.string
+    else { return false }
+    if log.utf8.last != UInt8(ascii: "\n"), log.utf8.count >= 16_000,
+      parts[stream]?.count ?? 0 < OperationFiles.lengthLimit
+    {
+      parts[stream, default: []] += log.utf8
+      findings.append(.part)
+    } else {
+      let line = (parts.removeValue(forKey: stream) ?? []) + log.utf8
+      line.withUnsafeBytes { scan($0, depth: depth + 1) }
+    }
+    return true
+  }
+
+  /// - Parameter others: The fields next to `eddy_operation`.
+  private func add(_ value: RawJSON, beside others: [String]) {
+    // Some loggers encode a field's value as a string.
+    let object = value.string.flatMap { try? RawJSON(parsing: $0) } ?? value
+    guard object.withUnsafeBytes(parser.load) else {
+      return findings.append(.unusable(reason: "the value of \"eddy_operation\" must be a JSON object"))
+    }
+    addLoadedOperation(isWrapped: true, beside: others)
+  }
+
+  private func addLoadedOperation(isWrapped: Bool, beside others: [String] = []) {
+    do {
+      var line = try parser.loadedLine()
+      if !others.isEmpty { line.unknownFields += others }
+      let timestamp = parser.time.isEmpty ? nil : Timestamp(json: parser.time)
+      guard timestamp != nil || parser.time.isEmpty else {
+        let reason = "\"time\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\""
+        return findings.append(.unusable(reason: reason))
+      }
+      findings.append(.operation(line, timestamp, isWrapped: isWrapped))
+    } catch {
+      findings.append(.unusable(reason: error.description))
+    }
+  }
+}

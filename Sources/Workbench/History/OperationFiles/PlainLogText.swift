@@ -1,0 +1,58 @@
+/// What the parts of a log line mean that are not JSON.
+enum PlainLogText {
+  private static let levels: Set = [
+    "trace", "debug", "info", "notice", "warn", "warning", "error", "fatal", "critical",
+  ]
+
+  /// The container in a prefix of `docker compose logs`, such as `writer-1  | `; nil for any other prefix.
+  static func container(inPrefix prefix: UnsafeRawBufferPointer) -> String? {
+    guard let bar = prefix.firstIndex(of: UInt8(ascii: "|")) else { return nil }
+    let name = withoutColors(prefix[..<bar]).drop { $0 <= UInt8(ascii: " ") || $0 >= 0x80 }
+    let word = name.prefix { isLetter($0) || isDigit($0) || "_.-".utf8.contains($0) }
+    guard word.contains(where: isLetter), name.dropFirst(word.count).allSatisfy({ $0 == UInt8(ascii: " ") })
+    else {
+      return nil
+    }
+    let text = String(decoding: word, as: UTF8.self)
+    return word.last.map(isDigit) == false && levels.contains(text.lowercased()) ? nil : text
+  }
+
+  /// Whether text looks like a piece of an operation in JSON, in EDN, or as Python prints a dictionary.
+  static func resemblesOperation(_ text: UnsafeRawBufferPointer) -> Bool {
+    guard
+      text.contains(where: { $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "=") })
+    else {
+      return false
+    }
+    // One spelling for all notations: lower case, double quotes, and no spaces or escapes.
+    let squeezed = text.lazy.filter { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: "\\") }
+      .map { $0 == UInt8(ascii: "'") ? UInt8(ascii: "\"") : isLetter($0) ? $0 | 0x20 : $0 }
+    let bytes = Array(squeezed)
+    return bytes.indices.contains { index in
+      marks.contains { $0[0] == bytes[index] && bytes[index...].starts(with: $0) }
+    }
+  }
+
+  private static let marks: [[UInt8]] = [
+    #"{"eddy"#, #"eddy_operation""#, "eddy_operation:{", "eddy_operation={", "eddy_operation{",
+    "eddy_operation:map[",
+    #""type":"invoke""#, #""type":"ok""#, #""type":"fail""#, ":type:invoke", ":type:ok", ":type:fail",
+    ":type:info",
+    ":invoke:", "type=invoke",
+  ].map { Array($0.utf8) }
+
+  private static func isLetter(_ byte: UInt8) -> Bool {
+    (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)
+  }
+  private static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
+
+  /// The bytes without ANSI escape sequences such as `ESC [ 3 6 m`.
+  private static func withoutColors(_ bytes: some Sequence<UInt8>) -> [UInt8] {
+    var isInSequence = false
+    return bytes.filter { byte in
+      let isKept = !isInSequence && byte != 0x1B
+      isInSequence = byte == 0x1B || isInSequence && !isLetter(byte)
+      return isKept
+    }
+  }
+}

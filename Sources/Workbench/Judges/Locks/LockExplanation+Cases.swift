@@ -1,0 +1,131 @@
+import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+// A proof for a failure that no two or three operations show: each way in which the earlier operations can end, and why
+// it leaves no room for the failing operation.
+
+extension LockExplanation {
+  private static let caseLimit = 6
+
+  private var rules: LockRules { failure.rules }
+
+  var proofByCases: Anomaly.Example {
+    var seen: Set<[Int?]> = []
+    let cases = failure.states.filter { seen.insert([$0.hold, $0.fence, lastSteps(of: $0).last]).inserted }
+    var cited = [place]
+    var sentences = cases.prefix(Self.caseLimit).map { state in
+      let last = lastSteps(of: state)
+      cited += last.reversed()
+      let order = last.map { "the \(sentence(steps[$0]))" }.joined(separator: ", then ")
+      let opening =
+        last.isEmpty
+        ? "Suppose that no other operation comes first." : "Suppose that the order ends with \(order)."
+      return ([opening] + obstacles(in: state, cited: &cited)).joined(separator: " ")
+    }
+    if cases.count > Self.caseLimit {
+      sentences.append(
+        "The checker ruled out \((cases.count - Self.caseLimit).counted("more case")) in the same way.")
+    }
+    let problem =
+      switch kind {
+      case .twoHolders: "\(lock.name) cannot have been free"
+      case .release, .renewal: "\(name(ofOwner: step.owner)) cannot have held \(lock.name)"
+      case .token:
+        "the holders of \(lock.name) cannot have followed each other in the order of their fencing tokens"
+      }
+    var example = Anomaly.Example(
+      "The \(sentence(step)) succeeded, but \(problem). "
+        + "The operations before it can be ordered so that they end in \(cases.count == 1 ? "only one way" : "\(cases.count) ways").",
+      steps: sentences, operations: cited.uniqued().prefix(4 * Anomaly.operationLimit).map { entry(of: $0) })
+    example.concernsWholeRun = true
+    return example
+  }
+
+  private func entry(of place: Int) -> Int { locks.calls[steps[place].start].entry }
+
+  private func numbers(_ places: [Int]) -> String {
+    "operation\(places.count == 1 ? "" : "s") \(places.map { "\(entry(of: $0))" }.enumerated(limit: 5))"
+  }
+
+  /// The last two successful operations of an order that leads to a state.
+  private func lastSteps(of state: LockState) -> [Int] {
+    rules.orders?.leading(to: state).lazy.filter { !$0.isInserted }.prefix(2).map(\.step).reversed() ?? []
+  }
+
+  /// Why the operation cannot take effect in a state.
+  private func obstacles(in state: LockState, cited: inout [Int]) -> [String] {
+    if let fence = state.fence, !rules.acceptsToken(of: place, in: state) {
+      cited.append(fence)
+      return [
+        "By then, \(numbers([fence])) has received token \(steps[fence].token ?? 0), which rules out token \(step.token ?? 0)."
+      ]
+    }
+    var sentences: [String] = []
+    var action = step.action
+    if let lower = waiterWithLowerToken(in: state) {
+      cited.append(lower)
+      let token = steps[lower].token ?? 0
+      sentences.append(
+        "The \(sentence(steps[lower])) received the lower token \(token), so it must come next.")
+      guard state.hold != nil else { return sentences }
+      action = .acquire
+    }
+    let holder = rules.holder(in: state)
+    if action != .acquire, !hasUnusedOperation(.acquire, of: step.owner, in: state) {
+      let status = holder.map { "\(name(ofOwner: $0)) holds the lock" } ?? "the lock is free"
+      return ["Then \(status).", noneLeft(.acquire, of: step.owner, in: state, cited: &cited)]
+    }
+    guard let holder else { return sentences }
+    let until =
+      locks.isLease ? ", with a lease until \(Instant(nanoseconds: rules.deadline(of: state)).seconds)" : ""
+    sentences.append("Then \(name(ofOwner: holder)) holds the lock\(until).")
+    if let release = failure.running.first(where: {
+      steps[$0].owner == holder && steps[$0].action == .release && !state.early.contains($0)
+    }) {
+      return sentences + ["Its release, \(numbers([release])), belongs to another case."]
+    }
+    sentences.append(noneLeft(.release, of: holder, in: state, cited: &cited))
+    if state.lastFree > step.start, step.action == .acquire, kind != .token, holder != step.owner {
+      sentences.append(
+        "If \(numbers([place])) comes before that hold, \(name(ofOwner: step.owner)) must give up the lock first."
+      )
+      sentences.append(noneLeft(.release, of: step.owner, in: state, cited: &cited))
+    }
+    return sentences
+  }
+
+  private func waiterWithLowerToken(in state: LockState) -> Int? {
+    guard kind == .token, let token = step.token else { return nil }
+    return failure.running.filter { !state.early.contains($0) && steps[$0].token ?? .max < token }
+      .min { steps[$0].token ?? 0 < steps[$1].token ?? 0 }
+  }
+
+  private func pools(_ action: LockHistory.Action, of owner: Int) -> [Int] {
+    rules.poolsOfOwner[owner].filter { rules.pools[$0].action == action }
+  }
+
+  private func hasUnusedOperation(_ action: LockHistory.Action, of owner: Int, in state: LockState) -> Bool {
+    pools(action, of: owner).contains { pool in
+      rules.pools[pool].usedCount + state.spent.count { $0 == pool }
+        < rules.begunCount(in: pool, before: step.end)
+    }
+  }
+
+  /// Why an owner has no further acquire or release that can take effect in time.
+  private func noneLeft(_ action: LockHistory.Action, of owner: Int, in state: LockState, cited: inout [Int])
+    -> String
+  {
+    let name = name(ofOwner: owner)
+    let pools = pools(action, of: owner)
+    let unknown = pools.flatMap { rules.pools[$0].places }.filter { steps[$0].start < step.end }.sorted()
+    let users =
+      rules.orders?.leading(to: state).filter { $0.spent.contains(where: pools.contains) }.map(\.step) ?? []
+    guard !users.isEmpty else { return "No other \(action) by \(name) can take effect in time." }
+    cited += unknown.suffix(3) + users.prefix(3)
+    let several = unknown.count > 1
+    return
+      "By then, \(name) has invoked \(unknown.count.counted(action.rawValue)) with an unknown outcome (\(numbers(unknown))), "
+      + "but this order needs \(several ? "them" : "it") earlier, for \(numbers(users.reversed()))."
+  }
+}

@@ -1,0 +1,88 @@
+import EddyHistory
+import EddyProcess
+
+/// The files to read for the paths that the user gave, and the files in their directories that are left out.
+///
+/// In a directory, Eddy reads the files of JSON lines. If there are none, it reads the files that are named like logs.
+/// Rotated files such as `ops.jsonl.1` are read before the file that they continue in.
+struct InputFiles {
+  /// Each log, as its files from the oldest to the newest.
+  private(set) var logs: [[String]] = []
+  /// The other files of the directories, and of their subdirectories.
+  private(set) var others: [String] = []
+  /// The directories that have too many files to look at.
+  private(set) var crowded: [String] = []
+
+  private static let entryLimit = 10_000
+  private static let extensionsByRank: [Set<String>] = [["jsonl", "ndjson"], ["log", "json", "txt", "out"]]
+  /// What `eddy check --output` writes.
+  private static let outputs: Set = ["results.json", "results.edn", "index.html", "sources.json"]
+
+  init(_ paths: [String]) {
+    var chosen: [String] = []
+    for path in paths {
+      guard FileSystem.info(of: path)?.isDirectory == true, path != ByteStream.standardInput else {
+        chosen.append(path)
+        continue
+      }
+      let root = path.hasSuffix("/") && path != "/" ? String(path.dropLast()) : path
+      let files = Self.logs(in: root)
+      let below = FileSystem.files(below: root, limit: Self.entryLimit) { name, entries in
+        name.hasPrefix(".") || entries.contains(where: Self.outputs.contains)
+      }
+      chosen += files
+      others += below.files.map(\.path).filter { !Self.outputs.contains(Self.name(of: $0)) }
+      if !below.isComplete { crowded.append(path) }
+    }
+    var seen: Set<String> = []
+    func isNew(_ path: String) -> Bool { seen.insert((try? FileSystem.realPath(path)) ?? path).inserted }
+    logs = Self.groupedByRotation(chosen.filter(isNew))
+    // gzip -k leaves a copy.
+    let read = Set(chosen)
+    others = others.filter { isNew($0) && !($0.hasSuffix(".gz") && read.contains(String($0.dropLast(3)))) }
+  }
+
+  /// The paths of the files to read in a directory, sorted.
+  static func logs(in directory: String) -> [String] {
+    let all = Set((try? FileSystem.entries(of: directory)) ?? [])
+    let names = all.sorted().filter { name in
+      !outputs.contains(name) && !(name.hasSuffix(".gz") && all.contains(String(name.dropLast(3))))
+        && FileSystem.info(of: "\(directory)/\(name)")?.isDirectory != true
+    }
+    for extensions in extensionsByRank {
+      let found = names.filter { name in
+        let parts = rotation(of: name).base.lowercased().split(separator: ".")
+        return parts.count > 1 && extensions.contains(String(parts[parts.count - 1]))
+      }
+      if !found.isEmpty { return found.map { "\(directory)/\($0)" } }
+    }
+    return []
+  }
+
+  private static func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+  /// The file that a rotated file continues in, and a key that sorts older files first.
+  ///
+  /// logrotate and Docker number older files higher (`ops.log.2.gz`), or append the date (`ops.log-20260101`).
+  private static func rotation(of path: String) -> (base: String, age: (Int, String)) {
+    let plain = path.lowercased().hasSuffix(".gz") ? path.dropLast(3) : path[...]
+    let suffix = String(
+      plain.reversed().prefix { $0.isASCII && $0.isNumber || "-_.".contains($0) }.reversed())
+    guard suffix.count > 1, ".-".contains(suffix[suffix.startIndex]),
+      case let base = String(plain.dropLast(suffix.count)),
+      name(of: base).contains(".")
+    else { return (String(plain), (1, "")) }
+    let number = suffix.count < 8 ? Int(suffix.dropFirst()) : nil
+    return (base, number.map { (-$0, "") } ?? (0, suffix))
+  }
+
+  /// Numbered files without their base may be those of different clients, so they stay apart.
+  private static func groupedByRotation(_ paths: [String]) -> [[String]] {
+    let bases = Set(paths.map(rotation).filter { $0.age == (1, "") }.map(\.base))
+    let keys = paths.map { bases.contains(rotation(of: $0).base) ? rotation(of: $0).base : $0 }
+    let groups = Dictionary(grouping: paths.indices) { keys[$0] }
+    return keys.uniqued().map { key in
+      groups[key, default: []].map { paths[$0] }.sorted { rotation(of: $0).age < rotation(of: $1).age }
+    }
+  }
+}

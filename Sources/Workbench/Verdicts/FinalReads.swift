@@ -1,0 +1,106 @@
+package import EddyHistory
+import EddyTiming
+
+/// The reads that must show every update. Sets, counters and banks all use this rule.
+///
+/// A final read is marked as final and begins after the last update. A client may read until a node has caught up, so
+/// only its last successful read of each node counts.
+///
+/// Many tools mark nothing. Then the last read of each node counts, if it begins at least 5 s after the last update.
+/// Without the names of nodes, each client is assumed to read from another node.
+package struct FinalReads {
+  package typealias Read = (invocation: Int, completion: Int)
+
+  /// The time that nodes get to converge if no read is marked. Maelstrom waits for 10 s, and marks only some reads.
+  fileprivate static let rest = Duration.seconds(5)
+
+  /// Why a history without final reads cannot prove that an update is lost.
+  package static let reasonIfMissing = """
+    some updates are missing on some nodes, but the history has no final reads, so the updates may have arrived \
+    later. Mark the final reads with "final?": true, or start them at least 5 s after the last update.
+    """
+
+  /// The final reads that succeeded, in the order of their completions.
+  package private(set) var reads: [Read] = []
+  /// For a history without final reads: each node's last read that began after the last update. These reads can show
+  /// that nothing is lost, but not that something is.
+  package private(set) var lastReads: [Read] = []
+  /// Whether the history marks its final reads.
+  package let areMarked: Bool
+  /// The number of readers whose marked reads all failed or timed out.
+  private var failedCount = 0
+
+  /// - Parameter updates: The functions that a final read must follow.
+  /// - Complexity: O(length of the history).
+  package init(_ history: History, read: String, after updates: Set<String>) {
+    let isRead = history.entryLabels.map { $0.function.lowercased() == read.lowercased() }
+    let isUpdate = history.entryLabels.map { updates.contains($0.function) }
+    // An update without an acknowledgment may be completed by a timeout long after the final reads.
+    var lastEffect = -1
+    var lastEntry = -1
+    for span in history.spans where isUpdate[span.label] {
+      lastEffect = max(lastEffect, span.outcome == .ok ? span.completion ?? 0 : span.invocation)
+      lastEntry = max(lastEntry, span.completion ?? span.invocation)
+    }
+    let later = history.spans.filter { isRead[$0.label] && $0.invocation > lastEffect }
+    let marked = later.filter { span in
+      [span.invocation, span.completion ?? span.invocation].contains { history.outline(of: $0).isFinal }
+    }
+    areMarked = !marked.isEmpty
+    guard !areMarked else {
+      let reader = { (span: OperationSpan) in
+        Reader(node: history.entryLabels[span.label].node, client: history.client(of: span.invocation))
+      }
+      reads = Self.lastSuccesses(among: marked, by: reader)
+      failedCount = Set(marked.map(reader)).count - reads.count
+      return
+    }
+    let last = Self.lastSuccesses(among: later.filter { $0.invocation > lastEntry }) { span in
+      let node = history.entryLabels[span.label].node
+      return Reader(node: node, client: node == nil ? history.client(of: span.invocation) : nil)
+    }
+    let calm = lastEntry < 0 ? .zero : history.outline(of: lastEntry).time + Self.rest
+    reads = last.filter { history.outline(of: $0.invocation).time >= calm }
+    if reads.isEmpty { lastReads = last }
+  }
+
+  /// A clause for ``CheckResult/coverage``.
+  package var coverage: String {
+    let failed = failedCount == 0 ? "" : " (\(failedCount.grouped) more did not succeed)"
+    return (reads.isEmpty ? "no final read" : reads.count.counted("final read")) + failed
+  }
+
+  private struct Reader: Hashable {
+    let node: String?
+    let client: Int?
+  }
+
+  private static func lastSuccesses(among reads: [OperationSpan], by reader: (OperationSpan) -> Reader)
+    -> [Read]
+  {
+    var last: [Reader: Read] = [:]
+    for read in reads where read.outcome == .ok {
+      if let completion = read.completion { last[reader(read)] = (read.invocation, completion) }
+    }
+    return last.values.sorted { $0.completion < $1.completion }
+  }
+}
+
+extension History {
+  /// Whether the history of a set, a counter or a log ends before its final reads.
+  ///
+  /// A log is polled until every record has been seen, so its final polls must continue for 5 s.
+  package var endsEarly: Bool {
+    let updates: Set = ["add", "broadcast", "send"]
+    guard let update = last(where: { $0.isClient && updates.contains($0.function) }) else { return false }
+    guard update.function == "send" else {
+      return FinalReads(self, read: "read", after: updates).reads.isEmpty
+    }
+    let polls = self[update.index...].filter { entry in
+      entry.isClient && entry.function == "poll"
+        && (entry.isFinal || entry.kind == .invoke && entry.time - update.time >= FinalReads.rest)
+    }
+    guard let first = polls.first, let last = polls.last else { return true }
+    return last.time - first.time < FinalReads.rest
+  }
+}
