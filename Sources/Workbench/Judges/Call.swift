@@ -26,9 +26,9 @@ struct Call {
   var client: Int { calls.history.client(of: start) }
 
   /// The value of the invocation; null if it has none.
-  var argument: RawJSON { calls.history.json(of: start) ?? .null }
+  var argument: RawJSON { calls.history.rawValue(of: start) ?? .null }
   /// The value of the completion; null if it has none or the operation did not succeed.
-  var result: RawJSON { outcome == .ok ? calls.history.json(of: entry) ?? .null : .null }
+  var result: RawJSON { outcome == .ok ? calls.history.rawValue(of: entry) ?? .null : .null }
 
   /// Client, node, times and index, such as "by process 2 on n1 from 1.200 s to 1.304 s (operation 17)".
   var place: String {

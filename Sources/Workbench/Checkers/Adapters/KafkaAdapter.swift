@@ -14,7 +14,7 @@ package struct KafkaAdapter: HistoryAdapter {
     // The checker reads the last entry of each operation.
     let repeatsArguments = history.spans.allSatisfy { span in
       guard span.outcome != .ok, let end = span.completion else { return true }
-      return history.repeatsValue(end) || history.json(of: end) == history.json(of: span.invocation)
+      return history.repeatsValue(end) || history.rawValue(of: end) == history.rawValue(of: span.invocation)
     }
     if repeatsArguments, let same = renamed(history, ifAll: Self.fits) { return same }
     return try map(history) { (invocation, ok, _) throws(MalformedHistory) in

@@ -129,7 +129,7 @@ extension History {
   package func repeatsValue(_ completion: Int) -> Bool { outline(of: completion).entry.value == .ofPartner }
 
   /// The value of an entry, without making an ``Operation``. O(length of the value).
-  package func json(of index: Int) -> RawJSON? { value(of: index)?.json }
+  package func rawValue(of index: Int) -> RawJSON? { value(of: index)?.json }
 
   /// Calls `body` with the text of an entry's value, which is valid only until `body` returns. Most values are not copied.
   package func withValue<Result>(of index: Int, _ body: (JSONText?) -> Result) -> Result {
