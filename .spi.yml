@@ -15,5 +15,6 @@ builder:
         - EddyHistory
         - EddyNetwork
         - EddyProcessCluster
+        - EddyDiagnosis
         - EddyReport
         - EddyStore

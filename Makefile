@@ -120,7 +120,7 @@ forget_plan = rm -f $(addprefix $(SCRATCH)/tests/,release.yaml workspace-state.j
 
 ## docs: builds the API reference of the Swift libraries, into .build/plugins/Swift-DocC; a warning is an error
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
-  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyReport EddyStore
+  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
 .PHONY: docs
 docs:
 	EDDY_DOCS=1 swift package generate-documentation $(addprefix --target ,$(DOCUMENTED)) \

@@ -155,8 +155,11 @@ let package = Package(
     library("Digest", in: "Workbench/", ["CEddyDigest"]),
     // The scripts of the HTML reports, as they are embedded: JavaScript in a C module.
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
+    // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
+    library("Diagnosis", in: "Workbench/", histories, ["EddyNetwork", "EddyVerdicts"]),
     library(
-      "Report", in: "Workbench/", histories, ["CEddyPage", "EddyDigest", "EddyNetwork", "EddyVerdicts"]),
+      "Report", in: "Workbench/", histories,
+      ["CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyVerdicts"]),
     library(
       "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
@@ -239,7 +242,9 @@ let package = Package(
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("SimulationTests", simulator, ["EddyRunner", "EddyServices", "HistoryScripts", "StorageTesting"]),
-    tests("ReportTests", simulator, ["EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
+    tests(
+      "ReportTests", simulator,
+      ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("ServicesTests", base, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyServices"]),
     // The kernel's decisions, without programs.
@@ -273,7 +278,7 @@ let package = Package(
 // `make test` does not optimize the modules in which tests spend less time than the optimizer would.
 if Context.environment["EDDY_TEST_BUILD"] != nil {
   let modules = [
-    "EddyCommandLine", "EddyCompose", "EddyImages", "EddyJudges", "EddyReport", "EddyRunner",
+    "EddyCommandLine", "EddyCompose", "EddyDiagnosis", "EddyImages", "EddyJudges", "EddyReport", "EddyRunner",
     "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark", "LoopBenchmark",
   ]
   for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }

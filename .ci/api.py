@@ -17,9 +17,9 @@ from typing import Any
 BASELINES = Path(__file__).parent / "api"
 # The modules of the library products, and the modules that they export.
 MODULES = """
-    Eddy EddyCheckers EddyCommandLine EddyDaemon EddyEventLoop EddyHistory EddyJudges EddyLinearizability EddyNetwork
-    EddyNode EddyProcessCluster EddyRaft EddyReport EddyRun EddySimulation EddySimulationTesting EddyStore EddyTiming
-    EddyTransactions EddyVerdicts EddyWire EddyWorkbench EddyWorkloads
+    Eddy EddyCheckers EddyCommandLine EddyDaemon EddyDiagnosis EddyEventLoop EddyHistory EddyJudges EddyLinearizability
+    EddyNetwork EddyNode EddyProcessCluster EddyRaft EddyReport EddyRun EddySimulation EddySimulationTesting EddyStore
+    EddyTiming EddyTransactions EddyVerdicts EddyWire EddyWorkbench EddyWorkloads
 """.split()
 
 

@@ -5,6 +5,7 @@ import EddyRun
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// What nodes could know when they answered.

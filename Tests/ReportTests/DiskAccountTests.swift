@@ -7,6 +7,7 @@ import EddyTiming
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// A change that a disk lost, as a test writes it: made at a millisecond, with a text.

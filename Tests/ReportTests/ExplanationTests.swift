@@ -6,6 +6,7 @@ import EddyRun
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// What the faults and the messages tell of an anomaly.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Stack traces as the runtimes of several languages write them.

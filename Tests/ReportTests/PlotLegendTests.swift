@@ -1,6 +1,7 @@
 import EddyTiming
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// The legends of plots, which a workload with many functions makes long.

@@ -3,6 +3,7 @@ import EddyWire
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 struct QuotedOutputTests {

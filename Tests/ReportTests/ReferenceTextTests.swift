@@ -1,5 +1,6 @@
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 struct ReferenceTextTests {

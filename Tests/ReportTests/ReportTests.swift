@@ -8,6 +8,7 @@ import Foundation
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 struct ReportTests {

@@ -2,6 +2,7 @@ import EddyNode
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Transactions in labels.

@@ -9,6 +9,7 @@ import EddyWorkloads
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// The order of a run's events.

@@ -6,6 +6,7 @@ import EddyTiming
 import HistoryScripts
 import Testing
 
+@testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Where values got to, and what a counter may be.

@@ -69,3 +69,13 @@ extension String {
     return [label + (lines.first ?? "")] + lines.dropFirst().map { "  \($0)" }
   }
 }
+
+extension String {
+  /// The first line that is not a quote, for places that have room for only one line. A final sentence that
+  /// only introduces the omitted lines, such as "Its last output:", is dropped.
+  package var firstUnquotedLine: String {
+    let line = String(split(whereSeparator: \.isNewline).first { !$0.isQuotedLine } ?? "")
+    guard line != self, line.hasSuffix(":"), let end = line.ranges(of: ". ").last else { return line }
+    return String(line[...end.lowerBound])
+  }
+}

@@ -48,7 +48,7 @@ struct FailureScene {
       guard let mark = trace.recordMark(at: event), event == failure || !mark.isOfSpan else { continue }
       let own = trace.events[..<event].reversed().lazy.prefix { mark.time - $0.time <= Self.share.reach }
         .filter { $0.lane == mark.node && ($0.kind == .send || $0.kind == .receive) }
-        .map(\.subject).filter { !DiagramSelection.isRoutine(trace.recording.messages[$0].type) }
+        .map(\.subject).filter { !Recording.isRoutine(trace.recording.messages[$0].type) }
       messages.formUnion(own.prefix(event == failure ? Self.share.failure : Self.share.other))
     }
   }

@@ -33,14 +33,6 @@ extension String {
     TextBlock.all(in: self).filter { !$0.isQuote }.map(\.text).joined(separator: "\n")
   }
 
-  /// The first line that is not a quote, for places that have room for only one line. A final sentence that
-  /// only introduces the omitted lines, such as "Its last output:", is dropped.
-  var firstUnquotedLine: String {
-    let line = String(withoutQuotedLines.prefix(while: { !$0.isNewline }))
-    guard line != self, line.hasSuffix(":"), let end = line.ranges(of: ". ").last else { return line }
-    return String(line[...end.lowerBound])
-  }
-
   /// The last line of the first quote, which usually says why a program failed; nil if there is no quote.
   private var quotedReason: String? {
     let quote = TextBlock.all(in: self).first(where: \.isQuote)

@@ -12,7 +12,7 @@ struct ReferenceText {
   private static let entries = ["event": "event", "command": "command", "exit": "exit"]
 
   /// The words before the time of a loss of power.
-  static let lossPrefix = "power was lost at "
+  private static let lossPrefix = NodeDisk.lossPrefix
 
   private(set) var parts: [Part] = []
 

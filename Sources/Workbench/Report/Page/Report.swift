@@ -150,3 +150,13 @@ public struct Report {
     return filter
   }
 }
+
+extension Report {
+  /// ``History/missingFaults(among:)`` for the faults in the report's options.
+  var missingFaults: String? {
+    // A run that Eddy has stored already has this warning.
+    guard recording.evidence == nil, case .array(let requested)? = options["nemesis"] else { return nil }
+    return recording.history.missingFaults(
+      among: requested.compactMap { if case .string(let name) = $0 { Fault(rawValue: name) } else { nil } })
+  }
+}

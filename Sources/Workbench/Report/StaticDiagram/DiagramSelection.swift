@@ -97,7 +97,7 @@ extension DiagramSelection {
         elsewhere += 1
       } else if !filter.types.isEmpty, !filter.types.contains(message.type) {
         otherType += 1
-      } else if filter.types.isEmpty, Self.isRoutine(message.type), !named.contains(index) {
+      } else if filter.types.isEmpty, Recording.isRoutine(message.type), !named.contains(index) {
         routine += 1
       } else {
         kept.append(index)
@@ -113,9 +113,6 @@ extension DiagramSelection {
     omit(routine, .message, "that only open, keep alive or close connections")
     return kept
   }
-
-  /// Whether messages of a type say nothing but that programs have a connection.
-  static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
 
   /// Setup is omitted by default, since it is the same in every run. A run without operations is shown from
   /// its beginning.

@@ -1,15 +1,15 @@
 import EddyHistory
-import EddyTiming
+package import EddyTiming
 package import EddyVerdicts
 import EddyWire
 
 /// An entry of a run's record at one instant of a node: an assertion, an event, or the start or the end of a command.
-struct RecordMark {
-  enum Style: String, CaseIterable {
+package struct RecordMark {
+  package enum Style: String, CaseIterable {
     case start, passed, failed, killed, event
 
     /// Its meaning, for a legend.
-    var words: String {
+    package var words: String {
       switch self {
       case .start: "test command started"
       case .passed: "passed or reached"
@@ -20,17 +20,17 @@ struct RecordMark {
     }
   }
 
-  let entry: Anomaly.Sighting
-  let time: Instant
-  let node: Int
-  let style: Style
+  package let entry: Anomaly.Sighting
+  package let time: Instant
+  package let node: Int
+  package let style: Style
   /// What happened, in a few words.
-  let label: String
+  package let label: String
   /// The index of the command that it belongs to.
-  let command: Int?
+  package let command: Int?
 
   /// Whether it is the start or the end of a command.
-  var isOfSpan: Bool { if case .command = entry { true } else { false } }
+  package var isOfSpan: Bool { if case .command = entry { true } else { false } }
 }
 
 extension RecordMark {
@@ -62,13 +62,13 @@ extension RecordMark {
 
 extension CommandRun {
   /// How it has ended, such as `was killed`.
-  var outcome: String {
+  package var outcome: String {
     failure?.firstUnquotedLine.visible(limit: 200) ?? (ending == .killed ? "was killed" : "finished")
   }
 }
 
 extension Anomaly.Sighting: Hashable {
-  /// The words by which accounts name it; ``ReferenceText`` makes them a link if they stand in parentheses.
+  /// The words by which accounts name it; the HTML report makes them a link if they stand in parentheses.
   var reference: String {
     switch self {
     case .observation(let index): "event \(index)"
@@ -78,7 +78,7 @@ extension Anomaly.Sighting: Hashable {
   }
 
   /// Its name in the address of a page.
-  var anchor: String { reference.replacing(" ", with: "-") }
+  package var anchor: String { reference.replacing(" ", with: "-") }
 
   package func hash(into hasher: inout Hasher) { hasher.combine(reference) }
 }
@@ -91,7 +91,7 @@ extension Recording {
   }
 
   /// The marks of the record, in the order of time. O(n log n).
-  var recordMarks: [RecordMark] {
+  package var recordMarks: [RecordMark] {
     guard !testRecord.isEmpty, isRecordTimed else { return [] }
     let commands = testRecord.commands.enumerated()
     let starts = commands.map { index, run in
@@ -113,7 +113,7 @@ extension Recording {
   package var firstFailure: Anomaly.Sighting? { recordMarks.first { $0.style == .failed }?.entry }
 
   /// Lines on a mark: what a program has said with it, or the times and the last output of a command.
-  func details(of mark: RecordMark) -> [String] {
+  package func details(of mark: RecordMark) -> [String] {
     func lines(_ run: CommandRun) -> [String] {
       let output = run.output.suffix(12)
       return [

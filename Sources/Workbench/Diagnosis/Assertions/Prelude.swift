@@ -1,9 +1,9 @@
 import EddyHistory
 import EddyTiming
-import EddyVerdicts
+package import EddyVerdicts
 
 /// What programs said and which commands ran before an assertion, a command or a service failed.
-struct Prelude {
+package struct Prelude {
   let failure: RecordMark
   /// The latest events, reached assertions and other failures, one of each name, in the order of time.
   let events: [RecordMark]
@@ -20,7 +20,7 @@ struct Prelude {
   /// Nil if the sighting has no instant. O(marks).
   ///
   /// - Parameter marks: Those of the recording's record.
-  init?(_ sighting: Anomaly.Sighting, _ marks: [RecordMark], _ recording: Recording) {
+  package init?(_ sighting: Anomaly.Sighting, _ marks: [RecordMark], _ recording: Recording) {
     guard let place = marks.lastIndex(where: { $0.entry == sighting }) else { return nil }
     let (failure, record) = (marks[place], recording.testRecord)
     var (events, beside, before) = ([RecordMark](), [RecordMark](), [RecordMark]())
@@ -62,7 +62,7 @@ struct Prelude {
   }
 
   /// The entries that the sentences name, with the failure and its command.
-  var entries: Set<Anomaly.Sighting> {
+  package var entries: Set<Anomaly.Sighting> {
     Set(
       ([failure] + events + beside + before).map(\.entry)
         + [failure.command].compactMap { $0.map { .command($0) } })

@@ -1,16 +1,19 @@
-import EddyHistory
-import EddyTiming
+package import EddyHistory
+package import EddyTiming
 import EddyVerdicts
 
 /// The events of one node's disk by their kinds, each in the order of time.
-struct NodeDisk {
-  struct Sync {
+package struct NodeDisk {
+  /// The words before the time of a power loss in an explanation.
+  package static let lossPrefix = "power was lost at "
+
+  package struct Sync {
     let file: String
-    let start, end: Instant
-    let outcome: DiskEvent.SyncOutcome
+    package let start, end: Instant
+    package let outcome: DiskEvent.SyncOutcome
 
     /// What was synced, in words.
-    var object: String {
+    package var object: String {
       file.isEmpty
         ? "all files" : file.hasSuffix("/") ? String.directory(named: file.dropLast()) : file.asFileName
     }
@@ -24,33 +27,33 @@ struct NodeDisk {
   }
 
   /// A power loss.
-  struct Loss {
-    let time: Instant
+  package struct Loss {
+    package let time: Instant
     let changes: [LostChange]
     /// The number of changes that were lost too, and are not recorded.
-    let omitted: Int
+    package let omitted: Int
 
     var count: Int { changes.count + omitted }
-    /// The words by which accounts name it; ``ReferenceText`` makes them a link.
-    var phrase: String { ReferenceText.lossPrefix + time.seconds }
+    /// The words by which accounts name it; the HTML report makes them a link.
+    var phrase: String { NodeDisk.lossPrefix + time.seconds }
     /// The `id` of its rows on the page, which the losses of one millisecond share.
-    var anchor: String { "loss-\(time.seconds.dropLast(2))" }
+    package var anchor: String { "loss-\(time.seconds.dropLast(2))" }
     /// Such as "power loss, 3 changes lost".
-    var label: String {
+    package var label: String {
       "power loss, \(count == 0 ? "no unsynced changes" : "\(count.counted("change")) lost")"
     }
   }
 
-  let node: Int
-  let name: String
-  private(set) var syncs: [Sync] = []
-  private(set) var fullPeriods: [ClosedRange<Instant>] = []
-  private(set) var losses: [Loss] = []
+  package let node: Int
+  package let name: String
+  package private(set) var syncs: [Sync] = []
+  package private(set) var fullPeriods: [ClosedRange<Instant>] = []
+  package private(set) var losses: [Loss] = []
   /// By file: the indices of its syncs.
   private var syncsOfFile: [String: [Int]] = [:]
 
   /// The disks that have events, in the order of the nodes. O(events).
-  static func all(in record: DiskRecord, of nodes: [String]) -> [NodeDisk] {
+  package static func all(in record: DiskRecord, of nodes: [String]) -> [NodeDisk] {
     guard !record.events.isEmpty else { return [] }
     var disks = nodes.enumerated().map { NodeDisk(node: $0.offset, name: $0.element) }
     for event in record.events where disks.indices.contains(event.node) { disks[event.node].take(event) }
@@ -86,7 +89,7 @@ struct NodeDisk {
   }
 
   /// The last sync of a file, or of all files, that had ended in this way by a time.
-  func lastSync(of file: String, _ outcome: DiskEvent.SyncOutcome, until time: Instant) -> Sync? {
+  package func lastSync(of file: String, _ outcome: DiskEvent.SyncOutcome, until time: Instant) -> Sync? {
     [file, ""].compactMap { name in
       let all = syncsOfFile[name] ?? []
       return all[..<all.partitioningIndex { syncs[$0].end > time }].last { syncs[$0].outcome == outcome }
@@ -106,7 +109,7 @@ struct NodeDisk {
 
 extension String {
   /// The name of a file in a sentence. A long one keeps its end.
-  var asFileName: String { (count > 100 ? "…" + suffix(99) : self).visible(limit: 100) }
+  package var asFileName: String { (count > 100 ? "…" + suffix(99) : self).visible(limit: 100) }
 
   /// The same in backticks, for a sentence.
   var quotedFileName: String { "`\(asFileName)`" }

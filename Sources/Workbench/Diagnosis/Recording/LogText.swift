@@ -6,16 +6,16 @@ public import EddyTiming
 /// Other nodes use other formats. Their lines are not parsed and do not appear in diagrams, because their
 /// time is unknown.
 public struct LogText {
-  enum Level: String { case debug, info, warning, error }
+  package enum Level: String { case debug, info, warning, error }
 
-  var level: Level
+  package var level: Level
   /// The time on the node's clock: the end of the microsecond in the line, so that the line comes after its
   /// cause.
   var time: Instant
   /// The event, without its fields.
-  var event: String
+  package var event: String
 
-  init?(_ text: String) {
+  package init?(_ text: String) {
     let words = text.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false)
     guard words.count == 5, words[2] == "ms", let level = Level(rawValue: String(words[0])),
       let time = Self.nanoseconds(milliseconds: words[1]), let instant = try? Instant(recorded: time)

@@ -1,9 +1,7 @@
-import EddyHistory
-
 extension String {
   /// The text on one line, at most `limit` characters long, with U+FFFD in place of control characters and of those
   /// that change the direction of writing: a reader sees the characters in their order.
-  func visible(limit: Int) -> String {
+  package func visible(limit: Int) -> String {
     var scalars = String.UnicodeScalarView()
     // A character may be a letter with any number of accents.
     for scalar in shortened(to: limit).unicodeScalars.prefix(4 * limit) {

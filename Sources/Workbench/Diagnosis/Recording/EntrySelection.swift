@@ -3,7 +3,7 @@ import EddyHistory
 /// The indices of the entries of a history that are drawn: all of them, or those near the ones that matter.
 ///
 /// A page embeds and draws ten thousand operations, so that the others need no events.
-struct EntrySelection: RandomAccessCollection {
+package struct EntrySelection: RandomAccessCollection {
   /// The number of entries of which all are drawn, and around the first of those that matter.
   static let limit = 100_000
   /// The number of entries around each of the others.
@@ -34,7 +34,7 @@ struct EntrySelection: RandomAccessCollection {
     indices = chosen.union(partners).sorted()
   }
 
-  var startIndex: Int { 0 }
-  var endIndex: Int { indices?.count ?? all.count }
-  subscript(position: Int) -> Int { indices?[position] ?? position }
+  package var startIndex: Int { 0 }
+  package var endIndex: Int { indices?.count ?? all.count }
+  package subscript(position: Int) -> Int { indices?[position] ?? position }
 }

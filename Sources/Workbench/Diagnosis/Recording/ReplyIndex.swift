@@ -4,7 +4,7 @@ import EddyWire
 /// Pairs requests with their replies, by `msg_id` and `in_reply_to`.
 ///
 /// The messages between two lanes are parsed when one of them is first asked about: a picture needs few pairs of lanes.
-final class ReplyIndex {
+package final class ReplyIndex {
   private struct Pair: Hashable {
     let low, high: Int
 
@@ -28,13 +28,13 @@ final class ReplyIndex {
   }
 
   /// The index of the request that a message answers; nil if it answers none.
-  func request(of message: Int) -> Int? {
+  package func request(of message: Int) -> Int? {
     read(between: links[message])
     return requestOfReply[message]
   }
 
   /// The indices of the replies to a message. A duplicated request may have several.
-  func replies(to message: Int) -> [Int] {
+  package func replies(to message: Int) -> [Int] {
     read(between: links[message])
     return repliesOfRequest[message] ?? []
   }

@@ -55,7 +55,7 @@ public struct Recording: Sendable {
 
   /// The number of each fault of the history, as `--without-faults` takes it. A node that exited after a disk error cannot be
   /// left out, and gets a number after those of the injected faults.
-  var faultNumbers: [Int] {
+  package var faultNumbers: [Int] {
     let injected = injectedNumbers.count == history.faults.count ? injectedNumbers : numbersByPosition
     var next = (injected.compactMap(\.self) + skippedFaults).max() ?? -1
     return injected.map { number in
@@ -71,13 +71,13 @@ public struct Recording: Sendable {
   }
 
   /// The index in ``messages`` of the message with this `id`; nil if the recording lacks it. O(log n).
-  func index(ofMessage id: Int) -> Int? {
+  package func index(ofMessage id: Int) -> Int? {
     let index = messages.partitioningIndex { $0.id >= id }
     return index < messages.count && messages[index].id == id ? index : nil
   }
 
   /// The word for a node in messages: the nodes of a Compose test are services.
-  var nodeNoun: String { project == nil ? "node" : "service" }
+  package var nodeNoun: String { project == nil ? "node" : "service" }
 
   /// Whether the recording has every message of the run: their numbers have no gap. It has none of a run of Maelstrom.
   var hasAllMessages: Bool { messages.last.map { $0.id + 1 == messages.count } ?? false }
@@ -94,15 +94,5 @@ extension History {
     let missing = requested.filter { !happened.contains($0) }.map(\.rawValue)
     guard !missing.isEmpty else { return nil }
     return "Requested faults that never occurred: \(missing.joined(separator: ", "))."
-  }
-}
-
-extension Report {
-  /// ``History/missingFaults(among:)`` for the faults in the report's options.
-  var missingFaults: String? {
-    // A run that Eddy has stored already has this warning.
-    guard recording.evidence == nil, case .array(let requested)? = options["nemesis"] else { return nil }
-    return recording.history.missingFaults(
-      among: requested.compactMap { if case .string(let name) = $0 { Fault(rawValue: name) } else { nil } })
   }
 }

@@ -1,7 +1,7 @@
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
-import EddyTiming
-import EddyVerdicts
+package import EddyTiming
+package import EddyVerdicts
 
 /// The events of a run on lanes, in an order that is consistent with happens-before.
 ///
@@ -9,21 +9,21 @@ import EddyVerdicts
 /// receives, or through a chain of such steps (Lamport, "Time, Clocks, and the Ordering of Events in a
 /// Distributed System", 1978). At one instant a lane receives before it sends, because a send usually is the
 /// response to a receipt, unless the order of the messages shows that the receipt came later.
-struct Trace {
+package struct Trace {
   /// A process with totally ordered events: a node, a client, a service, or all clients of setup.
-  struct Lane {
-    enum Role: Hashable { case node, client, setup, service }
+  package struct Lane {
+    package enum Role: Hashable { case node, client, setup, service }
 
-    var role: Role
-    var name: String
+    package var role: Role
+    package var name: String
     /// The node itself, or the node of a client; nil for other roles.
-    var node: String?
+    package var node: String?
     /// The thread that runs a client. A new client takes the place of one whose operation had an unknown outcome.
-    var thread: Int?
+    package var thread: Int?
   }
 
-  struct Event {
-    enum Kind: Int {
+  package struct Event {
+    package enum Kind: Int {
       case receive, drop, log, complete, invoke, send
 
       /// The order of events at one instant and depth of a lane. A client's entries keep the order of the history: an
@@ -31,38 +31,38 @@ struct Trace {
       fileprivate var rank: Int { (self == .invoke ? .complete : self).rawValue }
     }
 
-    var time: Instant
+    package var time: Instant
     /// The number of message steps between the beginning of the instant and the event.
-    var depth: Int
-    var kind: Kind
-    var lane: Int
+    package var depth: Int
+    package var kind: Kind
+    package var lane: Int
     /// The index of the message, of the entry in the history, or of the mark, depending on the kind.
-    var subject: Int
+    package var subject: Int
   }
 
-  var lanes: [Lane] = []
+  package var lanes: [Lane] = []
   /// The events, in an order consistent with happens-before.
-  var events: [Event] = []
+  package var events: [Event] = []
   /// By message: the index of its `send` event.
-  var sends: [Int] = []
+  package var sends: [Int] = []
   /// By message: the indices of its `receive` and `drop` events.
-  private(set) var arrivals = Groups()
+  package private(set) var arrivals = Groups()
   /// The entries of the history that have events.
-  let entries: EntrySelection
+  package let entries: EntrySelection
   /// By index in the history: the event of a client's entry.
-  var eventOfEntry: [Int: Int] = [:]
+  package var eventOfEntry: [Int: Int] = [:]
   /// By message: the lanes of sender and receiver.
-  var links: [(from: Int, to: Int)] = []
+  package var links: [(from: Int, to: Int)] = []
   /// By index of an invocation in the history: the requests of its operation.
-  var requests = Groups()
-  private(set) var replies = ReplyIndex([], [])
+  package var requests = Groups()
+  package private(set) var replies = ReplyIndex([], [])
   /// By mark: whether it is one of so many plain log lines of its node that pictures leave them out.
-  private(set) var chatter: [Bool] = []
+  package private(set) var chatter: [Bool] = []
 
   /// With the marks of its record after the log lines.
-  let recording: Recording
-  let recordMarks: [RecordMark]
-  private let legalAnswers: LegalAnswers
+  package let recording: Recording
+  package let recordMarks: [RecordMark]
+  package let legalAnswers: LegalAnswers
   private var laneOfName: [String: Int] = [:]
   /// By label of the history's entries: the lane of its client; nil if it names none.
   private var laneOfLabel: [Int?] = []
@@ -77,7 +77,7 @@ struct Trace {
   /// - Parameter focus: The entries of the history that matter most, for a page, which does not draw all of a long
   ///   history; nil for all entries.
   /// - Complexity: O(n log n) in the number of events.
-  init(_ recording: Recording, around focus: [Int]? = nil) {
+  package init(_ recording: Recording, around focus: [Int]? = nil) {
     var marked = recording
     recordMarks = recording.recordMarks
     if !recordMarks.isEmpty {
@@ -172,10 +172,10 @@ extension Trace {
   }
 
   /// Whether a lane is one of clients, which have operations or send setup.
-  func isClient(_ lane: Int) -> Bool { lanes[lane].role == .client || lanes[lane].role == .setup }
+  package func isClient(_ lane: Int) -> Bool { lanes[lane].role == .client || lanes[lane].role == .setup }
 
   /// The lane of an entry of the history; nil for the nemesis.
-  func lane(ofEntry index: Int) -> Int? {
+  package func lane(ofEntry index: Int) -> Int? {
     let history = recording.history
     guard case .client(let process) = history.process(of: index) else { return nil }
     return laneOfLabel[history.outline(of: history.invocationIndex(of: index)).label]
@@ -236,7 +236,7 @@ extension Trace {
 
 extension Trace {
   /// The causal past or the causal future.
-  enum Direction { case past, future }
+  package enum Direction { case past, future }
 
   /// By event: whether it is in the causal past or future of one of `origins`, or is one of them.
   ///
@@ -245,7 +245,7 @@ extension Trace {
   /// order implies no causality. Drops are not observed by a process and are never inside.
   ///
   /// - Complexity: O(events).
-  func cone(_ direction: Direction, of origins: [Int]) -> [Bool] {
+  package func cone(_ direction: Direction, of origins: [Int]) -> [Bool] {
     var isInside = Array(repeating: false, count: events.count)
     for origin in origins { isInside[origin] = true }
     var isLaneInside = Array(repeating: false, count: lanes.count)
@@ -303,27 +303,22 @@ extension Trace {
   }
 
   /// The events of the operation that has an entry of the history; nil if the trace has no such operation.
-  func events(ofOperation entry: Int) -> (invocation: Int, completion: Int?)? {
+  package func events(ofOperation entry: Int) -> (invocation: Int, completion: Int?)? {
     let history = recording.history
     guard history.indices.contains(entry) else { return nil }
     let invocation = history.invocationIndex(of: entry)
     return eventOfEntry[invocation].map { ($0, history.partner(of: invocation).flatMap { eventOfEntry[$0] }) }
   }
 
-  /// How pictures show the operation with this invocation.
-  func style(ofOperation invocation: Int) -> OutcomeStyle {
-    OutcomeStyle(recording.history.span(at: invocation), legalAnswers)
-  }
-
   /// When the run was aborted, and a few words on why; nil if it was not.
-  var abort: (time: Instant, label: String)? {
+  package var abort: (time: Instant, label: String)? {
     guard let reason = recording.abortReason else { return nil }
     let time = [recording.abortTime, events.last?.time].compactMap(\.self).max() ?? .zero
     return (time, "aborted: " + reason.firstUnquotedLine.shortened(to: 90))
   }
 
   /// The events of a message: its sending, then the arrivals and losses of its copies.
-  func events(of message: Int) -> [Int] { [sends[message]] + arrivals[message].map { Int($0) } }
+  package func events(of message: Int) -> [Int] { [sends[message]] + arrivals[message].map { Int($0) } }
 
   /// The event at which a message first arrived; nil if it did not.
   func arrival(of message: Int) -> Int? {

@@ -9,9 +9,9 @@ import EddyWire
 /// The causal future of a request would be all that its node does afterwards. So a message counts as caused by a receipt
 /// only if it follows at once. If a node receives several messages at one instant, what it then sends belongs to each,
 /// unless its values show that it belongs to another.
-struct OperationMessages {
+package struct OperationMessages {
   /// The indices of the messages.
-  private(set) var indices: Set<Int> = []
+  package private(set) var indices: Set<Int> = []
 
   /// The longest time from a receipt to a send that it causes, if the node received nothing at the instant of the send.
   fileprivate static let reaction = Duration.milliseconds(5)
@@ -28,7 +28,7 @@ struct OperationMessages {
   /// Nil if the entry of the history is not one of a client's operation that the trace has.
   ///
   /// - Complexity: O(events during the operation), and that of ``ReplyIndex``.
-  init?(ofEntry entry: Int, in trace: Trace) {
+  package init?(ofEntry entry: Int, in trace: Trace) {
     guard let span = trace.events(ofOperation: entry) else { return nil }
     self.trace = trace
     client = trace.events[span.invocation].lane
@@ -174,7 +174,7 @@ struct OperationMessages {
 extension Trace {
   /// The events of the receipts that a message was sent upon, the last one first: those of the latest instant at which
   /// its sender received any, unless that is too long ago.
-  func receipts(leadingTo message: Int) -> [Int] {
+  package func receipts(leadingTo message: Int) -> [Int] {
     let send = events[sends[message]]
     var found: [Int] = []
     for index in (0..<sends[message]).reversed() {

@@ -3,12 +3,12 @@ import EddyTiming
 import EddyVerdicts
 
 /// The changes to one file that a power loss discarded.
-struct FileLoss {
-  let file: String
-  let changes: [LostChange]
+package struct FileLoss {
+  package let file: String
+  package let changes: [LostChange]
 
   /// The files of a loss: those that may be damaged first, text logs last, else those that lost most.
-  static func all(of loss: NodeDisk.Loss) -> [FileLoss] {
+  package static func all(of loss: NodeDisk.Loss) -> [FileLoss] {
     let byFile = Dictionary(grouping: loss.changes, by: \.file)
     let files = loss.changes.map(\.file).uniqued().map { FileLoss(file: $0, changes: byFile[$0] ?? []) }
     let ranks = files.map { ($0.isTextLog ? 2 : $0.isDamaged ? 0 : 1, -$0.changes.count) }
@@ -34,7 +34,7 @@ struct FileLoss {
   }
 
   /// Such as "its creation and 3 writes (120 bytes)".
-  var what: String {
+  package var what: String {
     changes.map(\.kind).uniqued().map { kind in
       let all = changes.filter { $0.kind == kind }
       let times = all.count > 1 ? " (\(all.count.grouped) times)" : ""
@@ -52,13 +52,13 @@ struct FileLoss {
   }
 
   /// Such as "from 1.000 s to 4.200 s".
-  var when: String {
+  package var when: String {
     let (first, last) = (changes.map(\.start).min()?.seconds ?? "", changes.map(\.time).max()?.seconds ?? "")
     return first == last ? "at \(first)" : "from \(first) to \(last)"
   }
 
   /// Such as "the file was not fsynced; a write was torn".
-  var why: String {
+  package var why: String {
     let causes = changes.map { change in
       switch change.cause {
       case .unsynced where !change.isOfName: "the file was not fsynced"
@@ -75,7 +75,7 @@ struct FileLoss {
   }
 
   /// All of it on a line.
-  var line: String { "\(file.asFileName): \(what), \(when); \(why)" }
+  package var line: String { "\(file.asFileName): \(what), \(when); \(why)" }
 }
 
 extension NodeDisk {

@@ -28,3 +28,8 @@ extension Recording {
     }
   }
 }
+
+extension Recording {
+  /// Whether messages of a type say nothing but that programs have a connection.
+  package static func isRoutine(_ type: String) -> Bool { type.hasPrefix("tcp ") && type != "tcp reset" }
+}

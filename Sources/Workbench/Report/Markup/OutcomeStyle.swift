@@ -42,3 +42,10 @@ enum OutcomeStyle: String, CaseIterable {
     }
   }
 }
+
+extension Trace {
+  /// How pictures show the operation with this invocation.
+  func style(ofOperation invocation: Int) -> OutcomeStyle {
+    OutcomeStyle(recording.history.span(at: invocation), legalAnswers)
+  }
+}

@@ -1,11 +1,11 @@
-import EddyHistory
+package import EddyHistory
 import EddyVerdicts
 import EddyWire
 
 extension Operation {
   /// The function with its argument and result, each of at most `limit` characters: `broadcast 7`, `read → [1,2]`. Of a
   /// transaction only the steps, with their results if it has some: `append 3 12, r 3 [10,11]`.
-  func label(_ completion: Operation?, limit: Int = 60) -> String {
+  package func label(_ completion: Operation?, limit: Int = 60) -> String {
     let result = completion?.kind == .ok && completion?.value != value ? completion?.value : nil
     if let steps = (result ?? value)?.steps { return steps.shortened(to: 2 * limit) }
     var text = function
@@ -17,7 +17,7 @@ extension Operation {
 
 extension History {
   /// What pictures call the operation with this invocation if a proof begins with it.
-  func blame(ofOperation invocation: Int) -> String {
+  package func blame(ofOperation invocation: Int) -> String {
     let completion = partner(of: invocation)
     return completion.map { error(of: $0)?.name == "net-timeout" } ?? true ? "no answer" : "wrong answer"
   }
@@ -25,13 +25,13 @@ extension History {
 
 extension RawJSON {
   /// The value for a reader: the steps of a transaction, or else its JSON.
-  var readable: String { steps ?? description }
+  package var readable: String { steps ?? description }
 
   /// The steps of a transaction, such as `append 3 12, r 3 [10,11], r 4`, or of an operation of kafka; nil for any other value.
   ///
   /// A page has the steps of thousands of operations, so this is one pass over the text that only drops brackets, white space and
   /// nulls. It ends after more text than any label shows.
-  var steps: String? {
+  package var steps: String? {
     withUnsafeBytes { bytes in
       let start = bytes.lazy.filter { $0 > UInt8(ascii: " ") }
       guard start.starts(with: "[[".utf8), Self.beginnings.contains(where: { start.starts(with: $0) }) else {

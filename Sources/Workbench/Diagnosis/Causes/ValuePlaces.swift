@@ -1,7 +1,7 @@
 import EddyHistory
-import EddyNetwork
+package import EddyNetwork
 import EddyTiming
-import EddyWire
+package import EddyWire
 
 /// Learns from a run which fields of the messages between nodes hold the values that clients add, and which hold other
 /// numbers, such as the number of the message.
@@ -10,14 +10,14 @@ import EddyWire
 /// holds something else
 /// - if a node sent in it what it could not know as a value: no client had told it, and no message, or
 /// - if a type of message has a place for values, and this field is not where a node puts a new one.
-struct ValuePlaces {
-  struct Place: Hashable {
+package struct ValuePlaces {
+  package struct Place: Hashable {
     var type: String
     /// The keys that lead to the field; nil for what is in an array or is a key.
-    var path: String?
+    package var path: String?
   }
 
-  enum Meaning {
+  package enum Meaning {
     case value, other
     /// It is no value, and no place is known that has values.
     case unclear
@@ -32,7 +32,7 @@ struct ValuePlaces {
   private static let passLimit = 5
 
   /// - Complexity: O(1): it reads no more than the first messages.
-  init(_ recording: Recording) {
+  package init(_ recording: Recording) {
     let lesson = Lesson(recording, messages: Self.limit.messages, bytes: Self.limit.bytes)
     // Fields found to hold no values do not count as a source of knowledge in the next pass, which may then find
     // others.
@@ -43,7 +43,7 @@ struct ValuePlaces {
     }
   }
 
-  func meaning(of place: Place) -> Meaning {
+  package func meaning(of place: Place) -> Meaning {
     if !others.contains(place) { return .value }
     return typesWithValues.isEmpty ? .unclear : .other
   }
@@ -161,7 +161,7 @@ extension MessageRecord {
   /// of the protocol.
   ///
   /// - Parameter takeArray: See ``JSONReader/visitPlainTexts(path:skipping:takingArrays:_:)``.
-  func visitPlainTexts(
+  package func visitPlainTexts(
     takingArrays takeArray: (inout JSONReader) -> Bool = { _ in false },
     _ body: (ValuePlaces.Place, String) -> Void
   ) {

@@ -100,7 +100,7 @@ struct EventCauses {
         }
     }
     let held = recording.messages.filter { message in
-      guard let arrival = message.received.first, arrival <= time, !DiagramSelection.isRoutine(message.type)
+      guard let arrival = message.received.first, arrival <= time, !Recording.isRoutine(message.type)
       else { return false }
       return pauses.contains {
         $0.overlaps(arrival...arrival) && arrival != $0.end && $0.record.victims.contains(message.destination)
