@@ -93,7 +93,13 @@ struct SetFullDefinitionTests {
     if let most = expected.lost.values.max() {
       #expect(result.details["lost-latencies"]?["1"] == .integer(most))
     }
-    #expect(
-      result.validity == (expected.lost.isEmpty ? expected.stable.isEmpty ? .unknown : .valid : .invalid))
+    // Jepsen accepts an element whose add failed.
+    let failed = history.filter { $0.kind == .fail }.compactMap { $0.value?.decoded().integer }
+    let read = Set(
+      history.filter { $0.function == "read" }.flatMap { $0.value?.decoded().elements ?? [] }.map(\.integer))
+    let unexpected = failed.filter(read.contains)
+    #expect(result.detail("unexpected") == list(unexpected))
+    let isInvalid = !expected.lost.isEmpty || !unexpected.isEmpty
+    #expect(result.validity == (isInvalid ? .invalid : expected.stable.isEmpty ? .unknown : .valid))
   }
 }

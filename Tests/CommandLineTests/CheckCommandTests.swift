@@ -230,12 +230,12 @@ import Testing
       "\(result.text)")
   }
 
-  @Test func aCompressedHistoryThatIsCutIsJudgedAsFarAsItGoes() throws {
+  @Test func aCompressedHistoryThatIsCutIsNotValid() throws {
     let path = directory.appending(path: "cut.edn.gz").path
     let whole = try Data(contentsOf: URL(filePath: recorded("unique-ids-list")))
     try whole.prefix(whole.count / 2).write(to: URL(filePath: path))
     let result = try check(path, "-w", "unique-ids", "--output", output)
-    #expect(result.code == 0, "\(result.text)")
+    #expect(result.code == 2, "\(result.text)")
     #expect(result.text.contains("is truncated at line"))
   }
 }

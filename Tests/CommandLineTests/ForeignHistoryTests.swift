@@ -47,7 +47,7 @@ import Testing
         "{:process 0, :type :ok, :f :txn, :value [[:append :x 1]]}", requested, completion,
       ], "-w", "txn-list-append")
     #expect(
-      result.code == 2 && result.text.contains("(operation 3) as a transaction"),
+      result.code == 2 && result.text.contains("(operation 3) does not fit"),
       "\(result.text)")
   }
 
@@ -84,7 +84,9 @@ import Testing
       "{:process 0, :type :invoke, :f :cas, :value [1 [7 8]]}",
       "{:process 0, :type :fail, :f :cas, :value [1 [7 8]]}",
     ]
-    let result = try check(lines, "-w", "lin-kv")
+    let read = ["{:process 0, :type :invoke, :f :read}", "{:process 0, :type :ok, :f :read, :value [1 5]}"]
+    #expect(try check(lines, "-w", "lin-kv").code == 2)
+    let result = try check(lines + read, "-w", "lin-kv")
     #expect(result.code == 0 && result.text.contains("No `cas` ever succeeded."), "\(result.text)")
     let failed = try check(Array(lines[2...]), "-w", "lin-kv")
     #expect(failed.code == 2, "\(failed.text)")

@@ -65,7 +65,8 @@ import Testing
     }
     let output = directory.appending(path: "out")
     let path = try file("a.jsonl", ["'type': 'invoke', 'f': 'read', 'process': 0"] + lines)
-    #expect(try check(path, "--check", "register", "--output", output.path).code == 0)
+    #expect(
+      try check(path, "--check", "register", "--initial-value", "null", "--output", output.path).code == 0)
     let page = try String(contentsOf: output.appending(path: "index.html"), encoding: .utf8)
     #expect(Set(page.matches(of: /"thread":(\d+)/).map(\.1)) == ["0", "1"])
   }

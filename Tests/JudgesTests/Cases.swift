@@ -32,6 +32,17 @@ enum Cases {
     }
   }
 
+  static var releaseNeededTwice: CheckResult {
+    MutexChecker().check { op in
+      op(0, "release", nil, .info)
+      for _ in 0..<2 {
+        op(0, "acquire")
+        op(1, "acquire")
+        op(1, "release")
+      }
+    }
+  }
+
   static var releaseWithoutOwner: CheckResult {
     MutexChecker().check { op in
       op(0, "acquire", #"{"owner":"a"}"#)
@@ -64,7 +75,7 @@ enum Cases {
     QueueChecker(.atLeastOnce).check { op in
       op(0, "enqueue", "1")
       op(0, "enqueue", "2")
-      op(1, "dequeue")
+      op(1, "dequeue", isFinal: true)
       op(1, "dequeue", returns: #""1""#)
     }
   }

@@ -162,7 +162,7 @@ private struct Orders {
       }
     }
     #expect(result(holds: 1).validity == .valid)
-    #expect(result(holds: 2).names == ["two-holders"] && result(holds: 2).cited == [11, 9, 1])
+    #expect(result(holds: 2).names == ["two-holders"] && result(holds: 2).cited == [11, 9, 7, 1, 5])
   }
 
   @Test(arguments: [

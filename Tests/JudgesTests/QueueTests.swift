@@ -165,8 +165,8 @@ private func canHappen(
     #expect(QueueChecker(.exactlyOnce).check(ops: ops).validity == .valid)
     let result = QueueChecker(.exactlyOnce, demandsOrder: true).check(ops: ops)
     #expect(result.names == ["reordered"] && result.cited == [7, 9, 1, 3])
-    // The dequeue of unknown outcome may have had the first message, which then came again.
-    #expect(QueueChecker(.atLeastOnce, demandsOrder: true).check(ops: ops).validity == .valid)
+    // The dequeue of unknown outcome may have had the first message, which then came again. That leaves nothing to compare.
+    #expect(QueueChecker(.atLeastOnce, demandsOrder: true).check(ops: ops).validity == .unknown)
   }
 
   @Test func anEmptyDequeueBeforeAnOlderMessageProvesNothing() {

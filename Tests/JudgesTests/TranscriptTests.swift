@@ -42,6 +42,7 @@ private struct Transcript {
   @Test func mutexTranscript() throws {
     var transcript = Transcript()
     transcript.add("Two holders", Cases.twoHolders)
+    transcript.add("A timed-out release that two acquires need", Cases.releaseNeededTwice)
     transcript.add("A release without the owner", Cases.releaseWithoutOwner)
     transcript.addErrors(of: MutexChecker(), "acquire")
     let golden = try GoldenFile.text(of: "mutex", now: transcript.text)

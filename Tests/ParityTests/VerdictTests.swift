@@ -33,6 +33,8 @@ import Testing
     "g-set-ends2": .init(fewer: ["stale"], reason: lostOnOneNode),
     "g-set-hole": .init(verdict: false, more: ["lost"], fewer: ["stale"], reason: lostOnOneNode),
     "broadcast-extra": .init(verdict: false, reason: "Elements that nobody added: its checker ignores them."),
+    "broadcast-failapplied2": .init(
+      verdict: false, reason: "Elements whose add failed: its checker accepts them."),
     "echo-rate0": .init(verdict: "unknown", reason: "A run in which nothing happened tells nothing."),
     "kafka-garbage2": .init(
       verdict: false, more: ["inconsistent-offsets", "lost-write", "unseen", "unwritten-read"],

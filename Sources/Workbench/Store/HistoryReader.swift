@@ -92,7 +92,7 @@ extension HistoryReader {
     guard var files = log.take() else { preconditionFailure("one of the two readers is left") }
     if let failure, !files.hasKnownKeys {
       // A log may hold operations without the key, but a history with one damaged entry is not such a log.
-      let isLog = files.operationCount > 0 && files.unusableCount == 0
+      let isLog = files.operationCount > 0 && files.unusableCount == 0 && !files.hasZeros
       guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else { throw failure.error }
     }
     guard isWhole else { throw StoredRunError("\(stream.name) is truncated or corrupt") }

@@ -18,7 +18,7 @@ public struct Anomaly: Sendable {
     public var value: RawJSON?
     /// Whether every earlier operation and fault is relevant, as for a counter's sum.
     public var concernsWholeRun = false
-    /// Sentences about relevant faults and messages; see `Results.explained(by:)` of EddyReport.
+    /// Sentences about relevant faults and messages; see `Results.explained(by:)` of EddyDiagnosis.
     public var circumstances: [String] = []
     /// The `id`s of the messages that the circumstances are about.
     public var messages: [Int] = []

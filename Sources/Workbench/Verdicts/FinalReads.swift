@@ -3,11 +3,11 @@ import EddyTiming
 
 /// The reads that must show every update. Sets, counters and banks all use this rule.
 ///
-/// A final read is marked as final and begins after the last update. A client may read until a node has caught up, so
-/// only its last successful read of each node counts.
+/// A final read is marked as final and begins after the last update. Many tools mark nothing. Then a read is final if it
+/// begins at least 5 s after the last update.
 ///
-/// Many tools mark nothing. Then the last read of each node counts, if it begins at least 5 s after the last update.
-/// Without the names of nodes, each client is assumed to read from another node.
+/// A test may read until a node has caught up, so a read does not count if a later read of the same node succeeded. A
+/// read without a node counts as a read of its client's own node.
 package struct FinalReads {
   package typealias Read = (invocation: Int, completion: Int)
 
@@ -15,10 +15,18 @@ package struct FinalReads {
   fileprivate static let rest = Duration.seconds(5)
 
   /// Why a history without final reads cannot prove that an update is lost.
-  package static let reasonIfMissing = """
-    some updates are missing on some nodes, but the history has no final reads, so the updates may have arrived \
-    later. Mark the final reads with "final?": true, or start them at least 5 s after the last update.
-    """
+  static func reasonIfMissing(for anomalies: [Anomaly]) -> String {
+    guard !anomalies.contains(where: { $0.category == .unread }) else {
+      return """
+        some records were never polled, but the history ends too early to prove that they are lost. After the last \
+        send, poll for 5 s with "final?": true, or for 10 s without that field.
+        """
+    }
+    return """
+      some updates are missing on some nodes, but the history has no final reads, so the updates may have arrived \
+      later. Mark the final reads with "final?": true, or start them at least 5 s after the last update.
+      """
+  }
 
   /// The final reads that succeeded, in the order of their completions.
   package private(set) var reads: [Read] = []
@@ -47,18 +55,15 @@ package struct FinalReads {
       [span.invocation, span.completion ?? span.invocation].contains { history.outline(of: $0).isFinal }
     }
     areMarked = !marked.isEmpty
+    func reader(of span: OperationSpan) -> Reader {
+      history.entryLabels[span.label].node.map(Reader.node) ?? .client(history.client(of: span.invocation))
+    }
     guard !areMarked else {
-      let reader = { (span: OperationSpan) in
-        Reader(node: history.entryLabels[span.label].node, client: history.client(of: span.invocation))
-      }
       reads = Self.lastSuccesses(among: marked, by: reader)
-      failedCount = Set(marked.map(reader)).count - reads.count
+      failedCount = Set(marked.map(reader)).subtracting(marked.filter { $0.outcome == .ok }.map(reader)).count
       return
     }
-    let last = Self.lastSuccesses(among: later.filter { $0.invocation > lastEntry }) { span in
-      let node = history.entryLabels[span.label].node
-      return Reader(node: node, client: node == nil ? history.client(of: span.invocation) : nil)
-    }
+    let last = Self.lastSuccesses(among: later.filter { $0.invocation > lastEntry }, by: reader)
     let calm = lastEntry < 0 ? .zero : history.outline(of: lastEntry).time + Self.rest
     reads = last.filter { history.outline(of: $0.invocation).time >= calm }
     if reads.isEmpty { lastReads = last }
@@ -70,19 +75,23 @@ package struct FinalReads {
     return (reads.isEmpty ? "no final read" : reads.count.counted("final read")) + failed
   }
 
-  private struct Reader: Hashable {
-    let node: String?
-    let client: Int?
+  private enum Reader: Hashable {
+    case node(String)
+    case client(Int)
   }
 
+  /// The successful reads after whose end no successful read of the same reader began.
   private static func lastSuccesses(among reads: [OperationSpan], by reader: (OperationSpan) -> Reader)
     -> [Read]
   {
-    var last: [Reader: Read] = [:]
-    for read in reads where read.outcome == .ok {
-      if let completion = read.completion { last[reader(read)] = (read.invocation, completion) }
+    var lastStart: [Reader: Int] = [:]
+    var last: [Read] = []
+    for read in reads.reversed() where read.outcome == .ok {
+      let start = lastStart[reader(read)] ?? read.invocation
+      lastStart[reader(read)] = start
+      if let completion = read.completion, completion > start { last.append((read.invocation, completion)) }
     }
-    return last.values.sorted { $0.completion < $1.completion }
+    return last.sorted { $0.completion < $1.completion }
   }
 }
 

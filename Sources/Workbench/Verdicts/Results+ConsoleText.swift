@@ -64,7 +64,7 @@ extension Results {
     if let median = summary.medianLatency?.short(3), let longest = summary.longestLatency?.short(3) {
       facts.append("stable after \(median) ms (median), \(longest) ms (longest)")
     }
-    if let lost = summary.lostValues { facts.append("\(lost.counted("value")) lost") }
+    if let lost = summary.lostValues, validity != .unknown { facts.append("\(lost.counted("value")) lost") }
     return facts.joined(separator: "; ") + "."
   }
 }

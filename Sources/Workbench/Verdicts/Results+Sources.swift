@@ -34,7 +34,7 @@ extension Results {
     let hidden = invocations.count - sourceLimit
     return sentences
       + (hidden > 0
-        ? ["For the lines of \(hidden.counted("more operation")), see sources.json in the results directory."]
+        ? ["The lines of \(hidden.counted("more operation")) are not listed."]
         : [])
   }
 }

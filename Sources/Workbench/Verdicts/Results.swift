@@ -29,7 +29,7 @@ public struct Results: Sendable {
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
   /// no verdict.
   package var reproducibility: JSONValue?
-  /// What most likely went wrong, as far as messages and logs tell; see `explained(by:)` of EddyReport. It affects no verdict.
+  /// What most likely went wrong, as far as messages and logs tell; see `explained(by:)` of EddyDiagnosis. It affects no verdict.
   package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
   public internal(set) var workload: CheckResult
@@ -236,15 +236,16 @@ extension Results {
   /// The results of a history without final operations: what nodes lack at its end makes it unknown, not invalid.
   package var ofCutHistory: Results {
     guard anomalies.contains(where: \.category.needsFinalReads) else { return self }
-    return without(\.needsFinalReads, because: FinalReads.reasonIfMissing)
+    return without(\.needsFinalReads, because: FinalReads.reasonIfMissing(for: anomalies))
   }
 
   /// A checker's result on a history without final reads: what nodes lack makes it unknown, not invalid.
   package static func withoutFinalReads(_ result: CheckResult) -> CheckResult {
+    let reason = FinalReads.reasonIfMissing(for: result.anomalies)
     var result = result
     result.anomalies.removeAll(where: \.category.needsFinalReads)
     guard result.validity == .invalid, result.anomalies.isEmpty else { return result }
-    return CheckResult(.unknown, details: result.details, reason: FinalReads.reasonIfMissing)
+    return CheckResult(.unknown, details: result.details, reason: reason)
   }
 
   private func without(_ isLeftOut: (AnomalyCategory) -> Bool, because reason: String) -> Results {

@@ -134,6 +134,32 @@ import Testing
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
+  /// Each value is written once, so the zones decide, and must blame the same operation as the search.
+  @Test func randomTracesOfDistinctValuesAreJudgedAsTheDefinitionHasIt() {
+    var tally = Tally()
+    var random = SeededGenerator(seed: 12)
+    for _ in 0..<3_000 {
+      let shape = RegisterTraces.random(
+        count: 3 + random.below(6), overlap: 4, RegisterTraces.alphabet, &random)
+      var last: Int32 = 0
+      let operations = shape.operations.map { operation in
+        var operation = operation
+        if operation.observes {
+          operation.expected = max(0, last + Int32(random.pick([0, 0, 0, 0, -1, 1])!))
+        }
+        if operation.function != .read {
+          last += 1
+          operation.written = last
+        }
+        return operation
+      }
+      let trace = RegisterTrace(operations, initial: 0)
+      compare(trace, &tally)
+      #expect(RegisterVerdict(trace, limit: 0) == RegisterVerdict(searching: trace), "\(operations)")
+    }
+    #expect(tally.linearizable > 500 && tally.impossible > 500)
+  }
+
   /// Few reads, so that most traces have an order and the choices are many.
   @Test func randomTracesOfWritesAndCompareAndSetsAreJudgedAsTheDefinitionHasIt() {
     var tally = Tally()

@@ -98,7 +98,7 @@ import Testing
         sleep 1; printf '{"eddy_operation": {"type": "ok", "f": "read", "value": [1, null]}}' >&3
         """#, "finally_b": "operation invoke read '[1, null]'; operation ok read '[1, null]'",
       ])
-    let (code, text) = try project.simulate("--check lin-kv --rate 20 --operations 4")
+    let (code, text) = try project.simulate("--check lin-kv --initial-value null --rate 20 --operations 4")
     #expect(code == 0, "\(text)")
     let history = try project.lines("history.jsonl")
     #expect(history.count { $0.contains("\"invoke\"") } == 5 && history.count { $0.contains("\"ok\"") } == 5)

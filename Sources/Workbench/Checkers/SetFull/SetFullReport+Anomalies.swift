@@ -111,7 +111,7 @@ extension SetFullReport {
     let note =
       isAcrossFaults
       ? " Despite the unhealed faults, there was a network path between \(nodes(of: [known, missed]))."
-      : element.isReturnedLast && lost.count == 1 ? " \(Self.noteOnMaelstrom)" : ""
+      : element.isReturnedLast && lost.count == 1 && mentionsMaelstrom ? " \(Self.noteOnMaelstrom)" : ""
     return Anomaly.Example(
       "Value \(name(id)) was lost\(place). It \(since) \(whereAndWhen(known)), but the "
         + "\(timelines.absentAtEnd[id] == nil ? "" : "final ")read invoked \(whereAndWhen(missed)) did not return it. "
@@ -125,6 +125,9 @@ extension SetFullReport {
     let nodes = reads.compactMap { history[$0].node }.uniqued()
     return nodes.isEmpty ? "some nodes" : nodes.sorted().enumerated(limit: 4)
   }
+
+  /// A user's own file has nothing to do with Maelstrom.
+  private var mentionsMaelstrom: Bool { history.source.places.isEmpty }
 
   private static let noteOnMaelstrom =
     "Maelstrom checks only the last read in the history, so it would not report a lost value here."
@@ -159,7 +162,8 @@ extension SetFullReport {
       ? "Some nodes still have \(which) at the end, but the final reads on \(place) are each missing at least one."
       : "The final reads on \(place) are missing \(which), which other nodes still have."
     return [sentence]
-      + (lost.allSatisfy { timelines.elements[$0.id].isReturnedLast } ? [Self.noteOnMaelstrom] : [])
+      + (mentionsMaelstrom && lost.allSatisfy { timelines.elements[$0.id].isReturnedLast }
+        ? [Self.noteOnMaelstrom] : [])
   }
 
   /// A sentence about some of the lost values, such as "3 of them were missing from every read."

@@ -131,11 +131,10 @@ struct SetTimelines {
     for id in latestReads[node]?.ids ?? [] {
       if !present.insert(id) {
         copies[id, default: 1] += 1
-      } else if id < elements.count, elements[id].mayExist {
-        elements[id].present(in: read.index, since: invocation.index)
-      } else if unexpected[id] == nil {
-        unexpected[id] = read.index
+        continue
       }
+      if id < elements.count { elements[id].present(in: read.index, since: invocation.index) }
+      if id >= elements.count || !elements[id].mayExist, unexpected[id] == nil { unexpected[id] = read.index }
     }
     if components != nil, let ids = latestReads[node]?.ids { components?.note(ids, by: read) }
     connectedLatencies.beginRead(invocation)

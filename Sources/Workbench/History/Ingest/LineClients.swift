@@ -19,6 +19,8 @@ struct LineClients: Sendable {
     var clients: [Int?] = []
   }
 
+  /// Whether a client without a name is shown with its origin.
+  var showsOrigins = false
   private var clients: [Client] = []
   private var scopes: [Scope] = []
   private var scopeIndices: [Owner: Int] = [:]
@@ -44,7 +46,7 @@ struct LineClients: Sendable {
     let process = newProcess(preferring: name.flatMap { Int($0) })
     clients.append(Client(firstProcess: process, process: process))
     var shown = name ?? String(process)
-    if shownNames.find(shown) != nil { shown += " in \(origin())" }
+    if name == nil && showsOrigins || shownNames.find(shown) != nil { shown += " in \(origin())" }
     if shownNames.find(shown) != nil { shown += " (client \(process))" }
     _ = shownNames.number(of: shown)
     if shown != String(process) { source.clientNames[process] = shown }

@@ -31,6 +31,9 @@ package struct OperationLines {
 
   package init() {}
 
+  /// - Parameter hasSeveralOrigins: Whether explanations show a client without a name together with its file or container.
+  init(hasSeveralOrigins: Bool) { clients.showsOrigins = hasSeveralOrigins }
+
   /// Sentences on the lines that could not be used.
   package var problems: [String] {
     unusable.map { ["\($0.count.counted("`eddy_operation` line")) could not be used. \($0.first)"] } ?? []

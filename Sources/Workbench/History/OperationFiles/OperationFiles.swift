@@ -9,6 +9,11 @@ package struct OperationFiles {
   /// The longest line, in bytes; bounds memory.
   static let lengthLimit = 256 << 20
 
+  /// The length of `{"eddy_operation":{"type":"ok"}}`.
+  private static let shortestLine = 32
+
+  /// Whether a line begins with zeros.
+  package private(set) var hasZeros = false
   /// The assertions and events of the other lines.
   package private(set) var record = TestRecord()
   package private(set) var report = InputReport()
@@ -94,11 +99,12 @@ package struct OperationFiles {
   }
 
   private mutating func take(_ line: UnsafeRawBufferPointer, isWhole: Bool) {
-    guard line.contains(where: { $0 > UInt8(ascii: " ") }) else {
-      // A power loss leaves zeros in place of the last lines.
-      if line.contains(0) { truncations.append((source.files.count - 1, number)) }
-      return
-    }
+    // A power loss leaves zeros in place of lines, and so does a process that empties a file while another writes it.
+    let zeros = line.first == 0 ? line.prefix { $0 == 0 }.count : 0
+    let isBlank = !line.contains { $0 > UInt8(ascii: " ") }
+    if zeros > 0, isBlank, !isWhole { truncations.append((source.files.count - 1, number)) }
+    if zeros > 0, isWhole || !isBlank { noteZeros(zeros) }
+    guard !isBlank else { return }
     scanner.scan(line)
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
       return truncations.append((source.files.count - 1, number))
@@ -130,6 +136,17 @@ package struct OperationFiles {
         bytes.withUnsafeBytes { _ = observations.add($0, by: EventWriter(node: 0), at: .zero, to: &record) }
       case .part: break
       }
+    }
+  }
+
+  private mutating func noteZeros(_ count: Int) {
+    let sentence =
+      "\(source.files[source.files.count - 1]), line \(number) begins with \(count.counted("zero byte"))"
+    hasZeros = true
+    if count < Self.shortestLine {
+      report.warnings.append(sentence)
+    } else {
+      missingInput.append(sentence + ", so part of the file was lost.")
     }
   }
 
@@ -225,18 +242,20 @@ extension OperationFiles {
   private mutating func reportTruncations(areAtEnd: Bool) {
     let last = table.rows.last?.place
     for (file, line) in truncations {
-      let sentence = InputReport.truncation(of: source.files[file], at: line)
       if areAtEnd, last.map({ (Int($0.file), Int($0.line)) < (file, line) }) ?? true {
-        report.gaps.append(sentence)
+        report.gaps.append(InputReport.truncation(of: source.files[file], at: line))
       } else {
-        missingInput.append(sentence + ".")
+        missingInput.append(
+          "\(source.files[file]) is truncated at line \(line). If nothing else is missing, remove that line.")
       }
     }
   }
 
   /// - Parameter guessed: The times at which the order of the lines is a guess.
   private func pairLines(guessed: Set<Int>) -> History {
-    var (history, lines, guessed) = (History(), OperationLines(), guessed)
+    var (history, lines, guessed) = (
+      History(), OperationLines(hasSeveralOrigins: table.writers.count > 1), guessed
+    )
     history.source = source
     history.source.places.reserveCapacity(table.rows.count)
     let origins = table.writers.map { $0.container ?? streams[$0.stream] }

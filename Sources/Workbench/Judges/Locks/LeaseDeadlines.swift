@@ -17,7 +17,7 @@ extension LockHistory.Lock {
   }
 
   /// Sets the earliest time at which the lease of each acquire and renewal can end.
-  mutating func setDeadlines() {
+  mutating func setDeadlines(defaultDuration: Int) {
     var byOwner = Array(repeating: Durations(), count: owners.count)
     for (place, step) in steps.enumerated() where step.action != .release {
       guard !step.isCertain else {
@@ -40,7 +40,7 @@ extension LockHistory.Lock {
     for place in steps.indices where steps[place].action != .release {
       let step = steps[place]
       let own = byOwner[step.owner]
-      let inherited = shortestAcquire(before: step, own)
+      let inherited = shortestAcquire(before: step, own) ?? defaultDuration
       var deadline = step.time + (step.duration ?? (step.action == .renew ? inherited : 0))
       // A renewal with an unknown outcome may return to the duration of the acquire.
       if step.action == .renew, own.hasPlainRenewal { deadline = min(deadline, step.time + inherited) }
@@ -49,9 +49,9 @@ extension LockHistory.Lock {
     }
   }
 
-  /// The shortest duration among the acquires that can be the last acquire before a renewal; 0 if there is none.
-  private func shortestAcquire(before renewal: LockHistory.Step, _ own: Durations) -> Int {
-    guard renewal.action == .renew else { return 0 }
+  /// The shortest duration among the acquires that can be the last acquire before a renewal; nil if there is none.
+  private func shortestAcquire(before renewal: LockHistory.Step, _ own: Durations) -> Int? {
+    guard renewal.action == .renew else { return nil }
     var shortest = own.shortestUnknownAcquire.last { $0.start < renewal.end }?.duration
     // An acquire is out if another acquire lies wholly between it and the renewal.
     var barrier = -1
@@ -61,7 +61,7 @@ extension LockHistory.Lock {
       shortest = min(shortest ?? .max, steps[place].duration ?? 0)
       if steps[place].end < renewal.start { barrier = max(barrier, steps[place].start) }
     }
-    return shortest ?? 0
+    return shortest
   }
 
   mutating func markLateReleases(in history: History) {

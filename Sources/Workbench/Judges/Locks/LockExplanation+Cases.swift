@@ -20,7 +20,7 @@ extension LockExplanation {
       let order = last.map { "the \(sentence(steps[$0]))" }.joined(separator: ", then ")
       let opening =
         last.isEmpty
-        ? "Suppose that no other operation comes first." : "Suppose that the order ends with \(order)."
+        ? "No other operation takes effect first." : "Last to take effect before it: \(order)."
       return ([opening] + obstacles(in: state, cited: &cited)).joined(separator: " ")
     }
     if cases.count > Self.caseLimit {
@@ -36,7 +36,9 @@ extension LockExplanation {
       }
     var example = Anomaly.Example(
       "The \(sentence(step)) succeeded, but \(problem). "
-        + "The operations before it can be ordered so that they end in \(cases.count == 1 ? "only one way" : "\(cases.count) ways").",
+        + (cases.count == 1
+          ? "The other operations leave one possibility."
+          : "The other operations leave \(cases.count) possibilities."),
       steps: sentences, operations: cited.uniqued().prefix(4 * Anomaly.operationLimit).map { entry(of: $0) })
     example.concernsWholeRun = true
     return example

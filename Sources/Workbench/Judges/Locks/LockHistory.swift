@@ -89,7 +89,7 @@ struct LockHistory {
     try checkNames()
     for lock in locks.indices where isLease {
       try setDurations(ofLock: lock, default: duration)
-      locks[lock].setDeadlines()
+      locks[lock].setDeadlines(defaultDuration: duration ?? 0)
       locks[lock].markLateReleases(in: history)
     }
   }

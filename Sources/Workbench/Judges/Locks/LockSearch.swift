@@ -46,6 +46,8 @@ struct LockSearch {
   private var busy: [Int]
   /// The operations that have begun and will succeed, in the order of their invocations.
   private var running: [Int] = []
+  /// By owner: its successful operations that have not completed, the last first. Empty for a mutex.
+  private var pending: [[Int]] = []
   private var hasDropped = false
   private var hasMerged = false
 
@@ -76,6 +78,11 @@ struct LockSearch {
     self.rules = rules
     self.overflow = overflow
     busy = Array(repeating: 0, count: rules.lock.owners.count)
+    guard rules.locks.isLease else { return }
+    pending = Array(repeating: [], count: busy.count)
+    for place in steps.indices.reversed() where steps[place].isCertain {
+      pending[steps[place].owner].append(place)
+    }
   }
 
   private mutating func run(_ completions: [Int]) -> Outcome {
@@ -98,6 +105,7 @@ struct LockSearch {
         return hasDropped ? .undecided(failure) : .impossible(failure)
       }
       busy[steps[step].owner] -= 1
+      if rules.locks.isLease { dropExpiredHolds(in: &after, after: step) }
       prune(&after)
       swap(&states, &after)
       after.removeAll(keepingCapacity: true)
@@ -110,6 +118,8 @@ struct LockSearch {
   /// - Parameter states: Gets the states in which running operations have taken effect first.
   private mutating func complete(_ step: Int, from states: inout [LockState], into after: inout [LockState]) {
     var successors: [LockState] = []
+    // A waiter can take effect after a release as well as before it.
+    let ordersTokens = steps[step].action != .release || busy[steps[step].owner] > 1
     var index = 0
     while index < states.count {
       var state = states[index]
@@ -123,7 +133,11 @@ struct LockSearch {
       if isNextByToken(step, lowest) { rules.apply(step, to: state, isAwaited: !running.isEmpty, &after) }
       rules.insert(step, into: state, &after)
       let holder = rules.holder(in: state)
-      for other in running where matters(other, holder: holder, lowest) && !state.early.contains(other) {
+      for other in running where !state.early.contains(other) {
+        guard
+          lowest != nil && steps[other].token != nil
+            ? ordersTokens && steps[other].token == lowest : matters(other, holder: holder)
+        else { continue }
         rules.apply(other, to: state, isAwaited: true, &successors)
         while var next = successors.popLast() {
           next.early.insertSorted(other)
@@ -151,11 +165,10 @@ struct LockSearch {
     lowest == nil || steps[place].token == nil || steps[place].token == lowest
   }
 
-  /// Whether it can help another operation that a running operation takes effect now. For the rest, see
+  /// Whether it can help another operation that a running operation without a token takes effect now. For the rest, see
   /// ``LockRules/insert(_:into:_:)``.
-  private func matters(_ place: Int, holder: Int?, _ lowestToken: Int128?) -> Bool {
-    if lowestToken != nil, steps[place].token != nil { return steps[place].token == lowestToken }
-    return steps[place].owner == holder || busy[steps[place].owner] > 1
+  private func matters(_ place: Int, holder: Int?) -> Bool {
+    steps[place].owner == holder || busy[steps[place].owner] > 1
   }
 }
 
@@ -167,6 +180,32 @@ extension LockSearch {
     (rules.locks.isLease ? a.hold == b.hold : rules.holder(in: a) == rules.holder(in: b))
       && a.fence == b.fence
       && a.early == b.early
+  }
+
+  /// Frees the lock in states whose lease has expired and is of no more use to its owner, so that those states are alike.
+  private mutating func dropExpiredHolds(in states: inout [LockState], after step: Int) {
+    let owner = steps[step].owner
+    if let position = pending[owner].lastIndex(of: step) { pending[owner].remove(at: position) }
+    for index in states.indices where rules.deadline(of: states[index]) <= rules.now.time {
+      guard let holder = rules.holder(in: states[index]), !needsHold(holder, early: states[index].early)
+      else { continue }
+      states[index].hold = nil
+      states[index].granted = 0
+    }
+  }
+
+  /// Whether an owner may renew its lease, or release it in time, before it acquires the lease again.
+  private func needsHold(_ owner: Int, early: [Int]) -> Bool {
+    var nextAcquireEnd = Int.max
+    for place in pending[owner].reversed() where !early.contains(place) {
+      guard steps[place].start < nextAcquireEnd else { break }
+      if steps[place].action == .acquire {
+        nextAcquireEnd = min(nextAcquireEnd, steps[place].end)
+      } else if !steps[place].isLate {
+        return true
+      }
+    }
+    return false
   }
 
   private mutating func prune(_ states: inout [LockState]) {

@@ -57,8 +57,8 @@ struct UnusedLockFields {
   func applied(to result: CheckResult) -> CheckResult {
     if let suspect = result.validity == .invalid ? mayMislead : mayHide {
       let reason =
-        "the \(suspect.call.sentence) has \(suspect.words), which the checker does not understand, and no \(suspect.part). "
-        + "If that is the \(suspect.part), record it in the field \"\(suspect.part)\". Otherwise, leave it out."
+        "the \(suspect.call.sentence) has \(suspect.words), which the checker does not understand. "
+        + "If that specifies the \(suspect.part), record it in the field \"\(suspect.part)\"\(suspect.part == "token" ? " as an integer" : ""). Otherwise, leave it out."
       return CheckResult(.unknown, details: result.details, reason: reason)
     }
     guard !names.isEmpty else { return result }

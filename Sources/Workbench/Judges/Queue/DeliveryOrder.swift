@@ -17,6 +17,12 @@ struct DeliveryOrder {
     var positionInDrain = 0
 
     var isDelivered: Bool { deliveryEnd < .max }
+
+    /// Whether it was delivered before another message, or the same drain lists it first.
+    func precedes(_ other: Passage) -> Bool {
+      isDelivered && firstToBegin == other.firstToBegin
+        ? positionInDrain < other.positionInDrain : deliveryEnd < other.firstToBegin
+    }
   }
 
   private typealias Pair = (newer: Passage, older: Passage)
@@ -26,7 +32,10 @@ struct DeliveryOrder {
   private var passages: [Passage] = []
   /// The overtaken messages that nothing excuses, each with the first message that overtook it.
   private var overtaken: [Pair] = []
+  /// The overtaken messages that took a dequeue with an unknown outcome as their excuse.
   private var excusedCount = 0
+  /// Whether a dequeue could excuse an overtaken message, if missing messages did not need it.
+  private var isShortOfDequeues = false
   /// Two messages that one drain lists in the wrong order.
   private var reversedInDrain: Pair?
   /// The number of messages that were delivered in the correct order relative to another message.
@@ -35,12 +44,13 @@ struct DeliveryOrder {
   /// - Parameters:
   ///   - redelivers: Whether a message may come again after a dequeue with an unknown outcome took it.
   ///   - includesUndelivered: Whether a message that never arrived cannot have been lost.
+  ///   - spareCount: The number of dequeues with an unknown outcome that are not needed to explain missing messages.
   /// - Complexity: O(n log n).
-  init(_ queue: QueueHistory, redelivers: Bool, includesUndelivered: Bool) {
+  init(_ queue: QueueHistory, redelivers: Bool, includesUndelivered: Bool, spareCount: Int) {
     self.queue = queue
     passages = queue.messages.indices.compactMap(passage).filter { $0.isDelivered || includesUndelivered }
       .sorted { $0.enqueueStart < $1.enqueueStart }
-    let excused = excuse(overtakings, redelivers: redelivers)
+    let excused = excuse(overtakings, redeliveries: redelivers ? spareCount : nil)
     countCompared(without: excused)
   }
 
@@ -76,30 +86,35 @@ struct DeliveryOrder {
 
   /// The overtaken messages, in the order in which they were overtaken.
   private var overtakings: [Pair] {
-    let fastest = bestFromEach { $0.deliveryEnd < $1.deliveryEnd }
+    let fastest = bestFromEach { ($0.deliveryEnd, $0.positionInDrain) < ($1.deliveryEnd, $1.positionInDrain) }
     return passages.compactMap { older in
       guard let newer = firstNewer(than: older).map({ passages[fastest[$0]] }),
-        newer.deliveryEnd < older.firstToBegin
+        newer.precedes(older)
       else { return nil }
       return (newer, older)
     }.sorted { ($0.newer.deliveryEnd, $0.older.enqueueStart) < ($1.newer.deliveryEnd, $1.older.enqueueStart) }
   }
 
   /// Gives each overtaken message a dequeue with an unknown outcome that began in time. Returns the excused messages.
-  private mutating func excuse(_ pairs: [Pair], redelivers: Bool) -> Set<Int> {
+  ///
+  /// - Parameter redeliveries: How many messages may have been taken and delivered again; nil if the queue never does that.
+  private mutating func excuse(_ pairs: [Pair], redeliveries: Int?) -> Set<Int> {
     var excused: Set<Int> = []
     var dequeues = queue.unknownDequeues[...]
+    var redeliveriesLeft = redeliveries ?? 0
     for pair in pairs {
-      let deadline = pair.newer.deliveryEnd
-      if !redelivers && pair.older.isDelivered {
-        overtaken.append(pair)
-      } else if queue.unknownDrains.first ?? .max < deadline {
+      let (deadline, isDelivered) = (pair.newer.deliveryEnd, pair.older.isDelivered)
+      if queue.unknownDrains.first ?? .max < deadline, redeliveries != nil || !isDelivered {
         excused.insert(pair.older.message)
-      } else if dequeues.first ?? .max < deadline {
+      } else if dequeues.first ?? .max < deadline, redeliveriesLeft > 0 || !isDelivered {
         dequeues.removeFirst()
         excused.insert(pair.older.message)
         excusedCount += 1
+        if isDelivered { redeliveriesLeft -= 1 }
+      } else if pair.newer.firstToBegin == pair.older.firstToBegin {
+        reversedInDrain = reversedInDrain ?? pair
       } else {
+        if redeliveries != nil, dequeues.first ?? .max < deadline { isShortOfDequeues = true }
         overtaken.append(pair)
       }
     }
@@ -109,14 +124,9 @@ struct DeliveryOrder {
   /// Counts the messages that left the queue before a newer message, or after an older message.
   private mutating func countCompared(without excused: Set<Int>) {
     passages.removeAll { !$0.isDelivered || excused.contains($0.message) }
-    func precedes(_ a: Passage, _ b: Passage) -> Bool {
-      a.firstToBegin == b.firstToBegin
-        ? a.positionInDrain < b.positionInDrain : a.deliveryEnd < b.firstToBegin
-    }
     let slowest = bestFromEach {
       ($0.firstToBegin, $0.positionInDrain) > ($1.firstToBegin, $1.positionInDrain)
     }
-    let fastest = bestFromEach { ($0.deliveryEnd, $0.positionInDrain) < ($1.deliveryEnd, $1.positionInDrain) }
     var older = passages.sorted { $0.enqueueEnd < $1.enqueueEnd }[...]
     var fastestOlder: Passage?
     for passage in passages {
@@ -126,13 +136,10 @@ struct DeliveryOrder {
         older.removeFirst()
       }
       let newer = firstNewer(than: passage)
-      if fastestOlder.map({ precedes($0, passage) }) == true
-        || newer.map({ precedes(passage, passages[slowest[$0]]) }) == true
+      if fastestOlder.map({ $0.precedes(passage) }) == true
+        || newer.map({ passage.precedes(passages[slowest[$0]]) }) == true
       {
         comparedCount += 1
-      }
-      if reversedInDrain == nil, let first = newer.map({ passages[fastest[$0]] }), precedes(first, passage) {
-        reversedInDrain = (first, passage)
       }
     }
   }
@@ -160,7 +167,9 @@ extension DeliveryOrder {
       + "But message \(older) was enqueued first, \(enqueues[0].place). "
       + "Message \(newer) was enqueued later, \(enqueues[1].place)."
     let unknown = queue.unknownDequeues.partitioningIndex { $0 > pair.newer.deliveryEnd }
-    if unknown > 0, excusedCount >= unknown {
+    if isShortOfDequeues, unknown > excusedCount {
+      text += " A dequeue with an unknown outcome may have taken it, but then another message is lost."
+    } else if unknown > 0, excusedCount >= unknown {
       text +=
         " By then, \((unknown + 1).grouped) or more messages had been overtaken, and \(unknown.counted("dequeue")) "
         + "with an unknown outcome can have taken at most \(unknown.grouped) of them."

@@ -25,6 +25,11 @@ struct MissingDeliveries {
 
   var undeliveredCount: Int { missing.count + waiting.count }
 
+  /// The number of dequeues with an unknown outcome that the missing messages leave for other explanations.
+  var spareCount: Int {
+    missing.isEmpty || queue.hasAcks || missing.count > allowance ? .max : allowance - missing.count
+  }
+
   init(_ queue: QueueHistory) {
     self.queue = queue
     refutation = queue.lastEmpty.flatMap(refutation)

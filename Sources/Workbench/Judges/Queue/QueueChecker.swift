@@ -43,7 +43,8 @@ public struct QueueChecker: Checker {
       let order =
         demandsOrder
         ? DeliveryOrder(
-          queue, redelivers: mayRepeat || queue.hasAcks, includesUndelivered: !mayLose && lost.isEmpty)
+          queue, redelivers: mayRepeat || queue.hasAcks, includesUndelivered: !mayLose && lost.isEmpty,
+          spareCount: mayLose ? .max : losses.spareCount)
         : nil
       let enqueues = queue.messages.flatMap(\.enqueues)
       let received = queue.messages.count { !$0.deliveries.isEmpty }

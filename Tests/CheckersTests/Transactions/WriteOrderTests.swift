@@ -1,0 +1,62 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import HistoryScripts
+import Testing
+
+/// Transactions over registers whose anomalies depend on the order of blind writes.
+struct WriteOrderTests {
+  /// Five overlapping transactions whose reads return a recent version, so that few anomalies are obvious.
+  private func transactions(_ random: inout SeededGenerator) -> [Txn] {
+    var written: [Character: Int] = [:]
+    return (0..<5).map { number in
+      let steps = Array("xyz").shuffled(using: &random).prefix(2).map { key -> String in
+        guard random.chance(0.5) else {
+          written[key, default: 0] += 1
+          return "w\(key)\(written[key]!)"
+        }
+        let version = written[key, default: 0] - (random.chance(0.35) ? 1 : 0)
+        return "r\(key)\(version > 0 ? "\(version)" : "_")"
+      }
+      // No two times are equal.
+      let start = 10 * random.below(number + 2) + number
+      return txn(steps.joined(separator: " "), start...(10 * (number + 1 + random.below(3)) + 5 + number))
+    }
+  }
+
+  @Test func shortHistoriesAreDecidedAsByTryingEveryExecution() {
+    var random = SeededGenerator(seed: 8)
+    var byOrders = 0
+    for _ in 0..<400 {
+      let transactions = transactions(&random)
+      let cases: [(ConsistencyModel, Set<VisibilityReference.Axiom>, isOrdered: Bool)] = [
+        (.serializable, [.everything], false), (.strictSerializable, [.everything], true),
+        (.snapshotIsolation, [.prefix, .conflicts], false),
+        (.strongSnapshotIsolation, [.prefix, .conflicts], true),
+      ]
+      for (model, axioms, isOrdered) in cases {
+        let result = check([model], transactions)
+        let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
+        let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
+        #expect((result.validity != .invalid) == isSatisfied && result.remark == nil, "\(model): \(script)")
+        if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true { byOrders += 1 }
+      }
+    }
+    #expect(byOrders > 10)
+  }
+
+  @Test(arguments: [0, 3_000]) func aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: Int) {
+    func others(from start: Int) -> [Txn] {
+      (start..<start + padding / 2).map { txn("wz\($0 + 1)", (100 * $0)...(100 * $0 + 1)) }
+    }
+    let now = 100 * (padding / 2)
+    let stale = [
+      txn("wx1 wy1", now...now + 5), txn("ry1 wx2", now + 1...now + 6), txn("rx1", now + 10...now + 11),
+    ]
+    let transactions = others(from: 0) + stale + others(from: padding / 2 + 1)
+    let result = check([.strictSerializable], transactions)
+    #expect(result.names == ["G-single-item-realtime"])
+    #expect(result.anomalies.first?.operations.sorted() == [2, 3, 5].map { $0 + padding })
+    #expect(check([.serializable], transactions).validity == .valid)
+  }
+}

@@ -1,0 +1,97 @@
+import Foundation
+import Testing
+
+/// The ways in which a history reaches `eddy check`.
+@Suite final class HistoryInputTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  /// Runs a script in which `eddy` is the program. The file `h` has these operations, one after the other.
+  private func run(_ script: String, _ operations: [(String, result: String)]) throws -> (
+    code: Int32, text: String
+  ) {
+    let lines = operations.flatMap {
+      ["'type': 'invoke', \($0)", "'type': 'ok'\($1.isEmpty ? "" : ", \($1)")"]
+    }
+    let text = lines.map { "{'eddy_operation': {'process': 'alice', \($0)}}\n" }.joined().replacing(
+      "'", with: "\"")
+    try text.write(to: directory.appending(path: "h"), atomically: false, encoding: .utf8)
+    let prelude =
+      "eddy() { '\(Files.executable("eddy"))' \"$@\"; }; cd '\(directory.path)'; rm -rf d; mkdir d; "
+    return try output(of: "/bin/bash", ["-c", prelude + script])
+  }
+
+  /// More than a pipe holds. Only the first operations can be wrong.
+  private func register(firstRead: Int) -> [(String, result: String)] {
+    [("'f': 'write', 'value': 0", ""), ("'f': 'read'", "'value': \(firstRead)")]
+      + (1...1_500).map { ("'f': 'write', 'value': \($0)", "") }
+  }
+
+  @Test(arguments: [
+    "eddy check h", "cat h | eddy check -", "cat h | eddy check /dev/stdin", "eddy check <(cat h)",
+    "gzip < h | eddy check -", "iconv -t utf-16 h | eddy check -", "cp h d/h.jsonl; eddy check d",
+    "cp h d/app.LOG; eddy check d", "sed 's/^/web-1  | /' h | eddy check -",
+    "head -1 h | gzip > d/h.log.10.gz; sed -n 2,3p h > d/h.log.2; tail -n +4 h > d/h.log; eddy check d",
+  ])
+  func `every way gives the same verdict`(command: String) throws {
+    let valid = try run("\(command) --check register", register(firstRead: 0))
+    #expect(valid.code == 0 && valid.text.contains("1,502 operations checked"), "\(valid.text)")
+    let invalid = try run("\(command) --check register", register(firstRead: 7))
+    #expect(invalid.code == 1 && invalid.text.contains("by process alice, invoke at "), "\(invalid.text)")
+  }
+
+  @Test(arguments: [
+    ("cp h d/old.bak", 2), ("mkdir d/sub; cp h d/sub/more.jsonl", 2),
+    (#"printf '\x28\xb5\x2f\xfd' > d/h.zst"#, 2),
+    ("echo notes > d/README.md", 0),
+  ])
+  func `a file that is not read is reported, also in the stored run`(setup: String, code: Int32) throws {
+    let first = try run("cp h d/h.jsonl; \(setup); eddy check d --check register", register(firstRead: 0))
+    let again = try run("eddy check store/*/2*", [])
+    for result in [first, again] {
+      #expect(result.code == code && result.text.contains(" d/"), "\(result.text)")
+    }
+  }
+
+  @Test func `a truncated file is not valid, also in the stored run`() throws {
+    let first = try run("head -c -9 h | eddy check - --check register", register(firstRead: 0))
+    #expect(first.code == 2 && first.text.contains("stdin is truncated at line 3004"), "\(first.text)")
+    #expect(try run("eddy check store/*/2*", []).code == 2)
+  }
+
+  @Test func `the stored run keeps the names and lines`() throws {
+    _ = try run("eddy check h --check register", register(firstRead: 7))
+    let again = try run("eddy check store/*/2* --initial-value 3", [])
+    #expect(again.text.contains("by process alice, invoke at h:3 (operation 2), ok at h:4"), "\(again.text)")
+  }
+
+  @Test(arguments: ["register", "lin-kv", "kv"]) func `writes alone are not valid`(checker: String) throws {
+    let result = try run("eddy check h --check \(checker)", [("'f': 'put', 'value': ['x', 'a']", "")])
+    #expect(result.code == 2 && result.text.contains("no read succeeded"), "\(result.text)")
+  }
+
+  @Test(arguments: ["-w", "--check"]) func `both flags reject a Jepsen history whose reads all fail`(
+    flag: String
+  ) throws {
+    let edn = """
+      {:process 0 :type :invoke :f :write :value [0 1]} {:process 0 :type :ok :f :write :value [0 1]}
+      {:process 0 :type :invoke :f :read :value [0 nil]} {:process 0 :type :info :f :read :error :refused}
+      """
+    #expect(try run("echo '\(edn)' | eddy check - \(flag) lin-kv", []).code == 1)
+    let fault = "{:process :nemesis :type :info :f :shake}"
+    #expect(try run("echo '\(fault) \(edn)' | eddy check - \(flag) lin-kv", []).code == 2)
+  }
+
+  @Test(arguments: [("", 2), ("--time-unit ms", 0), ("--time-unit us", 1), ("--time-unit hours", 64)])
+  func `a unit that decides the verdict is asked for`(flags: String, code: Int32) throws {
+    let acquires = [
+      ("'f': 'acquire', 'time': 100", "'time': 105"), ("'f': 'acquire', 'time': 9000", "'time': 9005"),
+    ]
+    let result = try run("eddy check h --check lease --lease-duration 2 \(flags)", acquires)
+    #expect(result.code == (code == 64 ? try run("eddy check --bogus", []).code : code), "\(result.text)")
+    #expect(code != 2 || result.text.contains("--time-unit ms"))
+  }
+}
