@@ -30,29 +30,40 @@ extension RawJSON {
   package var hasParts: Bool { bytes.first == ASCII.openBracket || bytes.first == ASCII.openBrace }
 
   /// The content of a string; nil for other values.
-  package var string: String? {
-    withUnsafeBytes { bytes in
-      var scanner = JSONText(validated: bytes).scanner
-      return try? scanner.readString()
-    }
-  }
+  package var string: String? { withText(\.string) }
 
   /// Calls `body` with the value's text, which is valid only until `body` returns.
+  @inlinable
   package func withText<Result>(_ body: (JSONText) -> Result) -> Result {
-    withUnsafeBytes { body(JSONText(validated: $0)) }
+    var text = description
+    return text.withUTF8 { body(JSONText(validated: UnsafeRawBufferPointer($0))) }
   }
 }
 
 /// The text of a valid JSON value in memory that something else owns. Checking its shape allocates nothing.
+@usableFromInline
 package struct JSONText {
   package let bytes: UnsafeRawBufferPointer
 
+  @usableFromInline
   package init(validated bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
 
   fileprivate var scanner: JSONScanner {
     // A value has at least one byte.
     JSONScanner(
       bytes.assumingMemoryBound(to: UInt8.self).baseAddress.unsafelyUnwrapped, from: 0, to: bytes.count)
+  }
+
+  /// The content of a string; nil for other values.
+  package var string: String? {
+    var scanner = scanner
+    return try? scanner.readString()
+  }
+
+  /// The bytes between the quotes of a string without escapes; nil for other values.
+  package var plainContent: UnsafeRawBufferPointer? {
+    guard isString, bytes.firstIndex(ofByte: ASCII.backslash) == nil else { return nil }
+    return UnsafeRawBufferPointer(rebasing: bytes[1..<bytes.count - 1])
   }
 
   package var json: RawJSON { RawJSON(validated: bytes.assumingMemoryBound(to: UInt8.self)) }
@@ -141,20 +152,27 @@ extension JSONText {
 
   /// Appends the value without the white space between its tokens.
   package func appendCompact(to output: inout [UInt8]) {
-    var (isInString, isEscaped) = (false, false)
-    var start = 0
-    for (index, byte) in bytes.enumerated() {
-      if isEscaped {
-        isEscaped = false
-      } else if byte == ASCII.quote {
-        isInString.toggle()
-      } else if byte == ASCII.backslash {
-        isEscaped = true
-      } else if byte <= ASCII.space, !isInString {
-        output.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[start..<index]))
-        start = index + 1
-      }
+    let start = output.count
+    output.append(contentsOf: bytes)
+    guard hasParts, bytes.firstIndex(ofByte: ASCII.space) ?? bytes.firstIndex(ofByte: ASCII.tab) != nil else {
+      return
     }
-    output.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[start...]))
+    let length = output.withUnsafeMutableBytes { output in
+      var (length, isInString, isEscaped) = (0, false, false)
+      let target = output.baseAddress.unsafelyUnwrapped + start
+      for byte in bytes {
+        target.storeBytes(of: byte, toByteOffset: length, as: UInt8.self)
+        if isEscaped {
+          isEscaped = false
+        } else if byte == ASCII.quote {
+          isInString.toggle()
+        } else if byte == ASCII.backslash {
+          isEscaped = true
+        }
+        length &+= byte > ASCII.space || isInString ? 1 : 0
+      }
+      return length
+    }
+    output.removeLast(bytes.count - length)
   }
 }

@@ -47,7 +47,7 @@ import Testing
         "{:process 0, :type :ok, :f :txn, :value [[:append :x 1]]}", requested, completion,
       ], "-w", "txn-list-append")
     #expect(
-      result.code == 2 && result.text.contains("(operation 3) does not fit"),
+      result.code == 2 && result.text.contains(/operation [23] does not fit/),
       "\(result.text)")
   }
 

@@ -33,8 +33,11 @@ import Testing
   @Test(arguments: [
     "eddy check h", "cat h | eddy check -", "cat h | eddy check /dev/stdin", "eddy check <(cat h)",
     "gzip < h | eddy check -", "iconv -t utf-16 h | eddy check -", "cp h d/h.jsonl; eddy check d",
+    "gzip -kf h; eddy check h h.gz", "head -3 h > d/h.log.812; tail -n +4 h > d/h.log; eddy check d",
+    "sed 's/^/2026-01-01T10:00:00Z stdout P /; a 2026-01-01T10:00:00Z stdout F' h > cri; head -5 cri > d/0.log.1; "
+      + "tail -n +6 cri > d/0.log; eddy check d",
     "cp h d/app.LOG; eddy check d", "sed 's/^/web-1  | /' h | eddy check -",
-    "head -1 h | gzip > d/h.log.10.gz; sed -n 2,3p h > d/h.log.2; tail -n +4 h > d/h.log; eddy check d",
+    "head -1 h | gzip > d/h.log.2.gz; sed -n 2,3p h > d/h.log.1; tail -n +4 h > d/h.log; eddy check d",
   ])
   func `every way gives the same verdict`(command: String) throws {
     let valid = try run("\(command) --check register", register(firstRead: 0))
@@ -46,7 +49,12 @@ import Testing
   @Test(arguments: [
     ("cp h d/old.bak", 2), ("mkdir d/sub; cp h d/sub/more.jsonl", 2),
     (#"printf '\x28\xb5\x2f\xfd' > d/h.zst"#, 2),
-    ("echo notes > d/README.md", 0),
+    ("echo notes > d/README.md", 0), ("gzip -k d/h.jsonl", 0), ("head -2 h | gzip > d/h.jsonl.gz", 2),
+    ("head -2 h > d/h.jsonl.2", 2), ("echo '{:type :invoke}' > d/h.edn", 2),
+    ("mkdir d/.old; cp h d/.old/h.jsonl", 2),
+    ("mkdir d/sub; echo {} > d/sub/results.json; cp h d/sub/h.jsonl", 2),
+    ("mkdir -p e; cp h e/h.jsonl; ln -s ../e d/link", 2),
+    ("{ iconv -t utf-16 h; head -2 h; } > d/h.jsonl", 2),
   ])
   func `a file that is not read is reported, also in the stored run`(setup: String, code: Int32) throws {
     let first = try run("cp h d/h.jsonl; \(setup); eddy check d --check register", register(firstRead: 0))
@@ -54,6 +62,15 @@ import Testing
     for result in [first, again] {
       #expect(result.code == code && result.text.contains(" d/"), "\(result.text)")
     }
+  }
+
+  @Test func `lines that a rotated log repeats do not count twice`() throws {
+    let operations = [
+      ("'f': 'add', 'value': 1, 'time': 1", "'time': 2"),
+      ("'f': 'read', 'final': true, 'time': 3", "'value': 1, 'time': 4"),
+    ]
+    let result = try run("head -2 h > d/h.log.1; cp h d/h.log; eddy check d --check counter", operations)
+    #expect(result.code == 2 && result.text.contains("h.log, line 1 repeats"), "\(result.text)")
   }
 
   @Test func `a truncated file is not valid, also in the stored run`() throws {

@@ -95,11 +95,61 @@ import Testing
     #expect(try read("\0\0" + Self.invocation).report.warnings.count == 1)
   }
 
+  @Test func `a line that Kubernetes has split is joined`() throws {
+    let lines = [("P", Self.invocation.prefix(30)), ("F", Self.invocation.dropFirst(30))]
+    #expect(
+      try read(lines.map { "2026-01-01T10:00:00Z stdout \($0) \($1)\n" }.joined()).values == [#"[1,"a b"]"#])
+  }
+
+  @Test(arguments: ["%-1 | ", "[pod/%/app] ", "%.1.abc@host    | "])
+  func `a log that lists one container after the other has no certain order`(prefix: String) throws {
+    let ok = "{'eddy_operation': {'type': 'ok'}}"
+    func log(_ lines: (String, String)...) -> String {
+      lines.map { prefix.replacing("%", with: $0) + $1 + "\n" }.joined()
+    }
+    #expect(
+      try read(log(("a", Self.invocation), ("a", ok), ("b", Self.invocation), ("b", ok))).has(.uncertainOrder)
+    )
+    #expect(
+      try !read(log(("a", Self.invocation), ("b", Self.invocation), ("a", ok), ("b", ok))).has(
+        .uncertainOrder))
+  }
+
+  /// A last line that needs a guess sends the whole file down the general path.
+  @Test func `ordinary lines are paired as all other lines are`() throws {
+    var random = SeededGenerator(seed: 3)
+    for _ in 0..<100 {
+      var open: [String: String] = [:]
+      let lines = (0..<30).map { _ in
+        let process = random.pick(["'process': 1, ", "'process': 'a', ", "'process': 0, ", ""])!
+        let value = random.pick(["", ", 'value': 5", ", 'value': ['k', 2]", ", 'value': [['r', 1, null]]"])!
+        let extra = random.pick([
+          "", "", ", 'node': 'n1'", ", 'final': true", ", 'error': 'x'", ", 'key': 'k'",
+        ])!
+        let function = "'f': '\(random.pick(["read", "cas", "add"])!)'"
+        let fields =
+          open.removeValue(forKey: process).map {
+            "'type': '\(random.pick(["ok", "fail", "info"])!)'" + (random.chance(0.5) ? ", \($0)" : "")
+          }
+        if fields == nil { open[process] = function }
+        return
+          "{'eddy_operation': {\(process)\(fields ?? "'type': 'invoke', \(function)")\(value)\(extra)}}\n"
+      }.joined()
+      let quick = try read(lines).history
+      let general = try read(lines + "{'eddy_operation': {'type': 'ok', 'process': 'stray'}}\n").history
+      #expect(HistoryFile.encode(quick) == HistoryFile.encode(History(general.dropLast())), "\(lines)")
+      #expect(quick.source.clientNames == general.source.clientNames)
+      var writer = JSONWriter()
+      quick.write(from: 0, into: &writer)
+      #expect(writer.bytes == HistoryFile.encode(quick))
+    }
+  }
+
   @Test func `containers have separate processes, under their own names`() throws {
     let line = Self.invocation.replacing("'f'", with: "'process': 'w', 'f'")
     let history = try read("a-1 | \(line)\nb-1 | \(line)\n").history
-    #expect(history.indices.map(history.clientName) == ["process w", "process w in b-1"])
-    #expect(history.indices.map(history.place) == ["f0:1", "f0:2"])
+    #expect((0..<2).map(history.clientName) == ["process w", "process w in b-1"])
+    #expect((0..<2).map(history.place) == ["f0:1", "f0:2"])
   }
 
   @Test(arguments: [
@@ -143,8 +193,8 @@ import Testing
   @Test func `a clock that was set back is told from shuffled lines`() throws {
     let lines = (0..<20).map { write(at: "\($0).1", "\($0).2") }
     let setBack = try read((lines[10...] + lines[..<10]).joined())
-    #expect(setBack.has(.clockSetBack) && setBack.report.warnings.first?.contains("f0:21") == true)
+    #expect(setBack.has(.uncertainOrder) && setBack.report.warnings.first?.contains("f0:21") == true)
     let reversed = try read(lines.reversed().joined())
-    #expect(try !reversed.has(.clockSetBack) && reversed.milliseconds == read(lines.joined()).milliseconds)
+    #expect(try !reversed.has(.uncertainOrder) && reversed.milliseconds == read(lines.joined()).milliseconds)
   }
 }

@@ -164,6 +164,51 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
     #expect(remark(releasesFirst: false) == nil)
   }
 
+  @Test func `a lease that only an old renewal can have shortened gets a remark`() {
+    let result = LeaseChecker().check(ops: [
+      Op(process: 0, function: "renew", argument: #"{"ttl_ms":1}"#, start: 0, end: 1, outcome: .info),
+      Op(process: 0, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 10, end: 11),
+      Op(process: 1, function: "acquire", argument: #"{"ttl_ms":50}"#, start: 12, end: 13),
+    ])
+    #expect(result.remark?.contains("the `renew` by process 0") == true)
+  }
+
+  @Test func `leases that expired before their replies are no evidence`() {
+    let waiters = (0..<2).map { Op(process: $0, function: "acquire", start: $0, end: 20 + $0) }
+    let checker = LeaseChecker(duration: .milliseconds(10))
+    #expect(checker.check(ops: waiters).validity == .unknown)
+    let result = checker.check(ops: waiters + [Op(process: 2, function: "acquire", start: 30, end: 31)])
+    #expect(result.validity == .valid)
+    #expect(result.remark?.contains("2 leases had expired before the reply") == true)
+  }
+
+  @Test func `a renewal that timed out does not excuse a release without an acquire`() {
+    let result = LeaseChecker(duration: .milliseconds(1)).check(ops: [
+      Op(process: 1, function: "renew", start: 0, end: 1, outcome: .info),
+      Op(process: 1, function: "release", start: 10, end: 11),
+      Op(process: 0, function: "acquire", start: 12, end: 13),
+    ])
+    #expect(result.names == ["release-without-hold"])
+  }
+
+  @Test func `the cases of a proof name the token that blocks them`() {
+    func proof(_ ops: [Op]) -> String { MutexChecker().check(ops: ops).anomalies[0].examples[0].explanation }
+    let repeated = proof([
+      Op(process: 0, function: "acquire", result: "1", start: 1, end: 3),
+      Op(process: 1, function: "acquire", result: "1", start: 2, end: 10),
+      Op(process: 0, function: "release", start: 4, end: 5),
+      Op(process: 0, function: "acquire", result: "2", start: 6, end: 7),
+      Op(process: 0, function: "release", start: 8, end: 9),
+    ])
+    #expect(repeated.contains("has received token 1, which rules out token 1"))
+    let blocked = proof([
+      Op(process: 0, function: "acquire", argument: #"{"owner":"a"}"#, result: "2", start: 1, end: 6),
+      Op(process: 1, function: "acquire", argument: #"{"owner":"b"}"#, result: "1", start: 2, end: 7),
+      Op(process: 2, function: "release", argument: #"{"owner":"a"}"#, start: 3, end: 4),
+    ])
+    #expect(blocked.contains("received the lower token 1") && !blocked.contains("No acquire by owner a"))
+  }
+
   @Test(arguments: [
     (#"{"lock_id":"a","owner":"w"}"#, "null", Validity.unknown),
     (#""a""#, #"{"lock":"a","revision":7}"#, .unknown),

@@ -64,6 +64,9 @@ private struct Orders {
     let own = ops.indices.filter { owners[$0] == owners[release] && ops[$0].function != "release" }.map {
       ops[$0]
     }
+    guard
+      own.contains(where: { $0.function == "acquire" && $0.outcome != .fail && $0.start < ops[release].end })
+    else { return false }
     return own.contains { op in
       op.outcome != .fail && op.start + (duration ?? 1_000) <= ops[release].end
         && !own.contains { $0.outcome == .ok && $0.start > op.start && $0.end < ops[release].start }
@@ -209,8 +212,9 @@ private struct Orders {
       ]
     }
     let checkers: [any Checker] = [MutexChecker(), LeaseChecker(duration: .milliseconds(50))]
+    ops.append(Op(process: 0, function: "acquire", start: 900, end: 901))
     #expect(checkers.allSatisfy { $0.check(ops: ops).validity == .valid })
-    ops += [0, 1].map { Op(process: $0, function: "acquire", start: 900 + 2 * $0, end: 901 + 2 * $0) }
+    ops.append(Op(process: 1, function: "acquire", start: 902, end: 903))
     #expect(checkers.allSatisfy { $0.check(ops: ops).names == ["two-holders"] })
   }
 }

@@ -143,4 +143,24 @@ private struct QueueModel {
         op(3, "drain", returns: "[]")
       } == .unknown)
   }
+
+  @Test func `a final dequeue that timed out after an empty one leaves a loss open`() {
+    let result = QueueChecker(.atLeastOnce).check(ops: [
+      Op(process: 0, function: "enqueue", argument: "1", start: 0, end: 1),
+      Op(process: 0, function: "enqueue", argument: "2", start: 2, end: 3),
+      Op(process: 1, function: "dequeue", result: "1", start: 4, end: 5),
+      Op(process: 1, function: "dequeue", start: 6, end: 7, isFinal: true),
+      Op(process: 1, function: "dequeue", start: 8, end: 9, outcome: .info, isFinal: true),
+    ])
+    #expect(result.validity == .unknown)
+  }
+
+  @Test func `a repeated drain that timed out may have received the rest`() {
+    let result = QueueChecker(.atLeastOnce).check { op in
+      for message in ["1", "2"] { op(0, "enqueue", message) }
+      op(1, "drain", returns: "[1]")
+      op(1, "drain", nil, .info)
+    }
+    #expect(result.validity == .unknown)
+  }
 }

@@ -83,4 +83,14 @@ import Testing
     #expect(
       try verdicts(of: workload, on: history(of: workload, reads, addOutcome: .info)) == [.valid, .valid])
   }
+
+  @Test(arguments: ["g-set", "pn-counter"])
+  func `a failed add does not cancel the final reads before it`(workload: String) throws {
+    var history = history(of: workload, [Read(process: 0, node: nil, isComplete: false, succeeds: true)])
+    for kind in [Operation.Kind.invoke, .fail] {
+      history.append(
+        Operation(time: history.count.ms, process: .client(9), kind: kind, function: "add", value: "4".json))
+    }
+    #expect(try verdicts(of: workload, on: history) == [.invalid, .invalid])
+  }
 }

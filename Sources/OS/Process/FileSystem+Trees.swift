@@ -32,7 +32,8 @@ extension FileSystem {
   ///   - skips: Whether to leave out a directory below `root`, given its name and its entries.
   /// - Returns: The files, and whether the limit was enough to find all of them.
   package static func files(
-    below root: String, limit: Int, skips: (_ name: String, _ entries: [String]) -> Bool
+    below root: String, limit: Int, followsLinks: Bool = false,
+    skips: (_ name: String, _ entries: [String]) -> Bool
   ) -> (files: [(path: String, info: Info)], isComplete: Bool) {
     if let info = info(of: root), info.isRegular { return ([(root, info)], true) }
     var files: [(path: String, info: Info)] = []
@@ -45,7 +46,7 @@ extension FileSystem {
       guard count <= limit else { return (files, false) }
       for name in names.sorted() {
         let path = "\(directory)/\(name)"
-        if info(of: path, followsLink: false)?.isDirectory == true {
+        if info(of: path, followsLink: followsLinks)?.isDirectory == true {
           directories.append((path, name))
         } else if let info = info(of: path), info.isRegular {
           files.append((path, info))

@@ -101,13 +101,17 @@ public struct CounterChecker: Checker {
   private func impossibleReads(in history: History, besides finals: Set<Int>) -> [ImpossibleRead] {
     var sums = IntegerRanges(0)
     var found: [ImpossibleRead] = []
-    for entry in history.clientEntries {
-      if entry.kind == .invoke, entry.function == add, history.span(at: entry.index).outcome != .fail {
-        sums.formUnion(shiftedBy: entry.integer ?? 0)
-      } else if entry.kind == .ok, entry.function == read, !finals.contains(entry.index),
-        let sum = entry.integer, !sums.contains(sum)
+    let isAdd = history.entryLabels.map { $0.function == add }
+    let isRead = history.entryLabels.map { $0.function == read }
+    for index in history.indices where history.outline(of: index).isClient {
+      let entry = history.outline(of: index)
+      if entry.kind == .invoke, isAdd[entry.label], history.span(at: index).outcome != .fail {
+        sums.formUnion(shiftedBy: history.integer(of: index) ?? 0)
+      } else if entry.kind == .ok, isRead[entry.label], let sum = history.integer(of: index),
+        !sums.contains(sum),
+        !finals.contains(index)
       {
-        found.append(ImpossibleRead(read: entry, sums: sums))
+        found.append(ImpossibleRead(read: history[index], sums: sums))
       }
     }
     return found
@@ -174,7 +178,7 @@ private struct Adds {
 
   /// - Parameter component: The nodes whose acknowledged adds must be in the sum; nil for all nodes.
   init(_ history: History, function: String, reaching component: Set<String>? = nil) {
-    for add in history.clientEntries where add.function == function && add.kind == .invoke {
+    for add in history.entries(of: function, .invoke) {
       switch history.span(at: add.index).outcome {
       case .ok where component?.contains(add.node ?? "") == false:
         indefinite.append(add)
@@ -212,4 +216,8 @@ extension Operation {
   var integer: Int? {
     value.flatMap { Int($0.description) }
   }
+}
+
+extension History {
+  fileprivate func integer(of index: Int) -> Int? { withValue(of: index) { $0?.integer } }
 }

@@ -113,7 +113,9 @@ package struct UncheckedOperation {
       guard let value else { throw Malformed(reason: "missing field \"\(name)\"") }
       return value
     }
-    if function.map(Self.isNameOfTransactions) ?? true, isTransaction(orEmpty: function == nil) {
+    if function.map(Self.isNameOfTransactions) ?? true,
+      value?.withText({ [function] in $0.isTransaction(orEmpty: function == nil) }) == true
+    {
       function = "txn"
     }
     return Operation(
@@ -123,25 +125,15 @@ package struct UncheckedOperation {
   }
 }
 
-extension UncheckedOperation {
+extension JSONText {
   /// Whether the value is a list of reads and writes, of registers or of lists.
-  private func isTransaction(orEmpty: Bool) -> Bool {
-    value?.withText { text in
-      // Most values are told apart by their first bytes.
-      guard text.isArray,
-        text.bytes[1] == UInt8(ascii: "[") || text.bytes[1] == UInt8(ascii: "]") || text.bytes[1] <= 32
-      else { return false }
-      var result = orEmpty
-      _ = text.forEachElement { step in
-        result = false
-        _ = step.forEachElement { name in
-          result = name.isString && ["r", "w", "append"].contains(name.json.string)
-          return false
-        }
-        return false
-      }
-      return result
-    } ?? false
+  func isTransaction(orEmpty: Bool) -> Bool {
+    guard isArray else { return false }
+    var rest = bytes.dropFirst().drop { $0 <= UInt8(ascii: " ") }
+    guard rest.popFirst() == UInt8(ascii: "[") else { return orEmpty && rest.isEmpty }
+    rest = rest.drop { $0 <= UInt8(ascii: " ") }
+    return rest.starts(with: #""r""#.utf8) || rest.starts(with: #""w""#.utf8)
+      || rest.starts(with: #""append""#.utf8)
   }
 }
 

@@ -3,7 +3,7 @@ import EddyWire
 
 /// Numbers the accounts, locks, owners, messages or keys of a history from 0, in the order of their first occurrence.
 struct Names {
-  private var table = TextTable()
+  private var table = ByteTable()
 
   var count: Int { table.count }
   /// O(count).

@@ -238,7 +238,7 @@ extension RegisterAccount {
       guard entry.index > start, ["write", "cas"].contains(entry.function),
         proof.others.isEmpty || !ordinary.contains(entry.error?.name ?? ""),
         let invocation = history.invocation(of: entry), invocation.index < offender.completion,
-        let parts = arguments.parts(of: invocation.value, isPair: entry.function == "cas")
+        let parts = arguments.parts(of: invocation.index, in: history, isPair: entry.function == "cas")
       else { return false }
       return parts.key == register.key
         && (entry.function == "cas" ? parts.second : parts.first) == offender.expected

@@ -18,7 +18,7 @@ struct RegisterHistories {
   /// Whether the key of such a write could not be read either.
   private var hasUnreadKey = false
   private(set) var arguments: RegisterArguments
-  private var indices: [Int32: Int] = [:]
+  private var indices = ByteTable()
   private let initial: InitialValues
 
   /// - Complexity: O(length of the history).
@@ -28,16 +28,17 @@ struct RegisterHistories {
     // By entry of the history: the register and the operation that it completes.
     var completes = Array(
       repeating: (register: Int32(-1), operation: Int32(-1)), count: history.count)
+    let functions = history.entryLabels.map { Function(rawValue: $0.function) }
     for index in history.indices {
       let (register, operation) = completes[index]
       if register >= 0 {
         registers[Int(register)].trace.complete(Int(operation))
         continue
       }
-      let entry = history[index]
-      guard entry.kind == .invoke, entry.isClient, let (key, step) = self.operation(entry, in: history) else {
-        continue
-      }
+      let entry = history.outline(of: index)
+      guard entry.kind == .invoke, entry.isClient, let function = functions[entry.label],
+        let (key, step) = self.operation(history.span(at: index), function, in: history)
+      else { continue }
       let index = self.index(of: key)
       let number = registers[index].trace.invoke(step)
       if step.isDefinite { completes[Int(step.completion)] = (Int32(index), Int32(number)) }
@@ -45,8 +46,7 @@ struct RegisterHistories {
   }
 
   private mutating func index(of key: Int32) -> Int {
-    if let index = indices[key] { return index }
-    indices[key] = registers.count
+    if case let index = indices.number(of: Int(key), 0), index < registers.count { return index }
     let given =
       initial.isEmpty ? nil : initial.value(of: arguments.isKeyed ? arguments.values.value(key) : nil)
     let first = given.map { arguments.values.id(of: $0) } ?? arguments.null()
@@ -56,24 +56,23 @@ struct RegisterHistories {
 
   /// The operation of an invocation and its key; nil if it did not happen, or claims nothing.
   private mutating func operation(
-    _ invocation: Operation, in history: History
+    _ span: OperationSpan, _ function: Function, in history: History
   ) -> (key: Int32, operation: RegisterOperation)? {
-    guard let function = Function(rawValue: invocation.function) else { return nil }
-    let completion = history.completion(of: invocation)
-    let isOK = completion?.kind == .ok
-    if function == .read, let completion, completion.foundNoKey {
-      guard let parts = arguments.parts(of: invocation.value, isPair: false) else { return nil }
-      return (parts.key, .read(arguments.null(), Int32(invocation.index), Int32(completion.index)))
+    let (start, last) = (Int32(span.invocation), span.completion ?? span.invocation)
+    if function == .read, span.outcome == .fail, history[last].foundNoKey {
+      guard let parts = arguments.parts(of: span.invocation, in: history, isPair: false) else { return nil }
+      return (parts.key, .read(arguments.null(), start, Int32(last)))
     }
-    guard completion?.kind != .fail, isOK || function != .read else { return nil }
-    let end = isOK ? Int32(completion?.index ?? 0) : RegisterOperation.never
-    let value = function == .read ? completion?.value : invocation.value
-    guard let parts = arguments.parts(of: value, isPair: function == .cas) else {
-      malformed.append(completion?.index ?? invocation.index)
-      if function != .read { noteUnreadWrite(invocation.value) }
+    guard span.outcome != .fail, span.outcome == .ok || function != .read else { return nil }
+    let end = span.outcome == .ok ? Int32(last) : RegisterOperation.never
+    guard
+      let parts = arguments.parts(
+        of: function == .read ? last : span.invocation, in: history, isPair: function == .cas)
+    else {
+      malformed.append(last)
+      if function != .read { noteUnreadWrite(history.rawValue(of: span.invocation)) }
       return nil
     }
-    let start = Int32(invocation.index)
     return switch function {
     case .read: (parts.key, .read(parts.first, start, end))
     case .write: (parts.key, .write(parts.first, start, end))
@@ -117,12 +116,11 @@ struct RegisterValues {
   /// The number of `null`, which stands for a missing key.
   private(set) lazy var null = id(of: RawJSON.null)
 
-  mutating func id(of value: RawJSON) -> Int32 {
-    if let integer = value.withUnsafeBytes(\.shortInteger) { return Int32(integer) }
-    let meaning = CanonicalJSON(value).json
-    // `-0` is an integer, too.
-    if let integer = meaning.withUnsafeBytes(\.shortInteger) { return Int32(integer) }
-    return Int32(Self.firstInterned + others.id(of: value))
+  mutating func id(of value: RawJSON) -> Int32 { value.withText { id(of: $0) } }
+
+  mutating func id(of text: JSONText) -> Int32 {
+    if let integer = text.bytes.shortInteger { return Int32(integer) }
+    return text.isSpelled("-0") ? 0 : Int32(Self.firstInterned + others.id(of: text))
   }
 
   /// The value with a number.

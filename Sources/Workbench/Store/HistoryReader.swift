@@ -52,7 +52,9 @@ public struct HistoryReader {
       $0.split(separator: "/").last?.hasPrefix("history.") == false
     }
     let end = history.last?.time ?? .zero
-    for sentence in survey(others) { history.append(LineAmbiguity.missingInput.entry(sentence, at: end)) }
+    for sentence in survey(others, besides: []) {
+      history.append(LineAmbiguity.missingInput.entry(sentence, at: end))
+    }
   }
 }
 
@@ -93,7 +95,11 @@ extension HistoryReader {
     if let failure, !files.hasKnownKeys {
       // A log may hold operations without the key, but a history with one damaged entry is not such a log.
       let isLog = files.operationCount > 0 && files.unusableCount == 0 && !files.hasZeros
-      guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else { throw failure.error }
+      guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else {
+        let isAboutField = failure.isAtFirstEntry && failure.error.description.contains("missing field")
+        throw isAboutField
+          ? StoredRunError("\(failure.error). The file has no eddy_operation lines either") : failure.error
+      }
     }
     guard isWhole else { throw StoredRunError("\(stream.name) is truncated or corrupt") }
     try take(&files, unit: unit)
@@ -144,21 +150,19 @@ extension HistoryReader {
   private mutating func read(_ input: InputFiles, named name: String, unit: TimeUnit?) throws(StoredRunError)
   {
     var files = OperationFiles()
+    let all = Set(input.logs.joined())
+    let copies = all.filter { FileSurvey.isCopy($0, ofOneOf: all) }
     for log in input.logs {
-      for (number, path) in log.enumerated() {
+      for (number, path) in log.filter({ !copies.contains($0) }).enumerated() {
         try Self.read(path, continuesPrevious: number > 0, into: &files)
       }
     }
-    let missing = survey(input.others)
+    let missing = survey(copies.sorted() + input.others, besides: all)
     guard files.hasKnownKeys || files.operationCount > 0 else {
       let advice = missing.first ?? "A history in any other format must be a single file"
       throw StoredRunError("found no eddy_operation lines in \(name). \(advice)")
     }
-    for sentence in missing { files.noteMissingInput(sentence) }
-    for directory in input.crowded {
-      files.noteMissingInput(
-        "\(directory) has too many files to search for operations. Specify the files to check.")
-    }
+    for sentence in missing + input.problems { files.noteMissingInput(sentence) }
     try take(&files, unit: unit)
   }
 
@@ -174,38 +178,10 @@ extension HistoryReader {
     files.end()
   }
 
-  /// Warns about files that are left out. Returns a sentence on each file that has operations, or may have some.
-  private mutating func survey(_ paths: [String]) -> [String] {
-    var (ignored, missing) = ([String](), [String]())
-    for path in paths {
-      var files = OperationFiles()
-      files.begin(path)
-      do throws(StoredRunError) {
-        _ = try ByteStream(path: path).read { (bytes) throws(StoredRunError) in
-          // A line of that length is binary data.
-          guard (try? files.feed(bytes)) != nil, files.operationCount == 0 else { throw StoredRunError("") }
-        }
-        files.end()
-      } catch {
-        if !error.description.isEmpty {
-          missing.append(
-            "\(error). That file may hold operations. If it does not, move it out of the directory.")
-          continue
-        }
-      }
-      if files.operationCount == 0 {
-        ignored.append(path)
-      } else {
-        missing.append(
-          "\(path) holds operations, but Eddy does not read a file with that name or in a subdirectory. "
-            + "Pass it as an argument, or move it out of the directory.")
-      }
-    }
-    if !ignored.isEmpty {
-      report.warnings.append(
-        "ignored \(ignored.count.counted("file")) without operations: \(ignored.enumerated(limit: 6))")
-    }
-    return missing
+  private mutating func survey(_ paths: [String], besides read: Set<String>) -> [String] {
+    let survey = FileSurvey(paths, besides: read)
+    report.warnings += survey.warnings
+    return survey.problems
   }
 
   private mutating func take(_ files: inout OperationFiles, unit: TimeUnit?) throws(StoredRunError) {

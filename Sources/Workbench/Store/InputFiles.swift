@@ -10,8 +10,8 @@ struct InputFiles {
   private(set) var logs: [[String]] = []
   /// The other files of the directories, and of their subdirectories.
   private(set) var others: [String] = []
-  /// The directories that have too many files to look at.
-  private(set) var crowded: [String] = []
+  /// Sentences on operations that may be missing.
+  private(set) var problems: [String] = []
 
   private static let entryLimit = 10_000
   private static let extensionsByRank: [Set<String>] = [["jsonl", "ndjson"], ["log", "json", "txt", "out"]]
@@ -27,19 +27,36 @@ struct InputFiles {
       }
       let root = path.hasSuffix("/") && path != "/" ? String(path.dropLast()) : path
       let files = Self.logs(in: root)
-      let below = FileSystem.files(below: root, limit: Self.entryLimit) { name, entries in
-        name.hasPrefix(".") || entries.contains(where: Self.outputs.contains)
+      let below = FileSystem.files(below: root, limit: Self.entryLimit, followsLinks: true) { name, entries in
+        name == ".git" || entries.contains("results.json") && entries.contains("index.html")
       }
       chosen += files
       others += below.files.map(\.path).filter { !Self.outputs.contains(Self.name(of: $0)) }
-      if !below.isComplete { crowded.append(path) }
+      if !below.isComplete {
+        problems.append("\(path) has too many files to search for operations. Specify the files to check.")
+      }
     }
     var seen: Set<String> = []
     func isNew(_ path: String) -> Bool { seen.insert((try? FileSystem.realPath(path)) ?? path).inserted }
     logs = Self.groupedByRotation(chosen.filter(isNew))
-    // gzip -k leaves a copy.
-    let read = Set(chosen)
-    others = others.filter { isNew($0) && !($0.hasSuffix(".gz") && read.contains(String($0.dropLast(3)))) }
+    others = others.filter(isNew)
+    for log in logs {
+      let numbers = log.map { Self.rotation(of: $0).age }.filter { $0.0 < 0 }.map { -$0.0 }
+      // A number without small numbers beside it is a process ID.
+      guard log.count > 1, numbers.contains(where: { $0 < 10 }), let oldest = numbers.max(), oldest < 1_000,
+        let gap = (1...oldest).first(where: { !numbers.contains($0) })
+      else { continue }
+      problems.append(
+        "\(Self.rotation(of: log[0]).base).\(gap) is missing from a rotated log. If the files are not parts of one log, rename them."
+      )
+    }
+  }
+
+  /// Whether a file's name is that of data, as opposed to source code or a document that may quote an operation.
+  static func isNamedLikeData(_ path: String) -> Bool {
+    name(of: path).lowercased().split(separator: ".").dropFirst().contains { part in
+      part == "edn" || extensionsByRank.contains { $0.contains(String(part)) }
+    }
   }
 
   /// The paths of the files to read in a directory, sorted.

@@ -99,7 +99,9 @@ public struct RunDirectory: Sendable {
 
   /// Writes `history.jsonl`.
   public func write(_ history: History) throws(StoreError) {
-    try write(lines: history, to: "history.jsonl")
+    try write(to: "history.jsonl", parts: stride(from: 0, to: history.count, by: 256)) { start, writer in
+      history.write(start..<min(start + 256, history.count), into: &writer)
+    }
     if !history.source.isEmpty { try write(lines: [SourceFile(history.source)], to: SourceFile.name) }
   }
 
@@ -200,12 +202,20 @@ extension RunDirectory {
   private func write(
     lines: some Sequence<some JSONEncodable>, to name: String
   ) throws(StoreError) {
+    try write(to: name, parts: lines) { line, writer in
+      writer.value(line)
+      writer.endLine()
+    }
+  }
+
+  private func write<Part>(
+    to name: String, parts: some Sequence<Part>, by encode: (Part, inout JSONWriter) -> Void
+  ) throws(StoreError) {
     try Self.perform(on: "\(path)/\(name)") { (path) throws(Errno) in
       try FileSystem.replace(path) { (file) throws(Errno) in
         var writer = JSONWriter()
-        for line in lines {
-          writer.value(line)
-          writer.endLine()
+        for part in parts {
+          encode(part, &writer)
           if writer.count >= LineWriter.chunkSize { try Self.flush(&writer, to: file) }
         }
         try Self.flush(&writer, to: file)

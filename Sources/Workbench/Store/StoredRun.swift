@@ -79,7 +79,7 @@ public struct StoredRun: Sendable {
     ownDirectory = options == nil ? nil : location.directory
     isMaelstroms = options == nil && (network != nil || log?.isMaelstroms == true)
 
-    var recording = try Self.recording(of: history, options, at: location, path)
+    var recording = try Self.recording(of: history, options, at: location, path, isOfLines: isOfLines)
     recording.abortReason = interruption
     if let record = reader.record { recording.take(recordOfFiles: record) }
     isImported = options == nil ? !isMaelstroms : options?["checked"] != nil
@@ -118,10 +118,10 @@ public struct StoredRun: Sendable {
 
   /// Reads the messages, logs, states, events of disks and the record beside a history.
   private static func recording(
-    of history: History, _ options: JSONValue?, at location: Location, _ path: String
+    of history: History, _ options: JSONValue?, at location: Location, _ path: String, isOfLines: Bool
   ) throws(StoredRunError) -> Recording {
     let nodes = options?["nodes"]?.strings ?? location.nodes(in: history)
-    let concurrency = options?["concurrency"]?.integer ?? history.concurrency
+    let concurrency = options?["concurrency"]?.integer ?? (isOfLines ? 1 : history.concurrency)
     guard concurrency > 0, options == nil || !nodes.isEmpty else {
       throw StoredRunError("\(path)/options.json does not specify the nodes and the concurrency")
     }
@@ -193,7 +193,7 @@ public struct StoredRun: Sendable {
 extension Recording {
   /// Takes the assertions and events of files of lines. Their writer is not known, and gets a node of its own.
   fileprivate mutating func take(recordOfFiles record: TestRecord) {
-    (testRecord, concurrency) = (record, 1)
+    testRecord = record
     guard !record.isEmpty else { return }
     nodes = ["test"] + nodes.filter { $0 != "test" }
     logs = nodes.map { _ in [] }

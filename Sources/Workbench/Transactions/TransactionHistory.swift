@@ -53,6 +53,8 @@ struct TransactionHistory {
     fileprivate(set) var isIntermediate = false
     /// Whether several transactions wrote it, or one wrote the initial state.
     fileprivate(set) var isAmbiguous = false
+    /// Whether one transaction wrote it several times.
+    fileprivate(set) var isRewritten = false
 
     fileprivate init(key: Int, value: Int?) {
       keyID = Int32(key)
@@ -73,6 +75,7 @@ struct TransactionHistory {
     {
       // A second write of a register's value by one transaction changes nothing, a second append does.
       let isRepeated = writer.map { $0 != transaction || type == .list } ?? false
+      if writer == transaction { isRewritten = true }
       isAmbiguous = isAmbiguous || isInitial || isRepeated
       writerID = isAmbiguous ? -1 : Int32(transaction)
       isIntermediate = !isAmbiguous && !isFinal
@@ -94,7 +97,9 @@ struct TransactionHistory {
   /// The entries that are not transactions of this data type, or lack what was read. They are left out.
   private(set) var unreadable: [Int] = []
 
-  private var versionIDs: [UInt64: Int32] = [:]
+  /// The steps of the last invocation.
+  private var requested: [TransactionReader.Step] = []
+  private var versionIDs = ByteTable()
 
   init(_ type: TransactionReader.DataType) { reader = TransactionReader(type) }
 }
@@ -107,20 +112,21 @@ extension TransactionHistory {
   ///
   /// - Parameter add: Adds the accesses of the last transaction, whose micro-operations are the reader's steps.
   mutating func load(_ history: History, add: (inout TransactionHistory) -> Void) {
-    for entry in history.lastEntries {
-      let partner = history.partner(of: entry.index)
+    for index in history.indices {
+      let entry = history.outline(of: index)
+      let partner = entry.partner
+      guard entry.isClient, entry.kind != .invoke || partner == nil else { continue }
       // Some programs record the transaction only where it is complete.
-      guard let requested = partner.flatMap({ history[$0].transaction }) ?? entry.transaction,
-        reader.read(requested)
-      else {
-        unreadable.append(entry.index)
+      let request = partner.flatMap { history.withValue(of: $0) { $0?.isNull == false } ? $0 : nil } ?? index
+      guard read(request, of: history) else {
+        unreadable.append(index)
         continue
       }
-      let status = status(of: entry, requested)
+      let status = status(of: index, request, history)
       transactions.append(
         Transaction(
-          operation: Int32(entry.index),
-          invocation: Int32(partner ?? (entry.kind == .invoke ? entry.index : -1)),
+          operation: Int32(index),
+          invocation: Int32(partner ?? (entry.kind == .invoke ? index : -1)),
           firstAccess: allAccesses.count, status: status))
       add(&self)
     }
@@ -128,22 +134,24 @@ extension TransactionHistory {
 
   /// The status of a transaction whose invocation was just read. Afterwards ``reader`` has the steps of the
   /// reply if it was acknowledged, else those of the invocation.
-  private mutating func status(of operation: Operation, _ requested: RawJSON) -> Status {
-    switch operation.kind {
+  private mutating func status(of entry: Int, _ request: Int, _ history: History) -> Status {
+    switch history.outline(of: entry).kind {
     case .fail: return .aborted
     case .invoke, .info: return .indeterminate
     case .ok:
-      let steps = reader.steps
-      let isTransaction = operation.value.map { reader.read($0) } ?? false
-      if isTransaction, reader.answers(steps), !reader.hasOpenReads { return .committed }
-      if isTransaction, reader.hasOpenReads {
-        unreadable.append(operation.index)
-      } else {
-        altered.append(operation.index)
-      }
-      _ = reader.read(requested)
+      requested.removeAll(keepingCapacity: true)
+      requested += reader.steps
+      let isTransaction = read(entry, of: history)
+      if isTransaction, reader.answers(requested), !reader.hasOpenReads { return .committed }
+      if isTransaction, reader.hasOpenReads { unreadable.append(entry) } else { altered.append(entry) }
+      _ = read(request, of: history)
       return .indeterminate
     }
+  }
+
+  /// Reads the value of an entry into ``reader``. Returns false if it is not a transaction.
+  private mutating func read(_ entry: Int, of history: History) -> Bool {
+    history.withValue(of: entry) { $0.map { reader.read($0) } ?? false }
   }
 
   /// Adds an access to the last transaction.
@@ -158,15 +166,9 @@ extension TransactionHistory {
 
   /// The number of a version, which is added if it is new.
   mutating func version(key: Int, value: Int?) -> Int {
-    let name = Self.name(key, value)
-    if let id = versionIDs[name] { return Int(id) }
-    versionIDs[name] = Int32(versions.count)
-    versions.append(Version(key: key, value: value))
-    return versions.count - 1
-  }
-
-  private static func name(_ key: Int, _ value: Int?) -> UInt64 {
-    UInt64(key) << 32 | UInt64(UInt32(truncatingIfNeeded: value ?? -1))
+    let id = versionIDs.number(of: key, value ?? -1)
+    if id == versions.count { versions.append(Version(key: key, value: value)) }
+    return id
   }
 
   /// Marks the writer of a version that an acknowledged transaction read.
@@ -185,11 +187,6 @@ extension TransactionHistory {
     }
     readers = Groups(count: versions.count, pairs)
   }
-}
-
-extension Operation {
-  /// The value, unless there is none.
-  fileprivate var transaction: RawJSON? { value.flatMap { $0.reader.peek() == .null ? nil : $0 } }
 }
 
 extension TransactionReader {
@@ -232,7 +229,7 @@ extension TransactionHistory {
   func key(of version: Int) -> Int { versions[version].key }
 
   /// The initial version of a key; nil if no transaction read it.
-  func initialVersion(of key: Int) -> Int? { versionIDs[Self.name(key, nil)].map { Int($0) } }
+  func initialVersion(of key: Int) -> Int? { versionIDs.find(key, -1) }
 
   var keyCount: Int { reader.keys.count }
 }

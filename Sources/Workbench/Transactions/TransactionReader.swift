@@ -44,12 +44,13 @@ package struct TransactionReader {
   /// Reads a transaction into ``steps`` and ``elements``. Returns false if the value is not one.
   ///
   /// - Complexity: O(length of the text).
-  mutating func read(_ transaction: RawJSON) -> Bool {
+  mutating func read(_ transaction: RawJSON) -> Bool { transaction.withText { read($0) } }
+
+  mutating func read(_ transaction: JSONText) -> Bool {
     clear()
-    let isCompact = transaction.bytes.withContiguousStorageIfAvailable { readCompact($0) } ?? false
-    if isCompact { return true }
+    if readCompact(transaction.bytes.assumingMemoryBound(to: UInt8.self)) { return true }
     clear()
-    return (try? readAny(transaction)) ?? false
+    return (try? readAny(transaction.json)) ?? false
   }
 
   private mutating func clear() {
@@ -115,7 +116,7 @@ extension TransactionReader {
 
 // MARK: - Compact transactions
 
-/// The fast path for most transactions: no white space, keys and values that are small integers, and lists of them. No
+/// The fast path for most transactions: no white space, keys and values that are small integers or strings, and lists of them. No
 /// value is created for each part.
 extension TransactionReader {
   private mutating func readCompact(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
@@ -131,23 +132,33 @@ extension TransactionReader {
       } else {
         return false
       }
-      guard let key = scanner.integer(), scanner.skip(","), let value = compactValue(&scanner, isWrite),
+      guard let key = compactScalar(&scanner, isKey: true), scanner.skip(","),
+        let value = compactValue(&scanner, isWrite),
         scanner.skip("]")
       else { return false }
-      steps.append(Step(isWrite: isWrite, key: keys.id(ofSmall: key), value: value))
+      steps.append(Step(isWrite: isWrite, key: key, value: value))
     } while scanner.skip(",")
     return scanner.skip("]") && scanner.isAtEnd
   }
 
+  /// The number of a small integer or a string; nil if another value comes next.
+  @inline(__always)
+  private mutating func compactScalar(_ scanner: inout CompactScanner, isKey: Bool) -> Int? {
+    if let integer = scanner.integer() {
+      return isKey ? keys.id(ofSmall: integer) : values.id(ofSmall: integer)
+    }
+    return scanner.string().map { isKey ? keys.id(of: $0) : values.id(of: $0) }
+  }
+
   private mutating func compactValue(_ scanner: inout CompactScanner, _ isWrite: Bool) -> Value? {
-    if let integer = scanner.integer() { return .single(values.id(ofSmall: integer)) }
+    if let id = compactScalar(&scanner, isKey: false) { return .single(id) }
     if !isWrite, scanner.skip("null") { return .null }
     guard type == .list, !isWrite, scanner.skip("[") else { return nil }
     let start = elements.count
     if scanner.skip("]") { return .list(start..<start) }
     repeat {
-      guard let integer = scanner.integer() else { return nil }
-      elements.append(values.id(ofSmall: integer))
+      guard let id = compactScalar(&scanner, isKey: false) else { return nil }
+      elements.append(id)
     } while scanner.skip(",")
     return scanner.skip("]") ? .list(start..<elements.count) : nil
   }
@@ -170,6 +181,15 @@ private struct CompactScanner {
     for offset in 0..<count where bytes[position + offset] != text.utf8Start[offset] { return false }
     position += count
     return true
+  }
+
+  /// Reads a string; nil if another value comes next.
+  mutating func string() -> JSONText? {
+    guard position < bytes.count, bytes[position] == UInt8(ascii: "\""),
+      let text = JSONText(prefixOf: UnsafeRawBufferPointer(UnsafeBufferPointer(rebasing: bytes[position...])))
+    else { return nil }
+    position += text.bytes.count
+    return text
   }
 
   /// Reads an integer that ``JSONInterner`` calls small; nil if another value comes next.

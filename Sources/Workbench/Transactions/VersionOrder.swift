@@ -85,7 +85,16 @@ extension VersionOrder {
       let key = history.key(of: write.version)
       for access in accesses[..<index].reversed() where history.key(of: access.version) == key {
         let isKnown = { !history.versions[$0].isInitial && !history.versions[$0].isAmbiguous }
-        if isKnown(access.version), isKnown(write.version) { body(access.version, write.version) }
+        let writesIt = { (other: TransactionHistory.Access) in
+          other.isWrite && other.version == access.version
+        }
+        // After `w x 2, w x 1, w x 2`, the version 2 is the newer one.
+        let isRestored =
+          history.versions[access.version].isRewritten && accesses[..<index].contains(where: writesIt)
+          && accesses[(index + 1)...].contains(where: writesIt)
+        if isKnown(access.version), isKnown(write.version), !isRestored {
+          body(access.version, write.version)
+        }
         if access.isWrite { break }  // That write follows all earlier accesses.
       }
     }

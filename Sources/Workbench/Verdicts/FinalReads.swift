@@ -24,7 +24,7 @@ package struct FinalReads {
     }
     return """
       some updates are missing on some nodes, but the history has no final reads, so the updates may have arrived \
-      later. Mark the final reads with "final?": true, or start them at least 5 s after the last update.
+      later. After the last update has ended, read with "final?": true, or wait for 5 s and then read.
       """
   }
 
@@ -37,6 +37,8 @@ package struct FinalReads {
   package let areMarked: Bool
   /// The number of readers whose marked reads all failed or timed out.
   private var failedCount = 0
+  /// The number of marked reads that began before the last update had ended.
+  private let earlyCount: Int
 
   /// - Parameter updates: The functions that a final read must follow.
   /// - Complexity: O(length of the history).
@@ -47,13 +49,17 @@ package struct FinalReads {
     var lastEffect = -1
     var lastEntry = -1
     for span in history.spans where isUpdate[span.label] {
-      lastEffect = max(lastEffect, span.outcome == .ok ? span.completion ?? 0 : span.invocation)
       lastEntry = max(lastEntry, span.completion ?? span.invocation)
+      guard span.outcome != .fail else { continue }
+      lastEffect = max(lastEffect, span.outcome == .ok ? span.completion ?? 0 : span.invocation)
     }
     let later = history.spans.filter { isRead[$0.label] && $0.invocation > lastEffect }
-    let marked = later.filter { span in
-      [span.invocation, span.completion ?? span.invocation].contains { history.outline(of: $0).isFinal }
+    func isMarked(_ span: OperationSpan) -> Bool {
+      history.outline(of: span.invocation).isFinal
+        || history.outline(of: span.completion ?? span.invocation).isFinal
     }
+    let marked = later.filter(isMarked)
+    earlyCount = history.spans.count { isRead[$0.label] && $0.invocation < lastEffect && isMarked($0) }
     areMarked = !marked.isEmpty
     func reader(of span: OperationSpan) -> Reader {
       history.entryLabels[span.label].node.map(Reader.node) ?? .client(history.client(of: span.invocation))
@@ -72,7 +78,9 @@ package struct FinalReads {
   /// A clause for ``CheckResult/coverage``.
   package var coverage: String {
     let failed = failedCount == 0 ? "" : " (\(failedCount.grouped) more did not succeed)"
-    return (reads.isEmpty ? "no final read" : reads.count.counted("final read")) + failed
+    let early =
+      earlyCount == 0 ? "" : " (not counting \(earlyCount.counted("marked read")) before the last update)"
+    return (reads.isEmpty ? "no final read" : reads.count.counted("final read")) + failed + early
   }
 
   private enum Reader: Hashable {

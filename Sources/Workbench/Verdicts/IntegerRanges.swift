@@ -32,7 +32,13 @@ package struct IntegerRanges: Hashable, CustomStringConvertible {
 
   /// Forms the union with a copy of the set in which every integer is greater by `delta`. O(n log n).
   package mutating func formUnion(shiftedBy delta: Int) {
-    if delta != 0 { formUnion(shifted(by: Int128(delta))) }
+    guard delta != 0 else { return }
+    // One range that overlaps its shifted copy only grows.
+    if ranges.count == 1, ranges[0].upperBound - ranges[0].lowerBound + 1 >= Int128(delta.magnitude) {
+      ranges[0] = ranges[0].lowerBound + Int128(min(delta, 0))...ranges[0].upperBound + Int128(max(delta, 0))
+    } else {
+      formUnion(shifted(by: Int128(delta)))
+    }
   }
 
   /// The set in which every integer is greater by `delta`. O(n).
@@ -44,6 +50,13 @@ package struct IntegerRanges: Hashable, CustomStringConvertible {
 
   /// Adds the integers of another set. O(n log n).
   package mutating func formUnion(_ other: IntegerRanges) {
+    if other.ranges.count == 1, ranges.count == 1, ranges[0].overlaps(other.ranges[0]) {
+      ranges[0] =
+        min(
+          ranges[0].lowerBound, other.ranges[0].lowerBound)...max(
+          ranges[0].upperBound, other.ranges[0].upperBound)
+      return
+    }
     let sorted = (ranges + other.ranges).sorted { $0.lowerBound < $1.lowerBound }
     ranges = Self.joined(sorted, acrossGapsUpTo: 0)
     guard ranges.count > limit else { return }

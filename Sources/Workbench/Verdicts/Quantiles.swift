@@ -1,3 +1,4 @@
+import EddyHistory
 package import EddyWire
 
 /// The values at fixed points of a distribution: minimum, median, 95th and 99th percentile, maximum.
@@ -16,17 +17,21 @@ public struct Quantiles<Value: Comparable & Sendable>: Equatable, Sendable {
   /// The greatest value.
   public let maximum: Value
 
-  // Inlinable, so that the sort is specialized for the values of other modules.
-
-  /// The quantiles of the values; nil if there are none. O(n log n).
+  /// The quantiles of the values; nil if there are none. O(n).
   @inlinable
-  public init?(_ values: some Sequence<Value>) {
-    let sorted = values.sorted()
-    guard let first = sorted.first, let last = sorted.last else { return nil }
-    func value(at point: Double) -> Value {
-      sorted[min(sorted.count - 1, Int(Double(sorted.count) * point))]
-    }
-    (minimum, median, p95, p99, maximum) = (first, value(at: 0.5), value(at: 0.95), value(at: 0.99), last)
+  public init?(_ values: some Sequence<Value>) { self.init(selectingFrom: Array(values)) }
+
+  @usableFromInline
+  @_specialize(where Value == Int) @_specialize(where Value == Double)
+  init?(selectingFrom unordered: [Value]) {
+    var values = unordered
+    guard let least = values.min(), let greatest = values.max() else { return nil }
+    let indices = [0.5, 0.95, 0.99].map { min(values.count - 1, Int(Double(values.count) * $0)) }
+    minimum = least
+    median = values.select(at: indices[0])
+    p95 = values.select(at: indices[1], from: indices[0])
+    p99 = values.select(at: indices[2], from: indices[1])
+    maximum = greatest
   }
 
   /// An object from points to values, such as `{"0": 1, "0.5": 3, …}`.

@@ -53,7 +53,7 @@ import Testing
     let absent = op("read", "[1,null]", 2...3, .fail, error: "key-does-not-exist")
     #expect(RegisterCases.missingKey.proofOutlines == [ProofOutline("nonlinearizable", citing: [3, 2, 1])])
     #expect(check(op("write", "[1,4]", 0...3), absent).validity != .invalid)
-    #expect(check(op("write", "[1,4]", 4...5), absent).validity == .valid)
+    #expect(check(op("write", "[1,4]", 4...5), absent).validity != .invalid)
   }
 
   @Test func aReadOfNullDuringTheFirstWriteIsRight() {

@@ -59,4 +59,10 @@ struct WriteOrderTests {
     #expect(result.anomalies.first?.operations.sorted() == [2, 3, 5].map { $0 + padding })
     #expect(check([.serializable], transactions).validity == .valid)
   }
+
+  @Test func aTransactionMayRestoreAValueThatItHasOverwritten() {
+    let restoring = txn("wx2 rx2 wx1 wx2", 0...1)
+    #expect(check([.serializable], [restoring, txn("rx2", 2...3)]).validity == .valid)
+    #expect(check([.serializable], [restoring, txn("rx1", 2...3)]).validity == .invalid)
+  }
 }

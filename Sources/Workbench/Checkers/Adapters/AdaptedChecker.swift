@@ -93,10 +93,8 @@ package struct AdaptedChecker: Checker {
 
   /// Why the anomalies may come from the order that Eddy gave the lines; nil if an anomaly does not.
   private func reasonToDistrustOrder(_ result: CheckResult, in history: History) -> String? {
-    if let sentence = LineAmbiguity.clockSetBack.sentences(in: history).first {
-      return
-        "the operations are inconsistent in the order of their timestamps, but \(sentence). Use a monotonic clock. "
-        + "If the clock is correct and the lines are out of order, sort the lines by \"time\"."
+    if let sentence = LineAmbiguity.uncertainOrder.sentences(in: history).first {
+      return "the operations are inconsistent in the order \(sentence)"
     }
     let times = Set(LineAmbiguity.sameTime.entries(in: history).map(\.time))
     guard !times.isEmpty else { return nil }

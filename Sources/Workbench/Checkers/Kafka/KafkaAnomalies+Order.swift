@@ -39,7 +39,8 @@ extension KafkaAnomalies {
     else { return }
     var finding = KafkaFinding(
       kind: nonmonotonic, key: key, records: [first.record, second.record],
-      operations: [first.operation, second.operation].uniqued(), offsets: [first.offset, second.offset],
+      operations: first.operation == second.operation
+        ? [first.operation] : [first.operation, second.operation], offsets: [first.offset, second.offset],
       severity: abs(end - start))
     finding.ends = finding.offsets
     if end > start {

@@ -47,14 +47,10 @@ struct KafkaHistory {
   /// By record: its key and its message.
   private(set) var records: [(key: Int, message: RawJSON)] = []
 
-  private struct RecordName: Hashable {
-    var key: Int
-    var message: Int
-  }
-
-  private var keyNumbers: [ByteString: Int] = [:]
+  private var keyNumbers = ByteTable()
   private var messages = JSONInterner()
-  private var recordNumbers: [RecordName: Int] = [:]
+  /// By key and message.
+  private var recordNumbers = ByteTable()
 
   /// - Complexity: O(n) in the size of the history.
   init(_ history: History) {
@@ -111,20 +107,14 @@ struct KafkaHistory {
   }
 
   private mutating func number(ofKey name: String) -> Int {
-    let name = ByteString(name)
-    if let number = keyNumbers[name] { return number }
-    keyNumbers[name] = keys.count
-    keys.append(name.string)
-    return keys.count - 1
+    let number = keyNumbers.number(of: name)
+    if number == keys.count { keys.append(name) }
+    return number
   }
 
   private mutating func sighting(_ record: KafkaMicroOperation.Record, of key: Int) -> Sighting {
-    let name = RecordName(key: key, message: messages.id(of: record.message))
-    let number = recordNumbers[name] ?? records.count
-    if number == records.count {
-      recordNumbers[name] = number
-      records.append((key, record.message))
-    }
+    let number = recordNumbers.number(of: key, messages.id(of: record.message))
+    if number == records.count { records.append((key, record.message)) }
     return Sighting(record: number, offset: record.offset)
   }
 }

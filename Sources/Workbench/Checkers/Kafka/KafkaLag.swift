@@ -60,25 +60,17 @@ struct KafkaLag {
   private static func ends(_ history: KafkaHistory, times: (Int) -> Instant) -> [End] {
     var ends = Array(repeating: End(), count: history.keys.count)
     for operation in history.operations where operation.outcome != .fail && operation.accessesLogs {
-      for (key, offset) in operation.highestOffsets(history) {
-        ends[key].reach(offset, at: times(operation.index))
-      }
+      let time = times(operation.index)
+      for (key, offset) in operation.highestOffsets(history) { ends[key].reach(offset, at: time) }
     }
     return ends
   }
 }
 
 extension KafkaHistory.ClientOperation {
-  /// By key: the highest offset that the operation sent or polled; -1 for an empty poll.
-  fileprivate func highestOffsets(_ history: KafkaHistory) -> [Int: Int] {
-    var highest: [Int: Int] = [:]
-    for (key, sightings) in reads {
-      highest[key] = sightings.lazy.compactMap(\.offset).reduce(highest[key] ?? -1, max)
-    }
-    for write in writes {
-      let key = history.records[write.record].key
-      if let offset = write.offset { highest[key] = max(highest[key] ?? 0, offset) }
-    }
-    return highest
+  /// The offsets that the operation sent, and the highest offset that it polled of each key; -1 for an empty poll.
+  fileprivate func highestOffsets(_ history: KafkaHistory) -> [(Int, Int)] {
+    reads.map { ($0.key, $0.sightings.lazy.compactMap(\.offset).reduce(-1, max)) }
+      + writes.compactMap { write in write.offset.map { (history.records[write.record].key, max($0, 0)) } }
   }
 }

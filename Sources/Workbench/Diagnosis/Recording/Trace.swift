@@ -107,10 +107,12 @@ extension Trace {
     // A client has few labels but many operations.
     let history = recording.history
     laneOfLabel = history.entryLabels.map { _ in nil }
+    var seen = ByteTable()
     for index in history.indices {
       let outline = history.outline(of: index)
       guard outline.isClient, laneOfLabel[outline.label] == nil,
-        case .client(let process) = history.process(of: index)
+        case .client(let process) = history.process(of: index), case let count = seen.count,
+        history.entryLabels[outline.label].client != nil || seen.number(of: process, process >> 32) == count
       else { continue }
       let label = history.entryLabels[outline.label]
       let name = label.client ?? Self.name(of: process)

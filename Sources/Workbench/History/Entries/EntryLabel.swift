@@ -7,7 +7,9 @@ package struct EntryLabel: Hashable, Sendable {
   package let firstProcess: Int?
 
   /// `history.jsonl` records the first process in the field `client`, after this prefix.
-  static let processPrefix = "process "
+  private static let processPrefix = "process "
+
+  static func name(ofFirstProcess number: Int) -> String { processPrefix + String(number) }
 
   init(function: String, node: String?, client: String?) {
     self.function = function
@@ -44,14 +46,17 @@ struct LabelTable: Sendable {
     for known in [recent[place], recent[place + 1]] where known >= 0 && isLabel(Int(known), of: operation) {
       return Int(known)
     }
-    let label = EntryLabel(function: operation.function, node: operation.node, client: operation.client)
-    let number = numbers[label] ?? all.count
-    if number == all.count {
-      numbers[label] = number
-      all.append(label)
-    }
+    let number = number(
+      of: EntryLabel(function: operation.function, node: operation.node, client: operation.client))
     (recent[place], recent[place + 1]) = (Int32(number), recent[place])
     return number
+  }
+
+  mutating func number(of label: EntryLabel) -> Int {
+    if let number = numbers[label] { return number }
+    numbers[label] = all.count
+    all.append(label)
+    return all.count - 1
   }
 
   private func isLabel(_ number: Int, of operation: Operation) -> Bool {

@@ -1,5 +1,5 @@
 import EddyTiming
-package import EddyWire
+public import EddyWire
 import Synchronization
 
 /// The history of a run: the invocations and completions of clients and the entries of the nemesis, in order.
@@ -132,12 +132,24 @@ extension History {
   package func rawValue(of index: Int) -> RawJSON? { value(of: index)?.json }
 
   /// Calls `body` with the text of an entry's value, which is valid only until `body` returns. Most values are not copied.
+  @inlinable
   package func withValue<Result>(of index: Int, _ body: (JSONText?) -> Result) -> Result {
-    switch value(of: index) {
-    case nil: body(nil)
-    case .part(let bytes, let range)?:
-      bytes.withUnsafeBytes { body(JSONText(validated: UnsafeRawBufferPointer(rebasing: $0[range]))) }
-    case let value?: value.json.withText(body)
+    guard let (bytes, range) = bytes(ofValue: index) else { return body(nil) }
+    return bytes.withUnsafeBytes { body(JSONText(validated: UnsafeRawBufferPointer(rebasing: $0[range]))) }
+  }
+
+  @usableFromInline
+  func bytes(ofValue index: Int) -> (bytes: [UInt8], range: Range<Int>)? {
+    let entry = outline(of: index).entry
+    switch entry.value {
+    case .none: return nil
+    case .here:
+      return (chunks[index >> EntryChunk.shift].bytes, chunks[index >> EntryChunk.shift].range(of: index))
+    case .ofPartner: return bytes(ofValue: Int(entry.partner))
+    case .long:
+      let bytes = longValues[chunks[index >> EntryChunk.shift].number(of: index, at: entry.hasError ? 4 : 0)]
+        .bytes
+      return (bytes, bytes.indices)
     }
   }
 
@@ -177,9 +189,29 @@ extension History {
   }
 
   /// Writes the entries from index `start` on as lines of `history.jsonl`.
-  package func write(from start: Int, into writer: inout JSONWriter) {
-    for index in start..<count {
-      self[index].encode(into: &writer)
+  package func write(from start: Int, into writer: inout JSONWriter) { write(start..<count, into: &writer) }
+
+  /// Writes what `Operation.encode(into:)` writes, without making each operation.
+  package func write(_ indices: Range<Int>, into writer: inout JSONWriter) {
+    for index in indices {
+      let entry = outline(of: index)
+      guard entry.isClient, !entry.hasError, !entry.isFinal, entry.entry.process >= 0 else {
+        self[index].encode(into: &writer)
+        writer.endLine()
+        continue
+      }
+      writer.beginObject()
+      writer.field("index", index)
+      writer.field("time", entry.entry.time)
+      writer.field("process", Int(entry.entry.process))
+      writer.field("type", entry.kind.rawValue)
+      writer.field("f", labels.all[entry.label].function)
+      if let (bytes, range) = bytes(ofValue: index) {
+        writer.field("value") { StoredValue.part(bytes, range).writeOnOneLine(into: &$0) }
+      }
+      if let node = labels.all[entry.label].node { writer.field("node", node) }
+      if let client = labels.all[entry.label].client { writer.field("client", client) }
+      writer.endObject()
       writer.endLine()
     }
   }
@@ -201,25 +233,41 @@ extension History {
 
   /// The same as ``append(_:)``. Returns the entry's index.
   package mutating func add(_ operation: Operation) -> Int {
+    var entry = NewEntry(
+      time: operation.time, process: operation.process, kind: operation.kind, isFinal: operation.isFinal,
+      label: labels.number(of: operation))
+    entry.error = operation.error
+    if let value = operation.value {
+      value.withText { add(entry, value: $0.bytes) }
+    } else {
+      add(entry, value: nil)
+    }
+    return count - 1
+  }
+
+  /// The number of a label, for a ``NewEntry``.
+  mutating func number(of label: EntryLabel) -> Int { labels.number(of: label) }
+
+  /// - Parameter value: Valid JSON.
+  mutating func add(_ entry: NewEntry, value: UnsafeRawBufferPointer?) {
     let index = count
     precondition(index < Int32.max, "a history has at most 2^31 entries")
     // A copy of this history may have a list of its own by now.
     if !isKnownUniquelyReferenced(&list) { list = OperationList() }
-    let partner = pair(operation, index)
-    let label = labels.number(of: operation)
+    let partner = pair(entry, index)
     let place = chunkWithRoom()
-    if let error = operation.error { chunks[place].append(number: errors.number(of: error)) }
-    let value = store(operation, repeating: partner, in: place)
+    if let error = entry.error { chunks[place].append(number: errors.number(of: error)) }
+    let value = value.map { store($0, label: entry.label, repeating: partner, in: place) } ?? .none
     chunks[place].entries.append(
       PackedEntry(
-        time: operation.time.nanoseconds, process: packed(operation.process), partner: Int32(partner ?? -1),
-        kind: operation.kind, isFinal: operation.isFinal, hasError: operation.error != nil, value: value,
-        label: label, end: chunks[place].bytes.count))
+        time: entry.time.nanoseconds, process: packed(entry.process), partner: Int32(partner ?? -1),
+        kind: entry.kind,
+        isFinal: entry.isFinal, hasError: entry.error != nil, value: value, label: entry.label,
+        end: chunks[place].bytes.count))
     if let partner {
       chunks[partner >> EntryChunk.shift].entries[partner & EntryChunk.mask].partner = Int32(index)
     }
     count += 1
-    return index
   }
 
   /// The same history with other names of functions. O(labels).
@@ -238,10 +286,10 @@ extension History {
   }
 
   /// Opens or closes the entry's process. Returns the invocation that a completion completes.
-  private mutating func pair(_ operation: Operation, _ index: Int) -> Int? {
-    let process = operation.process
-    guard operation.isClient else { return nil }
-    guard operation.kind == .invoke else {
+  private mutating func pair(_ entry: NewEntry, _ index: Int) -> Int? {
+    let process = entry.process
+    guard process != .nemesis else { return nil }
+    guard entry.kind == .invoke else {
       defer { open[process] = nil }
       return open[process]
     }
@@ -257,32 +305,41 @@ extension History {
     return PackedEntry.nemesis - Int32(largeProcesses.count)
   }
 
-  /// Stores an operation's value, and returns where it is.
+  /// Stores an entry's value, and returns where it is.
   private mutating func store(
-    _ operation: Operation, repeating partner: Int?, in place: Int
+    _ bytes: UnsafeRawBufferPointer, label: Int, repeating partner: Int?, in place: Int
   ) -> PackedEntry.Value {
-    guard let value = operation.value else { return .none }
-    return value.withUnsafeBytes { bytes in
-      guard bytes.count <= EntryChunk.longestValue else {
-        let text = sharing.share(Array(bytes)) { .init(operation.node ?? "", operation.function) }
-        chunks[place].append(number: longValues.count)
-        longValues.append(text)
-        return .long
+    guard bytes.count <= EntryChunk.longestValue else {
+      let text = sharing.share(Array(bytes)) { [labels] in
+        .init(labels[label].node ?? "", labels[label].function)
       }
-      if let partner, outline(of: partner).entry.value == .here {
-        let chunk = chunks[partner >> EntryChunk.shift]
-        let range = chunk.range(of: partner)
-        let isSame =
-          range.count == bytes.count
-          && chunk.bytes.withUnsafeBytes {
-            UnsafeRawBufferPointer(rebasing: $0[range]).commonPrefixCount(with: bytes) == bytes.count
-          }
-        if isSame { return .ofPartner }
-      }
-      chunks[place].bytes.append(contentsOf: bytes)
-      return .here
+      chunks[place].append(number: longValues.count)
+      longValues.append(text)
+      return .long
     }
+    if let partner, outline(of: partner).entry.value == .here {
+      let range = chunks[partner >> EntryChunk.shift].range(of: partner)
+      let isSame =
+        range.count == bytes.count
+        && chunks[partner >> EntryChunk.shift].bytes.withUnsafeBytes {
+          UnsafeRawBufferPointer(rebasing: $0[range]).commonPrefixCount(with: bytes) == bytes.count
+        }
+      if isSame { return .ofPartner }
+    }
+    chunks[place].bytes.append(contentsOf: bytes)
+    return .here
   }
+}
+
+/// An entry for a history, without its value.
+struct NewEntry {
+  let time: Instant
+  let process: Operation.Process
+  let kind: Operation.Kind
+  let isFinal: Bool
+  /// An index of `History.entryLabels`.
+  let label: Int
+  var error: OperationError?
 }
 
 /// By process: the index of its open invocation.

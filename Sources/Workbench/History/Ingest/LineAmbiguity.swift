@@ -13,8 +13,8 @@ package enum LineAmbiguity: String, Sendable {
   case sameTime = "same-time"
   /// Operations are in a file that was not read, or in the missing end of a file. No verdict is certain.
   case missingInput = "missing-input"
-  /// A client's clock seems to have been set back, so sorting by time may have reordered operations.
-  case clockSetBack = "clock-set-back"
+  /// The order of the entries may be wrong, as after a clock was set back. The sentence follows "in the order".
+  case uncertainOrder = "uncertain-order"
 
   package func entry(_ sentence: String, at time: Instant) -> Operation {
     Operation(

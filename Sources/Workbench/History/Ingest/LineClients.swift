@@ -14,7 +14,7 @@ struct LineClients: Sendable {
   /// The writers within which a name means one client: a command, or a process of a service.
   private struct Scope {
     let owner: Owner
-    var names = TextTable()
+    var names = ByteTable()
     /// By name: its client; nil if that client has ended.
     var clients: [Int?] = []
   }
@@ -28,7 +28,7 @@ struct LineClients: Sendable {
   private var takenProcesses: Set<Int> = []
   private var leastFreeProcess = 0
   /// The names under which explanations show clients.
-  private var shownNames = TextTable()
+  private var shownNames = ByteTable()
 
   /// The client that a name means for a writer; nil if the writer has not used the name.
   mutating func client(named name: String, by writer: EventWriter) -> Int? {
@@ -59,12 +59,11 @@ struct LineClients: Sendable {
     return clients.count - 1
   }
 
-  /// The process of a client's next operation, and the value of the entry's field `client`.
-  mutating func process(of client: Int, named name: String?) -> (number: Int, label: String?) {
+  /// The process of a client's next operation, and the client's first process.
+  mutating func process(of client: Int, named name: String?) -> (number: Int, first: Int) {
     let number = clients[client].process ?? newProcess(preferring: name.flatMap { Int($0) })
     clients[client].process = number
-    let first = clients[client].firstProcess
-    return (number, number == first ? nil : EntryLabel.processPrefix + String(first))
+    return (number, clients[client].firstProcess)
   }
 
   /// Notes that an operation of a client has an unknown outcome.

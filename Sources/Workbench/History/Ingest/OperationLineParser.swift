@@ -16,9 +16,6 @@ final class OperationLineParser {
   private let fields = ObjectFields()
   /// Short names of fields by their first bytes. Most lines have the same few.
   @exclusivity(unchecked) private var known: [(start: UInt64, field: Field?)] = []
-  @exclusivity(unchecked) private var names = MemberNames()
-  /// The text of the last line's `time`; empty if it has none. It is valid until the next line is read.
-  @exclusivity(unchecked) private(set) var time = UnsafeRawBufferPointer(start: nil, count: 0)
 
   /// Loads the text of an operation. Returns false unless it is exactly one JSON object.
   func load(_ bytes: UnsafeRawBufferPointer) -> Bool { fields.read(bytes) }
@@ -27,26 +24,27 @@ final class OperationLineParser {
     guard json.withUnsafeBytes(load) else {
       throw Malformed(reason: "the value of \"eddy_operation\" must be a JSON object")
     }
-    return try loadedLine()
+    return OperationLine(try loadedLine())
   }
 
-  func loadedLine() throws(Malformed) -> OperationLine {
-    var line = OperationLine()
+  /// The fields of the loaded text. They are valid until the next text is loaded.
+  func loadedLine() throws(Malformed) -> ParsedLine {
+    var line = ParsedLine()
     var hasType = false
-    time = UnsafeRawBufferPointer(start: nil, count: 0)
     for index in 0..<fields.count {
+      let value = JSONText(validated: fields.bytes(index))
       switch field(at: index) {
       case .type:
-        line.kind = try kind(at: index)
+        line.kind = try Self.kind(value)
         hasType = true
-      case .function: line.function = try name(at: index)
-      case .value: line.value = try value(at: index)
-      case .key: line.key = isNull(index) ? nil : try value(at: index)
-      case .process: line.process = try name(at: index)
-      case .node: line.node = try name(at: index)
-      case .time: if !isNull(index) { time = fields.bytes(index) }
-      case .error: line.error = error(at: index)
-      case .final, .jepsenFinal: if try isTrue(index) { line.isFinal = true }
+      case .function: line.function = try name(value, at: index)
+      case .value: line.value = try Self.bounded(value)
+      case .key: line.key = value.isNull ? nil : try Self.bounded(value)
+      case .process: line.process = try name(value, at: index)
+      case .node: line.node = try name(value, at: index)
+      case .time: line.time = value.isNull ? nil : value
+      case .error: line.error = value.isNull || value.isSpelled("\"\"") ? nil : value
+      case .final, .jepsenFinal: if try Self.isTrue(value) { line.isFinal = true }
       case nil: line.unknownFields.append(fields.key(index))
       }
     }
@@ -63,46 +61,66 @@ final class OperationLineParser {
     return field
   }
 
-  private func isNull(_ index: Int) -> Bool { fields.bytes(index)[0] == UInt8(ascii: "n") }
-
-  private func kind(at index: Int) throws(Malformed) -> Operation.Kind {
-    guard let text = names.string(index, of: fields),
-      let kind = Operation.Kind(rawValue: text) ?? Operation.Kind(rawValue: text.lowercased())
-    else { throw Malformed(reason: "\"type\" must be invoke, ok, fail or info") }
+  private static func kind(_ value: JSONText) throws(Malformed) -> Operation.Kind {
+    if value.isSpelled(#""invoke""#) { return .invoke }
+    if value.isSpelled(#""ok""#) { return .ok }
+    guard let kind = value.string.flatMap({ Operation.Kind(rawValue: $0.lowercased()) }) else {
+      throw Malformed(reason: "\"type\" must be invoke, ok, fail or info")
+    }
     return kind
   }
 
-  private func name(at index: Int) throws(Malformed) -> String? {
-    let bytes = fields.bytes(index)
-    switch bytes[0] {
+  private func name(_ value: JSONText, at index: Int) throws(Malformed) -> JSONText? {
+    switch value.bytes[0] {
     case UInt8(ascii: "n"): return nil
-    case UInt8(ascii: "\""): return bytes.count == 2 ? nil : names.string(index, of: fields)
-    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"):
-      return String(decoding: bytes, as: UTF8.self)
+    case UInt8(ascii: "\""): return value.bytes.count == 2 ? nil : value
+    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return value
     default: throw Malformed(reason: "\"\(fields.key(index).lowercased())\" must be a string or a number")
     }
   }
 
-  private func value(at index: Int) throws(Malformed) -> RawJSON {
-    let bytes = fields.bytes(index)
-    guard bytes.count <= 2 * RawJSON.nestingLimit || JSONText(prefixOf: bytes) != nil else {
+  private static func bounded(_ value: JSONText) throws(Malformed) -> JSONText {
+    guard value.bytes.count <= 2 * RawJSON.nestingLimit || JSONText(prefixOf: value.bytes) != nil else {
       throw Malformed(reason: "the value is nested more than \(RawJSON.nestingLimit) levels deep")
     }
-    return fields.value(index)
+    return value
   }
 
-  private func error(at index: Int) -> OperationError? {
-    let json = fields.value(index)
-    guard json != .null, json != RawJSON(string: "") else { return nil }
-    return (try? OperationError(parsing: json)) ?? OperationError(name: "error", text: json.description)
-  }
-
-  private func isTrue(_ index: Int) throws(Malformed) -> Bool {
-    let json = fields.value(index)
-    switch json.string?.lowercased() ?? json.description {
+  private static func isTrue(_ value: JSONText) throws(Malformed) -> Bool {
+    switch value.name.lowercased() {
     case "true", "1": return true
     case "false", "0", "null", "": return false
     default: throw Malformed(reason: "\"final\" must be true or false")
     }
   }
+}
+
+/// The fields of an `eddy_operation` line, in the parser's memory.
+struct ParsedLine {
+  var kind = Operation.Kind.invoke
+  var function, process, node: JSONText?
+  var value, key, time, error: JSONText?
+  var isFinal = false
+  var unknownFields: [String] = []
+
+  var parsedError: OperationError? {
+    error.map {
+      (try? OperationError(parsing: $0.json)) ?? OperationError(name: "error", text: $0.json.description)
+    }
+  }
+}
+
+extension OperationLine {
+  fileprivate init(_ parsed: ParsedLine) {
+    self.init(
+      kind: parsed.kind, function: parsed.function?.name, value: parsed.value?.json, key: parsed.key?.json,
+      process: parsed.process?.name, node: parsed.node?.name, error: parsed.parsedError,
+      isFinal: parsed.isFinal,
+      unknownFields: parsed.unknownFields)
+  }
+}
+
+extension JSONText {
+  /// The content of a string, or the text of any other value.
+  var name: String { string ?? String(decoding: bytes, as: UTF8.self) }
 }

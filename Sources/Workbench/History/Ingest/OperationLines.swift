@@ -115,7 +115,7 @@ package struct OperationLines {
     let invoker = known ?? clients.addClient(named: line.process, by: writer, in: origin, to: &history.source)
     let process = clients.process(of: invoker, named: line.process)
     entry.process = .client(process.number)
-    entry.client = process.label
+    if process.number != process.first { entry.client = EntryLabel.name(ofFirstProcess: process.first) }
     entry.index = history.add(entry)
     if line.process == nil { noteOverlaps(of: writer) }
     open.add(.init(line: line, writer: writer, entry: entry, client: invoker, kinship: kinship))

@@ -18,8 +18,10 @@ package struct JSONInterner {
   package private(set) var values: [RawJSON] = []
   /// By id: the canonical form, for sorting.
   package private(set) var canonical: [CanonicalJSON] = []
-  private var ids: [CanonicalJSON: Int] = [:]
-  private var idsBySpelling: [RawJSON: Int] = [:]
+  /// Every spelling that has occurred, and the canonical spelling of each value.
+  private var spellings = ByteTable()
+  /// By spelling.
+  private var idsBySpelling: [Int32] = []
   /// By integer: its id, or -1.
   private var idsByInteger: [Int32] = []
   /// The integers that are looked up in `idsByInteger`. Bounds it to 16 MiB.
@@ -29,18 +31,27 @@ package struct JSONInterner {
 
   package var count: Int { values.count }
 
-  package mutating func id(of value: RawJSON) -> Int {
-    if let integer = value.smallInteger { return id(ofSmall: integer) }
-    if let id = idsBySpelling[value] { return id }
+  package mutating func id(of value: RawJSON) -> Int { value.withText { id(of: $0) } }
+
+  package mutating func id(of text: JSONText) -> Int {
+    if let integer = text.bytes.shortInteger, Self.smallIntegers.contains(integer) {
+      return id(ofSmall: integer)
+    }
+    let spelling = spellings.number(of: text.bytes)
+    if spelling < idsBySpelling.count { return Int(idsBySpelling[spelling]) }
+    idsBySpelling.append(-1)
+    let value = text.json
     let meaning = CanonicalJSON(value)
-    // No other spelling than `-0` means a small integer.
-    let id = meaning.json.smallInteger == 0 ? id(ofSmall: 0) : ids[meaning] ?? values.count
+    let count = values.count
+    let id = meaning.json == value ? count : id(of: meaning.json)
     if id == values.count {
-      ids[meaning] = id
       values.append(value)
       canonical.append(meaning)
+    } else if id == count, meaning.json.smallInteger == nil {
+      // Explanations show the first spelling.
+      values[id] = value
     }
-    idsBySpelling[value] = id
+    idsBySpelling[spelling] = Int32(id)
     return id
   }
 

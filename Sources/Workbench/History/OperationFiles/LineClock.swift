@@ -63,7 +63,8 @@ struct LineClock {
       guard let timestamp else { continue }
       guard let time = timestamp.nanoseconds(in: unit(of: timestamp)) else {
         throw Malformed(
-          reason: "\(place(table.rows[index])): \"time\" is too large for \(unit(of: timestamp).name)")
+          reason: "\(place(table.rows[index])): \"time\" is "
+            + (timestamp.isDate ? "not a recent date" : "too large for \(unit(of: timestamp).name)"))
       }
       table.rows[index].time = time - time % step
       earliest = min(earliest, table.rows[index].time)

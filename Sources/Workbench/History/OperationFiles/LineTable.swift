@@ -2,7 +2,7 @@ import EddyWire
 
 /// The operations of all files, until their unit of time and their order are known. A line takes 56 bytes and its value.
 struct LineTable {
-  /// Who wrote a line: a file with its rotated predecessors, and within it perhaps a container.
+  /// Who wrote a line: a file, later joined with its rotated predecessors, and within it perhaps a container.
   struct Writer: Hashable {
     let stream: Int
     let container: String?
@@ -13,10 +13,10 @@ struct LineTable {
     var time = 0
     let place: HistorySource.Place
     /// An index of ``LineTable/writers``.
-    let writer: Int32
+    fileprivate(set) var writer: Int32
     /// Numbers of names, or -1.
     var process: Int32 = -1
-    fileprivate var function: Int32 = -1, node: Int32 = -1
+    fileprivate(set) var function: Int32 = -1, node: Int32 = -1
     /// An index of the table's rare parts, or -1.
     fileprivate var rare: Int32 = -1
     /// The key and then the value, in the table's bytes. A length of 0 means that the line has none.
@@ -24,7 +24,10 @@ struct LineTable {
     fileprivate var keyLength: Int32 = 0, valueLength: Int32 = 0
     /// Nil if the line cannot be used.
     var kind: Operation.Kind?
-    fileprivate var isFinal = false
+    fileprivate(set) var isFinal = false
+
+    /// Whether the line has an error or unknown fields.
+    var hasRareParts: Bool { rare >= 0 }
   }
 
   private enum Rare {
@@ -36,28 +39,28 @@ struct LineTable {
   /// By row. They are dropped once the rows have their times.
   var timestamps: [Timestamp?] = []
   private(set) var writers: [Writer] = []
-  private(set) var names = TextTable()
+  private(set) var names = ByteTable()
   private var writerIndices: [Writer: Int] = [:]
   private var lastWriter = 0
   private var bytes: [UInt8] = []
   private var rare: [Rare] = []
 
   mutating func append(
-    _ line: OperationLine, at timestamp: Timestamp?, by writer: Writer, _ place: HistorySource.Place
+    _ line: ParsedLine, at timestamp: Timestamp?, by writer: Writer, _ place: HistorySource.Place
   ) {
     var row = Row(place: place, writer: index(of: writer), kind: line.kind)
     row.isFinal = line.isFinal
-    if let process = line.process { row.process = Int32(names.number(of: process)) }
-    if let function = line.function { row.function = Int32(names.number(of: function)) }
-    if let node = line.node { row.node = Int32(names.number(of: node)) }
+    row.process = number(of: line.process)
+    row.function = number(of: line.function)
+    row.node = number(of: line.node)
     row.offset = bytes.count
     // Without white space, more values fit the checkers' fast paths.
-    line.key?.withText { $0.appendCompact(to: &bytes) }
+    line.key?.appendCompact(to: &bytes)
     row.keyLength = Int32(bytes.count - row.offset)
-    line.value?.withText { $0.appendCompact(to: &bytes) }
+    line.value?.appendCompact(to: &bytes)
     row.valueLength = Int32(bytes.count - row.offset) - row.keyLength
     if line.error != nil || !line.unknownFields.isEmpty {
-      row.rare = index(of: line.error, line.unknownFields)
+      row.rare = index(of: line.parsedError, line.unknownFields)
     }
     rows.append(row)
     timestamps.append(timestamp)
@@ -101,6 +104,34 @@ struct LineTable {
       \.self
     )
     .joined(separator: " ")
+  }
+
+  /// Calls `body` with the key and the value of a row.
+  func withTexts<Result>(of row: Row, _ body: (_ key: JSONText?, _ value: JSONText?) -> Result) -> Result {
+    bytes.withUnsafeBytes { bytes in
+      func text(at offset: Int, _ length: Int32) -> JSONText? {
+        length == 0
+          ? nil : JSONText(validated: UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + Int(length)]))
+      }
+      return body(
+        text(at: row.offset, row.keyLength), text(at: row.offset + Int(row.keyLength), row.valueLength))
+    }
+  }
+
+  /// Gives the files of one rotated log the same stream, so that their clients continue.
+  mutating func joinFiles(asStreams streamOfFile: [Int]) {
+    let old = writers
+    writers = []
+    writerIndices = [:]
+    let numbers = old.map { index(of: Writer(stream: streamOfFile[$0.stream], container: $0.container)) }
+    guard writers.count < old.count else { return }
+    for index in rows.indices { rows[index].writer = numbers[Int(rows[index].writer)] }
+  }
+
+  private mutating func number(of name: JSONText?) -> Int32 {
+    guard let name else { return -1 }
+    let plain = name.isString ? name.plainContent : name.bytes
+    return Int32(plain.map { names.number(of: $0) } ?? names.number(of: name.name))
   }
 
   private func json(at offset: Int, length: Int32) -> RawJSON? {

@@ -6,12 +6,16 @@ import EddyWire
 /// an object of a JSON log, such as Docker's. A line that only resembles an operation is reported, never ignored.
 final class LogScanner {
   enum Finding {
-    /// - Parameter isWrapped: Whether the operation has the key `eddy_operation`.
-    case operation(OperationLine, Timestamp?, isWrapped: Bool)
+    /// The whole line is the operation that ``LogScanner/parser`` has loaded.
+    case loadedOperation
+    /// - Parameters:
+    ///   - isWrapped: Whether the operation has the key `eddy_operation`.
+    ///   - beside: The other fields next to that key.
+    case operation(RawJSON, isWrapped: Bool, beside: [String])
     case unusable(reason: String)
     /// A JSON object for ``ObservationLines``.
     case event([UInt8], isOfSDK: Bool)
-    /// A part of a long line, which Docker continues in its next line.
+    /// A part of a long line, which the container runtime continues in the next line.
     case part
   }
 
@@ -22,7 +26,7 @@ final class LogScanner {
   /// Whether the last line ends within a JSON object.
   @exclusivity(unchecked) private(set) var isUnfinished = false
 
-  private let parser = OperationLineParser()
+  let parser = OperationLineParser()
   /// Whether the file has had an invocation without the key `eddy_operation`.
   private var hasBareInvocations = false
   /// By stream, such as `stdout`: the beginning of a line that Docker has split.
@@ -36,7 +40,10 @@ final class LogScanner {
     findings.removeAll(keepingCapacity: true)
     container = nil
     isUnfinished = false
-    scan(line, depth: 0)
+    guard line.first != UInt8(ascii: "{"), let (stream, text, isPart) = PlainLogText.criRecord(line),
+      isPart || parts[stream] != nil
+    else { return scan(line, depth: 0) }
+    join(text, to: stream, isPart: isPart, depth: 0)
   }
 
   private func scan(_ line: UnsafeRawBufferPointer, depth: Int) {
@@ -48,7 +55,11 @@ final class LogScanner {
       let operation = Self.operation(in: UnsafeRawBufferPointer(rebasing: line[brace...])),
       parser.load(operation)
     {
-      return addLoadedOperation(isWrapped: true)
+      guard depth > 0 else { return findings.append(.loadedOperation) }
+      let json = JSONText(
+        validated: UnsafeRawBufferPointer(rebasing: operation.drop { $0 <= UInt8(ascii: " ") })
+      ).json
+      return findings.append(.operation(json, isWrapped: true, beside: []))
     }
     // Bytes that are not UTF-8 become U+FFFD: an operation on binary data is an operation all the same.
     var text = String(decoding: line, as: UTF8.self)
@@ -96,6 +107,8 @@ final class LogScanner {
   private func inspect(text: UnsafeRawBufferPointer, in line: UnsafeRawBufferPointer? = nil) {
     if PlainLogText.resemblesOperation(text) {
       findings.append(.unusable(reason: "the operation is not a complete JSON object on one line"))
+    } else if PlainLogText.isMisreadAsUTF16(text) {
+      findings.append(.unusable(reason: "the file is UTF-16, but operations were appended to it in UTF-8"))
     } else if text.firstRange(of: "antithesis_assert".utf8) != nil, text.contains(UInt8(ascii: "\"")) {
       // The reader of assertions repairs what SDKs write, and reports the rest.
       findings.append(.event(Array((line ?? text).drop { $0 != UInt8(ascii: "{") }), isOfSDK: true))
@@ -155,7 +168,7 @@ extension LogScanner {
       return findings.append(.unusable(reason: "the operation's key must be \"eddy_operation\""))
     }
     hasBareInvocations = true
-    if value.withUnsafeBytes(parser.load) { addLoadedOperation(isWrapped: false) }
+    findings.append(.operation(value, isWrapped: false, beside: []))
   }
 
   /// Reads a line of Docker's `json-file` log. Returns false for other objects.
@@ -165,40 +178,28 @@ extension LogScanner {
     guard let log = fields.first(where: { $0.name == "log" })?.value.string,
       let stream = fields.first(where: { $0.name == "stream" })?.value.string
     else { return false }
-    if log.utf8.last != UInt8(ascii: "\n"), log.utf8.count >= 16_000,
-      parts[stream]?.count ?? 0 < OperationFiles.lengthLimit
-    {
-      parts[stream, default: []] += log.utf8
+    let isUnfinished =
+      log.utf8.last != UInt8(ascii: "}") && (parts[stream] != nil || log.utf8.contains(UInt8(ascii: "{")))
+    let isPart = log.utf8.last != UInt8(ascii: "\n") && (isUnfinished || log.utf8.count >= 16_000)
+    join(log.utf8, to: stream, isPart: isPart, depth: depth)
+    return true
+  }
+
+  /// Keeps a part of a line that the container runtime has split, or scans the whole line after its last part.
+  private func join(_ text: some Sequence<UInt8>, to stream: String, isPart: Bool, depth: Int) {
+    if isPart, parts[stream]?.count ?? 0 < OperationFiles.lengthLimit {
+      parts[stream, default: []] += text
       findings.append(.part)
     } else {
-      let line = (parts.removeValue(forKey: stream) ?? []) + log.utf8
+      let line = (parts.removeValue(forKey: stream) ?? []) + text
       line.withUnsafeBytes { scan($0, depth: depth + 1) }
     }
-    return true
   }
 
   /// - Parameter others: The fields next to `eddy_operation`.
   private func add(_ value: RawJSON, beside others: [String]) {
     // Some loggers encode a field's value as a string.
     let object = value.string.flatMap { try? RawJSON(parsing: $0) } ?? value
-    guard object.withUnsafeBytes(parser.load) else {
-      return findings.append(.unusable(reason: "the value of \"eddy_operation\" must be a JSON object"))
-    }
-    addLoadedOperation(isWrapped: true, beside: others)
-  }
-
-  private func addLoadedOperation(isWrapped: Bool, beside others: [String] = []) {
-    do {
-      var line = try parser.loadedLine()
-      if !others.isEmpty { line.unknownFields += others }
-      let timestamp = parser.time.isEmpty ? nil : Timestamp(json: parser.time)
-      guard timestamp != nil || parser.time.isEmpty else {
-        let reason = "\"time\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\""
-        return findings.append(.unusable(reason: reason))
-      }
-      findings.append(.operation(line, timestamp, isWrapped: isWrapped))
-    } catch {
-      findings.append(.unusable(reason: error.description))
-    }
+    findings.append(.operation(object, isWrapped: true, beside: others))
   }
 }

@@ -24,8 +24,8 @@ package struct OperationFiles {
 
   private var table = LineTable()
   private var source = HistorySource()
-  /// By stream: the name of its last file.
-  private var streams: [String] = []
+  /// By file: whether it continues the previous file.
+  private var continues: [Bool] = []
   private var scanner = LogScanner()
   private var observations = ObservationLines()
   private var ignoredFields = IgnoredFields()
@@ -36,6 +36,8 @@ package struct OperationFiles {
   private var ignored: (count: Int, first: [Int]) = (0, [])
   /// The files that end within a line.
   private var truncations: [(file: Int, line: Int)] = []
+  /// The last record of the last file, if it is a part of a line. The next part of a rotated log may have the rest.
+  private var splitLine: (file: Int, line: Int)?
   private var missingInput: [String] = []
   private var nemesisCount = 0
 
@@ -49,13 +51,11 @@ package struct OperationFiles {
   /// - Parameter continuesPrevious: Whether the previous file is an older part of the same rotated log.
   package mutating func begin(_ name: String, continuesPrevious: Bool = false) {
     source.files.append(name)
-    if continuesPrevious {
-      streams[streams.count - 1] = name
-    } else {
-      streams.append(name)
-      scanner = LogScanner()
-    }
+    continues.append(continuesPrevious)
     number = 1
+    guard !continuesPrevious else { return }
+    scanner = LogScanner()
+    if let line = splitLine.take() { truncations.append(line) }
   }
 
   /// Takes the next bytes of the file, in UTF-8.
@@ -78,7 +78,7 @@ package struct OperationFiles {
   /// Ends the file.
   package mutating func end() {
     takeRest(isWhole: false)
-    if !scanner.parts.isEmpty { truncations.append((source.files.count - 1, number - 1)) }
+    splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
     guard ignored.count > 0 else { return }
     let lines =
       ignored.first.map { String($0) }.joined(separator: ", ")
@@ -114,29 +114,58 @@ package struct OperationFiles {
       if ignored.first.count < 5 { ignored.first.append(number) }
     }
     let place = HistorySource.Place(file: source.files.count - 1, line: number)
-    let writer = LineTable.Writer(stream: streams.count - 1, container: scanner.container)
+    let writer = LineTable.Writer(stream: source.files.count - 1, container: scanner.container)
     for finding in scanner.findings {
       switch finding {
-      case .operation(let operation, let timestamp, let isWrapped):
-        if isWrapped { hasKnownKeys = true }
-        guard operation.process != "nemesis" else {
-          nemesisCount += 1
-          continue
+      case .loadedOperation: addLoadedOperation(of: line, isWrapped: true, beside: [], by: writer, place)
+      case .operation(let json, let isWrapped, let others):
+        if json.withUnsafeBytes(scanner.parser.load) {
+          addLoadedOperation(of: line, isWrapped: isWrapped, beside: others, by: writer, place)
+        } else {
+          addUnusable(
+            line, because: "the value of \"eddy_operation\" must be a JSON object", by: writer, place)
         }
-        operationCount += 1
-        ignoredFields.add(operation.unknownFields, at: source.text(of: place))
-        table.append(operation, at: timestamp, by: writer, place)
-      case .unusable(let reason):
-        unusableCount += 1
-        if line.firstRange(of: ObservationLines.operation.utf8) != nil { hasKnownKeys = true }
-        table.appendUnusable(
-          String(decoding: line.prefix(200), as: UTF8.self), because: reason, by: writer, place)
+      case .unusable(let reason): addUnusable(line, because: reason, by: writer, place)
       case .event(let bytes, let isOfSDK):
         if isOfSDK { hasKnownKeys = true }
         bytes.withUnsafeBytes { _ = observations.add($0, by: EventWriter(node: 0), at: .zero, to: &record) }
       case .part: break
       }
     }
+  }
+
+  private mutating func addLoadedOperation(
+    of line: UnsafeRawBufferPointer, isWrapped: Bool, beside others: [String], by writer: LineTable.Writer,
+    _ place: HistorySource.Place
+  ) {
+    if isWrapped { hasKnownKeys = true }
+    var operation: ParsedLine
+    do { operation = try scanner.parser.loadedLine() } catch {
+      return addUnusable(line, because: error.description, by: writer, place)
+    }
+    let timestamp = operation.time.flatMap { Timestamp(json: $0.bytes) }
+    guard timestamp != nil || operation.time == nil else {
+      let reason = "\"time\" must be a number or an ISO 8601 date, such as \"2026-01-01T10:00:00.123Z\""
+      return addUnusable(line, because: reason, by: writer, place)
+    }
+    guard operation.process?.isSpelled(#""nemesis""#) != true else {
+      nemesisCount += 1
+      return
+    }
+    operationCount += 1
+    if !others.isEmpty { operation.unknownFields += others }
+    ignoredFields.add(operation.unknownFields, at: source.text(of: place))
+    table.append(operation, at: timestamp, by: writer, place)
+  }
+
+  private mutating func addUnusable(
+    _ line: UnsafeRawBufferPointer, because reason: String, by writer: LineTable.Writer,
+    _ place: HistorySource.Place
+  ) {
+    unusableCount += 1
+    if line.firstRange(of: ObservationLines.operation.utf8) != nil { hasKnownKeys = true }
+    table.appendUnusable(
+      String(decoding: line.prefix(200), as: UTF8.self), because: reason, by: writer, place)
   }
 
   private mutating func noteZeros(_ count: Int) {
@@ -150,8 +179,22 @@ package struct OperationFiles {
     }
   }
 
-  private func place(_ row: LineTable.Row) -> String {
-    "\(source.files[Int(row.place.file)]), line \(row.place.line)"
+  /// The history. Throws if the lines have no order.
+  ///
+  /// - Parameter unit: The unit of `--time-unit`.
+  /// - Complexity: O(n log n) in the number of lines.
+  package mutating func history(unit: TimeUnit?) throws(UncheckedOperation.Malformed) -> History {
+    var assembly = HistoryAssembly(source: source, report: report, missingInput: missingInput)
+    swap(&assembly.table, &table)
+    try assembly.order(unit: unit, continues: continues)
+    if let line = splitLine.take() { truncations.append(line) }
+    assembly.reportTruncations(truncations)
+    report = assembly.report
+    if let warning = ignoredFields.warning { report.warnings.append(warning) }
+    if nemesisCount > 0 {
+      report.warnings.append("ignored \(nemesisCount.counted("line")) of the process \"nemesis\"")
+    }
+    return assembly.history
   }
 }
 
@@ -159,122 +202,9 @@ extension LogScanner.Finding {
   /// Whether it shows that its line was written to the end.
   fileprivate var isComplete: Bool {
     switch self {
-    case .operation: true
+    case .operation, .loadedOperation: true
     case .event(let bytes, _): bytes.last { $0 > UInt8(ascii: " ") } == UInt8(ascii: "}")
     case .unusable, .part: false
     }
-  }
-}
-
-// MARK: - The history
-
-extension OperationFiles {
-  /// The history. Throws if the lines have no order.
-  ///
-  /// - Parameter unit: The unit of `--time-unit`.
-  /// - Complexity: O(n log n) in the number of lines.
-  package mutating func history(unit: TimeUnit?) throws(UncheckedOperation.Malformed) -> History {
-    let isTimed = try setTimes(unit: unit)
-    let isSorted = !isTimed || table.isSortedByTime
-    let needsSorting = isTimed && (!isSorted || !hasOneStream)
-    let setBack = isSorted ? nil : reportBackwardStep()
-    let guessed = needsSorting ? table.sortByTime() : []
-    reportTruncations(areAtEnd: !needsSorting)
-    if let warning = ignoredFields.warning { report.warnings.append(warning) }
-    if nemesisCount > 0 {
-      report.warnings.append("ignored \(nemesisCount.counted("line")) of the process \"nemesis\"")
-    }
-    var history = pairLines(guessed: guessed)
-    let end = history.last?.time ?? .zero
-    for sentence in missingInput { history.append(LineAmbiguity.missingInput.entry(sentence, at: end)) }
-    if let setBack { history.append(LineAmbiguity.clockSetBack.entry(setBack, at: end)) }
-    table = LineTable()
-    return history
-  }
-
-  private var hasOneStream: Bool { table.writers.first?.stream == table.writers.last?.stream }
-
-  /// Gives the rows their times. Returns whether all operations have a timestamp.
-  private mutating func setTimes(unit: TimeUnit?) throws(UncheckedOperation.Malformed) -> Bool {
-    let untimed = zip(table.rows, table.timestamps).first { $0.kind != nil && $1 == nil }?.0
-    if let untimed, !hasOneStream {
-      throw .init(
-        reason:
-          "\(place(untimed)): missing field \"time\", which is required to order operations from several files"
-      )
-    }
-    let hasTimes = table.timestamps.contains { $0 != nil }
-    if let untimed, hasTimes {
-      report.warnings.append(
-        "\(place(untimed)) has no \"time\", so operations are checked in the order of their lines")
-    } else if untimed != nil, table.writers.count(where: { $0.container != nil }) > 1 {
-      report.warnings.append(
-        "the operations have no \"time\", so they are checked in the order of their lines. Docker Compose does not "
-          + "keep that order between containers")
-    }
-    if !hasTimes, unit != nil {
-      report.warnings.append("--time-unit has no effect, because no operation has a \"time\"")
-    }
-    guard hasTimes else { return false }
-    let clock = LineClock(table, unit: unit)
-    var timed = LineTable()
-    swap(&timed, &table)
-    try clock.setTimes(in: &timed, place: place)
-    timed.timestamps = []
-    table = timed
-    source.assumedTimeUnit = clock.assumedUnit
-    return untimed == nil
-  }
-
-  /// Warns if a client's time goes backward. Returns the same sentence if the cause is a clock.
-  private mutating func reportBackwardStep() -> String? {
-    guard let step = table.firstBackwardStep, step.isClockSetBack || step.row.process >= 0 else { return nil }
-    let client =
-      step.row.process < 0 ? "a client" : "process \(table.names[Int(step.row.process)].shortened(to: 80))"
-    let others = step.count == 1 ? "" : ", and at \((step.count - 1).counted("more line"))"
-    let sentence = "the clock of \(client) goes backwards at \(source.text(of: step.row.place))\(others)"
-    report.warnings.append("\(sentence). Eddy sorted the lines by their timestamps")
-    return step.isClockSetBack ? sentence : nil
-  }
-
-  /// - Parameter areAtEnd: Whether the last line of the input is the end of the history. Lines that are missing elsewhere
-  ///   may be writes that later reads have seen.
-  private mutating func reportTruncations(areAtEnd: Bool) {
-    let last = table.rows.last?.place
-    for (file, line) in truncations {
-      if areAtEnd, last.map({ (Int($0.file), Int($0.line)) < (file, line) }) ?? true {
-        report.gaps.append(InputReport.truncation(of: source.files[file], at: line))
-      } else {
-        missingInput.append(
-          "\(source.files[file]) is truncated at line \(line). If nothing else is missing, remove that line.")
-      }
-    }
-  }
-
-  /// - Parameter guessed: The times at which the order of the lines is a guess.
-  private func pairLines(guessed: Set<Int>) -> History {
-    var (history, lines, guessed) = (
-      History(), OperationLines(hasSeveralOrigins: table.writers.count > 1), guessed
-    )
-    history.source = source
-    history.source.places.reserveCapacity(table.rows.count)
-    let origins = table.writers.map { $0.container ?? streams[$0.stream] }
-    var latest = 0
-    for row in table.rows {
-      latest = max(latest, row.time)
-      let time = Instant(nanoseconds: latest)
-      if !guessed.isEmpty, guessed.remove(latest) != nil {
-        history.append(LineAmbiguity.sameTime.entry("Several clients have lines with this time.", at: time))
-      }
-      do throws(UncheckedOperation.Malformed) {
-        let number = Int(row.writer)
-        let writer = EventWriter(node: 0, command: number, process: number)
-        try lines.add(table.line(of: row), by: writer, in: origins[number], node: nil, at: time, to: &history)
-      } catch {
-        lines.refuse(table.text(of: row), of: place(row), because: "\(error)", at: time, in: &history)
-      }
-      while history.source.places.count < history.count { history.source.places.append(row.place) }
-    }
-    return history
   }
 }

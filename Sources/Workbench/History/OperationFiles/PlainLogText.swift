@@ -4,17 +4,49 @@ enum PlainLogText {
     "trace", "debug", "info", "notice", "warn", "warning", "error", "fatal", "critical",
   ]
 
-  /// The container in a prefix of `docker compose logs`, such as `writer-1  | `; nil for any other prefix.
+  /// The container in a prefix of `docker compose logs`, such as `writer-1  | `, or of `kubectl logs --prefix`. Nil
+  /// for any other prefix.
   static func container(inPrefix prefix: UnsafeRawBufferPointer) -> String? {
+    if prefix.starts(with: "[pod/".utf8), let end = prefix.firstIndex(of: UInt8(ascii: "]")) {
+      return String(decoding: prefix[1..<end], as: UTF8.self)
+    }
     guard let bar = prefix.firstIndex(of: UInt8(ascii: "|")) else { return nil }
     let name = withoutColors(prefix[..<bar]).drop { $0 <= UInt8(ascii: " ") || $0 >= 0x80 }
-    let word = name.prefix { isLetter($0) || isDigit($0) || "_.-".utf8.contains($0) }
+    let word = name.prefix { isLetter($0) || isDigit($0) || "_.-@".utf8.contains($0) }
     guard word.contains(where: isLetter), name.dropFirst(word.count).allSatisfy({ $0 == UInt8(ascii: " ") })
     else {
       return nil
     }
     let text = String(decoding: word, as: UTF8.self)
     return word.last.map(isDigit) == false && levels.contains(text.lowercased()) ? nil : text
+  }
+
+  /// The parts of a line of a Kubernetes container's log file: `TIME stdout F text`, with `P` for a part of a line.
+  static func criRecord(_ line: UnsafeRawBufferPointer) -> (
+    stream: String, text: Slice<UnsafeRawBufferPointer>, isPart: Bool
+  )? {
+    guard line.first.map(isDigit) == true, let space = line.prefix(40).firstIndex(of: UInt8(ascii: " ")),
+      line.count >= space + 9, line[space + 1] == UInt8(ascii: "s")
+    else { return nil }
+    let words = String(decoding: line[space + 1..<space + 9], as: UTF8.self)
+    let rest = line[(space + 9)...]
+    guard ["stdout P", "stdout F", "stderr P", "stderr F"].contains(words),
+      rest.first ?? 0 <= UInt8(ascii: " ")
+    else { return nil }
+    return (String(words.prefix(6)), rest.dropFirst(), words.hasSuffix("P"))
+  }
+
+  /// Whether text is an operation in UTF-8 that was decoded as UTF-16.
+  static func isMisreadAsUTF16(_ text: UnsafeRawBufferPointer) -> Bool {
+    guard text.count(where: { $0 >= 0x80 }) > 40 else { return false }
+    var littleEndian: [UInt8] = []
+    var bigEndian: [UInt8] = []
+    for unit in String(decoding: text, as: UTF8.self).utf16 {
+      let (high, low) = (UInt8(unit >> 8), UInt8(unit & 0xFF))
+      littleEndian += [low, high]
+      bigEndian += [high, low]
+    }
+    return littleEndian.withUnsafeBytes(resemblesOperation) || bigEndian.withUnsafeBytes(resemblesOperation)
   }
 
   /// Whether text looks like a piece of an operation in JSON, in EDN, or as Python prints a dictionary.

@@ -9,7 +9,9 @@ extension Unicode.Scalar {
 
 extension Array where Element: Hashable {
   /// The distinct elements, in the order of first occurrence.
+  @inlinable
   package func uniqued() -> [Element] {
+    guard count > 8 else { return indices.filter { !self[..<$0].contains(self[$0]) }.map { self[$0] } }
     var seen: Set<Element> = []
     return filter { seen.insert($0).inserted }
   }

@@ -66,9 +66,14 @@ extension LockHistory.Lock {
 
   mutating func markLateReleases(in history: History) {
     var holds = Array(repeating: [Int](), count: owners.count)
-    for (place, step) in steps.enumerated() where step.action != .release { holds[step.owner].append(place) }
+    var firstAcquire = Array(repeating: Int.max, count: owners.count)
+    for (place, step) in steps.enumerated() where step.action != .release {
+      holds[step.owner].append(place)
+      if step.action == .acquire { firstAcquire[step.owner] = min(firstAcquire[step.owner], step.start) }
+    }
     for place in steps.indices where steps[place].action == .release && steps[place].isCertain {
       let release = steps[place]
+      guard firstAcquire[release.owner] < release.end else { continue }
       let (own, now) = (holds[release.owner], history.outline(of: release.end).time.nanoseconds)
       // Back to the last lease that the owner surely had when the release began.
       for hold in own[..<own.partitioningIndex { steps[$0].start > release.end }].reversed() {

@@ -57,34 +57,42 @@ extension LockExplanation {
 
   /// Why the operation cannot take effect in a state.
   private func obstacles(in state: LockState, cited: inout [Int]) -> [String] {
-    if let fence = state.fence, !rules.acceptsToken(of: place, in: state) {
+    let holder = rules.holder(in: state)
+    var sentences: [String] = []
+    // The operation that has to take effect next.
+    var next = place
+    if step.action != .acquire, holder != step.owner,
+      let acquire = running(.acquire, of: step.owner, in: state)
+    {
+      next = acquire
+      sentences.append("The owner must first get the lock through the \(sentence(steps[next])).")
+      cited.append(next)
+    }
+    if rules.acceptsToken(of: next, in: state), let lower = waiter(withLowerTokenThan: next, in: state) {
+      next = lower
+      sentences.append(
+        "The \(sentence(steps[next])) received the lower token \(steps[next].token ?? 0), so it must come next."
+      )
+      cited.append(next)
+    }
+    if let fence = state.fence, !rules.acceptsToken(of: next, in: state) {
       cited.append(fence)
-      return [
-        "By then, \(numbers([fence])) has received token \(steps[fence].token ?? 0), which rules out token \(step.token ?? 0)."
+      return sentences + [
+        "By then, \(numbers([fence])) has received token \(steps[fence].token ?? 0), which rules out token \(steps[next].token ?? 0)."
       ]
     }
-    var sentences: [String] = []
-    var action = step.action
-    if let lower = waiterWithLowerToken(in: state) {
-      cited.append(lower)
-      let token = steps[lower].token ?? 0
-      sentences.append(
-        "The \(sentence(steps[lower])) received the lower token \(token), so it must come next.")
-      guard state.hold != nil else { return sentences }
-      action = .acquire
-    }
-    let holder = rules.holder(in: state)
+    let action = steps[next].action
     if action != .acquire, !hasUnusedOperation(.acquire, of: step.owner, in: state) {
       let status = holder.map { "\(name(ofOwner: $0)) holds the lock" } ?? "the lock is free"
       return ["Then \(status).", noneLeft(.acquire, of: step.owner, in: state, cited: &cited)]
     }
-    guard let holder else { return sentences }
+    guard let holder else {
+      return sentences + (next == place ? [] : ["That order belongs to another case."])
+    }
     let until =
       locks.isLease ? ", with a lease until \(Instant(nanoseconds: rules.deadline(of: state)).seconds)" : ""
     sentences.append("Then \(name(ofOwner: holder)) holds the lock\(until).")
-    if let release = failure.running.first(where: {
-      steps[$0].owner == holder && steps[$0].action == .release && !state.early.contains($0)
-    }) {
+    if let release = running(.release, of: holder, in: state) {
       return sentences + ["Its release, \(numbers([release])), belongs to another case."]
     }
     sentences.append(noneLeft(.release, of: holder, in: state, cited: &cited))
@@ -92,13 +100,26 @@ extension LockExplanation {
       sentences.append(
         "If \(numbers([place])) comes before that hold, \(name(ofOwner: step.owner)) must give up the lock first."
       )
+      if locks.isLease, let duration = step.duration {
+        let begun = locks.calls.history.outline(of: state.lastFree).time
+        sentences.append(
+          "Its lease lasts until \(Instant(nanoseconds: step.time + duration).seconds), but that hold began by \(begun.seconds)."
+        )
+      }
       sentences.append(noneLeft(.release, of: step.owner, in: state, cited: &cited))
     }
     return sentences
   }
 
-  private func waiterWithLowerToken(in state: LockState) -> Int? {
-    guard kind == .token, let token = step.token else { return nil }
+  /// An operation of an owner that will succeed and has not taken effect in a state.
+  private func running(_ action: LockHistory.Action, of owner: Int, in state: LockState) -> Int? {
+    failure.running.first {
+      steps[$0].owner == owner && steps[$0].action == action && !state.early.contains($0)
+    }
+  }
+
+  private func waiter(withLowerTokenThan acquire: Int, in state: LockState) -> Int? {
+    guard kind == .token, let token = steps[acquire].token else { return nil }
     return failure.running.filter { !state.early.contains($0) && steps[$0].token ?? .max < token }
       .min { steps[$0].token ?? 0 < steps[$1].token ?? 0 }
   }
@@ -123,7 +144,7 @@ extension LockExplanation {
     let unknown = pools.flatMap { rules.pools[$0].places }.filter { steps[$0].start < step.end }.sorted()
     let users =
       rules.orders?.leading(to: state).filter { $0.spent.contains(where: pools.contains) }.map(\.step) ?? []
-    guard !users.isEmpty else { return "No other \(action) by \(name) can take effect in time." }
+    guard !users.isEmpty else { return "No \(action) by \(name) can take effect at that point." }
     cited += unknown.suffix(3) + users.prefix(3)
     let several = unknown.count > 1
     return

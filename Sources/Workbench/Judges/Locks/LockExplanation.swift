@@ -89,6 +89,13 @@ struct LockExplanation {
       }
   }
 
+  /// The earliest end of a lease, with the reason if that is earlier than its duration suggests.
+  private func deadline(of hold: Step) -> String {
+    let time = Instant(nanoseconds: hold.deadline).seconds
+    guard let duration = hold.duration, hold.deadline < hold.time + duration else { return time }
+    return "at least \(time) (a request of this owner that timed out may have shortened the lease)"
+  }
+
   private var twoHolders: (String, [Step])? {
     let holds = failure.states.compactMap(\.hold).uniqued().map { steps[$0] }
     guard
@@ -103,7 +110,7 @@ struct LockExplanation {
     var text =
       "The \(sentence(step)) succeeded while \(holder) held \(lock.name). "
       + "The \(sentence(hold)) also succeeded"
-    if locks.isLease { text += ", with a lease until \(Instant(nanoseconds: hold.deadline).seconds)" }
+    if locks.isLease { text += ", with a lease until \(deadline(of: hold))" }
     let time = release.map {
       locks.calls.history.hasTimes ? Instant(nanoseconds: $0.time).seconds : "operation \($0.start)"
     }

@@ -163,23 +163,28 @@ extension LockRules {
       let action = pools[pool].action
       if action == .release {
         let begun = begunCount(in: pool, before: moment.index)
-        guard var next = spending(pool, among: begun, in: state) else { continue }
-        if case let release = pools[pool].places[begun - 1], release < hold {
-          next.delayedCount += 1
-          next.firstDelayed = next.firstDelayed ?? .init(hold: hold, release: release)
-        }
-        body(next)
+        if let next = ending(hold, by: pool, among: begun, in: state) { body(next) }
       } else if locks.isLease,
         action == .renew ? !hasRenewed || pools[pool].duration == nil : lock.hasName(owner),
         let duration = pools[pool].duration ?? (action == .renew ? state.granted : nil),
         since + duration <= moment.time
       {
         let begun = pools[pool].places.partitioningIndex { lock.steps[$0].time + duration > moment.time }
-        guard let next = spending(pool, among: begun, in: state) else { continue }
+        guard let next = ending(hold, by: pool, among: begun, in: state) else { continue }
         if action == .renew { hasRenewed = true }
         body(next)
       }
     }
+  }
+
+  /// The state in which one of the first operations of a pool has ended a hold; nil if all of them are spent.
+  private func ending(_ hold: Int, by pool: Int, among begun: Int, in state: LockState) -> LockState? {
+    guard var next = spending(pool, among: begun, in: state) else { return nil }
+    if case let ending = pools[pool].places[begun - 1], ending < hold {
+      next.delayedCount += 1
+      next.firstDelayed = next.firstDelayed ?? .init(hold: hold, ending: ending)
+    }
+    return next
   }
 
   /// Calls `body` with each way in which the owner of a release or a renewal got the lock with an unknown outcome.

@@ -224,11 +224,23 @@ extension LockSearch {
         if !groups[group].contains(where: { $0.dominates(state) }) { groups[group].append(state) }
       }
       states = groups.flatMap { limited($0) }
+      dropCostly(&states)
     }
     guard !states.contains(where: \.spent.isEmpty) else { return }
     let common = Self.commonlySpent(in: states)
     for pool in common { rules.pools[pool].usedCount += 1 }
     for index in states.indices { states[index].spent = states[index].spent.subtracting(common) }
+  }
+
+  /// Drops the states that have spent far more operations than another state, whatever its holder. They would otherwise
+  /// stay for the whole history, and their lists of operations would keep growing.
+  private mutating func dropCostly(_ states: inout [LockState]) {
+    guard case .keepBest(let width) = overflow, let least = states.lazy.map(\.spent.count).min() else {
+      return
+    }
+    let count = states.count
+    states.removeAll { $0.spent.count > least + 5 * width }
+    if states.count < count { hasDropped = true }
   }
 
   /// Lower for a state that is more likely to allow the rest of the history.

@@ -2,9 +2,9 @@ import EddyHistory
 
 /// A state in which a lock can be after some of its operations. Operations are places in the lock's steps.
 struct LockState {
-  /// A release with an unknown outcome that began before the hold that it ends.
-  struct DelayedRelease {
-    let hold, release: Int
+  /// A release or a short renewal with an unknown outcome that began before the hold that it ends.
+  struct DelayedEnding {
+    let hold, ending: Int
   }
 
   /// The acquire or renewal whose owner holds the lock; nil if the lock is free.
@@ -20,7 +20,7 @@ struct LockState {
   /// The operations with an unknown outcome that have taken effect, as ascending indices of their pools.
   var spent: [Int] = []
   var delayedCount = 0
-  var firstDelayed: DelayedRelease?
+  var firstDelayed: DelayedEnding?
   /// The last operation of the order that leads here, in a ``LockOrders``; nil if orders are not recorded.
   var move: Int?
 

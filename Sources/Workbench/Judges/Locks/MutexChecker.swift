@@ -78,14 +78,28 @@ extension LockHistory {
         + "or have an unknown outcome."
     }
     let isContended = locks.contains { $0.owners.count > 1 }
+    let expiredCount = steps.count { $0.isCertain && $0.action == .acquire && hasExpiredInFlight($0) }
+    let lack: String? =
+      if acquireCount == 0 {
+        "no acquire succeeded."
+      } else if steps.allSatisfy({ !$0.isCertain || $0.action == .release || hasExpiredInFlight($0) }) {
+        "every lease had expired before its client got the reply, so the checker could not test whether holds overlap. "
+          + "A lease counts from the invocation of its acquire. Use longer leases, or let an acquire fail instead of wait."
+      } else { reason }
+    let remarks = [
+      isContended || acquireCount == 0
+        ? remark(on: delays) : "No lock was requested by more than one owner, so contention was not tested.",
+      expiredCount == 0 || lack != nil
+        ? nil
+        : "\(expiredCount.counted("lease")) had expired before the reply to the acquire, counting from its invocation. "
+          + "The checker cannot detect an overlap with such a lease.",
+    ].compactMap(\.self)
     let result = CheckResult(
       anomalies: anomalies,
       details: [
         "lock-count": JSONValue(locks.count), "acquire-count": JSONValue(acquireCount),
         "token-count": JSONValue(tokenCount),
-      ], lack: acquireCount == 0 ? "no acquire succeeded." : reason,
-      remark: isContended || acquireCount == 0
-        ? remark(on: delays) : "No lock was requested by more than one owner, so contention was not tested."
+      ], lack: lack, remark: remarks.isEmpty ? nil : remarks.joined(separator: " ")
     ).covering(
       "\(acquireCount.counted("successful acquire")) of \(locks.count.counted("lock"))",
       tokenCount == 0 ? "no fencing tokens" : "\(tokenCount.counted("fencing token")) compared")
@@ -104,14 +118,21 @@ extension LockHistory {
     return .impossible(failure)
   }
 
-  /// Sentences on the holds that only an old release with an unknown outcome can have ended; nil if there are none.
+  /// Sentences on the holds that only an old request with an unknown outcome can have ended; nil if there are none.
   private func remark(on delays: [(lock: Lock, end: LockState)]) -> String? {
     guard let (lock, end) = delays.first, let first = end.firstDelayed else { return nil }
     let count = delays.reduce(0) { $0 + $1.end.delayedCount }
-    let (hold, release) = (calls[lock.steps[first.hold].start], calls[lock.steps[first.release].start])
+    let (hold, ending) = (calls[lock.steps[first.hold].start], calls[lock.steps[first.ending].start])
     return
       "In the order that the checker found, \(count.counted("hold")) \(count == 1 ? "ends" : "end") through an earlier "
-      + "release that timed out. For example, the \(release.sentence) ends the later hold of the \(hold.sentence). "
-      + "If the server cannot apply a release that late, \(lock.name) had two holders."
+      + "request that timed out. For example, the \(ending.sentence) ends the later hold of the \(hold.sentence). "
+      + "If the server cannot apply a request that late, \(lock.name) had two holders."
+  }
+
+  /// Whether the lease of a successful acquire or renewal had expired by the time of the reply.
+  private func hasExpiredInFlight(_ step: Step) -> Bool {
+    isLease
+      && step.duration.map { step.time + $0 } ?? step.deadline
+        <= calls.history.outline(of: step.end).time.nanoseconds
   }
 }

@@ -37,8 +37,9 @@ struct MissingDeliveries {
     // At the end of a test the queue has had the time to take back what consumers took and did not acknowledge.
     let isSettled = drain.map(Self.isLast) ?? false
     if let drain {
+      // A test may repeat its drain, and a repetition that timed out may have received what the drain missed.
       let takesForGood = { (start: Int) in
-        start < drain.end && (!queue.hasAcks || !isSettled || Self.isLast(queue.calls[start]))
+        Self.isLast(queue.calls[start]) || start < drain.end && (!queue.hasAcks || !isSettled)
       }
       let drains = queue.unknownDrains.filter(takesForGood)
       takers = drains + queue.unknownDequeues.filter(takesForGood)
@@ -134,7 +135,7 @@ struct MissingDeliveries {
 
   /// Why it is not known whether messages are lost; nil if it is known.
   var reasonForUnknown: String? {
-    guard let first = waiting.first else { return reasonIfDrainTimedOut }
+    guard let first = waiting.first else { return reasonIfDrainTimedOut ?? reasonIfLastDequeueTimedOut }
     let cause =
       if let refutation, let empty = queue.lastEmpty {
         "The \(empty.sentence) found the queue empty, "
@@ -161,8 +162,19 @@ struct MissingDeliveries {
       + "Drain the queue with single `dequeue` operations, so that a timeout hides at most one message."
   }
 
+  /// A final dequeue that began after the queue was found empty excuses a message only if the queue was not empty.
+  private var reasonIfLastDequeueTimedOut: String? {
+    guard let drain, missing.count <= allowance, missing.count > takers.count(where: { $0 < drain.end }),
+      let last = takers.last
+    else { return nil }
+    return
+      "no consumer received \(missing.count.counted("message")), which may be lost. The \(drain.sentence) found the queue "
+      + "empty, but the later \(queue.calls[last].sentence) has an unknown outcome, so it may have received a message."
+  }
+
   var remark: String? {
-    guard !missing.isEmpty, missing.count <= allowance, allowance < .max else { return nil }
+    guard reasonIfLastDequeueTimedOut == nil, !missing.isEmpty, missing.count <= allowance, allowance < .max
+    else { return nil }
     return
       "No consumer received \(missing.count.counted("message")), "
       + "which operations with an unknown outcome may have removed from the queue."

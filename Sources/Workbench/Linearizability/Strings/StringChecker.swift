@@ -20,11 +20,10 @@ package struct StringChecker: Checker {
     // By key: the invocations. Texts are read for one key at a time.
     var spans: [[OperationSpan]] = []
     for span in history.spans {
-      guard
-        let key = Self.parts(history[span.invocation])?.key
-          ?? span.completion.flatMap({ Self.parts(history[$0])?.key })
-      else { continue }
-      let number = keys.id(of: key)
+      func key(of entry: Int) -> Int? {
+        history.withValue(of: entry) { $0?.pair.map { keys.id(of: $0.first) } }
+      }
+      guard let number = key(of: span.invocation) ?? span.completion.flatMap(key) else { continue }
       if number == spans.count { spans.append([]) }
       spans[number].append(span)
     }
@@ -32,7 +31,7 @@ package struct StringChecker: Checker {
     var (testedCount, getCount) = (0, 0)
     var examples: [Int: Anomaly.Example] = [:]
     for (number, key) in keys.values.enumerated() {
-      guard let initial = Self.bytes(initialValues.value(of: key) ?? .null) else {
+      guard let initial = (initialValues.value(of: key) ?? .null).withText(Self.bytes) else {
         return CheckResult(.unknown, reason: "the initial value of key \(key.excerpt) is not a string.")
       }
       let trace = StringTrace(spans[number].compactMap { Self.operation($0, in: history) }, initial: initial)
@@ -82,12 +81,13 @@ package struct StringChecker: Checker {
       + "Each get then reveals the write order, and no search is needed."
   }
 
-  private static func parts(_ entry: Operation) -> (key: RawJSON, text: RawJSON)? {
-    entry.value?.arrayElements.flatMap { $0.count == 2 ? ($0[0], $0[1]) : nil }
+  /// The text of an entry whose value is `[key, text]`.
+  private static func text(of entry: Int, in history: History) -> [UInt8]? {
+    history.withValue(of: entry) { $0?.pair.flatMap { bytes($0.second) } }
   }
 
-  private static func bytes(_ text: RawJSON) -> [UInt8]? {
-    text == .null ? [] : text.decoded().text.map { Array($0.utf8) }
+  private static func bytes(_ text: JSONText) -> [UInt8]? {
+    text.isNull ? [] : text.plainContent.map(Array.init) ?? text.string.map { Array($0.utf8) }
   }
 
   /// The operation; nil if it did not happen, or claims nothing.
@@ -95,17 +95,17 @@ package struct StringChecker: Checker {
     guard history.entryLabels[span.label].function == "get" else {
       return span.outcome == .fail ? nil : write(span, in: history)
     }
-    guard let end = span.completion.map({ history[$0] }),
-      let text = end.foundNoKey ? [] : end.kind == .ok ? parts(end).flatMap({ bytes($0.text) }) : nil
+    guard let end = span.completion,
+      let text = span.outcome == .ok ? text(of: end, in: history) : history[end].foundNoKey ? [] : nil
     else { return nil }
     return StringOperation(
-      function: .get, text: text, invocation: Int32(span.invocation), completion: Int32(end.index))
+      function: .get, text: text, invocation: Int32(span.invocation), completion: Int32(end))
   }
 
   private static func write(_ span: OperationSpan, in history: History) -> StringOperation? {
-    let invocation = history[span.invocation]
-    guard let function = StringOperation.Function(rawValue: invocation.function), function != .get,
-      let text = parts(invocation).flatMap({ bytes($0.text) })
+    guard let function = StringOperation.Function(rawValue: history.entryLabels[span.label].function),
+      function != .get,
+      let text = text(of: span.invocation, in: history)
     else { return nil }
     let completion = span.outcome == .info ? nil : span.completion
     return StringOperation(

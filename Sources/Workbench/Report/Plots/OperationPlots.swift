@@ -108,20 +108,19 @@ extension OperationPlots {
     var outcome: OutcomeStyle
   }
 
-  /// The marks of each kind, at half pixels.
+  /// The marks of each kind, at half pixels. The marks of a long history overlap, so a coarser grid looks the same.
   private func paths(_ frame: PlotFrame) -> [MarkKind: String] {
-    struct Mark: Hashable {
-      var kind: MarkKind
-      var x, y: Int
-    }
-    var seen: Set<Mark> = []
+    let step = history.count > 100_000 ? 2 : 0.5
+    var seen = ByteTable()
     var paths: [MarkKind: String] = [:]
     forEachPoint { point in
-      let kind = MarkKind(function: point.function, outcome: point.outcome)
-      let x = (frame.x(point.seconds) * 2).rounded()
-      let y = (frame.y(point.milliseconds) * 2).rounded()
-      guard seen.insert(Mark(kind: kind, x: Int(x), y: Int(y))).inserted else { return }
-      paths[kind, default: ""] += "M\(px: x / 2) \(px: y / 2)" + Self.shape(point.outcome).dropFirst(4)
+      let x = (frame.x(point.seconds) / step).rounded()
+      let y = (frame.y(point.milliseconds) / step).rounded()
+      let kind = point.function * Self.outcomes.count + (Self.outcomes.firstIndex(of: point.outcome) ?? 0)
+      let count = seen.count
+      guard seen.number(of: kind, Int(x) << 16 + Int(y)) == count else { return }
+      paths[MarkKind(function: point.function, outcome: point.outcome), default: ""] +=
+        "M\(px: x * step) \(px: y * step)" + Self.shape(point.outcome).dropFirst(4)
     }
     return paths
   }

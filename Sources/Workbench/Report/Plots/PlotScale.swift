@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNetwork
 import EddyTiming
 
@@ -24,10 +25,10 @@ struct PlotScale {
 
   /// A scale for these values: logarithmic if the maximum is more than 20 times the median, else linear.
   static func fitting(_ values: some Sequence<Double>) -> PlotScale {
-    let sorted = values.sorted()
-    guard let maximum = sorted.last else { return .linear(upTo: 1) }
-    let median = sorted[sorted.count / 2]
-    guard median > 0, maximum > 20 * median, let least = sorted.first(where: { $0 > 0 }) else {
+    var values = Array(values)
+    guard let maximum = values.max() else { return .linear(upTo: 1) }
+    let median = values.select(at: values.count / 2)
+    guard median > 0, maximum > 20 * median, let least = values.lazy.filter({ $0 > 0 }).min() else {
       return .linear(upTo: maximum)
     }
     return .logarithmic(max(least, maximum / 1e6)...maximum)

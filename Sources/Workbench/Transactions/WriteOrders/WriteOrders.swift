@@ -21,12 +21,12 @@ struct WriteOrders {
   }
 
   /// The longest history that is searched as a whole, and the length of a window, in transactions.
-  private static let wholeLimit = 600, windowLength = 192
+  private static let wholeLimit = 600, windowLength = 96
 
   private let index: TransactionHistory
   private let history: History
-  /// About a second of work.
-  private var budget = 400_000_000
+  /// Less than a second of work.
+  private var budget = 200_000_000
   private(set) var conflict: Conflict?
   /// The rules that the history is known to satisfy.
   private(set) var satisfied: [Rule] = []

@@ -46,10 +46,18 @@ package struct Latencies {
   package init(_ history: History) {
     let labels = history.entryLabels
     var byLabel = labels.map { _ in [Operation.Kind: [Int]]() }
+    // Most operations succeed, and are collected without a dictionary.
+    var successes = labels.map { _ in [Int]() }
     for span in history.spans {
       guard let end = span.end else { continue }
-      byLabel[span.label][span.outcome, default: []].append(end.nanoseconds - span.start.nanoseconds)
+      let latency = end.nanoseconds - span.start.nanoseconds
+      if span.outcome == .ok {
+        successes[span.label].append(latency)
+      } else {
+        byLabel[span.label][span.outcome, default: []].append(latency)
+      }
     }
+    for (label, found) in successes.enumerated() where !found.isEmpty { byLabel[label][.ok] = found }
     functions = Set(labels.indices.filter { !byLabel[$0].isEmpty }.map { labels[$0].function }).sorted()
     for (label, outcomes) in zip(labels, byLabel) {
       // Any order: each kind has its own key.

@@ -2,7 +2,7 @@
 ///
 /// Readers and checkers look up a name for each of a million operations. A `Dictionary` spends most of that time on
 /// SipHash and on Unicode normalization, so this table compares bytes and uses a multiplicative hash.
-package struct TextTable: Sendable {
+package struct ByteTable: Sendable {
   private var bytes: [UInt8] = []
   /// By number: the end of its text in `bytes`.
   private var ends: [Int] = []
@@ -32,13 +32,25 @@ package struct TextTable: Sendable {
     return count - 1
   }
 
+  /// The number of a pair of 32-bit integers.
+  package mutating func number(of first: Int, _ second: Int) -> Int {
+    withUnsafeBytes(of: (Int32(truncatingIfNeeded: first), Int32(truncatingIfNeeded: second))) {
+      number(of: $0)
+    }
+  }
+
+  package func find(_ first: Int, _ second: Int) -> Int? {
+    withUnsafeBytes(of: (Int32(truncatingIfNeeded: first), Int32(truncatingIfNeeded: second)), find)
+  }
+
   /// The number of a text; nil if it is not in the table.
   package func find(_ text: String) -> Int? {
     var text = text
-    let found = text.withUTF8 { bytes in
-      let text = UnsafeRawBufferPointer(bytes)
-      return slots[slot(of: text, Self.hash(text))]
-    }
+    return text.withUTF8 { find(UnsafeRawBufferPointer($0)) }
+  }
+
+  private func find(_ text: UnsafeRawBufferPointer) -> Int? {
+    let found = slots[slot(of: text, Self.hash(text))]
     return found == 0 ? nil : Self.number(in: found)
   }
 

@@ -1,0 +1,195 @@
+import EddyTiming
+
+/// Puts the lines of several files into one order, and pairs them into a history.
+struct HistoryAssembly {
+  var table = LineTable()
+  private var source: HistorySource
+  private(set) var report: InputReport
+  /// Sentences on operations that the history lacks.
+  private var missingInput: [String]
+  /// Why the order of the lines may not be the order of the operations; nil if nothing suggests that.
+  private var reasonAgainstOrder: String?
+  /// The times at which the order of the lines is a guess.
+  private var guessedTimes: Set<Int> = []
+  private var wasSorted = false
+
+  init(source: HistorySource, report: InputReport, missingInput: [String]) {
+    self.source = source
+    self.report = report
+    self.missingInput = missingInput
+  }
+
+  /// Orders the lines by their times, if all have a time. Throws if the lines have no order.
+  ///
+  /// - Parameter continues: By file, whether its name says that it continues the previous file.
+  mutating func order(unit: TimeUnit?, continues: [Bool]) throws(UncheckedOperation.Malformed) {
+    let untimed = zip(table.rows, table.timestamps).first { $0.kind != nil && $1 == nil }?.0
+    let hasTimes = table.timestamps.contains { $0 != nil }
+    if hasTimes {
+      let clock = LineClock(table, unit: unit)
+      try clock.setTimes(in: &table) { [source] in source.sentence(on: $0.place) }
+      source.assumedTimeUnit = clock.assumedUnit
+    } else if unit != nil {
+      report.warnings.append("--time-unit has no effect, because no operation has a \"time\"")
+    }
+    table.timestamps = []
+    if untimed == nil { reportRepeatedLines(continues) }
+    table.joinFiles(asStreams: streams(continues))
+    let hasOneStream = table.writers.allSatisfy { $0.stream == table.writers[0].stream }
+    if let untimed {
+      guard hasOneStream else {
+        throw .init(
+          reason:
+            "\(source.sentence(on: untimed.place)): missing field \"time\", which is required to order operations "
+            + "from several files")
+      }
+      return reportLineOrder(untimed, hasTimes: hasTimes)
+    }
+    let isSorted = table.isSortedByTime
+    if !isSorted { reportBackwardStep() }
+    wasSorted = !isSorted || !hasOneStream
+    if wasSorted { guessedTimes = table.sortByTime() }
+  }
+
+  /// Notes each part of a rotated log that begins with a line of the previous part, as logrotate's `copy` makes it.
+  private mutating func reportRepeatedLines(_ continues: [Bool]) {
+    func rows(of file: Int) -> ArraySlice<LineTable.Row> {
+      let (start, end) = (
+        table.rows.partitioningIndex { $0.place.file >= file },
+        table.rows.partitioningIndex { $0.place.file > file }
+      )
+      return table.rows[start..<end]
+    }
+    for file in continues.indices where continues[file] {
+      guard let first = rows(of: file).first(where: { $0.kind == .invoke }),
+        let twin = rows(of: file - 1).first(where: {
+          $0.time == first.time && $0.process == first.process && table.text(of: $0) == table.text(of: first)
+        })
+      else { continue }
+      missingInput.append(
+        "\(source.sentence(on: first.place)) repeats \(source.sentence(on: twin.place)), so some operations may count "
+          + "twice. Remove the repeated lines, or rename the files if they belong to different clients.")
+    }
+  }
+
+  /// By file: the first file of its rotated log. Files that cover the same period are those of different clients.
+  private func streams(_ continues: [Bool]) -> [Int] {
+    var periods = [(first: Int, last: Int)?](repeating: nil, count: continues.count)
+    for row in continues.contains(true) ? table.rows : [] {
+      let file = Int(row.place.file)
+      periods[file] = (
+        min(periods[file]?.first ?? .max, row.time), max(periods[file]?.last ?? .min, row.time)
+      )
+    }
+    var streams = Array(continues.indices)
+    for file in streams.indices where continues[file] {
+      if let older = periods[file - 1], let newer = periods[file],
+        newer.first < older.first + (older.last - older.first) / 2
+      {
+        continue
+      }
+      streams[file] = streams[file - 1]
+    }
+    return streams
+  }
+
+  /// Warns if the order of lines without times may be wrong.
+  private mutating func reportLineOrder(_ untimed: LineTable.Row, hasTimes: Bool) {
+    if hasTimes {
+      let sentence = "\(source.sentence(on: untimed.place)) has no \"time\""
+      report.warnings.append("\(sentence), so operations are checked in the order of their lines")
+      guard !table.isSortedByTime else { return }
+      reasonAgainstOrder =
+        "of their lines, but the timestamps contradict that order. \(sentence), so Eddy cannot sort them."
+    } else if table.writers.count(where: { $0.container != nil }) > 1 {
+      report.warnings.append(
+        "the operations have no \"time\", so they are checked in the order of their lines. Logs do not always keep that "
+          + "order between containers")
+      guard
+        zip(table.rows, table.rows.dropFirst()).count(where: { $0.writer != $1.writer }) < table.writers.count
+      else { return }
+      reasonAgainstOrder =
+        "of their lines, but the log lists one container after the other. Add a \"time\" to each operation."
+    }
+  }
+
+  private mutating func reportBackwardStep() {
+    guard let step = table.firstBackwardStep, step.isClockSetBack || step.row.process >= 0 else { return }
+    let client =
+      step.row.process < 0 ? "a client" : "process \(table.names[Int(step.row.process)].shortened(to: 80))"
+    let others = step.count == 1 ? "" : ", and at \((step.count - 1).counted("more line"))"
+    let sentence = "the clock of \(client) goes backwards at \(source.text(of: step.row.place))\(others)"
+    report.warnings.append("\(sentence). Eddy sorted the lines by their timestamps")
+    guard step.isClockSetBack else { return }
+    reasonAgainstOrder =
+      "of their timestamps, but \(sentence). Use a monotonic clock. If the clock is correct and the lines are out of "
+      + "order, sort the lines by \"time\"."
+  }
+
+  /// Only the end of the history may be missing. Lines that are missing elsewhere may be writes that later reads saw.
+  mutating func reportTruncations(_ truncations: [(file: Int, line: Int)]) {
+    let last = table.rows.last?.place
+    for (file, line) in truncations {
+      if !wasSorted, last.map({ (Int($0.file), Int($0.line)) < (file, line) }) ?? true {
+        report.gaps.append(InputReport.truncation(of: source.files[file], at: line))
+      } else {
+        missingInput.append(
+          "\(source.files[file]) is truncated at line \(line). If nothing else is missing, remove that line.")
+      }
+    }
+  }
+
+  var history: History {
+    let origins = table.writers.map { $0.container ?? source.files[$0.stream] }
+    var quick = QuickPairing(table, origins: origins)
+    var lines = OperationLines(hasSeveralOrigins: origins.count > 1)
+    var history =
+      paired { quick.add($0, at: $1, to: &$2) }
+      ?? paired { row, time, history in
+        do throws(UncheckedOperation.Malformed) {
+          try lines.add(
+            table.line(of: row), by: row.eventWriter, in: origins[Int(row.writer)], node: nil, at: time,
+            to: &history)
+        } catch {
+          lines.refuse(
+            table.text(of: row), of: source.sentence(on: row.place), because: "\(error)", at: time,
+            in: &history)
+        }
+        return true
+      } ?? History()
+    let end = history.last?.time ?? .zero
+    for sentence in missingInput { history.append(LineAmbiguity.missingInput.entry(sentence, at: end)) }
+    if let reasonAgainstOrder {
+      history.append(LineAmbiguity.uncertainOrder.entry(reasonAgainstOrder, at: end))
+    }
+    return history
+  }
+
+  /// The history that `add` makes of the rows; nil as soon as `add` returns false.
+  private func paired(by add: (LineTable.Row, Instant, inout History) -> Bool) -> History? {
+    var (history, guessed) = (History(), guessedTimes)
+    history.source = source
+    history.source.places.reserveCapacity(table.rows.count)
+    var latest = 0
+    for row in table.rows {
+      latest = max(latest, row.time)
+      let time = Instant(nanoseconds: latest)
+      if !guessed.isEmpty, guessed.remove(latest) != nil {
+        history.append(LineAmbiguity.sameTime.entry("Several clients have lines with this time.", at: time))
+      }
+      guard add(row, time, &history) else { return nil }
+      while history.source.places.count < history.count { history.source.places.append(row.place) }
+    }
+    return history
+  }
+}
+
+extension HistorySource {
+  /// Such as `ops.jsonl, line 7`.
+  fileprivate func sentence(on place: Place) -> String { "\(files[Int(place.file)]), line \(place.line)" }
+}
+
+extension LineTable.Row {
+  /// Each writer counts as a test command, so that it has separate names of processes.
+  var eventWriter: EventWriter { EventWriter(node: 0, command: Int(writer), process: Int(writer)) }
+}
