@@ -53,6 +53,9 @@ import Testing
     ("head -2 h > d/h.jsonl.2", 2), ("echo '{:type :invoke}' > d/h.edn", 2),
     ("mkdir d/.old; cp h d/.old/h.jsonl", 2),
     ("mkdir d/sub; echo {} > d/sub/results.json; cp h d/sub/h.jsonl", 2),
+    ("mkdir d/sub; cp h d/sub/b.jsonl; eddy check d/sub/b.jsonl --check register --output d/sub", 2),
+    (#"tr '"' "'" < h > d/b.stdout"#, 2),
+    ("mkdir d/a d/b; ln -s .. d/a/up; ln -s ../.. d/b/up; touch d/a/notes", 0),
     ("mkdir -p e; cp h e/h.jsonl; ln -s ../e d/link", 2),
     ("{ iconv -t utf-16 h; head -2 h; } > d/h.jsonl", 2),
   ])
@@ -71,6 +74,44 @@ import Testing
     ]
     let result = try run("head -2 h > d/h.log.1; cp h d/h.log; eddy check d --check counter", operations)
     #expect(result.code == 2 && result.text.contains("h.log, line 1 repeats"), "\(result.text)")
+  }
+
+  @Test func `an exported history does not hide a log that has grown`() throws {
+    let script = "head -2 h > d/h.jsonl; eddy check d --check register --output d --edn; cp h d/h.jsonl; "
+    let result = try run(script + "eddy check d --check register", register(firstRead: 7))
+    #expect(result.code != 0 && result.text.contains("d/h.jsonl has lines that look like"), "\(result.text)")
+  }
+
+  @Test(arguments: [
+    // The clock is set back.
+    (
+      "register",
+      [
+        ("'f': 'write', 'value': 1, 'time': 50", "'time': 51"),
+        ("'f': 'read', 'time': 9", "'value': 1, 'time': 10"),
+      ]
+    ),
+    // The clock is coarse.
+    (
+      "register",
+      [
+        ("'f': 'write', 'value': 1, 'time': 1", "'time': 1"),
+        ("'f': 'read', 'time': 5", "'value': 1, 'time': 5"),
+        ("'f': 'read', 'time': 5", "'value': 1, 'time': 5"),
+      ]
+    ),
+  ])
+  func `a rotated log has the verdict of one file`(checker: String, operations: [(String, String)]) throws {
+    let whole = try run("eddy check h --check \(checker)", operations)
+    let parts = try run(
+      "head -n -2 h > d/h.log.1; tail -2 h > d/h.log; eddy check d --check \(checker)", operations)
+    #expect(parts.code == whole.code && whole.code != 1, "\(parts.text)")
+  }
+
+  @Test func `a copied part without times does not count twice`() throws {
+    let operations = (1...3).map { ("'f': 'generate'", "'value': \($0)") }
+    let result = try run("head -4 h > d/h.log.1; cp h d/h.log; eddy check d --check unique-ids", operations)
+    #expect(result.code == 2, "\(result.text)")
   }
 
   @Test func `a truncated file is not valid, also in the stored run`() throws {

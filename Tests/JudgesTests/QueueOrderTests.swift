@@ -155,6 +155,22 @@ private struct QueueModel {
     #expect(result.validity == .unknown)
   }
 
+  @Test func `one timeout does not explain both a late message and a missing message`() {
+    let enqueues = (0..<5).map {
+      Op(process: 0, function: "enqueue", argument: "\($0)", start: 2 * $0, end: 2 * $0 + 1)
+    }
+    let deliveries = [0, 1, 3, 2].enumerated().map {
+      Op(process: 1, function: "dequeue", result: "\($1)", start: 20 + 2 * $0, end: 21 + 2 * $0)
+    }
+    let others = [
+      Op(process: 2, function: "dequeue", start: 12, end: 13, outcome: .info),
+      Op(process: 1, function: "dequeue", start: 30, end: 31, isFinal: true),
+      Op(process: 1, function: "dequeue", start: 32, end: 33, outcome: .info, isFinal: true),
+    ]
+    let checker = QueueChecker(.atLeastOnce, demandsOrder: true)
+    #expect(checker.check(ops: enqueues + deliveries + others).validity == .unknown)
+  }
+
   @Test func `a repeated drain that timed out may have received the rest`() {
     let result = QueueChecker(.atLeastOnce).check { op in
       for message in ["1", "2"] { op(0, "enqueue", message) }

@@ -1,3 +1,4 @@
+import EddyEventLoop
 import EddyHistory
 import EddyProcess
 
@@ -27,11 +28,16 @@ struct InputFiles {
       }
       let root = path.hasSuffix("/") && path != "/" ? String(path.dropLast()) : path
       let files = Self.logs(in: root)
-      let below = FileSystem.files(below: root, limit: Self.entryLimit, followsLinks: true) { name, entries in
-        name == ".git" || entries.contains("results.json") && entries.contains("index.html")
-      }
+      var unreadable: [String] = []
+      let below = FileSystem.files(
+        below: root, limit: Self.entryLimit, followsLinks: true,
+        unreadable: { unreadable.append("\($0) may hold operations, but Eddy cannot read it: \($1).") },
+        skips: { name, entries in
+          name == ".git" || ["options.json", "results.json"].allSatisfy(entries.contains)
+        })
+      problems += unreadable
       chosen += files
-      others += below.files.map(\.path).filter { !Self.outputs.contains(Self.name(of: $0)) }
+      others += below.files.map(\.path).filter { !Self.isOutput($0) }
       if !below.isComplete {
         problems.append("\(path) has too many files to search for operations. Specify the files to check.")
       }
@@ -52,11 +58,20 @@ struct InputFiles {
     }
   }
 
+  /// Whether `eddy check --output` has written a file.
+  private static func isOutput(_ path: String) -> Bool {
+    let name = name(of: path)
+    guard name == "history.edn" || name.hasSuffix(".svg") else { return outputs.contains(name) }
+    return FileSystem.info(of: path.dropLast(name.count) + "results.json") != nil
+  }
+
   /// Whether a file's name is that of data, as opposed to source code or a document that may quote an operation.
   static func isNamedLikeData(_ path: String) -> Bool {
-    name(of: path).lowercased().split(separator: ".").dropFirst().contains { part in
-      part == "edn" || extensionsByRank.contains { $0.contains(String(part)) }
-    }
+    let parts = name(of: path).lowercased().split(separator: ".").map(String.init)
+    return ["stdout", "stderr", "output"].contains(parts.last)
+      || parts.dropFirst().contains { part in
+        ["edn", "err"].contains(part) || extensionsByRank.contains { $0.contains(part) }
+      }
   }
 
   /// The paths of the files to read in a directory, sorted.

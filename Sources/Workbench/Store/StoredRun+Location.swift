@@ -36,18 +36,25 @@ extension StoredRun {
       ["options.json", "results.json", "results.edn", "jepsen.log"].contains { file($0) != nil }
     }
 
+    /// Whether the directory has only the results of `eddy check --output`, which may be next to logs that have grown since.
+    private var isOutputOfCheck: Bool {
+      file("results.json") != nil && file("options.json") == nil && file("jepsen.log") == nil
+    }
+
     /// Reads the history, with further files of `eddy_operation` lines.
     func reader(and others: [String], unit: TimeUnit?) throws(StoredRunError) -> HistoryReader {
       guard let directory, others.isEmpty else {
         return try HistoryReader(paths: [directory ?? history] + others, unit: unit)
       }
-      guard isRun else { return try HistoryReader(file: history, in: directory, unit: unit) }
+      guard isRun, !isOutputOfCheck else {
+        return try HistoryReader(file: history, in: directory, unit: unit)
+      }
       guard unit == nil || file("options.json") == nil else {
         throw StoredRunError(
           "--time-unit does not apply to the stored run \(directory). Check the original files instead")
       }
       let reader = try HistoryReader(paths: [history], unit: unit)
-      // `eddy check --output` may have written its results next to the logs.
+      // A directory of logs may have a file that is named like a run's.
       return reader.record == nil ? reader : try HistoryReader(paths: [directory], unit: unit)
     }
 

@@ -33,7 +33,7 @@ struct HistoryAssembly {
       report.warnings.append("--time-unit has no effect, because no operation has a \"time\"")
     }
     table.timestamps = []
-    if untimed == nil { reportRepeatedLines(continues) }
+    reportRepeatedLines(continues, areTimed: untimed == nil)
     table.joinFiles(asStreams: streams(continues))
     let hasOneStream = table.writers.allSatisfy { $0.stream == table.writers[0].stream }
     if let untimed {
@@ -51,8 +51,8 @@ struct HistoryAssembly {
     if wasSorted { guessedTimes = table.sortByTime() }
   }
 
-  /// Notes each part of a rotated log that begins with a line of the previous part, as logrotate's `copy` makes it.
-  private mutating func reportRepeatedLines(_ continues: [Bool]) {
+  /// Notes each part of a rotated log that begins with the last lines of the previous part, as logrotate's `copy` makes it.
+  private mutating func reportRepeatedLines(_ continues: [Bool], areTimed: Bool) {
     func rows(of file: Int) -> ArraySlice<LineTable.Row> {
       let (start, end) = (
         table.rows.partitioningIndex { $0.place.file >= file },
@@ -60,12 +60,20 @@ struct HistoryAssembly {
       )
       return table.rows[start..<end]
     }
+    func areEqual(_ one: LineTable.Row, _ other: LineTable.Row) -> Bool {
+      one.time == other.time && one.process == other.process && table.text(of: one) == table.text(of: other)
+    }
     for file in continues.indices where continues[file] {
-      guard let first = rows(of: file).first(where: { $0.kind == .invoke }),
-        let twin = rows(of: file - 1).first(where: {
-          $0.time == first.time && $0.process == first.process && table.text(of: $0) == table.text(of: first)
-        })
-      else { continue }
+      let (older, newer) = (rows(of: file - 1), rows(of: file).drop { $0.kind != .invoke })
+      guard let first = newer.first, let start = older.firstIndex(where: { areEqual($0, first) }) else {
+        continue
+      }
+      let (twin, repeated) = (older[start], older[start...])
+      // Without distinct times, equal lines may be different operations, unless a whole part repeats.
+      let hasDistinctTimes = areTimed && (repeated.count == 1 || repeated.contains { $0.time != twin.time })
+      guard hasDistinctTimes || start == older.startIndex && zip(repeated, newer).allSatisfy(areEqual) else {
+        continue
+      }
       missingInput.append(
         "\(source.sentence(on: first.place)) repeats \(source.sentence(on: twin.place)), so some operations may count "
           + "twice. Remove the repeated lines, or rename the files if they belong to different clients.")
@@ -84,7 +92,7 @@ struct HistoryAssembly {
     var streams = Array(continues.indices)
     for file in streams.indices where continues[file] {
       if let older = periods[file - 1], let newer = periods[file],
-        newer.first < older.first + (older.last - older.first) / 2
+        newer.first < older.first + (older.last - older.first) / 2, newer.last >= older.first
       {
         continue
       }

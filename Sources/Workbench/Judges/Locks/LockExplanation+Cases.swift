@@ -92,6 +92,9 @@ extension LockExplanation {
     let until =
       locks.isLease ? ", with a lease until \(Instant(nanoseconds: rules.deadline(of: state)).seconds)" : ""
     sentences.append("Then \(name(ofOwner: holder)) holds the lock\(until).")
+    if locks.isLease, next != place, rules.deadline(of: state) <= steps[next].time {
+      return sentences + ["That lease has expired by then, so this order belongs to another case."]
+    }
     if let release = running(.release, of: holder, in: state) {
       return sentences + ["Its release, \(numbers([release])), belongs to another case."]
     }

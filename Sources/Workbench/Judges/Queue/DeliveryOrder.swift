@@ -34,6 +34,8 @@ struct DeliveryOrder {
   private var overtaken: [Pair] = []
   /// The overtaken messages that took a dequeue with an unknown outcome as their excuse.
   private var excusedCount = 0
+  /// The number of dequeues with an unknown outcome that explain a message which was delivered late.
+  private(set) var redeliveryCount = 0
   /// Whether a dequeue could excuse an overtaken message, if missing messages did not need it.
   private var isShortOfDequeues = false
   /// Two messages that one drain lists in the wrong order.
@@ -110,7 +112,10 @@ struct DeliveryOrder {
         dequeues.removeFirst()
         excused.insert(pair.older.message)
         excusedCount += 1
-        if isDelivered { redeliveriesLeft -= 1 }
+        if isDelivered {
+          redeliveriesLeft -= 1
+          redeliveryCount += 1
+        }
       } else if pair.newer.firstToBegin == pair.older.firstToBegin {
         reversedInDrain = reversedInDrain ?? pair
       } else {

@@ -22,6 +22,8 @@ struct MissingDeliveries {
   /// The operations of unknown outcome that may have taken missing messages, and how many they can have taken.
   private var takers: [Int] = []
   private var allowance = 0
+  /// The number of those dequeues that the order of deliveries needs, so that they cannot have taken a missing message.
+  var redeliveryCount = 0
 
   var undeliveredCount: Int { missing.count + waiting.count }
 
@@ -164,8 +166,9 @@ struct MissingDeliveries {
 
   /// A final dequeue that began after the queue was found empty excuses a message only if the queue was not empty.
   private var reasonIfLastDequeueTimedOut: String? {
-    guard let drain, missing.count <= allowance, missing.count > takers.count(where: { $0 < drain.end }),
-      let last = takers.last
+    guard let drain, !missing.isEmpty, missing.count <= allowance,
+      missing.count + redeliveryCount > takers.count(where: { $0 < drain.end }), let last = takers.last,
+      last >= drain.end
     else { return nil }
     return
       "no consumer received \(missing.count.counted("message")), which may be lost. The \(drain.sentence) found the queue "

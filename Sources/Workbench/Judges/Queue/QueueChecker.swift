@@ -36,7 +36,8 @@ public struct QueueChecker: Checker {
   public func check(_ history: History) -> CheckResult {
     MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       let queue = try QueueHistory(history)
-      let (surplus, losses) = (SurplusDeliveries(queue), MissingDeliveries(queue))
+      let surplus = SurplusDeliveries(queue)
+      var losses = MissingDeliveries(queue)
       let (mayLose, mayRepeat) = (guarantee == .atMostOnce, guarantee == .atLeastOnce)
       let delivered = queue.messages.reduce(0) { $0 + $1.deliveries.count }
       let lost = mayLose ? [] : losses.anomaly
@@ -46,6 +47,7 @@ public struct QueueChecker: Checker {
           queue, redelivers: mayRepeat || queue.hasAcks, includesUndelivered: !mayLose && lost.isEmpty,
           spareCount: mayLose ? .max : losses.spareCount)
         : nil
+      losses.redeliveryCount = queue.hasAcks ? 0 : order?.redeliveryCount ?? 0
       let enqueues = queue.messages.flatMap(\.enqueues)
       let received = queue.messages.count { !$0.deliveries.isEmpty }
       return CheckResult(
