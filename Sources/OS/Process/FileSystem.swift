@@ -30,6 +30,19 @@ package enum FileSystem {
     Descriptor(owning: try Errno.check(eddy_open(path, mode.flag)))
   }
 
+  /// Opens a nameless file in memory with a text, for reading from its start.
+  package static func memoryFile(with text: String) throws(Errno) -> Descriptor {
+    let file = Descriptor(owning: try Errno.check(eddy_memory_file()))
+    try file.writeAll(text)
+    try file.seek(backFromEnd: text.utf8.count)
+    return file
+  }
+
+  /// The path of a program in one of the directories of a `PATH` value; nil if there is none.
+  package static func executable(_ name: String, in searchPath: String) -> String? {
+    searchPath.split(separator: ":").lazy.map { "\($0)/\(name)" }.first { (try? checkExecutable($0)) != nil }
+  }
+
   /// Reads a whole file. Throws EFBIG as soon as it has more than `limit` bytes.
   package static func bytes(of path: String, limit: Int = .max) throws(Errno) -> [UInt8] {
     let file = try open(path, for: .read)

@@ -125,7 +125,7 @@ struct EddyCommand: ParsableCommand {
       TestCommand.self, SimulateCommand.self, CheckCommand.self, OpenCommand.self, DiagramCommand.self,
       CompareCommand.self, SummaryCommand.self, NewCommand.self, ChallengeCommand.self,
       ChallengesCommand.self,
-      GradeCommand.self, ImageCommand.self,
+      GradeCommand.self, ImageCommand.self, DoctorCommand.self,
       // Commands that Maelstrom has and Eddy does not.
       ServeCommand.self, DemoCommand.self, DocCommand.self, AnalyzeCommand.self,
     ])

@@ -9,14 +9,15 @@ struct ImageCommand: ParsableCommand {
     commandName: "image",
     abstract: "Manage the images that Compose tests use.",
     discussion: """
-      Managing images requires neither Docker nor network access. The image store is $EDDY_IMAGES if that is \
+      Only 'eddy image sync' needs a container engine and network access. The image store is $EDDY_IMAGES if that is \
       set, otherwise $XDG_DATA_HOME/eddy/images or ~/.local/share/eddy/images.
 
+        eddy image sync
         eddy image add redis.tar
         eddy image list
         eddy image remove redis:7
       """,
-    subcommands: [Add.self, List.self, Remove.self])
+    subcommands: [Sync.self, Add.self, List.self, Remove.self])
 
   struct Add: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -68,10 +69,7 @@ struct ImageCommand: ParsableCommand {
       let (entries, notes) = try withStore { try $0.add(path, as: name) }
       let console = Console()
       for note in notes { console.print("note: \(note)") }
-      for entry in entries {
-        let files = entry.files == 1 ? "1 file" : "\(entry.files) files"
-        console.report("Added \(entry.name): \(files), \(entry.size), \(entry.digest)")
-      }
+      for entry in entries { console.report("Added \(entry.name): \(entry.summary)") }
     }
   }
 
@@ -83,7 +81,9 @@ struct ImageCommand: ParsableCommand {
     func run() throws {
       let (entries, console) = (try withStore { try $0.list() }, Console())
       if entries.isEmpty {
-        return console.print("The image store is empty. Import an image with 'eddy image add ARCHIVE'.")
+        return console.print(
+          "The image store is empty. Run 'eddy image sync' in a Compose project, or 'eddy image add ARCHIVE'."
+        )
       }
       let rows =
         [["name", "digest", "size", "directory"]]
@@ -123,6 +123,8 @@ private func withStore<Value>(_ body: (ImageStore) throws -> Value) throws -> Va
 }
 
 extension ImageStore.Entry {
+  var summary: String { "\(files == 1 ? "1 file" : "\(files) files"), \(size), \(digest)" }
+
   fileprivate var size: String {
     bytes < 10_000_000 ? "\((bytes + 999) / 1000) kB" : "\((bytes + 500_000) / 1_000_000) MB"
   }

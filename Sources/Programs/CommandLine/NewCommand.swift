@@ -1,33 +1,46 @@
 import ArgumentParser
+import EddyCompose
 import EddyEventLoop
 import EddyProcess
 import EddyRun
 
-/// Writes a directory with a node to start from.
+/// Writes a directory with a node or with test commands to start from.
 struct NewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "new",
-    abstract: "Create a working starter node with a test script.",
+    abstract: "Create a starter node, or starter tests for a Compose project.",
     discussion: """
         eddy new broadcast
         eddy new 3a --language go my-broadcast
+        eddy new compose
 
       Starter nodes in Python exist for every workload. In languages other than Python, starter nodes exist \
       only for echo and broadcast.
+
+      'eddy new compose' writes test commands for the Compose file in the working directory.
       """)
 
-  @Argument(help: "A workload, such as broadcast, or a challenge, such as 3a.")
+  @Argument(help: "A workload such as broadcast, a challenge such as 3a, or compose.")
   var workload: String
 
   @Argument(
-    help: ArgumentHelp("The directory to create. (default: the workload's name)", valueName: "directory"),
+    help: ArgumentHelp(
+      "The directory to create. (default: the workload's name, or eddy-test for compose)",
+      valueName: "directory"),
     transform: FlagValue.path)
   var folder: String?
 
-  @Option(name: [.short, .long], help: "The programming language of the node.")
-  var language = TemplateLanguage.python
+  @Option(name: [.short, .long], help: "The programming language of the node. (default: python)")
+  var language: TemplateLanguage?
+
+  @OptionGroup var files: ComposeFileFlags
 
   func run() throws {
+    if workload.lowercased() == "compose" { return try writeComposeTests() }
+    guard files.files.isEmpty, files.environmentFiles.isEmpty else {
+      throw ValidationError("-f and --env-file apply only to 'eddy new compose'")
+    }
+    let language = language ?? .python
     let workload = Challenge.named(workload).first?.workload ?? workload.lowercased()
     guard WorkloadRegistry.names.contains(workload) else {
       throw ValidationError(
@@ -42,17 +55,41 @@ struct NewCommand: ParsableCommand {
       )
     }
     let folder = folder ?? workload
+    try create(template.files, in: folder, for: workload)
+    Console().report("Next: cd \(folder.shellQuoted) && ./test.sh")
+  }
+
+  private func writeComposeTests() throws {
+    guard language == nil else { throw ValidationError("--language does not apply to 'eddy new compose'") }
+    let services = try files.outline(of: nil).services
+    guard let starter = ComposeStarter(services) else {
+      throw FileProblem("the Compose file has no service that keeps running")
+    }
+    let folder = folder ?? "eddy-test"
+    try create(starter.files, in: folder, for: "compose")
+    let console = Console()
+    if starter.addresses.isEmpty {
+      console.print(
+        "warning: no service has a ports or expose key. List your services' ports in \(folder)/helper_lib.sh."
+      )
+    }
+    let flags = (files.files.flatMap { ["-f", $0] } + files.environmentFiles.flatMap { ["--env-file", $0] })
+      .map { " " + $0.shellQuoted }.joined()
+    let sync = services.contains { $0.image != nil } ? "eddy image sync\(flags) && " : ""
+    console.report(
+      "Next: \(sync)eddy simulate\(flags) --test \("\(starter.client):\(folder)".shellQuoted) --swarm --seeds 1..20"
+    )
+  }
+
+  private func create(_ files: [NodeTemplate.File], in folder: String, for name: String) throws {
     do throws(Errno) {
-      try write(template.files, to: folder)
+      try write(files, to: folder)
     } catch .fileExists {
-      throw ValidationError(
-        "\(folder) is not empty. Choose another directory: eddy new \(workload) DIRECTORY")
+      throw ValidationError("\(folder) is not empty. Choose another directory: eddy new \(name) DIRECTORY")
     } catch {
       throw FileProblem("cannot write \(folder): \(error)")
     }
-    let console = Console()
-    console.report("\(folder): \(template.files.map(\.name).joined(separator: ", "))")
-    console.report("Next: cd \(folder.shellQuoted) && ./test.sh")
+    Console().report("\(folder): \(files.map(\.name).joined(separator: ", "))")
   }
 
   private func write(_ files: [NodeTemplate.File], to folder: String) throws(Errno) {

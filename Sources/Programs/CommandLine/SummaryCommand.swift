@@ -50,6 +50,7 @@ struct SummaryCommand: ParsableCommand {
       console.report(command)
       var conclusion = summary.conclusion(requiresSeen: coverage.requireSeen)
       conclusion.table.title = command
+      conclusion.table.fallbackFile = files[0].path
       let mismatch = summary.warningsOnFiles
       conclusion.table.warnings += mismatch
       let table =
@@ -82,7 +83,7 @@ struct SweepSummary {
 
   init(_ files: [SweepFile]) {
     done = SeedRanges(files.flatMap(\.done.ranges))
-    all = SeedRanges(files.map(\.title.seeds))
+    all = SeedRanges(files.flatMap(\.title.seeds.ranges))
     let done = done
     var known: Set<SweepFinding> = []
     findings = files.flatMap(\.findings).sorted { $0.seed < $1.seed }.filter {
@@ -116,7 +117,7 @@ struct SweepSummary {
   var isComplete: Bool { missing.isEmpty }
 
   /// The seeds that were not run.
-  private var missing: [ClosedRange<UInt64>] { all.ranges.flatMap { done.missing(from: $0).ranges } }
+  private var missing: [ClosedRange<UInt64>] { done.missing(from: all).ranges }
 
   /// The counts, the seeds that are missing, and the findings, the most frequent first.
   var lines: [String] {

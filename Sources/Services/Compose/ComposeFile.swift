@@ -2,19 +2,36 @@ package import EddyServices
 
 /// A Compose file, and the flags that say how it is read.
 package struct ComposeFile {
-  /// Why a project cannot be run, with the file and the line.
-  package struct Problem: Error, CustomStringConvertible {
-    package let description: String
-
-    package init(_ description: String) { self.description = description }
+  /// Thrown by the image lookup of ``read(findImage:)`` for an image that `eddy image sync` could provide.
+  package struct MissingImage: Error {
+    package init() {}
   }
 
-  /// The file, or a folder with a file of one of the usual names.
+  /// What a project says about a service, without looking at the service's image.
+  package struct Outline {
+    package var name: String
+    /// Nil if the service uses the host file system.
+    package var image: ImageRequest?
+    /// The TCP ports of `ports` and `expose`, as the service listens on them.
+    package var ports: [Int]
+    /// Whether another service waits for this service to exit.
+    package var isSetupJob: Bool
+  }
+
+  /// The file, or a directory with a file of one of the default names.
   package var path: String
+  /// Further files of `-f`, which are merged over the first file.
+  package var overrides: [String] = []
+  /// The values of `--env-file`.
+  package var environmentFiles: [String] = []
   /// The values of `--test`: `SERVICE:DIR`.
   package var tests: [String] = []
   /// The value of `--template`.
   package var template: String?
+  /// The value of `--run`: `SERVICE: COMMAND`.
+  package var run: String?
+  /// The value of `--until`.
+  package var until: String?
   /// This process's variables, for `${NAME}` and for names without a value.
   package var variables: [String: String] = [:]
   /// The variables of a service that has the machine's own files, before those of the file: `NAME=VALUE`.
@@ -22,30 +39,55 @@ package struct ComposeFile {
 
   package init(path: String) { self.path = path }
 
-  /// The name of the Compose file that Docker Compose would use in a directory; nil if there is none.
-  package static func name(in directory: String) -> String? {
-    Project.fileNames.first { Paths.real("\(directory)/\($0)") != nil }
+  /// The Compose file that Eddy would read for the working directory; nil if there is none.
+  package static func inWorkingDirectory(variables: [String: String]) -> String? {
+    let variables = Variables(values: variables, budget: Budget(), notes: Notes())
+    return (try? ProjectFiles(ComposeFile(path: "."), variables: variables))?.paths[0]
+      ?? ProjectFiles.defaultFiles(in: ".").first
   }
 
-  /// - Parameter findImage: Returns the image of a name, or throws a sentence. It is given the folder of the file.
-  package func read(findImage: (_ name: String, _ folder: String) throws -> Image) throws(Problem)
-    -> Composition
-  {
-    do {
-      let notes = Notes()
-      let project = try Project(
-        path: path, variables: Variables(values: variables, budget: Budget(), notes: notes))
+  /// Reads everything that a run needs. The error lists all problems that were found.
+  ///
+  /// - Parameter findImage: Returns a service's image. Throws ``MissingImage``, or a sentence.
+  package func read(findImage: (ImageRequest) throws -> Image) throws(Problem) -> Composition {
+    try withProject { project, notes in
+      let suite = try run.map(SuiteCommand.init)
+      let targets = tests.map { $0.cut(at: ":").head } + [suite?.service, until].compactMap(\.self)
       let cluster = try Cluster(
-        project, targets: tests.map { $0.cut(at: ":").head }, machineEnvironment: machineEnvironment,
-        findImage: findImage)
+        project, targets: targets, machineEnvironment: machineEnvironment, findImage: findImage)
+      // Test commands are searched for in the services' files, which may be missing.
+      try notes.problems.throwAll()
       let search = try TemplateSearch(project, cluster, tests: tests)
       var composition = Composition(name: project.name, services: search.services)
-      composition.templates = try search.templates(choice: template)
-      composition.notes = notes.sentences
+      composition.templates = try search.templates(choice: template, hasSuite: suite != nil)
+      try suite?.add(to: &composition, numbers: cluster.numbers, notes: notes)
+      (composition.notes, composition.warnings) = (notes.sentences, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
+      (composition.files, composition.places) = (project.files, cluster.places)
       return composition
+    }
+  }
+
+  /// Lists the enabled services, each after the services that it depends on. Keys that Eddy cannot run are no error here.
+  package func outline() throws(Problem) -> (file: String, services: [Outline], warnings: [String]) {
+    try withProject { project, notes in
+      let services = try project.outline()
+      try notes.problems.throwAll()
+      return (project.files[0], services, notes.warnings + notes.unsetVariables)
+    }
+  }
+
+  private func withProject<Result>(_ body: (Project, Notes) throws -> Result) throws(Problem) -> Result {
+    let notes = Notes()
+    do {
+      let files = try ProjectFiles(
+        self, variables: Variables(values: variables, budget: Budget(), notes: notes))
+      return try body(Project(files), notes)
+    } catch is Problems.Recorded {
+      throw notes.problems.combined
     } catch {
-      throw error as? Problem ?? Problem("\(path): \(error)")
+      notes.problems.add(error as? Problem ?? Problem("\(path): \(error)"))
+      throw notes.problems.combined
     }
   }
 }

@@ -70,6 +70,7 @@ struct Catalogue {
   }
 
   func label(of name: ImageName) -> ImageLabel? {
-    names[name.text] ?? names.sorted { $0.key < $1.key }.map(\.value).first { $0.isCalled(name) }
+    names[name.text] ?? name.local.flatMap { names[$0.text] }
+      ?? names.sorted { $0.key < $1.key }.map(\.value).first { $0.isCalled(name) }
   }
 }

@@ -1,5 +1,5 @@
 /// The name of an image, as Docker completes it: `redis` is `docker.io/library/redis:latest`.
-struct ImageName: Equatable {
+struct ImageName {
   private static let hub = "docker.io/"
   private static let official = "docker.io/library/"
   static let usualTag = "latest"
@@ -9,6 +9,8 @@ struct ImageName: Equatable {
   let tag: String
   /// If there is one, the tag does not count.
   let digest: String?
+  /// Whether the name was written with a registry, such as `ghcr.io/`.
+  private let hasRegistry: Bool
 
   /// Nil if the text is no name.
   init?(_ text: String) {
@@ -18,7 +20,7 @@ struct ImageName: Equatable {
     let last = parts.removeLast().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
     parts.append(last[0])
     tag = last.count > 1 ? String(last[1]) : Self.usualTag
-    let hasRegistry =
+    hasRegistry =
       parts.count > 1
       && (parts[0] == "localhost" || parts[0].contains { ".:".contains($0) || $0.isUppercase })
     var registry = hasRegistry ? parts.removeFirst() + "/" : Self.hub
@@ -43,6 +45,18 @@ struct ImageName: Equatable {
 
   /// The complete name without what Docker's lists leave out: `redis:latest`. Equal names have the same.
   var text: String { shortRepository + (digest.map { "@\($0)" } ?? ":\(tag)") }
+
+  /// With its registry, which Podman and Buildah do not assume.
+  var qualifiedText: String { repository + (digest.map { "@\($0)" } ?? ":\(tag)") }
+
+  /// The name that Podman and Buildah give an image that is built under this name; nil if they keep the name.
+  var local: ImageName? { hasRegistry ? nil : ImageName("localhost/" + text) }
+
+  /// Whether its registry is on this machine. Docker does not require TLS from such a registry.
+  var isOnLoopback: Bool {
+    let host = repository.prefix { $0 != "/" && $0 != ":" }
+    return host == "localhost" || host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." }
+  }
 
   private var shortRepository: String {
     let candidates = [Self.official, Self.hub].filter(repository.hasPrefix).map {

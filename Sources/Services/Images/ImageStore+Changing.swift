@@ -19,9 +19,12 @@ extension ImageStore {
     }
   }
 
-  private func add(_ path: String, typed: String, as name: ImageName?, _ change: StoreChange) throws -> (
-    entries: [Entry], notes: [String]
-  ) {
+  /// - Parameter engineID: The ID under which a container engine knows the image.
+  func add(_ path: String, typed: String, as name: ImageName?, engineID: String? = nil, _ change: StoreChange)
+    throws -> (
+      entries: [Entry], notes: [String]
+    )
+  {
     let source = try ImageSource(path, for: change)
     var labels = try name.map { [try source.labels.choose($0)] } ?? source.labels.supported()
     for index in labels.indices where name != nil || labels[index].names.isEmpty {
@@ -35,7 +38,8 @@ extension ImageStore {
     for label in labels {
       let digest = try source.unpack(label)
       for name in label.names {
-        change.catalogue.names[name] = ImageLabel(digest: digest, manifests: label.manifests)
+        change.catalogue.names[name] = ImageLabel(
+          digest: digest, manifests: label.manifests + [engineID].compactMap { $0 == digest ? nil : $0 })
         if let entry = try entry(name, digest: digest) { entries.append(entry) }
       }
     }

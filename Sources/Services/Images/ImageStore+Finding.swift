@@ -30,13 +30,21 @@ extension ImageStore {
       if isThere { problems.append("To use \(path) as the image, write ./\(name)") }
       if ImageName.isOfArchive(name) { throw Problem("archive \(path) not found") }
       if !isThere { _ = try Self.parse(name) }
-      let advice =
-        """
-        image \(name) not found. Export it with 'docker save \(name) -o image.tar' on a machine that has it, \
-        then import it with 'eddy image add image.tar\(name.contains("@") ? " \(name)" : "")'. To use the \
-        host file system instead, add 'x-eddy: {image: host}' to the service
-        """
-      throw Problem(([advice, Self.sentence(on: others)] + problems).joined(separator: ". "))
+      let hints = (others.isEmpty ? [] : [Self.sentence(on: others)]) + problems
+      var problem = Problem((["image \(name) not found"] + hints).joined(separator: ". "))
+      problem.hints = hints
+      throw problem
+    }
+  }
+
+  /// The image of a service, under the first of its names that is found.
+  package func find(_ request: ImageRequest) throws(Problem) -> Image {
+    do {
+      return try find(request.name, from: request.directory)
+    } catch {
+      let others = request.names.dropFirst().lazy.compactMap { try? find($0, from: request.directory) }
+      guard error.hints != nil, let image = others.first else { throw error }
+      return image
     }
   }
 

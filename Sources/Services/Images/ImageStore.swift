@@ -17,6 +17,8 @@ import Synchronization
 package struct ImageStore: Sendable {
   package struct Problem: Error, CustomStringConvertible {
     package let description: String
+    /// For an image that was not found, sentences on the images that there are; otherwise nil.
+    package var hints: [String]?
 
     init(_ description: String) { self.description = description }
   }
@@ -118,5 +120,10 @@ typealias Problem = ImageStore.Problem
 /// Runs `body`. Its error becomes a problem that begins with the subject, if there is one.
 func about<Value>(_ subject: @autoclosure () -> String?, _ body: () throws -> Value) throws(Problem) -> Value
 {
-  do { return try body() } catch { throw Problem((subject().map { "\($0): " } ?? "") + "\(error)") }
+  do {
+    return try body()
+  } catch {
+    guard let subject = subject() else { throw error as? Problem ?? Problem("\(error)") }
+    throw Problem("\(subject): \(error)")
+  }
 }

@@ -10,8 +10,22 @@ package struct Composition: Sendable, Equatable {
   package var variables: [String] = []
   /// Notes on what is ignored.
   package var notes: [String] = []
+  /// Warnings on what behaves differently than under Docker.
+  package var warnings: [String] = []
+  /// The paths of the Compose files that were merged, without included files.
+  package var files: [String] = []
+  /// Where each service is defined, by its name.
+  package var places: [String: SourcePlace] = [:]
 
   package init(name: String, services: [ServiceDefinition]) { (self.name, self.services) = (name, services) }
+}
+
+/// A line of a file on the host.
+package struct SourcePlace: Sendable, Equatable {
+  package var file: String
+  package var line: Int
+
+  package init(file: String, line: Int) { (self.file, self.line) = (file, line) }
 }
 
 /// Test commands that belong together. They may be spread over several services.
@@ -28,9 +42,11 @@ package struct TestTemplate: Sendable, Equatable {
     package var service: Int
     /// Its absolute path among the service's files.
     package var path: String
+    /// The program and its arguments. The command of `--run` has no file, so its path is only a name.
+    package var arguments: [String]
 
-    package init(_ kind: CommandKind, service: Int, path: String) {
-      (self.kind, self.service, self.path) = (kind, service, path)
+    package init(_ kind: CommandKind, service: Int, path: String, arguments: [String]? = nil) {
+      (self.kind, self.service, self.path, self.arguments) = (kind, service, path, arguments ?? [path])
     }
 
     /// The name of its file.

@@ -8,6 +8,7 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var healthCheck: HealthCheck?
   /// What it waits for before its first start.
   package var dependencies: [Dependency] = []
+  package var restart = RestartPolicy.no
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
@@ -23,9 +24,11 @@ package struct ServiceDefinition: Sendable, Equatable {
 
     package var service: String
     package var condition: Condition
+    /// If false, the dependent service also starts when the condition can no longer be met.
+    package var isRequired: Bool
 
-    package init(on service: String, _ condition: Condition) {
-      (self.service, self.condition) = (service, condition)
+    package init(on service: String, _ condition: Condition, isRequired: Bool = true) {
+      (self.service, self.condition, self.isRequired) = (service, condition, isRequired)
     }
   }
 
@@ -88,6 +91,8 @@ package struct HostNames: Sendable, Equatable {
   package var aliases: [String] = []
   /// Its address of IPv4; nil to leave the choice to Eddy.
   package var address: UInt32?
+  /// Further lines of the service's /etc/hosts, such as `192.0.2.1 legacy`.
+  package var extraHosts: [String] = []
 
   package init(name: String) { self.name = name }
 }
@@ -101,6 +106,8 @@ package struct ServiceProgram: Sendable, Equatable {
   package var workingDirectory = "/"
   /// `NAME` or `NUMBER`, each with an optional `:GROUP`, by the service's own /etc/passwd; nil for root.
   package var user: String?
+  /// The names or numbers of supplementary groups.
+  package var groups: [String] = []
   /// Whether its standard input stays open. Otherwise it is at its end.
   package var keepsInputOpen = false
 

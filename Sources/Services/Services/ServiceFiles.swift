@@ -23,15 +23,31 @@ package struct ServiceFiles: Sendable, Equatable {
       case volume(String)
       /// An empty folder at each start.
       case memory
+      /// A file with this content.
+      case text(String)
     }
 
     package var source: Source
     /// An absolute path without `.` and `..`.
     package var target: String
     package var isReadOnly: Bool
+    /// Whether a new volume starts as a copy of the directory that it covers.
+    package var copiesCoveredFiles = true
+    package var tmpfs = TmpfsOptions()
 
     package init(_ source: Source, at target: String, isReadOnly: Bool = false) {
       (self.source, self.target, self.isReadOnly) = (source, target, isReadOnly)
     }
   }
+}
+
+/// The mount options of a tmpfs.
+package struct TmpfsOptions: Sendable, Equatable {
+  package var mode: UInt32 = 0o1777
+  package var uid: UInt32?
+  package var gid: UInt32?
+  /// In bytes; nil for no limit.
+  package var size: Int?
+
+  package init() {}
 }

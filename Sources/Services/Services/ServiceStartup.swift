@@ -53,8 +53,17 @@ package struct ServiceStartup {
   package var haveAllStarted: Bool { states.allSatisfy { $0.start != nil } }
   /// Whether all have started, and each health check has its result.
   package var isSettled: Bool { haveAllStarted && nextDeadline == nil }
-  /// The first service whose health check has failed too often.
-  package var unhealthy: Int? { states.firstIndex { $0.health == .unhealthy } }
+  /// The first service whose health check has failed too often, and that another service cannot start without.
+  package var unhealthy: Int? {
+    states.indices.first { service in
+      isUnhealthy(service)
+        && states.indices.contains { other in
+          states[other].start == nil
+            && services[other].dependencies.contains(.init(on: services[service].name, .healthy))
+        }
+    }
+  }
+  package func isUnhealthy(_ service: Int) -> Bool { states[service].health == .unhealthy }
   /// The first service whose health is not known yet.
   package var unchecked: Int? { states.firstIndex { ![nil, .healthy, .unhealthy].contains($0.health) } }
   package func isHealthy(_ service: Int) -> Bool { states[service].health == .healthy }
@@ -113,7 +122,7 @@ package struct ServiceStartup {
     }
   }
 
-  /// A service's program has ended with exit code 0.
+  /// A service has exited for good, and the test continues without it.
   package mutating func noteCompletion(of service: Int) {
     states[service].hasCompleted = true
     if states[service].health != .healthy { states[service].health = nil }
@@ -144,7 +153,8 @@ package struct ServiceStartup {
     guard let state = numbers[dependency.service].map({ states[$0] }) else { return true }
     return switch dependency.condition {
     case .started: state.start != nil
-    case .healthy: state.health == .healthy
+    case .healthy:
+      state.health == .healthy || !dependency.isRequired && (state.health == .unhealthy || state.hasCompleted)
     case .completedSuccessfully: state.hasCompleted
     }
   }

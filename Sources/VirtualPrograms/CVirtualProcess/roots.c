@@ -104,6 +104,8 @@ int32_t eddy_enter_root(const eddy_root *root) {
   for (size_t i = 0; i < sizeof settings / sizeof *settings; i++) {
     if (eddy_mount_bind(settings[i], settings[i]) == 0) eddy_mount_protect(settings[i]);
   }
+  // In a container, process 1 is the service's program, and scripts write to its log through /proc/1/fd/1.
+  (void)eddy_mount_bind("." EDDY_SERVICE_STREAMS, "proc/1/fd");
   // A container may forbid a new one, which shows the service's own interfaces.
   if (mount("sysfs", "sys", "sysfs", plain | MS_RDONLY, NULL) < 0 && eddy_mount_bind("/sys", "sys") == 0) {
     eddy_mount_protect("sys");

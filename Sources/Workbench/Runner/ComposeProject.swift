@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyImages
 import EddyProcess
+import EddyRun
 import EddyServices
 package import EddySimulation
 import EddyVirtualProcesses
@@ -11,8 +12,8 @@ import EddyVirtualProcesses
 package struct ComposeProject {
   /// The path of the file or of its directory, as the user has given it.
   package let path: String
-  /// The path of the file.
-  package let file: String
+  /// The arguments that select its files.
+  package let words: [String]
   package var test: ServiceTest
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]
@@ -21,23 +22,35 @@ package struct ComposeProject {
   /// The images with their digests, in words.
   let images: [String]
 
-  /// - Parameters:
-  ///   - until: The name of the service whose exit ends the test.
-  ///   - environment: The values of `--env`.
-  package init(_ file: ComposeFile, until: String?, environment: [String]) throws(ComposeFile.Problem) {
+  /// - Parameter environment: The values of `--env`.
+  package init(_ file: ComposeFile, environment: [String]) throws(ComposeFile.Problem) {
     var file = file
     path = file.path
-    self.file = ComposeFile.name(in: path).map { file.path == "." ? $0 : "\(file.path)/\($0)" } ?? path
-    file.variables = System.environment
-    file.machineEnvironment = ProgramLaunch.environment(inherited: System.environment, given: [])
+    words =
+      [path] + file.overrides.flatMap { ["-f", $0] } + file.environmentFiles.flatMap { ["--env-file", $0] }
+    file.machineEnvironment = ProgramLaunch.environment(inherited: file.variables, given: [])
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
-    let store = ImageStore(variables: System.environment)
-    var digests: [String] = []
-    var composition = try file.read { name, folder in
-      let image = try store.find(name, from: folder)
-      digests.append("the image \(name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
-      return image
+    let store = ImageStore(variables: file.variables)
+    var (digests, hints) = ([String](), [String]())
+    var composition: Composition
+    do {
+      composition = try file.read { request in
+        do throws(ImageStore.Problem) {
+          let image = try store.find(request)
+          digests.append("the image \(request.name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
+          return image
+        } catch {
+          guard let found = error.hints else { throw error }
+          hints += found
+          throw ComposeFile.MissingImage()
+        }
+      }
+    } catch {
+      let advice = Self.advice(on: error.missingImages, words: words, variables: file.variables)
+      throw ComposeFile.Problem(
+        (["\(error)"] + advice + hints.uniqued().map { $0 + "." }).joined(separator: "\n"))
     }
+    Self.limitRestarts(in: &composition, until: file.until)
     for index in composition.services.indices {
       Self.add(environment, to: &composition.services[index].program)
     }
@@ -46,7 +59,7 @@ package struct ComposeProject {
     dependencies = composition.variables.map { "the environment variable \($0)" } + images
     test = ServiceTest(composition)
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
-    guard let until else { return }
+    guard let until = file.until else { return }
     let names = composition.services.map(\.name)
     guard let service = names.firstIndex(of: until) else {
       throw ComposeFile.Problem(
@@ -54,6 +67,54 @@ package struct ComposeProject {
     }
     test.until = service
     test.composition.services[service].exitIsResult = true
+  }
+
+  /// A project without a file.
+  init(_ test: ServiceTest) {
+    self.test = test
+    (path, words, dependencies, inputs, images) = ("", [], [], [], [])
+  }
+
+  /// Lines on how to get the missing images.
+  private static func advice(
+    on images: [ComposeFile.MissingImageName], words: [String], variables: [String: String]
+  ) -> [String] {
+    guard !images.isEmpty else { return [] }
+    let profiles = images.compactMap(\.profiles.first).uniqued()
+    let enabled = ([variables["COMPOSE_PROFILES"]].compactMap(\.self) + profiles).joined(separator: ",")
+    let prefix = profiles.isEmpty ? "" : "COMPOSE_PROFILES=\(enabled.shellQuoted) "
+    let isDirectory = FileSystem.info(of: words[0])?.isDirectory == true
+    let arguments = (words[0] == "." ? words.dropFirst() : words[...]).map { " " + $0.shellQuoted }.joined()
+    let compose =
+      prefix + "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f")
+      + arguments
+    let fetch = [
+      images.contains(where: \.isBuilt) ? "  \(compose) build" : nil,
+      images.contains { !$0.isBuilt } ? "  \(compose) pull --ignore-buildable" : nil,
+    ]
+    return [
+      "To build or pull the missing images with Docker, Podman, or Buildah and Skopeo, run:",
+      "  \(prefix)eddy image sync\(arguments)",
+      "Or export them on a machine that has Docker, and import the archive:",
+    ] + fetch.compactMap(\.self) + [
+      "  docker save -o images.tar \(images.map(\.name.shellQuoted).uniqued().joined(separator: " "))",
+      "  eddy image add images.tar",
+      "To use the host file system instead of an image, add 'x-eddy: {image: host}' to a service.",
+    ]
+  }
+
+  /// The exit of the `--until` service is the result of the test, and a setup job that has succeeded is done.
+  private static func limitRestarts(in composition: inout Composition, until: String?) {
+    let jobs = composition.services.setupJobs
+    for (index, service) in composition.services.enumerated() where service.restart != .no {
+      if service.name == until {
+        composition.services[index].restart = .no
+        composition.notes.append(
+          "ignored the restart policy of \(service.name), because its exit ends the test")
+      } else if service.restart == .always, jobs.contains(service.name) {
+        composition.services[index].restart = .onFailure(limit: nil)
+      }
+    }
   }
 
   /// Adds the values of `--env`.

@@ -41,7 +41,9 @@ struct FailureDetails {
       let detail =
         switch service.ending {
         case .exited, .broken: Detail(status, output: service.output.suffix(1))
-        case .unhealthy, .overdue, .killed: Detail(status.withoutIdentifiers, output: [])
+        case .crashLoop(let code, _): Detail("crash loop with code \(code)", output: service.output.suffix(1))
+        case .unhealthy, .overdue, .killed, .restarted, .optional:
+          Detail(status.withoutIdentifiers, output: [])
         }
       all.append(("service \(nodes[service.node])", detail))
     }

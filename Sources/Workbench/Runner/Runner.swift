@@ -1,5 +1,8 @@
+import EddyCheckers
+import EddyHistory
 import EddyNode
 package import EddyRun
+import EddyServices
 package import EddySimulation
 import EddyVirtualProcesses
 
@@ -42,6 +45,22 @@ package struct Runner {
     guard var obstacle = ProgramLaunch.findObstacle() else { return }
     obstacle.alternative = alternative ?? obstacle.alternative
     throw obstacle
+  }
+
+  /// Runs a service that exits at once. Returns why that fails; nil if Compose tests work on this machine.
+  package static func obstacleToServices() -> String? {
+    if let obstacle = ProgramLaunch.findObstacle() { return "\(obstacle)" }
+    let service = ServiceDefinition(name: "trial", program: ServiceProgram(["true"]))
+    var test = ServiceTest(Composition(name: "doctor", services: [service]))
+    test.until = 0
+    let settings = ProgramSettings()
+    do {
+      let plan = try SimulationPlan([PlanOption.workload.name: TestOptions.selfDriven])
+      let outcome = try ProgramRunner(.compose(ComposeProject(test), settings), settings).runAlone(test, plan)
+      return outcome?.failure.map { "\($0)" } ?? outcome?.run.testRecord.endedServices.first?.failure
+    } catch {
+      return "\(error)"
+    }
   }
 
   /// Does what all runs of this process need first.

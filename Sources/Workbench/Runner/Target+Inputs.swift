@@ -22,7 +22,7 @@ extension Target {
       // Eddy's version stands for its own nodes.
       return ThisProgram.workloads.isEmpty ? [] : ["/proc/self/exe"]
     }
-    return [project.file]
+    return project.test.composition.files
       + project.test.composition.services.flatMap { service in
         let mounted = service.files.mounts.compactMap {
           if case .path(let path) = $0.source { path } else { nil }

@@ -15,7 +15,7 @@ public struct SimulationOutcome {
   /// The nodes' states after each step that changed them. Empty unless they were asked for.
   public internal(set) var states = RecordedStates()
   /// The results of all checkers.
-  public private(set) var results: Results
+  public internal(set) var results: Results
   /// The workload's checker.
   public let checker: any Checker
   /// Whether another run gives the same messages; nil for Eddy's own nodes, whose runs always do.

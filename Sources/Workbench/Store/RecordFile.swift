@@ -83,7 +83,11 @@ extension LineFields {
     case "killed": run.ending = .killed
     case "overdue": run.ending = .overdue
     case "unhealthy": run.ending = .unhealthy(try text("cause"))
-    default: throw Wrong("ending", "exited, broken, killed, overdue or unhealthy")
+    case "restarted": run.ending = .restarted(code: try integer("code"))
+    case "crash-loop": run.ending = .crashLoop(code: try integer("code"), restarts: try integer("restarts"))
+    case "optional": run.ending = .optional(code: try integer("code"))
+    default:
+      throw Wrong("ending", "exited, broken, killed, overdue, unhealthy, restarted, crash-loop or optional")
     }
     return run
   }
@@ -152,6 +156,16 @@ extension RecordFile {
     case .unhealthy(let cause):
       writer.field("ending", "unhealthy")
       writer.field("cause", cause)
+    case .restarted(let code):
+      writer.field("ending", "restarted")
+      writer.field("code", code)
+    case .crashLoop(let code, let restarts):
+      writer.field("ending", "crash-loop")
+      writer.field("code", code)
+      writer.field("restarts", restarts)
+    case .optional(let code):
+      writer.field("ending", "optional")
+      writer.field("code", code)
     }
     writer.field("output", run.output)
   }

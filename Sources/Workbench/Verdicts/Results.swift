@@ -36,7 +36,7 @@ public struct Results: Sendable {
   /// The verdict on assertions, commands and services; nil if the run has none.
   package internal(set) var assertions: CheckResult?
   /// How each assertion, command and service has fared.
-  package internal(set) var checks: [CheckTally] = []
+  package var checks: [CheckTally] = []
   /// Whether a checker has seen operations.
   package internal(set) var isJudged = true
   /// Whether the checker of `--check` had no operation to check.

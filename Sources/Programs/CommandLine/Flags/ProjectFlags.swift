@@ -2,6 +2,16 @@ import ArgumentParser
 
 /// The flags of a test whose services a Compose file describes.
 struct ProjectFlags: ParsableArguments {
+  @OptionGroup var files: ComposeFileFlags
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Run an existing test suite in a service while Eddy injects faults, as in --run 'api: pytest /tests'. The test fails \
+      if the command exits with a nonzero code.
+      """, valueName: "service:command"))
+  var run: [String] = []
+
   @Option(
     name: .customLong("test"),
     help: ArgumentHelp(
@@ -24,9 +34,22 @@ struct ProjectFlags: ParsableArguments {
   @Option(help: ArgumentHelp("End a Compose test when this service exits.", valueName: "service"))
   var until: String?
 
-  /// The words of the command line that repeat these flags.
+  func validate() throws {
+    guard run.count <= 1 else {
+      throw ValidationError("--run can be given only once. Join several commands with &&")
+    }
+  }
+
+  /// The words of the command line that repeat these flags, except for those that select files.
   var words: [String] {
-    tests.flatMap { ["--test", $0] } + (template.map { ["--template", $0] } ?? [])
+    run.flatMap { ["--run", $0] } + tests.flatMap { ["--test", $0] }
+      + (template.map { ["--template", $0] } ?? [])
       + (until.map { ["--until", $0] } ?? [])
+  }
+
+  /// The first of these flags that is given.
+  var firstFlag: String? {
+    words.first ?? files.files.first.map { _ in "-f" }
+      ?? files.environmentFiles.first.map { _ in "--env-file" }
   }
 }

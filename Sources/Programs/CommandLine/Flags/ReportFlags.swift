@@ -68,13 +68,26 @@ struct ReportFlags: ParsableArguments {
   private static func write(
     _ tables: [CheckTable], as format: OutputFormat, to path: String, _ console: Console
   ) {
+    var tables = tables
+    for index in tables.indices { tables[index].fallbackFile = tables[index].fallbackFile ?? path }
     let text =
       format == .junit
-      ? tables.junit
-      : tables.sarif(version: EddyVersion.current, folder: (try? FileSystem.workingDirectory()) ?? "")
+      ? tables.junit : SARIFLog(version: EddyVersion.current, locate: pathInRepository).text(of: tables)
     do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
       console.print("error: cannot write \(path): \(error)")
     }
+  }
+
+  /// The path of a file relative to the root of the Git repository, or else to the working directory. Absolute for a file
+  /// outside, and nil if there is no such file.
+  private static func pathInRepository(_ file: String) -> String? {
+    guard FileSystem.info(of: file)?.isRegular == true, let real = try? FileSystem.realPath(file),
+      let directory = try? FileSystem.workingDirectory()
+    else { return nil }
+    let parts = directory.split(separator: "/")
+    let ancestors = parts.indices.reversed().map { "/" + parts[...$0].joined(separator: "/") }
+    let root = ancestors.first { FileSystem.info(of: $0 + "/.git") != nil } ?? directory
+    return String(real.trimmingPrefix(root == "/" ? root : root + "/"))
   }
 
   /// Replaces the reports that a failed command line names with its error, so that CI does not show an earlier pass.

@@ -7,10 +7,11 @@ struct SimulationFlags: ParsableArguments {
     help: ArgumentHelp(
       """
       Run a sweep: every seed of a range, such as 1..1000. With --seeds, Eddy lists the seeds that fail, \
-      then replays the first failing seed and stores its results. '--seeds 7' runs only seed 7.
+      then replays the first failing seed and stores its results. You can also list seeds, ranges and files of \
+      seeds, as in '--seeds regression-seeds.txt,7,100..200'.
       """, valueName: "range"),
-    transform: Self.range)
-  var seeds: ClosedRange<UInt64>?
+    transform: SeedRanges.argument)
+  var seeds: SeedRanges?
 
   @Flag(help: "Stop --seeds at the first seed that fails.")
   var untilFailure = false

@@ -26,7 +26,7 @@ struct HelpTopic {
     HelpTopic("Run tests", common: "simulate test check"),
     HelpTopic("Inspect results", common: "open diagram compare summary"),
     HelpTopic("Learn and teach", common: "new challenge grade"),
-    HelpTopic("Manage images", common: "image"),
+    HelpTopic("Set up", common: "doctor image"),
   ]
 
   private static let checkerParameters = """
@@ -42,9 +42,9 @@ struct HelpTopic {
 
   private static let ofRuns = [
     HelpTopic(
-      "What to run", common: "--workload --bin --test --node-count --time-limit --rate",
+      "What to run", common: "--workload --bin --test --run --node-count --time-limit --rate",
       others: """
-        --concurrency --template --until --env --date --hosts --nodes --node --nodes-file --init-timeout --step-timeout
+        --file --env-file --concurrency --template --until --env --date --hosts --nodes --node --nodes-file --init-timeout --step-timeout
         """),
     HelpTopic(
       "Seeds", common: "--seed --seeds --swarm",

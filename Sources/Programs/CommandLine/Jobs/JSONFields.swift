@@ -24,11 +24,20 @@ struct JSONFields {
   func number(_ name: String) -> UInt64? { members[name].flatMap { UInt64($0.description) } }
 
   /// A range of seeds: an array of its first and its last one.
-  func range(_ name: String) -> ClosedRange<UInt64>? {
-    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), ends.count == 2,
-      let first = UInt64(ends[0].description), let last = UInt64(ends[1].description), first <= last
+  func range(_ name: String) -> ClosedRange<UInt64>? { seeds(name)?.contiguous }
+
+  /// One or more ranges of seeds: an array with the first and the last seed of each range.
+  func seeds(_ name: String) -> SeedRanges? {
+    guard let ends = try? members[name]?.decoded(as: [RawJSON].self), !ends.isEmpty, ends.count % 2 == 0
     else { return nil }
-    return first...last
+    var ranges: [ClosedRange<UInt64>] = []
+    for index in stride(from: 0, to: ends.count, by: 2) {
+      guard let first = UInt64(ends[index].description), let last = UInt64(ends[index + 1].description),
+        first <= last
+      else { return nil }
+      ranges.append(first...last)
+    }
+    return SeedRanges(ranges)
   }
 }
 

@@ -22,7 +22,8 @@ extension Planner {
     case .compose(let project, _):
       let composition = project.test.composition
       let commands = composition.templates.reduce(0) { $0 + $1.commands.count }
-      return "Testing the Compose project \(composition.name) (\(project.file)): "
+      return
+        "Testing the Compose project \(composition.name) (\(composition.files.joined(separator: ", "))): "
         + "\(composition.services.count.counted("service")), \(commands.counted("test command"))."
     }
   }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyCompose
+import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
@@ -20,9 +21,12 @@ extension Planner {
       .merging(flags.checker.texts) { first, _ in first }
     let isUnspecified =
       flags.programs.bins.isEmpty && flags.run.workload == nil && ThisProgram.workloads.isEmpty
-    let found = isUnspecified ? ComposeFile.name(in: ".") : nil
+    let firstFile = flags.project.files.files.first
+    let found =
+      isUnspecified && firstFile == nil ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
     let isImplicit = found != nil && flags.nodeArguments.isEmpty
-    target = try Self.target(of: flags, composePath: isImplicit ? "." : Self.composePath(in: flags))
+    target = try Self.target(
+      of: flags, composePath: isImplicit ? "." : Self.composePath(in: flags) ?? firstFile)
     promise = Self.promise(of: target, flags)
     // A command line for built-in nodes stays valid in a directory with a Compose file.
     var warnings = try Self.removeOptions(notFor: target.kind, from: &texts, isLenient: isImplicit)
@@ -32,6 +36,7 @@ extension Planner {
     if target.kind == .compose || target.kind == .selfDrivenProgram {
       texts[PlanOption.workload.name] = TestOptions.selfDriven
     }
+    warnings += target.project?.test.composition.warnings ?? []
     if let services = target.project?.test.composition.services {
       texts[PlanOption.nodes.name] = services.map(\.name).joined(separator: ",")
     }
@@ -50,13 +55,16 @@ extension Planner {
     }
     // The arguments of a custom workload can be anything.
     let isDirectory = ThisProgram.workloads.isEmpty && (try? FileSystem.entries(of: path)) != nil
-    return isYAML(path) || isDirectory || !flags.project.words.isEmpty ? path : nil
+    return isYAML(path) || isDirectory || flags.project.firstFlag != nil ? path : nil
   }
 
   private static func target(of flags: PlanFlags, composePath: String?) throws -> Target {
-    if composePath == nil, let flag = flags.project.words.first {
+    if composePath == nil, let flag = flags.project.firstFlag {
       throw ValidationError(
         "\(flag) requires a Compose file, as in: eddy simulate compose.yaml \(flag) …")
+    }
+    if composePath != nil, !flags.programs.bins.isEmpty {
+      throw ValidationError("-f cannot be combined with --bin")
     }
     guard composePath != nil || !flags.programs.bins.isEmpty else { return try builtInTarget(of: flags) }
     guard ProgramLaunch.isSupported else {
@@ -73,7 +81,7 @@ extension Planner {
       )
     }
     let settings = flags.programs.settings
-    if let composePath { return .compose(try project(at: composePath, flags), settings) }
+    if composePath != nil { return .compose(try project(flags), settings) }
     do throws(Program.Unusable) {
       let program = try Program(ofNodes: flags.programs.bins, arguments: flags.nodeArguments)
       return flags.checker.check == nil ? .program(program, settings) : .selfDrivenProgram(program, settings)
@@ -82,18 +90,21 @@ extension Planner {
     }
   }
 
-  private static func project(at path: String, _ flags: PlanFlags) throws -> ComposeProject {
+  private static func project(_ flags: PlanFlags) throws -> ComposeProject {
     if flags.nodeArguments.count > 1 {
-      throw ValidationError("unexpected argument \(flags.nodeArguments[1]): specify only one Compose file")
+      throw ValidationError(
+        "unexpected argument \(flags.nodeArguments[1]): to merge several Compose files, use -f")
     }
-    var file = ComposeFile(path: path)
+    var file = try flags.project.files.composeFile(flags.nodeArguments.first)
+    file.run = flags.project.run.first
+    file.until = flags.project.until
     file.tests = flags.project.tests
     file.template = flags.project.template
     do throws(ComposeFile.Problem) {
-      return try ComposeProject(file, until: flags.project.until, environment: flags.programs.env)
+      return try ComposeProject(file, environment: flags.programs.env)
     } catch {
       let hint =
-        flags.nodeArguments.isEmpty
+        flags.nodeArguments.isEmpty && flags.project.firstFlag == nil
         ? "\nIf you did not mean to test the Compose file in this directory, add -w WORKLOAD." : ""
       throw FileProblem("\(error)\(hint)")
     }

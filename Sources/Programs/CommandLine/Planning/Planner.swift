@@ -41,7 +41,7 @@ struct Planner {
       if promise.needsDiskWhenKilled, plan.kills, areKillsGiven, !simulation.noDisk { plan.giveDisks() }
       plan.composePath = target.project?.path
       plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
-      plan.programFlags = [plan.composePath].compactMap(\.self) + flags.project.words + flags.programs.words
+      plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
       if let project = target.project { plan.options.spared = project.test.spared }
       if simulation.isDrawn, run.nemesis == nil, plan.options.isSelfDriven {
         plan.options.faults = plan.options.faults.filter(plan.options.canHit)

@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// Seeds that were run, or are to be run: ranges in ascending order that neither meet nor overlap.
 struct SeedRanges: Equatable {
   private(set) var ranges: [ClosedRange<UInt64>] = []
@@ -23,13 +25,29 @@ struct SeedRanges: Equatable {
     }
   }
 
-  func contains(_ seed: UInt64) -> Bool { ranges.contains { $0.contains(seed) } }
+  /// From the first seed to the last. There must be a seed.
+  var bounds: ClosedRange<UInt64> { ranges[0].lowerBound...ranges[ranges.count - 1].upperBound }
+
+  /// The only range; nil if there are gaps.
+  var contiguous: ClosedRange<UInt64>? { ranges.count == 1 ? ranges[0] : nil }
+
+  /// O(log n).
+  func contains(_ seed: UInt64) -> Bool { first(endingAtOrAfter: seed).first?.contains(seed) == true }
+
+  private func first(endingAtOrAfter seed: UInt64) -> ArraySlice<ClosedRange<UInt64>> {
+    ranges[ranges.partitioningIndex { $0.upperBound >= seed }...]
+  }
+
+  /// The seeds of other ranges that are not among these.
+  func missing(from others: SeedRanges) -> SeedRanges {
+    SeedRanges(others.ranges.flatMap { missing(from: $0).ranges })
+  }
 
   /// The seeds of a range that are not among these.
   func missing(from range: ClosedRange<UInt64>) -> SeedRanges {
     var missing: [ClosedRange<UInt64>] = []
     var next: UInt64? = range.lowerBound
-    for known in ranges where known.overlaps(range) {
+    for known in first(endingAtOrAfter: range.lowerBound).prefix(while: range.overlaps) {
       if let start = next, start < known.lowerBound { missing.append(start...(known.lowerBound - 1)) }
       next = known.upperBound < range.upperBound ? known.upperBound + 1 : nil
     }
@@ -62,11 +80,19 @@ struct SweepPart: Equatable {
   }
 
   /// The seeds of this part; nil if there are fewer seeds than parts, and none for this one.
-  func seeds(of all: ClosedRange<UInt64>) -> ClosedRange<UInt64>? {
+  func seeds(of all: SeedRanges) -> SeedRanges? {
     let (size, rest) = all.count.quotientAndRemainder(dividingBy: count)
-    let start = (number - 1) * size + min(number - 1, rest)
-    let length = size + (number <= rest ? 1 : 0)
-    guard length > 0 else { return nil }
-    return (all.lowerBound + UInt64(start))...(all.lowerBound + UInt64(start + length - 1))
+    var skipped = (number - 1) * size + min(number - 1, rest)
+    var left = size + (number <= rest ? 1 : 0)
+    var own: [ClosedRange<UInt64>] = []
+    for range in all.ranges {
+      let start = min(skipped, range.count)
+      let length = min(left, range.count - start)
+      (skipped, left) = (skipped - start, left - length)
+      if length > 0 {
+        own.append((range.lowerBound + UInt64(start))...(range.lowerBound + UInt64(start + length - 1)))
+      }
+    }
+    return own.isEmpty ? nil : SeedRanges(own)
   }
 }

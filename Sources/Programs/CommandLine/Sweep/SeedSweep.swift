@@ -20,7 +20,7 @@ final class SeedSweep {
   private static let largestBatchOfPrograms: UInt64 = 5
 
   private let arguments: [String]
-  private let seeds: ClosedRange<UInt64>
+  private let seeds: SeedRanges
   /// The seeds that no batch has begun.
   private var waiting: SeedRanges
   /// What is left of batches whose processes have ended early.
@@ -59,7 +59,7 @@ final class SeedSweep {
   ///   - isGuided: Whether later seeds take the plans that hold records.
   ///   - recorder: Writes the findings to a file, and knows those of an earlier sweep that was interrupted.
   init(
-    _ arguments: [String], seeds: ClosedRange<UInt64>, jobs: Int, isPinned: Bool, isGuided: Bool = false,
+    _ arguments: [String], seeds: SeedRanges, jobs: Int, isPinned: Bool, isGuided: Bool = false,
     console: Console, isQuiet: Bool = false,
     recorder: SweepRecorder? = nil
   ) {
@@ -71,9 +71,11 @@ final class SeedSweep {
     self.jobs = jobs
     self.console = console
     progress = ProgressLine(console, isQuiet: isQuiet)
-    findings = SweepFindings(from: seeds.lowerBound)
+    findings = SweepFindings(from: seeds.bounds.lowerBound)
+    for gap in seeds.missing(from: seeds.bounds).ranges { findings.end(gap) }
     self.recorder = recorder
-    guide = isGuided ? SweepGuide(seeds: seeds) : nil
+    // Listed seeds must each run as they do alone.
+    guide = isGuided ? seeds.contiguous.map(SweepGuide.init) : nil
     let done = recorder?.earlier?.done ?? SeedRanges()
     waiting = done.missing(from: seeds)
     finished = done.count
@@ -125,7 +127,7 @@ final class SeedSweep {
       for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
     }
     do {
-      if guide == nil { try run((seeds, [])) }
+      if guide == nil { try run((seeds.bounds, [])) }
       while interruption == nil, let round = guide?.nextRound() { try run(round) }
     } catch let error as JobQueue.NotStarted {
       console.print("error: \(error)")
@@ -146,7 +148,7 @@ final class SeedSweep {
     // The batches of other jobs run to their end after a failure, and the seeds of programs take long.
     let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : Self.largestBatchOfPrograms
     // Each job gets several batches, so that the last one does not delay the end for long.
-    let size = max(1, min(largest, UInt64(round.count / jobs / 4)))
+    let size = max(1, min(largest, UInt64((guide == nil ? seeds.count : round.count) / jobs / 4)))
     return waiting.takeFirst(min(size - 1, round.upperBound - first) + 1).map { Rest($0, $0) }
   }
 

@@ -15,9 +15,9 @@ import EddyStore
 extension SimulationSession {
   /// Runs the seeds in other processes, or in this one if it is such a process. Then repeats the first run that fails, and
   /// keeps its files.
-  func runSweep(_ seeds: ClosedRange<UInt64>) throws {
+  func runSweep(_ seeds: SeedRanges) throws {
     if logs.batch {
-      let code = try sweepHere(seeds)
+      let code = try sweepHere(seeds.bounds)
       throw code
     }
     let part = try part(of: seeds)
@@ -43,7 +43,7 @@ extension SimulationSession {
     console.report(sweep.summary)
     command.reports.write([conclusion.table], console)
     defer {
-      show(conclusion.table, of: part)
+      show(conclusion.table, of: part.bounds)
       if let line = conclusion.lastLine, sweep.isComplete { console.report(line) }
     }
     if let signal = sweep.interruption {
@@ -104,7 +104,7 @@ extension SimulationSession {
   }
 
   /// The seeds that this process is to run.
-  private func part(of seeds: ClosedRange<UInt64>) throws -> ClosedRange<UInt64> {
+  private func part(of seeds: SeedRanges) throws -> SeedRanges {
     guard let part = flags.simulation.part else { return seeds }
     guard let own = part.seeds(of: seeds) else {
       throw ValidationError(
@@ -114,7 +114,7 @@ extension SimulationSession {
   }
 
   /// Opens the file of `--findings`. The warnings are on the results that it already has.
-  private func recorder(of part: ClosedRange<UInt64>, _ seeds: ClosedRange<UInt64>) throws -> (
+  private func recorder(of part: SeedRanges, _ seeds: SeedRanges) throws -> (
     SweepRecorder?, warnings: [String]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }

@@ -21,8 +21,8 @@ struct SweepFile {
     var command: String
     var version = EddyVersion.current
     /// The seeds of the whole sweep, and of the part that the file is about.
-    var seeds: ClosedRange<UInt64>
-    var part: ClosedRange<UInt64>
+    var seeds: SeedRanges
+    var part: SeedRanges
     /// What was tested; nil in a file of an earlier version.
     var inputs: Fingerprint?
   }
@@ -91,14 +91,15 @@ struct SweepFile {
 
   /// Whether another file has some of the same seeds for other inputs, so that the files are not parts of one sweep.
   func contradicts(_ other: SweepFile) -> Bool {
-    title.part.overlaps(other.title.part) && title.inputs?.digests != other.title.inputs?.digests
+    title.part.missing(from: other.title.part) != other.title.part
+      && title.inputs?.digests != other.title.inputs?.digests
   }
 }
 
 extension SweepFile.Title {
   fileprivate init?(_ fields: JSONFields) {
     guard let command = fields.text("sweep"), let version = fields.text("version"),
-      let seeds = fields.range("seeds"), let part = fields.range("part")
+      let seeds = fields.seeds("seeds"), let part = fields.seeds("part")
     else { return nil }
     self.init(command: command, version: version, seeds: seeds, part: part)
     guard case .object(let digests)? = fields.value("inputs") else { return }
@@ -110,7 +111,7 @@ extension SweepFile.Title {
     if command != other.command { return "for another command (\(command)). Use another file." }
     if version != other.version { return "from eddy \(version). Use another file." }
     if seeds != other.seeds || part != other.part {
-      return "for other seeds (\(part.lowerBound)..\(part.upperBound)). Use another file."
+      return "for other seeds (\(part.bounds.lowerBound)..\(part.bounds.upperBound)). Use another file."
     }
     guard let inputs, let changed = other.inputs?.differences(from: inputs), !changed.isEmpty else {
       return nil
@@ -123,9 +124,16 @@ extension SweepFile.Title {
     let digests = JSONObject(
       (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
     return """
-      {"sweep":\(command),"version":"\(version)","seeds":[\(seeds.lowerBound),\(seeds.upperBound)],\
-      "part":[\(part.lowerBound),\(part.upperBound)],"inputs":\(JSONValue.object(digests))}
+      {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
+      "part":\(part.json),"inputs":\(JSONValue.object(digests))}
       """
+  }
+}
+
+extension SeedRanges {
+  /// An array with the first and the last seed of each range, as ``JSONFields/seeds(_:)`` reads it.
+  fileprivate var json: String {
+    "[\(ranges.map { "\($0.lowerBound),\($0.upperBound)" }.joined(separator: ","))]"
   }
 }
 

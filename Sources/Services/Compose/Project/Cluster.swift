@@ -8,47 +8,40 @@ struct Cluster {
     LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name,
   ]
 
-  private let project: Project
+  /// The address that `host-gateway` stands for. As on Docker's default bridge; no simulated host has it.
+  private static let hostGateway = "172.17.0.1"
+
+  let project: Project
   /// Those that a profile or `scale: 0` does not leave out.
-  private var active: [Project.Service] = []
-  private(set) var definitions: [ServiceDefinition] = []
+  private(set) var active: [Project.Service] = []
+  var definitions: [ServiceDefinition] = []
   /// The numbers of the definitions of each active service: several if it has replicas.
   private(set) var numbers: [String: Range<Int>] = [:]
+  /// Where each definition comes from, by its name.
+  private(set) var places: [String: SourcePlace] = [:]
+  /// The services whose definitions are incomplete because of a problem, such as a missing image.
+  private(set) var incomplete: Set<String> = []
 
+  var notes: Notes { project.variables.notes }
+
+  /// Records the problems that it finds, and continues.
+  ///
   /// - Parameter targets: The services that run whatever their profiles are.
   init(
     _ project: Project, targets: [String], machineEnvironment: [String],
-    findImage: (String, String) throws -> Image
+    findImage: (ImageRequest) throws -> Image
   ) throws {
     self.project = project
     var mounts = MountReader(project)
-    for service in try Self.enabled(in: project, targets: targets) {
-      try ServiceKeys.check(service.value, notes: project.variables.notes)
-      let nodes = try nodes(of: service)
-      guard !nodes.isEmpty else { continue }
-      let image = try service.image(by: findImage)
-      active.append(service)
-      numbers[service.name] = definitions.count..<definitions.count + nodes.count
-      for (index, node) in nodes.enumerated() {
-        try project.variables.budget.spend(service.value.bytes, at: service.value.keyPlace)
-        let host = try host(of: service, node: node, replica: index + 1)
-        let inherited = image?.environment ?? machineEnvironment
-        var definition = ServiceDefinition(
-          name: node, program: try service.program(image: image, inherited: inherited, hostName: host.name))
-        definition.host = host
-        definition.files = try mounts.files(of: service, node: node, image: image)
-        definition.healthCheck = try service.healthCheck(image: image)
-        definition.sparedFrom = try service.sparedFrom()
-        definitions.append(definition)
-      }
+    for service in try project.enabledServices(targets: targets) {
+      try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
     }
     guard !active.isEmpty else {
       throw project.start.problem(
         "no services to start: every service has scale 0 or a profile that COMPOSE_PROFILES does not enable")
     }
     if !mounts.missing.isEmpty {
-      project.variables.notes.add(
-        "missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
+      notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
     }
     try link()
     for (number, service) in definitions.enumerated() {
@@ -59,28 +52,37 @@ struct Cluster {
     try noteNetworks()
   }
 
-  private static func enabled(in project: Project, targets: [String]) throws -> [Project.Service] {
-    func profiles(_ service: Project.Service) throws -> [String] {
-      try service.value["profiles"]?.items().map { try $0.text() } ?? []
+  private mutating func add(
+    _ service: Project.Service, machineEnvironment: [String], mounts: inout MountReader,
+    findImage: (ImageRequest) throws -> Image
+  ) throws {
+    let (problems, place) = (notes.problems, service.value.keyPlace)
+    let countBefore = problems.count
+    defer { if problems.count > countBefore { incomplete.insert(service.name) } }
+    let nodes = try problems.attempt { try self.nodes(of: service) } ?? [service.name]
+    guard !nodes.isEmpty else { return }
+    try ServiceKeys.check(service.value, notes: notes)
+    let image = try problems.attempt { try project.image(of: service, by: findImage) } ?? nil
+    let isComplete = problems.count == countBefore
+    active.append(service)
+    numbers[service.name] = definitions.count..<definitions.count + nodes.count
+    for (index, node) in nodes.enumerated() {
+      try project.variables.budget.spend(service.value.bytes, at: place)
+      let host =
+        try problems.attempt { try self.host(of: service, node: node, replica: index + 1) }
+        ?? HostNames(name: node)
+      let program = try service.program(
+        image: image, isComplete: isComplete, inherited: image?.environment ?? machineEnvironment,
+        hostName: host.name)
+      var definition = ServiceDefinition(name: node, program: program)
+      definition.host = host
+      try problems.attempt { definition.files = try mounts.files(of: service, node: node, image: image) }
+      try problems.attempt { definition.healthCheck = try service.healthCheck(image: image) }
+      try problems.attempt { definition.restart = try service.restartPolicy() }
+      try problems.attempt { definition.sparedFrom = try service.sparedFrom() }
+      definitions.append(definition)
+      places[node] = SourcePlace(file: place.file, line: place.line)
     }
-    let written = project.variables.use("COMPOSE_PROFILES") ?? ""
-    let chosen = Set(
-      try written.split { $0 == "," || $0.isWhitespace }.map(String.init)
-        + project.services.filter { targets.contains($0.name) }.flatMap(profiles))
-    var (enabled, left) = ([Project.Service](), [String]())
-    for service in project.services {
-      let own = try profiles(service)
-      if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains) {
-        enabled.append(service)
-      } else {
-        left.append(service.name)
-      }
-    }
-    if !left.isEmpty {
-      project.variables.notes.add(
-        "services not started because COMPOSE_PROFILES does not enable their profiles: \(left.listed)")
-    }
-    return enabled
   }
 
   /// The names of a service's nodes.
@@ -109,7 +111,7 @@ struct Cluster {
       throw other.problem("deploy.replicas and scale have different values")
     }
     guard definitions.count + count <= Budget.services else {
-      throw (written?.place ?? place).problem("too many services (the limit is \(Budget.services))")
+      throw (written?.place ?? place).problem("too many services (the limit is \(Budget.services))").fatal
     }
     guard count > 1 else { return count == 0 ? [] : [name] }
     if let fixed = service.given("container_name") {
@@ -133,11 +135,9 @@ struct Cluster {
     ]
     if let domain = try service.given("domainname")?.hostName() { aliases.append("\(host.name).\(domain)") }
     for network in try service.value["networks"]?.pairs() ?? [] {
-      let unsupported = ["ipv6_address", "link_local_ips", "mac_address", "interface_name", "driver_opts"]
-      try network.allow(["aliases", "ipv4_address", "priority", "gw_priority"] + unsupported)
-      if let entry = unsupported.compactMap({ network[$0] }).first {
-        throw entry.unsupported("each service has one network interface with one IPv4 address")
-      }
+      let ignored = ["ipv6_address", "link_local_ips", "mac_address", "interface_name", "driver_opts"]
+      try network.allow(["aliases", "ipv4_address", "priority", "gw_priority"] + ignored)
+      for entry in ignored.compactMap({ network[$0] }) { notes.ignore(entry.key, at: entry.keyPlace) }
       aliases += try network["aliases"]?.items().map { try $0.hostName() } ?? []
       guard let written = network["ipv4_address"], written.scalar != "" else { continue }
       let address = try written.address()
@@ -150,120 +150,32 @@ struct Cluster {
       host.address = address
     }
     host.aliases = aliases
+    host.extraHosts = try (service.value["extra_hosts"]?.hostEntries() ?? []).map { entry in
+      let (name, address) = try entry.hostMapping()
+      return "\(address == "host-gateway" ? Self.hostGateway : address) \(name)"
+    }.uniqued()
     return host
   }
 
   /// Notes two services that have no network in common.
   private func noteNetworks() throws {
     let networks = try active.map { service in
-      let entries = try service.value["networks"]?.pairs() ?? []
+      let entries = (try? service.value["networks"]?.pairs()) ?? []
       for entry in entries where entry.key != "default" {
-        _ = try project.declaration(of: entry.key, in: "networks", usedAt: entry.keyPlace)
+        try notes.problems.attempt {
+          try project.declaration(of: entry.key, in: "networks", usedAt: entry.keyPlace)
+        }
       }
       return Set(entries.isEmpty ? ["default"] : entries.map(\.key))
     }
     for second in networks.indices {
       guard let first = networks[..<second].firstIndex(where: networks[second].isDisjoint) else { continue }
-      return project.variables.notes.add(
+      return notes.add(
         """
         Eddy puts all services on one network: \(active[first].name) and \(active[second].name) can reach \
         each other, although they share no network in the Compose file
         """
       )
-    }
-  }
-}
-
-extension Cluster {
-  private struct Wait {
-    /// Its key is the other service.
-    var entry: Value
-    var condition = ServiceDefinition.Dependency.Condition.started
-  }
-
-  private static let conditions: KeyValuePairs<String, ServiceDefinition.Dependency.Condition> = [
-    "service_started": .started, "service_healthy": .healthy,
-    "service_completed_successfully": .completedSuccessfully,
-  ]
-
-  /// Reads `links` and `depends_on`.
-  private mutating func link() throws {
-    var graph: [String: [Value]] = [:]
-    for service in active {
-      var waits: [String: Wait] = [:]
-      var order: [String] = []
-      for wait in try links(of: service) + dependencies(of: service) {
-        if waits.updateValue(wait, forKey: wait.entry.key) == nil { order.append(wait.entry.key) }
-      }
-      for wait in order.compactMap({ waits[$0] }) {
-        graph[service.name, default: []].append(wait.entry)
-        for other in numbers[wait.entry.key] ?? 0..<0 {
-          let dependency = ServiceDefinition.Dependency(on: definitions[other].name, wait.condition)
-          for own in numbers[service.name] ?? 0..<0 { definitions[own].dependencies.append(dependency) }
-        }
-      }
-    }
-    var done: Set<String> = []
-    func visit(_ path: [String]) throws {
-      guard let name = path.last, !done.contains(name) else { return }
-      for entry in graph[name] ?? [] {
-        if let first = path.firstIndex(of: entry.key) {
-          let circle = (path[first...] + [entry.key]).joined(separator: " → ")
-          throw entry.keyPlace.problem("dependency cycle between services: \(circle)")
-        }
-        try visit(path + [entry.key])
-      }
-      done.insert(name)
-    }
-    for service in active { try visit([service.name]) }
-  }
-
-  /// The definitions of the service that an entry's key names. None if it does not run and need not.
-  private func target(of entry: Value, isRequired: Bool = true) throws -> Range<Int> {
-    if let found = numbers[entry.key] { return found }
-    guard isRequired else { return 0..<0 }
-    guard let service = project.services.first(where: { $0.name == entry.key }) else {
-      let advice = Spelling.advice(for: entry.key, among: project.services.map(\.name))
-      throw entry.keyPlace.problem("unknown service \(entry.key.quoted)\(advice)")
-    }
-    if (service.value["scale"] ?? service.value["deploy"]?["replicas"])?.scalar == "0" { return 0..<0 }
-    throw entry.keyPlace.problem(
-      "the required service \(entry.key) is disabled. Add one of its profiles to COMPOSE_PROFILES")
-  }
-
-  private mutating func links(of service: Project.Service) throws -> [Wait] {
-    var waits: [Wait] = []
-    for link in try service.value["links"]?.items() ?? [] {
-      let (name, alias) = try link.text().cut(at: ":")
-      waits.append(Wait(entry: link.named(name)))
-      for other in try target(of: link.named(name)) {
-        guard let alias = try alias.map({ try link.with(.text($0)).hostName() }) else { continue }
-        try project.variables.budget.spend(Budget.valueBytes, at: link.place)
-        definitions[other].host.aliases.append(alias)
-      }
-    }
-    return waits
-  }
-
-  private func dependencies(of service: Project.Service) throws -> [Wait] {
-    try (service.value["depends_on"]?.pairs() ?? []).map { entry in
-      try entry.allow(["condition", "required", "restart"])
-      var wait = Wait(entry: entry)
-      let others = try target(of: entry, isRequired: entry["required"]?.flag() ?? true)
-      guard let written = entry["condition"] else { return wait }
-      guard let condition = Self.conditions.first(where: { $0.key == written.scalar })?.value else {
-        throw written.mismatch("one of \(Self.conditions.map(\.key).listed)")
-      }
-      wait.condition = condition
-      if condition == .healthy, others.contains(where: { definitions[$0].healthCheck == nil }) {
-        throw written.problem(
-          """
-          \(service.name) waits for \(entry.key) to be healthy, but \(entry.key) has no health check. Add a \
-          healthcheck, or use the condition service_started
-          """
-        )
-      }
-      return wait
     }
   }
 }

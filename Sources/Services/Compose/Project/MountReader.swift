@@ -31,20 +31,24 @@ struct MountReader {
       }
       mounts[mount.target] = mount
       guard mounts.count <= Self.mountLimit else {
-        throw entry.problem("too many mounts (the limit is \(Self.mountLimit) per service)")
+        throw entry.problem("too many mounts (the limit is \(Self.mountLimit) per service)").fatal
       }
     }
+    let problems = project.variables.notes.problems
     for entry in try service.value["volumes"]?.items() ?? [] {
-      try add(volume(entry.scalar == nil ? entry : Self.longForm(of: entry), of: service, node: node), entry)
+      try problems.attempt {
+        try add(
+          volume(entry.scalar == nil ? entry : Self.longForm(of: entry), of: service, node: node), entry)
+      }
     }
     for entry in try service.value["tmpfs"]?.oneOrMore() ?? [] {
-      let (target, options) = try entry.text().cut(at: ":")
-      let isReadOnly = options?.split(separator: ",").contains("ro") ?? false
-      try add(Mount(.memory, at: entry.with(.text(target)).absolutePath(), isReadOnly: isReadOnly), entry)
+      try problems.attempt { try add(entry.shortTmpfs(notes: service.variables.notes), entry) }
     }
     for (section, folder) in [("configs", "/"), ("secrets", "/run/secrets")] {
       for entry in try service.value[section]?.items() ?? [] {
-        try add(file(entry, of: section, in: folder, variables: service.variables), entry)
+        try problems.attempt {
+          try add(file(entry, of: section, in: folder, variables: service.variables), entry)
+        }
       }
     }
     for target in (image?.volumes ?? []).map({ Paths.join("/", $0) })
@@ -75,7 +79,7 @@ struct MountReader {
     if let unknown = given.first(where: { !options.contains($0) }) {
       throw entry.problem("unknown volume option \(unknown.quoted). Valid options include ro and rw")
     }
-    func text(_ key: String, _ text: String) -> Value { entry.with(.text(text)).named(key) }
+    let text = entry.entry
     let isPath = parts.count == 2 && "./~".utf8.contains(parts[0].utf8.first ?? 0)
     var entries = [
       text("type", isPath ? "bind" : "volume"), text("target", parts[parts.count - 1]),
@@ -97,9 +101,6 @@ struct MountReader {
     if let part = entry["volume"]?["subpath"] {
       throw part.unsupported("declare a separate volume for the subdirectory")
     }
-    if let flag = entry["volume"]?["nocopy"], try flag.flag() {
-      throw flag.unsupported("a volume always starts as a copy of the directory that it is mounted over")
-    }
     let target = try entry.required("target").absolutePath()
     let type = try entry.required("type")
     let source: Mount.Source
@@ -112,7 +113,10 @@ struct MountReader {
       source = try bound(entry.required("source"), service.variables, mayMiss: mayMiss)
     default: throw type.mismatch("bind, volume or tmpfs")
     }
-    return Mount(source, at: target, isReadOnly: try entry["read_only"]?.flag() ?? false)
+    var mount = Mount(source, at: target, isReadOnly: try entry["read_only"]?.flag() ?? false)
+    mount.copiesCoveredFiles = try entry["volume"]?["nocopy"]?.flag() != true
+    if source == .memory, let options = entry["tmpfs"] { mount.tmpfs = try options.longTmpfsOptions() }
+    return mount
   }
 
   /// For a source that is missing Docker makes a folder. A volume takes its place, and the machine stays as it is.
@@ -134,19 +138,19 @@ struct MountReader {
     }
     let volume = try project.declaration(of: name, in: "volumes", usedAt: source.place)
     try volume.allow(["name", "driver", "driver_opts", "external", "labels"])
-    if let external = volume["external"], try external.isMap || external.flag() {
-      throw external.unsupported(
-        "each run starts with new volumes. Bind-mount a directory that contains the files instead")
+    let options = volume["driver_opts"]
+    if let device = options?["device"], options?["o"]?.scalar?.contains("bind") == true {
+      return try bound(device, variables, mayMiss: false)
     }
-    if let driver = volume["driver"], driver.scalar != "local" { throw driver.mismatch("local") }
-    if let options = volume["driver_opts"], try !options.entries().isEmpty {
-      if let device = options["device"], options["o"]?.scalar?.contains("bind") == true {
-        return try bound(device, variables, mayMiss: false)
-      }
-      guard options["type"]?.scalar == "tmpfs" else {
-        throw options.unsupported("a volume must be a local directory, a bind mount or a tmpfs")
-      }
-      variables.notes.passOver("driver_opts", at: options.keyPlace)
+    if options?["type"]?.scalar == "tmpfs", let options {
+      variables.notes.ignore("driver_opts", at: options.keyPlace)
+    } else if try volume["external"].map({ try $0.isMap || $0.flag() }) == true {
+      variables.notes.warn(
+        "\(volume.keyPlace): the external volume \(name) starts as a new volume in each run.")
+    } else if try volume["driver"]?.scalar ?? "local" != "local" || options?.entries().isEmpty == false {
+      variables.notes.warn(
+        "\(volume.keyPlace): ignored the driver of the volume \(name), which starts as a new local volume in each run."
+      )
     }
     return .volume(try volume["name"]?.hostName() ?? name)
   }
@@ -158,17 +162,26 @@ struct MountReader {
   {
     if entry.scalar == nil { try entry.allow(["source", "target", "uid", "gid", "mode"]) }
     for key in ["uid", "gid", "mode"] where entry[key] != nil {
-      variables.notes.passOver(key, at: entry.place)
+      variables.notes.ignore(key, at: entry.place)
     }
     let name = try (entry.scalar == nil ? entry.required("source") : entry).text()
     let declared = try project.declaration(of: name, in: section, usedAt: entry.place)
-    let others = ["content", "environment", "external", "driver", "driver_opts", "template_driver"]
-    try declared.allow(["file", "name", "labels"] + others)
+    let others = ["external", "driver", "driver_opts", "template_driver"]
+    try declared.allow(["file", "content", "environment", "name", "labels"] + others)
     if let other = others.compactMap({ declared[$0] }).first(where: { $0.scalar != "false" }) {
-      throw other.unsupported("\(section) must come from files. Use the file key instead")
+      throw other.unsupported("\(section) must come from a file, an environment variable or the content key")
     }
-    return Mount(
-      try bound(declared.required("file"), variables, mayMiss: false),
-      at: Paths.join(folder, try entry["target"]?.text() ?? name), isReadOnly: true)
+    let source: Mount.Source
+    if let content = declared["content"] {
+      source = .text(try content.text())
+    } else if let variable = declared["environment"] {
+      guard let text = variables.use(try variable.text()) else {
+        throw variable.problem("environment variable \(try variable.text()) is not set")
+      }
+      source = .text(text)
+    } else {
+      source = try bound(declared.required("file"), variables, mayMiss: false)
+    }
+    return Mount(source, at: Paths.join(folder, try entry["target"]?.text() ?? name), isReadOnly: true)
   }
 }

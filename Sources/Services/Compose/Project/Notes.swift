@@ -1,36 +1,50 @@
 import EddyHistory
 
-/// What a user should know about a project that is read all the same.
+/// What a user should know about a project: its problems, and what Eddy ignores or does differently.
 final class Notes {
+  let problems = Problems()
+
   /// The ignored keys of each file.
-  private var passedOver: [String: Set<String>] = [:]
+  private var ignored: [String: Set<String>] = [:]
+  /// The same for keys that would restrict or tune a service.
+  private var unenforced: [String: Set<String>] = [:]
   private var missing: [String] = []
   private var missingNames: Set<String> = []
-  private var others: [String] = []
+  private var otherNotes: [String] = []
+  private var otherWarnings: [String] = []
   /// The names of the variables that were asked for.
   private(set) var used: Set<String> = []
 
   func use(_ name: String) { used.insert(name) }
 
-  func passOver(_ key: String, at place: Place) { passedOver[place.file, default: []].insert(key) }
+  func ignore(_ key: String, at place: Place) { ignored[place.file, default: []].insert(key) }
+
+  func ignoreRestriction(_ key: String, at place: Place) { unenforced[place.file, default: []].insert(key) }
 
   /// Records a variable that is used and not set.
   func miss(_ name: String, at place: Place) {
     if missingNames.insert(name).inserted { missing.append("\(name) (\(place))") }
   }
 
-  func add(_ sentence: String) { others.append(sentence) }
+  func add(_ sentence: String) { otherNotes.append(sentence) }
+
+  func warn(_ sentence: String) { otherWarnings.append(sentence) }
+
+  var unsetVariables: [String] {
+    missing.isEmpty ? [] : ["unset environment variables default to an empty string: \(missing.listed)"]
+  }
 
   var sentences: [String] {
-    var sentences: [String] = []
-    for (file, keys) in passedOver.sorted(by: { $0.key < $1.key }) {
-      let list = keys.sorted().joined(separator: ", ")
-      let reason = keys.contains("restart") ? ". Eddy always restarts a killed service." : ""
-      sentences.append("\(file): ignored keys: \(list)\(reason)")
-    }
-    if !missing.isEmpty {
-      sentences.append("unset environment variables default to an empty string: \(missing.listed)")
-    }
-    return sentences + others.uniqued()
+    Self.lists(ignored).map { "\($0): ignored keys: \($1)" } + unsetVariables + otherNotes.uniqued()
+  }
+
+  var warnings: [String] {
+    Self.lists(unenforced).map {
+      "\($0): ignored keys: \($1). Every service runs with Docker's default privileges and a writable root file system."
+    } + otherWarnings.uniqued()
+  }
+
+  private static func lists(_ keys: [String: Set<String>]) -> [(file: String, keys: String)] {
+    keys.sorted { $0.key < $1.key }.map { ($0.key, $0.value.sorted().joined(separator: ", ")) }
   }
 }

@@ -4,64 +4,67 @@ import EddyServices
 extension Project.Service {
   private static let defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-  /// Its image; nil for the host file system.
-  func image(by find: (String, String) throws -> Image) throws -> Image? {
-    try value["x-eddy"]?.allow(["image"])
-    let own = value["x-eddy"]?["image"]
-    guard let written = own ?? value["image"] else {
-      guard let build = value["build"] else { return nil }
-      let tag = name.lowercased()
-      let context = (build["context"] ?? build).scalar ?? "."
-      let file = build["dockerfile"]?.scalar.map { " -f " + Paths.join(context, $0) } ?? ""
-      throw build.unsupported(
-        """
-        Eddy does not build images. Build and import the image, then add 'image: \(tag)' to the service:
-          docker build -t \(tag)\(file) \(context)
-          docker save -o \(tag).tar \(tag)
-          eddy image add \(tag).tar
-        """
-      )
-    }
-    let name = try written.text()
-    guard !name.isEmpty else { throw written.mismatch("an image name") }
-    if own != nil, name == "host" { return nil }
-    do {
-      return try find(name, Paths.real(written.place.folder) ?? written.place.folder)
-    } catch {
-      throw written.problem("\(error)")
-    }
+  /// - Parameter isComplete: False if the image or a key could not be read, which may be why there is no command.
+  func arguments(image: Image?, isComplete: Bool) throws -> [String] {
+    let entrypoint = try value["entrypoint"]?.words(variables.notes)
+    let command =
+      try value["command"]?.words(variables.notes) ?? (entrypoint == nil ? image?.command : nil) ?? []
+    // `[""]` is the engine's way to say none.
+    let arguments = (entrypoint == [""] ? [] : entrypoint ?? image?.entrypoint ?? []) + command
+    guard isComplete, arguments.first?.isEmpty != false else { return arguments }
+    let problem =
+      if image != nil {
+        "has no command, and its image defines no default command"
+      } else if value["x-eddy"]?["image"] != nil {
+        "runs on the host's file system (x-eddy: {image: host}), so it needs a command"
+      } else {
+        "has no command and no image"
+      }
+    throw value.keyPlace.problem("service \(name) \(problem)")
   }
 
+  /// Records the problems of the keys that it reads.
+  ///
   /// - Parameter inherited: The variables of the image, or of the machine.
-  func program(image: Image?, inherited: [String], hostName: String) throws -> ServiceProgram {
-    let entrypoint = try value["entrypoint"]?.words()
-    let command = try value["command"]?.words() ?? (entrypoint == nil ? image?.command : nil) ?? []
-    // `[""]` is the engine's way to say none.
-    let first = entrypoint == [""] ? [] : entrypoint ?? image?.entrypoint ?? []
-    var program = ServiceProgram(first + command)
-    guard program.arguments.first?.isEmpty == false else {
-      throw value.keyPlace.problem(
-        """
-        service \(name) has no command\
-        \(image == nil ? " and no image" : ", and its image defines no default command")
-        """
-      )
+  func program(image: Image?, isComplete: Bool, inherited: [String], hostName: String) throws
+    -> ServiceProgram
+  {
+    let problems = variables.notes.problems
+    var program = ServiceProgram(
+      try problems.attempt { try arguments(image: image, isComplete: isComplete) } ?? [])
+    try problems.attempt { program.environment = try environment(over: inherited, hostName: hostName) }
+    try problems.attempt {
+      let folder = try given("working_dir")?.absolutePath() ?? image?.workingDirectory
+      program.workingDirectory = Paths.join("/", folder ?? "/")
     }
-    program.environment = try environment(over: inherited, hostName: hostName)
-    let folder = try given("working_dir")?.absolutePath() ?? image?.workingDirectory
-    program.workingDirectory = Paths.join("/", folder ?? "/")
-    program.user = try given("user")?.text() ?? image?.user
-    try checkGroups(of: program.user)
-    program.keepsInputOpen = try ["stdin_open", "tty"].map { try value[$0]?.flag() }.contains(true)
+    try problems.attempt {
+      program.user = try given("user")?.text() ?? image?.user
+      program.groups = try value["group_add"]?.items().map { try $0.text() } ?? []
+      program.keepsInputOpen = try ["stdin_open", "tty"].map { try value[$0]?.flag() }.contains(true)
+    }
     return program
   }
 
-  /// Further groups change nothing for root, and neither does the user's own.
-  private func checkGroups(of user: String?) throws {
-    guard let groups = value["group_add"] else { return }
-    let (name, own) = (user ?? "root").cut(at: ":")
-    guard try ["root", "0"].contains(name) || groups.items().allSatisfy({ try $0.text() == own }) else {
-      throw groups.unsupported("set the group with 'user: USER:GROUP' instead")
+  /// As in Docker Compose, `deploy.restart_policy` overrides `restart`.
+  func restartPolicy() throws -> RestartPolicy {
+    let deployed = value["deploy"]?["restart_policy"]
+    guard let written = deployed.map({ $0["condition"] ?? $0.entry("condition", "no") }) ?? given("restart")
+    else {
+      return .no
+    }
+    let (word, attempts) = try written.text().lowercased().cut(at: ":")
+    switch word {
+    case "no", "none", "false": return .no
+    case "always", "unless-stopped", "any": return .always
+    case "on-failure":
+      let limit = try
+        (deployed?["max_attempts"] ?? attempts.map { written.entry("the number of restarts", $0) })?.count()
+      return .onFailure(limit: limit == 0 ? nil : limit)
+    default:
+      variables.notes.warn(
+        "\(written.place): ignored the unknown restart policy \(word.quoted). Use no, always, on-failure or unless-stopped."
+      )
+      return .no
     }
   }
 
@@ -72,28 +75,35 @@ extension Project.Service {
     var values = ["PATH": Self.defaultPath]
     for (name, value) in inherited.map({ $0.cut(at: "=") }) { values[name] = value }
     values["HOSTNAME"] = hostName
-    values.merge(try files(under: "env_file")) { $1 }
+    var own: [String: String?] = [:]
     for entry in try value["environment"]?.pairs() ?? [] {
       guard !entry.key.isEmpty, !entry.key.utf8.contains(UInt8(ascii: "=")) else {
         throw entry.keyPlace.problem("invalid environment variable name \(entry.key.quoted)")
       }
-      values[entry.key] = entry.isNull ? variables.use(entry.key) : try entry.text()
+      own[entry.key] = .some(entry.isNull ? variables.use(entry.key) : try entry.text())
     }
+    // An env file can refer to the variables of the `environment` key.
+    var visible = variables
+    visible.values.merge(own.compactMapValues(\.self)) { shell, _ in shell }
+    values.merge(try files(under: "env_file", variables: visible)) { $1 }
+    for (name, value) in own { values[name] = value }
     let entries = values.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
     try variables.budget.spend(entries.reduce(0) { $0 + $1.utf8.count }, at: value.keyPlace)
     return entries
   }
 
   /// The variables of the files that a key names.
-  private func files(under key: String) throws -> [String: String] {
+  private func files(under key: String, variables: Variables) throws -> [String: String] {
     var values: [String: String] = [:]
     for entry in try value[key]?.oneOrMore() ?? [] {
       if entry.scalar == nil { try entry.allow(["path", "required", "format"]) }
       let path = try (entry.scalar == nil ? entry.required("path") : entry).path(variables)
       if try entry["required"]?.flag() == false, Paths.real(path) == nil { continue }
       if let format = entry["format"], format.scalar != "raw" { throw format.mismatch("raw") }
-      try EnvironmentFile.read(
-        path, namedAt: entry.place, isRaw: entry["format"] != nil, variables: variables, into: &values)
+      try variables.notes.problems.attempt {
+        try EnvironmentFile.read(
+          path, namedAt: entry.place, isRaw: entry["format"] != nil, variables: variables, into: &values)
+      }
     }
     return values
   }
@@ -113,7 +123,7 @@ extension Project.Service {
     }
     if let retries = try written["retries"]?.count(), retries > 0 { check.retries = retries }
     if let test = written["test"] {
-      let words = try test.scalar.map { ["CMD-SHELL", $0] } ?? test.words()
+      let words = try test.scalar.map { ["CMD-SHELL", $0] } ?? test.words(variables.notes)
       switch words.first {
       case nil: break
       case "NONE": return nil
@@ -132,7 +142,7 @@ extension Project.Service {
   ]
 
   func sparedFrom() throws -> ServiceDefinition.FaultKinds {
-    let fromFiles = try files(under: "label_file")
+    let fromFiles = try files(under: "label_file", variables: variables)
     let written = try ["labels", "annotations"].map { try value[$0]?.pairs() ?? [] }
     var kinds: ServiceDefinition.FaultKinds = []
     for key in Self.faultLabels {

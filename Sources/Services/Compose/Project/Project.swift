@@ -5,15 +5,17 @@ struct Project {
   /// A service as it is written.
   struct Service {
     var value: Value
-    /// Those of its file.
+    /// The project's variables, also for a service of an included file.
     var variables: Variables
     var name: String { value.key }
+    var profiles: [String] { get throws { try value["profiles"]?.items().map { try $0.text() } ?? [] } }
   }
 
-  static let fileNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"]
   private static let sections = ["volumes", "networks", "configs", "secrets"]
 
   private(set) var name = ""
+  /// The paths of the files, without included files.
+  let files: [String]
   /// The beginning of the first file.
   let start: Place
   /// Those of the first file.
@@ -24,21 +26,50 @@ struct Project {
   /// The files that `extends` names, by their paths. The variables of one file that includes differ from another's.
   private var extended: [String: Value] = [:]
 
-  /// - Parameter path: A file, or a folder with one.
-  init(path: String, variables: Variables) throws {
-    let files = try Self.files(at: path)
-    let folder = Paths.folder(of: files[0])
-    start = Place(file: files[0], folder: folder)
-    self.variables = try Self.adding([], in: folder, to: variables)
-    let documents = try files.flatMap { try self.documents(of: $0, in: folder, namedAt: nil) }
-    let written = try documents.compactMap { $0["name"] }.last.map(self.variables.substitute)?.text()
+  init(_ files: ProjectFiles) throws {
+    let folder = files.directory
+    (self.files, variables) = (files.paths, files.variables)
+    start = Place(file: files.paths[0], folder: folder)
+    let documents = try files.paths.flatMap { try self.documents(of: $0, in: folder, namedAt: nil) }
+    let written = try documents.compactMap { $0["name"] }.last.map(variables.substitute)?.text()
     let names = [
-      self.variables.values["COMPOSE_PROJECT_NAME"], written, Paths.parts(Paths.real(folder) ?? "").last,
+      variables.values["COMPOSE_PROJECT_NAME"], written, Paths.parts(Paths.real(folder) ?? "").last,
     ]
     name = names.lazy.compactMap { $0.map(Self.projectName) }.first { !$0.isEmpty } ?? "compose"
-    self.variables.values["COMPOSE_PROJECT_NAME"] = name
-    try add(documents, variables: self.variables, within: files.compactMap(Paths.real))
+    variables.values["COMPOSE_PROJECT_NAME"] = name
+    let root = try load(documents, variables: variables, within: files.paths.compactMap(Paths.real))
+    services = try (root["services"]?.entries() ?? []).map {
+      Service(value: $0, variables: variables)
+    }
     guard !services.isEmpty else { throw start.problem("the file defines no services") }
+    for section in Self.sections {
+      for entry in try root[section]?.entries() ?? [] {
+        declarations[section, default: [:]][entry.key] = entry
+      }
+    }
+  }
+
+  /// The services that no profile disables.
+  ///
+  /// - Parameter targets: The services that run whatever their profiles are.
+  func enabledServices(targets: [String] = []) throws -> [Service] {
+    let written = variables.use("COMPOSE_PROFILES") ?? ""
+    let chosen = Set(
+      try written.split { $0 == "," || $0.isWhitespace }.map(String.init)
+        + services.filter { targets.contains($0.name) }.flatMap { try $0.profiles })
+    let (enabled, disabled) = try services.reduce(into: ([Service](), [String]())) { result, service in
+      let own = try service.profiles
+      if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains) {
+        result.0.append(service)
+      } else {
+        result.1.append(service.name)
+      }
+    }
+    if !disabled.isEmpty {
+      variables.notes.add(
+        "services not started because COMPOSE_PROFILES does not enable their profiles: \(disabled.listed)")
+    }
+    return enabled
   }
 
   /// The declaration of a volume, network, config or secret that a service names.
@@ -48,38 +79,9 @@ struct Project {
     throw place.problem("\(name.quoted) is not declared in the top-level \(section) section\(advice)")
   }
 
-  /// In a folder, the first file with a usual name, and the one that overrides it.
-  private static func files(at path: String) throws -> [String] {
-    guard Paths.isFolder(path), !path.isEmpty else { return [path] }
-    func first(of names: [String]) -> String? {
-      names.map { (path.hasSuffix("/") ? path : path + "/") + $0 }.first { Paths.real($0) != nil }
-    }
-    guard let file = first(of: fileNames) else {
-      throw Problem("no Compose file found in \(path) (looked for \(fileNames.listed))")
-    }
-    let overrides = fileNames.map { $0.cut(at: ".") }.map { "\($0.head).override.\($0.tail ?? "")" }
-    return [file, first(of: overrides)].compactMap(\.self)
-  }
-
   private static func projectName(_ text: String) -> String {
     let kept = text.lowercased().utf8.filter { $0.isInName || $0 == UInt8(ascii: "-") }
     return String(decoding: kept.drop { !$0.isLetter && !$0.isDigit }.prefix(100), as: UTF8.self)
-  }
-
-  /// `variables`, and for names that they lack those of `files`, or else those of the folder's `.env`.
-  private static func adding(_ files: [Value], in folder: String, to variables: Variables) throws -> Variables
-  {
-    var values: [String: String] = [:]
-    for file in files {
-      try EnvironmentFile.read(file.path(variables), namedAt: file.place, variables: variables, into: &values)
-    }
-    let usual = Paths.join(folder, ".env")
-    if files.isEmpty, Paths.real(usual) != nil, !Paths.isFolder(usual) {
-      try EnvironmentFile.read(usual, namedAt: nil, variables: variables, into: &values)
-    }
-    var result = variables
-    result.values.merge(values) { own, _ in own }
-    return result
   }
 
   private func documents(of file: String, in folder: String, namedAt origin: Place?) throws -> [Value] {
@@ -96,61 +98,72 @@ struct Project {
       if document["apiVersion"] != nil {
         throw document.problem("this is a Kubernetes manifest, not a Compose file")
       }
-      try document.allow(["services", "name", "version", "include", "models"] + Self.sections)
+      try variables.notes.problems.attempt {
+        try document.allow(["services", "name", "version", "include", "models"] + Self.sections)
+      }
     }
     return documents
   }
 
-  private func merge(_ documents: [Value], variables: Variables) throws -> Value {
-    try documents.map(variables.substitute).reduce(Value(.null, at: start)) { try $0.merged(with: $1) }
+}
+
+// MARK: - Merging, include and extends
+
+extension Project {
+  /// Merges documents in order. As in Docker Compose, `include` and `extends` are resolved in each document first.
+  ///
+  /// - Parameter within: The real paths of the files, and of the files that include them.
+  private mutating func load(_ documents: [Value], variables: Variables, within: [String]) throws -> Value {
+    var root = Value(.null, at: start)
+    for written in documents {
+      let own = try variables.substitute(written)
+      var document = Value(.null, at: own.place)
+      for entry in try own["include"]?.items() ?? [] {
+        // Of two included files, the first wins.
+        document = try include(entry, variables: variables, within: within).merged(with: document)
+          .checkingSize()
+      }
+      document = try document.merged(with: own.removing("include")).checkingSize()
+      extended = [:]
+      if let services = document["services"] {
+        // An override file may also extend a service of an earlier file.
+        let resolved = try services.entries().map {
+          try resolve($0, in: [document, root], variables: variables)
+        }
+        document = document.with(
+          .map(try document.removing("services").entries() + [services.with(.map(resolved))]))
+      }
+      root = try root.merged(with: document).withoutResets.checkingSize()
+    }
+    return root
   }
 
-  /// - Parameter within: The real paths of the files, and of those that include them.
-  private mutating func add(_ documents: [Value], variables: Variables, within: [String]) throws {
-    let root = try merge(documents, variables: variables)
-    for entry in try root["include"]?.items() ?? [] {
-      try include(entry, variables: variables, within: within)
-    }
-    extended = [:]
-    for entry in try root["services"]?.entries() ?? [] where !(entry.isNull && entry.replaces) {
-      if let other = services.first(where: { $0.name == entry.key })?.value.keyPlace {
-        // Two files may include the same third.
-        if Paths.real(other.file) == Paths.real(entry.keyPlace.file) { continue }
-        throw entry.keyPlace.problem("service \(entry.key) is already defined at \(other)")
-      }
-      guard services.count < Budget.services else {
-        throw entry.keyPlace.problem("too many services (the limit is \(Budget.services))")
-      }
-      services.append(
-        Service(value: try resolve(entry, in: root, variables: variables), variables: variables))
-    }
-    for section in Self.sections {
-      for entry in try root[section]?.entries() ?? [] {
-        declarations[section, default: [:]][entry.key] = entry
-      }
-    }
-  }
-
-  private mutating func include(_ entry: Value, variables: Variables, within: [String]) throws {
+  private mutating func include(_ entry: Value, variables: Variables, within: [String]) throws -> Value {
     if entry.scalar == nil { try entry.allow(["path", "project_directory", "env_file"]) }
     let files = try (entry.scalar == nil ? entry.required("path") : entry).oneOrMore().map {
       try $0.path(variables)
     }
-    guard let first = files.first else { return }
+    guard let first = files.first else { return entry.with(.null) }
     let real = files.compactMap(Paths.real)
     guard !real.contains(where: within.contains) else { throw entry.problem("\(first) includes itself") }
     guard within.count < Budget.depth else {
       throw entry.problem("include is nested more than \(Budget.depth) levels deep")
     }
     let folder = try entry["project_directory"]?.path(variables) ?? Paths.folder(of: first)
-    try add(
-      files.flatMap { try documents(of: $0, in: folder, namedAt: entry.place) },
-      variables: Self.adding(entry["env_file"]?.oneOrMore() ?? [], in: folder, to: variables),
+    let environmentFiles = try (entry["env_file"]?.oneOrMore() ?? []).map {
+      (try $0.path(variables), Optional($0.place))
+    }
+    let own = try variables.adding(environmentFiles, orDefaultIn: folder)
+    return try load(
+      files.flatMap { try documents(of: $0, in: folder, namedAt: entry.place) }, variables: own,
       within: within + real)
   }
 
   /// A service with all that it extends.
-  private mutating func resolve(_ service: Value, in root: Value, variables: Variables, depth: Int = 0) throws
+  ///
+  /// - Parameter roots: The documents in which a service without a `file` is looked up, in order.
+  private mutating func resolve(_ service: Value, in roots: [Value], variables: Variables, depth: Int = 0)
+    throws
     -> Value
   {
     guard let link = service["extends"] else { return service }
@@ -159,22 +172,31 @@ struct Project {
     }
     if link.scalar == nil { try link.allow(["service", "file"]) }
     let name = try (link.scalar == nil ? link.required("service") : link).text()
-    var root = root
+    var roots = roots
     if let file = try link["file"]?.path(variables) {
-      root =
+      let root =
         try extended[file]
-        ?? merge(documents(of: file, in: Paths.folder(of: file), namedAt: link.place), variables: variables)
+        ?? documents(of: file, in: Paths.folder(of: file), namedAt: link.place).map(variables.substitute)
+        .reduce(Value(.null, at: Place(file: file, folder: "."))) { try $0.merged(with: $1) }
       extended[file] = root
+      roots = [root]
     }
-    guard let base = root["services"]?[name] else {
-      throw link.problem("\(root.place.file) has no service \(name.quoted) to extend")
+    guard let base = roots.compactMap({ $0["services"]?[name] }).first else {
+      throw link.problem("\(roots[0].place.file) has no service \(name.quoted) to extend")
     }
     try variables.budget.spend(base.bytes, at: link.place)
-    return try resolve(base, in: root, variables: variables, depth: depth + 1).extended(by: service)
+    return try resolve(base, in: roots, variables: variables, depth: depth + 1).withoutResets
+      .extended(by: service.removing("extends"))
   }
 }
 
 extension Value {
+  /// The same project. Throws if it has too many services.
+  fileprivate func checkingSize() throws -> Value {
+    guard let extra = try self["services"]?.entries().dropFirst(Budget.services).first else { return self }
+    throw extra.keyPlace.problem("too many services (the limit is \(Budget.services))")
+  }
+
   /// Its cost for the ``Budget``.
   var bytes: Int {
     switch content {

@@ -1,52 +1,79 @@
 /// What becomes of each key that the Compose specification has for a service.
 enum ServiceKeys {
   private static let read = [
-    "annotations", "command", "configs", "container_name", "depends_on", "domainname", "entrypoint",
+    "annotations", "build", "command", "configs", "container_name", "depends_on", "domainname", "entrypoint",
     "env_file",
-    "environment", "extends", "group_add", "healthcheck", "hostname", "image", "label_file", "labels",
-    "links", "networks",
-    "profiles", "scale", "secrets", "stdin_open", "tmpfs", "tty", "user", "volumes", "working_dir",
+    "environment", "extends", "extra_hosts", "group_add", "healthcheck", "hostname", "image", "label_file",
+    "labels",
+    "links", "networks", "profiles", "pull_policy", "restart", "scale", "secrets", "stdin_open", "tmpfs",
+    "tty", "user",
+    "volumes", "volumes_from", "working_dir",
   ]
 
-  /// They speak to the engine, or share out a machine.
-  private static let passedOver = [
-    "attach", "blkio_config", "build", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period", "cpu_quota",
-    "cpu_rt_period", "cpu_rt_runtime", "cpu_shares", "cpus", "cpuset", "deploy", "develop", "expose", "init",
-    "isolation", "logging", "mem_limit", "mem_reservation", "mem_swappiness", "memswap_limit",
-    "oom_kill_disable", "oom_score_adj", "pids_limit", "platform", "ports", "pull_policy",
-    "pull_refresh_after",
-    "restart", "shm_size", "stop_grace_period", "stop_signal", "storage_opt", "ulimits",
+  /// Settings of the container engine, resource limits, and settings for a network outside of the project.
+  private static let ignored = [
+    "attach", "blkio_config", "cgroup", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period",
+    "cpu_quota",
+    "cpu_rt_period", "cpu_rt_runtime", "cpu_shares", "cpus", "cpuset", "deploy", "develop", "dns", "dns_opt",
+    "dns_search", "expose", "external_links", "init", "isolation", "logging", "mac_address", "mem_limit",
+    "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable", "oom_score_adj", "pids_limit",
+    "platform",
+    "ports", "pull_refresh_after", "shm_size", "stop_grace_period", "stop_signal", "storage_opt", "sysctls",
+    "ulimits",
+    "userns_mode",
   ]
 
-  private static let refused: [(keys: [String], reason: String)] = [
-    (
-      ["cap_add", "cap_drop", "privileged", "security_opt", "userns_mode", "credential_spec"],
-      "all services have the same privileges"
-    ),
+  /// Eddy applies no seccomp, AppArmor or SELinux profile, so `security_opt` can only restrict a service.
+  private static let restrictions = ["cap_drop", "read_only", "security_opt"]
+
+  /// The capabilities that root has in a service anyway, or that make no difference in a simulation.
+  private static let harmlessCapabilities = [
+    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "IPC_LOCK", "KILL",
+    "MKNOD",
+    "NET_BIND_SERVICE", "NET_RAW", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "SYS_NICE",
+    "SYS_RESOURCE",
+  ]
+
+  private static let rejected: [(keys: [String], reason: String)] = [
+    (["cap_add", "privileged", "credential_spec"], "services have only Docker's default privileges"),
     (["devices", "device_cgroup_rules", "gpus"], "services cannot access host devices"),
-    (["network_mode", "mac_address"], "each service is a separate host on a single simulated network"),
-    (["cgroup", "ipc", "pid", "uts"], "services cannot share namespaces"),
+    (["network_mode"], "each service is a separate host on a single simulated network"),
+    (["ipc", "pid", "uts"], "services cannot share namespaces"),
     (
-      ["dns", "dns_opt", "dns_search", "external_links", "extra_hosts"],
-      "DNS resolves only service names. To give a service another name, use aliases under networks"
+      ["pre_start", "post_start", "pre_stop"],
+      "move the hook into the service's command or into a first_ test command"
     ),
-    (["sysctls"], "the simulated kernel has no tunable parameters"),
-
-    (["read_only"], "each service gets a writable private copy of its files"),
-    (["volumes_from"], "list each volume under the volumes key instead"),
-    (["post_start", "pre_stop"], "move the hook into the service's command or into a first_ test command"),
     (["models", "provider", "runtime", "use_api_socket"], "Eddy does not use a container engine"),
   ]
 
-  /// Rejects the keys that are unknown or would change the outcome, and notes the ignored keys.
+  /// Records a problem for each key that is unknown or would change the outcome, and notes the ignored keys.
   static func check(_ service: Value, notes: Notes) throws {
-    try service.named("the service \(service.key)").allow(read + passedOver + refused.flatMap(\.keys))
-    for entry in try service.entries() where !isDefault(entry) {
-      let isRead = try entry.key == "deploy" && entry.entries().allSatisfy { $0.key == "replicas" }
-      if passedOver.contains(entry.key), !isRead { notes.passOver(entry.key, at: entry.keyPlace) }
-      if let refusal = refused.first(where: { $0.keys.contains(entry.key) }) {
-        throw entry.unsupported(refusal.reason)
+    let known = read + ignored + restrictions + rejected.flatMap(\.keys)
+    try notes.problems.attempt { try service.named("the service \(service.key)").allow(known) }
+    for entry in (try? service.entries()) ?? [] where !isDefault(entry) {
+      try notes.problems.attempt { try check(entry: entry, notes: notes) }
+    }
+  }
+
+  private static func check(entry: Value, notes: Notes) throws {
+    let reason = rejected.first { $0.keys.contains(entry.key) }?.reason
+    switch entry.key {
+    case "deploy":
+      let isRead = try entry.entries().allSatisfy { ["replicas", "restart_policy"].contains($0.key) }
+      if !isRead { notes.ignore(entry.key, at: entry.keyPlace) }
+    case "cap_add":
+      let names = try entry.items().map { String(try $0.text().uppercased().trimmingPrefix("CAP_")) }
+      let others = names.filter { !harmlessCapabilities.contains($0) }
+      guard others.isEmpty else {
+        throw entry.keyPlace.problem("cap_add is not supported: services cannot have \(others.listed)")
       }
+      notes.ignoreRestriction(entry.key, at: entry.keyPlace)
+    // Programs ask for the host's IPC namespace to get a larger /dev/shm.
+    case "ipc" where ["host", "shareable", "none"].contains(entry.scalar):
+      notes.ignore(entry.key, at: entry.keyPlace)
+    case _ where restrictions.contains(entry.key): notes.ignoreRestriction(entry.key, at: entry.keyPlace)
+    case _ where ignored.contains(entry.key): notes.ignore(entry.key, at: entry.keyPlace)
+    default: if let reason { throw entry.unsupported(reason) }
     }
   }
 
@@ -56,7 +83,8 @@ enum ServiceKeys {
     case .null: true
     case .list(let values), .map(let values): values.isEmpty
     case .text(let text):
-      ["", "false", "private"].contains(text.lowercased()) || entry.key == "network_mode" && text == "bridge"
+      ["", "false", "private"].contains(text.lowercased())
+        || ["network_mode=bridge", "network_mode=default", "runtime=runc"].contains("\(entry.key)=\(text)")
     }
   }
 }

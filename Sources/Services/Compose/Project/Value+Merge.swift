@@ -1,6 +1,9 @@
 extension Value {
   /// The keys that may be written as a list or as a map.
-  private static let pairKeys = ["environment", "labels", "annotations", "depends_on", "networks"]
+  private static let pairKeys = [
+    "environment", "labels", "annotations", "depends_on", "networks", "sysctls", "args",
+    "additional_contexts", "ssh",
+  ]
 
   /// This value with a later one laid over it, as `extends` and further files do it: maps are merged, lists are joined,
   /// and commands and all else are replaced.
@@ -8,13 +11,18 @@ extension Value {
     if later.replaces || isNull { return later }
     if isInService {
       if ["command", "entrypoint", "test"].contains(key) { return later }
+      if later.isNull { return self }
       if Self.pairKeys.contains(key) {
-        let entries = try Self.merge(pairs(), later.pairs()) {
-          key == "environment" ? $1 : try $0.merged(with: $1)
+        let entries = try Self.merge(longPairs(), later.longPairs()) {
+          ["depends_on", "networks"].contains(key) ? try $0.merged(with: $1) : $1
         }
         return later.with(.map(entries))
       }
-      if ["env_file", "tmpfs", "label_file"].contains(key) {
+      if key == "build", scalar != nil || later.scalar != nil {
+        return try longBuild.merged(with: later.longBuild, isInService: true)
+      }
+      if key == "extra_hosts" { return later.with(.list(try hostEntries() + later.hostEntries())) }
+      if ["env_file", "tmpfs", "label_file", "dns", "dns_search", "dns_opt"].contains(key) {
         return later.with(.list(try oneOrMore() + later.oneOrMore()))
       }
     }
@@ -36,6 +44,37 @@ extension Value {
     if later.replaces { return later }
     return later.with(
       .map(try Self.merge(entries(), later.entries()) { try $0.merged(with: $1, isInService: true) }))
+  }
+
+  /// The same value without the entries that `!reset` removes, and without the marks of `!override`.
+  var withoutResets: Value {
+    var value = self
+    value.replaces = false
+    switch content {
+    case .null, .text: break
+    case .list(let items): value.content = .list(items.filter { !$0.isReset }.map(\.withoutResets))
+    case .map(let entries): value.content = .map(entries.filter { !$0.isReset }.map(\.withoutResets))
+    }
+    return value
+  }
+
+  /// A `build` section as a map.
+  var longBuild: Value { scalar.map { with(.map([entry("context", $0)])) } ?? self }
+
+  /// The entries of `extra_hosts`, each as a text such as `name=192.0.2.1`.
+  func hostEntries() throws -> [Value] {
+    guard isMap else { return try items() }
+    return try entries().filter { !$0.isReset }.flatMap { host in
+      try host.oneOrMore().map { host.entry(key, "\(host.key)=\(try $0.text())") }
+    }
+  }
+
+  /// Like ``pairs()``. The list form of `depends_on` has default options, which replace the options of earlier files.
+  private func longPairs() throws -> [Value] {
+    guard key == "depends_on", isList else { return try pairs() }
+    return try pairs().map {
+      $0.with(.map([$0.entry("condition", "service_started"), $0.entry("required", "true")]))
+    }
   }
 
   private static func merge(

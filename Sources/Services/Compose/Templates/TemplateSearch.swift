@@ -76,8 +76,10 @@ struct TemplateSearch {
     return true
   }
 
-  /// - Parameter choice: The value of `--template`. Without it, the folders of commands that `--test` names are one template.
-  func templates(choice: String?) throws -> [TestTemplate] {
+  /// - Parameters:
+  ///   - choice: The value of `--template`. Without it, the folders of commands that `--test` names are one template.
+  ///   - hasSuite: Whether `--run` provides the driver.
+  func templates(choice: String?, hasSuite: Bool) throws -> [TestTemplate] {
     let folders =
       found
       + named.map {
@@ -105,7 +107,7 @@ struct TemplateSearch {
         project.variables.notes.add("ignored template \(name): it contains no test commands")
         return nil
       }
-      if commands.allSatisfy({ [.first, .eventually, .finally].contains($0.kind) }) {
+      if !hasSuite, commands.allSatisfy({ [.first, .eventually, .finally].contains($0.kind) }) {
         project.variables.notes.add(
           "template \(name) has no driver or anytime_ command, so none of its commands run during faults"
         )

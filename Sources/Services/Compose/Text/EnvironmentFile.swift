@@ -62,11 +62,11 @@ struct EnvironmentFile {
 
   /// Reads a value, in which `$$` then stands for a dollar sign that is meant as it is.
   private mutating func template() throws -> String {
-    let isSpaced = !take(while: \.isBlank).isEmpty
+    take(while: \.isBlank)
     if let quote = rest.first, "\"'".utf8.contains(quote) { return try quoted(by: quote) }
     var line = take { $0 != 10 }
-    let comment = line.indices.first {
-      line[$0] == UInt8(ascii: "#") && ($0 == line.startIndex ? isSpaced : line[$0 - 1].isBlank)
+    let comment = line.indices.dropFirst().first {
+      line[$0] == UInt8(ascii: "#") && line[$0 - 1] == UInt8(ascii: " ")
     }
     if let comment { line = line[..<comment] }
     while line.last?.isBlank == true { line.removeLast() }

@@ -2,8 +2,6 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 
-typealias Problem = ComposeFile.Problem
-
 /// A line of a file.
 struct Place {
   /// The file's path as messages have it.
@@ -14,7 +12,11 @@ struct Place {
 
   func at(line: Int) -> Place { Place(file: file, folder: folder, line: line) }
 
-  func problem(_ sentence: String) -> Problem { Problem("\(self): \(sentence)") }
+  func problem(_ sentence: String) -> Problem {
+    var problem = Problem("\(self): \(sentence)")
+    problem.place = self
+    return problem
+  }
 }
 
 extension Place: CustomStringConvertible {
@@ -40,7 +42,7 @@ final class Budget {
     guard spent <= Self.bytes else {
       throw place.problem(
         "the project exceeds \(Self.bytes >> 20) MiB after expanding aliases, variables and included files"
-      )
+      ).fatal
     }
   }
 
@@ -50,7 +52,9 @@ final class Budget {
       origin?.problem("cannot read \(path): \(cause)") ?? Problem("cannot read \(path): \(cause)")
     }
     filesRead += 1
-    guard filesRead <= Self.files else { throw problem("the project reads more than \(Self.files) files") }
+    guard filesRead <= Self.files else {
+      throw problem("the project reads more than \(Self.files) files").fatal
+    }
     let text: [UInt8]
     do {
       text = TextDecoder.utf8(try FileSystem.bytes(of: path, limit: Self.fileBytes))

@@ -1,39 +1,28 @@
 extension Value {
-  /// A list of arguments, or a text that is split as a shell does it: at blanks, with `'`, `"` and `\`.
-  func words() throws -> [String] {
+  /// A list of arguments, or a text that is split as Docker Compose splits it.
+  func words(_ notes: Notes) throws -> [String] {
     guard let scalar else { return try items().map { try $0.text() } }
-    var words: [[UInt8]] = []
-    var (quote, isInWord) = (UInt8?.none, false)
-    var rest = Array(scalar.utf8)[...]
-    while let byte = rest.popFirst() {
-      let isEscape = byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")
-      if isEscape, rest.first == 10 {
-        rest.removeFirst()
-        continue
-      }
-      if quote == nil, byte.isBlank || byte == 10 || byte == 13 {
-        isInWord = false
-        continue
-      }
-      if !isInWord { words.append([]) }
-      isInWord = true
-      if isEscape, let next = rest.first, quote == nil || "\"\\$`".utf8.contains(next) {
-        words[words.count - 1].append(rest.removeFirst())
-      } else if byte == quote || quote == nil && "\"'".utf8.contains(byte) {
-        quote = quote == nil ? byte : nil
-      } else if quote == nil, ";&|<>".utf8.contains(byte) {
-        throw problem(
-          """
-          \(key) contains an unquoted \(Unicode.Scalar(byte)), but is not run by a shell. Wrap it in sh -c \
-          '…'
-          """
-        )
-      } else {
-        words[words.count - 1].append(byte)
-      }
+    guard let line = CommandWords(scalar) else { throw problem("\(key) has an unclosed quote") }
+    if let sign = line.shellOperator {
+      notes.warn(
+        """
+        \(place): \(key) ends at its unquoted \(sign), as in Docker Compose, because no shell runs it. To run all of it, \
+        wrap it in sh -c '…'.
+        """)
     }
-    guard quote == nil else { throw problem("\(key) has an unclosed quote") }
-    return words.map { String(decoding: $0, as: UTF8.self) }
+    return line.words
+  }
+
+  /// A number of bytes, such as `1024`, `64m` or `1.5GB`.
+  func byteCount() throws -> Int {
+    let text = try text().lowercased()
+    let number = text.prefix { $0.isNumber || $0 == "." }
+    let unit = text[number.endIndex...].drop { $0 == " " }
+    let power = ["", "k", "m", "g", "t"].firstIndex { [$0, $0 + "b", $0 + "ib"].contains(String(unit)) }
+    guard let power, let count = Double(number), count < 1e15 / Double(1 << (10 * power)) else {
+      throw mismatch("a size, such as 64m")
+    }
+    return Int(count * Double(1 << (10 * power)))
   }
 
   private static let nanoseconds: [Substring: Double] = [

@@ -33,6 +33,8 @@ struct Value {
   }
 
   var isNull: Bool { if case .null = content { true } else { false } }
+  var isReset: Bool { replaces && isNull }
+  var isList: Bool { if case .list = content { true } else { false } }
   var isMap: Bool { if case .map = content { true } else { false } }
   var scalar: String? { if case .text(let text) = content { text } else { nil } }
 
@@ -76,6 +78,19 @@ struct Value {
     return Int(count)
   }
 
+  /// The same map without an entry.
+  func removing(_ key: String) -> Value {
+    guard case .map(let entries) = content else { return self }
+    return with(.map(entries.filter { $0.key != key }))
+  }
+
+  /// A map entry at the same place.
+  func entry(_ key: String, _ text: String) -> Value {
+    var entry = with(.text(text)).named(key)
+    entry.replaces = false
+    return entry
+  }
+
   /// The elements of a list; none if it is null.
   func items() throws -> [Value] {
     if isNull { return [] }
@@ -103,12 +118,15 @@ struct Value {
     }
   }
 
-  /// Rejects a key that is neither one of `known` nor an extension.
+  /// Rejects the keys that are neither in `known` nor extensions.
   func allow(_ known: [String]) throws {
-    for entry in try entries() where !known.contains(entry.key) && !entry.key.hasPrefix("x-") {
-      throw entry.keyPlace.problem(
-        "unknown key \(entry.key.quoted) in \(key)\(Spelling.advice(for: entry.key, among: known))")
+    let unknown = try entries().filter { !known.contains($0.key) && !$0.key.hasPrefix("x-") }.prefix(50).map {
+      $0.keyPlace.problem(
+        "unknown key \($0.key.quoted) in \(key)\(Spelling.advice(for: $0.key, among: known))")
     }
+    guard var first = unknown.first else { return }
+    first.others = Array(unknown.dropFirst())
+    throw first
   }
 
   /// The entry that a map must have.

@@ -14,7 +14,9 @@ struct Variables {
   func substitute(_ value: Value) throws -> Value {
     switch value.content {
     case .null: value
-    case .text(let text): value.with(.text(try substitute(text, at: value.place)))
+    case .text(let text):
+      value.with(
+        .text(try notes.problems.attempt(breaksLine: true) { try substitute(text, at: value.place) } ?? text))
     case .list(let items): value.with(.list(try items.map(substitute)))
     case .map(let entries): value.with(.map(try entries.map(substitute)))
     }

@@ -37,7 +37,7 @@ struct YAMLReader {
       throw start.problem("not enough memory to parse the file")
     }
     defer { yaml_parser_delete(parser) }
-    return try text.withUnsafeBufferPointer { text in
+    return try YAMLRepair.repaired(text).withUnsafeBufferPointer { text in
       yaml_parser_set_input_string(parser, text.baseAddress, text.count)
       var reader = YAMLReader(parser: parser, text: text, start: start, budget: budget)
       var documents: [Value] = []

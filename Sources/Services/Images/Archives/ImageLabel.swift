@@ -22,7 +22,8 @@ struct ImageLabel {
   }
 
   func isCalled(_ name: ImageName) -> Bool {
-    (names + [digest]).contains(name.text) || name.digest.map((manifests + [digest]).contains) == true
+    (names + [digest]).contains { $0 == name.text || $0 == name.local?.text }
+      || name.digest.map((manifests + [digest]).contains) == true
   }
 
   var json: JSONValue {

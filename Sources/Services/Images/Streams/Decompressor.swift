@@ -30,8 +30,7 @@ final class Decompressor: ByteSource {
 
   /// - Parameter searchPath: The folders with programs, as in the variable `PATH`.
   init(_ source: BufferedSource, by program: String, searchPath: String) throws {
-    let candidates = searchPath.split(separator: ":").map { "\($0)/\(program)" }
-    guard let path = candidates.first(where: { (try? FileSystem.checkExecutable($0)) != nil }) else {
+    guard let path = FileSystem.executable(program, in: searchPath) else {
       throw Problem("cannot decompress: \(program) is not installed")
     }
     var input = try Pipe()

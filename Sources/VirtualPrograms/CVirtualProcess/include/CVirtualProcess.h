@@ -231,6 +231,9 @@ static const uint64_t EDDY_CLOCK_PAGE = 0x6FFF00000000;
 /// The file among a service's that has the clocks of its processes.
 #define EDDY_SERVICE_CLOCKS "/dev/.eddy-clocks"
 
+/// The directory that a service sees as /proc/1/fd. It has links to the standard streams of the service's program.
+#define EDDY_SERVICE_STREAMS "/dev/.eddy-streams"
+
 /// The clock of a process, at the start of its page. A clock read within the process returns `now`, advances it by
 /// `step`, and needs no stop while `now` is below `limit`.
 typedef struct {

@@ -82,10 +82,15 @@ package struct Hosts: Sendable {
 
   private func file(of nodes: [Int]) -> String {
     let lines = nodes.map { node in
-      var seen: Set<String> = []
-      let all = [hostName(of: node), names[node]] + (areServices ? services[node].aliases : [])
-      return "\(address(of: node)) " + all.filter { seen.insert($0).inserted }.joined(separator: " ")
+      "\(address(of: node)) " + allNames(of: node).joined(separator: " ")
     }
     return (["127.0.0.1 localhost", "::1 localhost"] + lines).joined(separator: "\n") + "\n"
+  }
+
+  /// The names by which a node is reached, each once.
+  func allNames(of node: Int) -> [String] {
+    var seen: Set<String> = []
+    let all = [hostName(of: node), names[node]] + (areServices ? services[node].aliases : [])
+    return all.filter { seen.insert($0).inserted }
   }
 }

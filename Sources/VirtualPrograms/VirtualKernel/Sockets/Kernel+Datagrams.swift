@@ -185,6 +185,11 @@ extension Kernel {
     let receivers = sockets.receivers(at: segment.to, from: segment.from, isStream: false).filter {
       !$0.datagrams.isClosed && ($0.remote == nil || $0.remote == segment.from)
     }
+    if segment.to == NameServer.address, sockets.hosts.areServices {
+      guard let response = NameServer(sockets.hosts).response(to: bytes) else { return }
+      return deliver(
+        response, Segment(from: segment.to, to: segment.from, content: .datagram(response)), from: node)
+    }
     guard host.isShared else {
       let isTaken = Self.inOrderOfClaim(receivers).contains { add(bytes, segment, to: $0) }
       if !isTaken { refuse(segment, of: node) }

@@ -65,7 +65,8 @@ extension TracedNode {
     hasFailed = true
     execution.hasGivenUp = givesUp(by: exit)
     execution.ending = execution.hasGivenUp ? nil : CommandRun.Ending(exit)
-    conditions.hasCompleted = execution.ending == .exited(code: 0)
+    conditions.hasCompleted =
+      execution.ending == .exited(code: 0) && setup.services?.all[number].restart != .always
   }
 }
 
@@ -85,7 +86,7 @@ extension Packet {
     case .broken(let words):
       put((EndingKind.broken, 0))
       put(bytes: Array(words.utf8))
-    case .killed, .overdue, .unhealthy: put((EndingKind.killed, 0))
+    case .killed, .overdue, .unhealthy, .restarted, .crashLoop, .optional: put((EndingKind.killed, 0))
     }
     put(list: output) { $0.put(bytes: Array($1.utf8)) }
   }

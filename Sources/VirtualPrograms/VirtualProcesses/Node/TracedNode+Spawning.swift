@@ -1,4 +1,6 @@
+import CEddyVirtualProcess
 import EddyEventLoop
+import EddyProcess
 import EddyServices
 import EddyVirtualKernel
 
@@ -20,6 +22,14 @@ extension TracedNode {
     var id: Int32 = -1
     try world.enter { id = try Tracer.spawn(setup, program, streams, as: service) }
     return id
+  }
+
+  /// Makes /proc/1/fd of a service lead to the standard streams of its program, as in a container.
+  func linkStreams(of process: Int32) {
+    guard setup.services != nil, let directory = world?.files.locate(EDDY_SERVICE_STREAMS) else { return }
+    for stream in 0...2 {
+      try? FileSystem.link("\(directory)/\(stream)", to: "/proc/\(eddy_inner_id(process))/fd/\(stream)")
+    }
   }
 
   private func launch(_ program: ServiceProgram) throws(StartError) -> ServiceLaunch {

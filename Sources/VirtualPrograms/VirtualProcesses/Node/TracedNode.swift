@@ -296,6 +296,7 @@ extension TracedNode {
         let input = setup.services == nil || program.keepsInputOpen ? ends.input.number : null.number
         id = try spawn(program, streams: (input, ends.output.number, ends.errors.number))
       }
+      linkStreams(of: id)
       execution.process = addProgram(id: id)
       if setup.onExit == .report { report(NodeEvent(.started)) }
     } catch let error as ProgramLaunch.CannotStart {

@@ -68,7 +68,7 @@ struct RootBuilder {
   private func writePreface(hosts: String) throws(Errno) {
     let settings = [
       ("hosts", hosts), ("hostname", service.host.name + "\n"), ("host.conf", "multi on\n"),
-      ("resolv.conf", "# All names are in /etc/hosts.\n"),
+      ("resolv.conf", "nameserver 127.0.0.11\noptions ndots:0\n"),
       ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
     ]
     for (name, text) in settings { try files.add("/etc/" + name, text) }
@@ -99,6 +99,7 @@ struct RootBuilder {
     for (name, target) in Self.deviceLinks { try FileSystem.link("\(root.path)/dev/\(name)", to: target) }
     _ = try? mountNew("devpts", at: "/dev/pts", options: "newinstance,ptmxmode=0666,mode=0620")
     try mountMemory(at: "/dev/shm")
+    try FileSystem.makeDirectories(root.path + EDDY_SERVICE_STREAMS)
     try FileSystem.make(root.path + EDDY_SERVICE_CLOCKS)
     try Errno.check(eddy_file_set_mode(root.path + EDDY_SERVICE_CLOCKS, 0o666))
   }
@@ -158,17 +159,30 @@ extension RootBuilder {
     switch mount.source {
     case .memory:
       try StartError.when("a tmpfs cannot be mounted at \(mount.target)") { () throws(Errno) in
-        try mountMemory(at: target)
+        try mountMemory(at: target, mount.tmpfs)
       }
     case .volume(let name):
       try StartError.when("the volume \(name) cannot be mounted at \(mount.target)") { () throws(Errno) in
-        let volume = try shared.volume(name, over: root.path + target, of: service, at: target)
+        let covered = mount.copiesCoveredFiles ? root.path + target : nil
+        let volume = try shared.volume(name, over: covered, of: service, at: target)
         try Errno.check(eddy_mount_bind(volume, root.path + makeFolder(target)))
+        for (inner, standIn) in try shared.volumesHidden(in: name, from: service, at: mount.target) {
+          try Errno.check(eddy_mount_bind(standIn, root.path + makeFolder(target + inner)))
+          if mount.isReadOnly { readOnly.append(target + inner) }
+        }
+      }
+    case .text(let text):
+      try StartError.when("the file \(mount.target) cannot be created") { () throws(Errno) in
+        let file = try stage.newFolder() + "/content"
+        try FileSystem.make(file, with: text)
+        if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
+        try Errno.check(eddy_mount_bind(file, root.path + target))
       }
     case .path(let path):
       try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
     }
     targets.append(target)
+    readOnly.removeAll { $0 == target }
     if mount.isReadOnly { readOnly.append(target) }
   }
 
@@ -211,8 +225,11 @@ extension RootBuilder {
     return target
   }
 
-  private mutating func mountMemory(at path: String) throws(Errno) {
-    let target = try mountNew(at: path)
+  private mutating func mountMemory(at path: String, _ tmpfs: TmpfsOptions = TmpfsOptions()) throws(Errno) {
+    // If there is only one real user, every user of the service appears as the owner.
+    let owner = stage.hasOneUser ? [] : [tmpfs.uid.map { "uid=\($0)" }, tmpfs.gid.map { "gid=\($0)" }]
+    let options = ["mode=\(String(tmpfs.mode, radix: 8))", tmpfs.size.map { "size=\($0)" }] + owner
+    let target = try mountNew(at: path, options: options.compactMap(\.self).joined(separator: ","))
     if let status = FileStatus(root.path + target) { memory.append((target, status.device)) }
   }
 }

@@ -58,6 +58,12 @@ struct ServiceLaunch {
       groups = table.filter { $0.count > 3 && $0[3].split(separator: ",").contains(entry[0][...]) }
         .compactMap { UInt32($0[2]) }
     }
+    for name in program.groups {
+      guard let found = find(name, in: table) else {
+        throw .service("the group \(name) of group_add is not in the service's /etc/group")
+      }
+      if !groups.contains(found.id) { groups.append(found.id) }
+    }
     groups = [group] + groups.filter { $0 != group }
     return entry.flatMap { $0[5].isEmpty ? nil : $0[5] } ?? "/"
   }

@@ -86,7 +86,8 @@ final class ServiceRoots {
     all = services.enumerated().map { node, service in
       Result { () throws(StartError) in
         var builder = try RootBuilder(service, sharing: shared, on: stage)
-        return try builder.build(hosts: hosts.file(of: node))
+        return try builder.build(
+          hosts: hosts.file(of: node) + service.host.extraHosts.map { $0 + "\n" }.joined())
       }
     }
   }

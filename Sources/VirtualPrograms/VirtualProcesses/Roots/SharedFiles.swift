@@ -30,17 +30,43 @@ final class SharedFiles {
   /// The folder of a volume. The first folder with files that it covers is copied into it.
   ///
   /// A volume that one service writes is among that service's, at the path that it has there, and so on its disk.
-  func volume(_ name: String, over covered: String, of service: ServiceDefinition, at target: String)
+  func volume(_ name: String, over covered: String?, of service: ServiceDefinition, at target: String)
     throws(Errno) -> String
   {
     let path = volumes[name] ?? place(ofVolume: name)
     volumes[name] = path
     try FileSystem.makeDirectories(path)
-    guard !filledVolumes.contains(name), FileStatus(covered)?.isDirectory == true else { return path }
+    guard let covered, !filledVolumes.contains(name), FileStatus(covered)?.isDirectory == true else {
+      return path
+    }
     let isTemporary = service.files.image == nil && Self.temporaryFolders.contains(target)
     try Errno.check(isTemporary ? eddy_file_resemble(path, covered) : eddy_file_copy(covered, path))
     if (try? FileSystem.entries(of: path)) != [] { filledVolumes.insert(name) }
     return path
+  }
+
+  /// The other volumes that a mount of a volume must not show, by their paths below the mount, each with a directory to
+  /// mount in its place.
+  ///
+  /// If a service mounts one of its volumes inside another, the inner volume's directory is inside the outer volume's. Any
+  /// other mount of the outer volume must show only the mount point.
+  func volumesHidden(in name: String, from service: ServiceDefinition, at target: String) throws(Errno)
+    -> [(path: String, standIn: String)]
+  {
+    let writers = services.writers(ofVolume: name)
+    guard writers.count == 1, writers[0] != (service.name, target),
+      let owner = services.first(where: { $0.name == writers[0].service })
+    else { return [] }
+    var hidden: [(path: String, standIn: String)] = []
+    for mount in owner.files.mounts {
+      guard case .volume(let inner) = mount.source, inner != name,
+        let path = place(ofVolume: inner).path(below: place(ofVolume: name)), !path.isEmpty,
+        !hidden.contains(where: { path.path(below: $0.path) != nil })
+      else { continue }
+      hidden.append((path, "\(stage.folder)/@shared/volumes/\(name)@\(inner)"))
+    }
+    for (_, standIn) in hidden { try FileSystem.makeDirectories(standIn) }
+    return hidden
   }
 
   private func place(ofVolume name: String) -> String {

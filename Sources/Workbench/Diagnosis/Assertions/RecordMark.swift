@@ -55,7 +55,7 @@ extension RecordMark {
   fileprivate init(endOf run: CommandRun, _ entry: Anomaly.Sighting, command: Int?) {
     self.init(
       entry: entry, time: max(run.start, run.end), node: run.node,
-      style: run.failure != nil ? .failed : run.ending == .killed ? .killed : .passed,
+      style: run.failure != nil ? .failed : run.ending == .exited(code: 0) ? .passed : .killed,
       label: "\(run.name.visible(limit: 80)) \(run.outcome)", command: command)
   }
 }
@@ -63,7 +63,12 @@ extension RecordMark {
 extension CommandRun {
   /// How it has ended, such as `was killed`.
   package var outcome: String {
-    failure?.firstUnquotedLine.visible(limit: 200) ?? (ending == .killed ? "was killed" : "finished")
+    switch ending {
+    case .killed: "was killed"
+    case .restarted(let code): "exited with code \(code) and was restarted"
+    case .optional(let code): "exited with code \(code)"
+    default: failure?.firstUnquotedLine.visible(limit: 200) ?? "finished"
+    }
   }
 }
 

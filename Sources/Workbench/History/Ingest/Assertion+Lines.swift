@@ -47,7 +47,27 @@ extension Assertion {
     file = location?["file"]?.text?.shortened(to: limit) ?? ""
     function = location?["function"]?.text?.shortened(to: limit) ?? ""
     line = max(0, location?["begin_line"]?.integer ?? 0)
+    // Without its instrumentor, the SDK for Java writes the names of the fields as their values.
+    if file == "file", line == 0 { file = "" }
+    if function == "function", line == 0 { function = "" }
+    // In an ES module, the SDK for JavaScript writes a URL.
+    if file.hasPrefix("file:/") { file = Self.path(ofURL: file) }
     details = raw("details").flatMap { $0.description == "{}" ? nil : $0 }
+  }
+
+  private static func path(ofURL url: String) -> String {
+    var rest = Array(url.dropFirst("file:".count).trimmingPrefix("//").trimmingPrefix("localhost").utf8)[...]
+    var path: [UInt8] = []
+    while let byte = rest.popFirst() {
+      let digits = String(decoding: rest.prefix(2), as: UTF8.self)
+      if byte == UInt8(ascii: "%"), digits.count == 2, let escaped = UInt8(digits, radix: 16) {
+        path.append(escaped)
+        rest.removeFirst(2)
+      } else {
+        path.append(byte)
+      }
+    }
+    return String(decoding: path, as: UTF8.self)
   }
 
   /// The SDKs for Python and JavaScript write a condition as they get it, so its truth is that of their language.

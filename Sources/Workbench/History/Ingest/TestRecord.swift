@@ -56,8 +56,14 @@ package struct CommandRun: Sendable, Equatable {
     case killed
     /// It had not ended when the run stopped waiting for it.
     case overdue
-    /// A service that was restarted did not pass its health check again. The words say how the last check ended.
+    /// A service did not pass its health check again after the faults. The words say how the last check ended.
     case unhealthy(String)
+    /// A service exited, and its restart policy started it again. That is no failure.
+    case restarted(code: Int)
+    /// A service kept exiting. The code is that of its last exit.
+    case crashLoop(code: Int, restarts: Int)
+    /// A service exited, and the services that wait for it do not require it. That is no failure.
+    case optional(code: Int)
   }
 
   package var node: Int

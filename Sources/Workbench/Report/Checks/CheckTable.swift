@@ -14,6 +14,8 @@ package struct CheckTable {
     /// The numbers of seeds in which it has passed and failed.
     package fileprivate(set) var passed = 0
     package fileprivate(set) var failed = 0
+    /// The restarts of a service in all seeds.
+    fileprivate var restarts = 0
 
     package var outcome: CheckTally.Outcome { failed > 0 ? .failed : passed > 0 ? .passed : .neverSeen }
 
@@ -52,7 +54,9 @@ package struct CheckTable {
     var cells: [String] {
       let kind = tally.kind.label
       guard let record = tally.record else {
-        return [tally.word(for: outcome), kind, passed.grouped, failed.grouped, tally.name]
+        return [
+          tally.word(for: outcome), kind, passed.grouped, failed.grouped, tally.name(restarts: restarts),
+        ]
       }
       return ["best \(record.shortest)", kind, "", "", "\(tally.name) (seed \(seed))"]
     }
@@ -68,6 +72,8 @@ package struct CheckTable {
   package var warnings: [String] = []
   /// Whether an assertion or a test command that was never seen is a failure.
   package var requiresSeen = false
+  /// The file that SARIF blames for a failure without a place, if the command names no file.
+  package var fallbackFile: String?
   private var byKey: [CheckTally.Key: Row] = [:]
 
   package init() {}
@@ -81,6 +87,7 @@ package struct CheckTable {
       if row.yields(to: tally, of: seed) { (row.tally, row.seed, row.command) = (tally, seed, command) }
       if tally.outcome == .failed { row.failed += times }
       if tally.outcome == .passed { row.passed += times }
+      row.restarts += tally.restarts
       byKey[tally.key] = row
     }
   }
@@ -165,7 +172,7 @@ extension CheckTable {
     page.element("td", ["class": style], text: row.cells[0])
     for cell in row.cells[1...3] { page.element("td", text: cell) }
     page.element("td") { page in
-      page.element("p") { $0.element("b", text: row.tally.name) }
+      page.element("p") { $0.element("b", text: row.tally.name(restarts: row.restarts)) }
       for text in [row.tally.place, row.account] where !text.isEmpty {
         page.paragraphs(text, ["class": "note"])
       }

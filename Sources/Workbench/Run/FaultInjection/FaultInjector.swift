@@ -142,6 +142,11 @@ struct FaultInjector {
   /// Whether a node is paused: it cannot be blamed for not answering.
   func isPaused(_ node: Int) -> Bool { state.nodes(.paused).contains(node) }
 
+  /// Whether a fault keeps a node down or paused.
+  func holds(_ node: Int) -> Bool {
+    [NodeCondition.down, .unpowered, .paused, .ended].contains { state.nodes($0).contains(node) }
+  }
+
   /// Starts and stops what is due at `now`.
   ///
   /// - Parameter leader: The node that leads; nil if none is known to.

@@ -62,6 +62,9 @@ extension TestRun {
   /// The number of faults that have started, those that the options skip included.
   public var startedFaultCount: Int { nemesis?.startedCount ?? 0 }
 
+  /// Whether a fault keeps a node down or paused.
+  package func isHeldByFault(_ node: Int) -> Bool { nemesis?.holds(node) ?? false }
+
   /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
   package var faultNumbers: [Int?] { nemesis?.numbers ?? [] }
 

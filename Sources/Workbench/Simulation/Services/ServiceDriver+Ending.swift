@@ -154,25 +154,36 @@ extension ServiceDriver {
 
 extension ServiceDriver {
   /// When the last service that was restarted has run long enough to show that it can.
-  var endOfRestarts: Instant? { restarted.compactMap { starts[$0] }.max().map { $0 + Self.startTime } }
+  var endOfRestarts: Instant? {
+    restarted.filter { restarts.count(of: $0) == 0 }.compactMap { starts[$0] }.max().map {
+      $0 + Self.startTime
+    }
+  }
 
   private var liveServices: [Int] { services.indices.filter { !startup.hasCompleted($0) } }
 
+  private var checkedServices: [Int] {
+    liveServices.filter { services[$0].healthCheck != nil && !unhealthyAtStart.contains($0) }
+  }
+
   func beginHealthChecks() -> Bool {
     guard run.testRecord.commands.allSatisfy({ $0.failure == nil }) else { return end() }
-    for service in liveServices { startup.checkUntilHealthy(service, at: run.now) }
-    return enter(.checkingHealth, for: max(patience, Self.startTime))
+    for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
+    let longestProbation = services.indices.map(restarts.probation).max() ?? .zero
+    return enter(.checkingHealth, for: max(patience, Self.startTime, longestProbation * 2))
   }
 
   func checkHealth(at now: Instant) -> Bool {
-    let checked = liveServices.filter { services[$0].healthCheck != nil }
+    let checked = checkedServices
     let isOver = checked.allSatisfy(startup.isHealthy) && !isAnyStarting && now >= endOfRestarts ?? now
-    guard isOver || now >= deadline else { return false }
-    for service in checked {
+    guard isOver && unstableServices.isEmpty || now >= deadline else { return false }
+    let looping = failCrashLoops()
+    for service in checked where !looping.contains(service) {
       let (name, isHealthy) = (services[service].name, startup.isHealthy(service))
       let check = lastChecks[service] ?? .timedOut
       // A service that was never restarted may be unhealthy because the test has finished with it.
-      let isFailure = !isHealthy && restarted.contains(service) && onceHealthy.contains(service)
+      let isAfterFault = restarted.contains(service) || checksOnlyHealth && run.effectiveFaultCount > 0
+      let isFailure = !isHealthy && isAfterFault && onceHealthy.contains(service)
       if isFailure {
         run.testRecord.endedServices.append(record(of: service, .unhealthy(check.recordedCause)))
       }
@@ -190,9 +201,15 @@ extension ServiceDriver {
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
           gap: isHealthy || isFailure ? nil : gap))
     }
-    if run.effectiveFaultCount > 0, !checked.isEmpty {
+    if run.effectiveFaultCount > 0, !checked.isEmpty || checksOnlyHealth {
       run.evidence.add(
-        Evidence.Item(.checker, Evidence.healthAfterFaults, count: checked.count, need: .optional))
+        Evidence.Item(.checker, Evidence.healthAfterFaults, count: liveServices.count, need: .optional))
+      let unchecked = liveServices.filter { services[$0].healthCheck == nil }.map { services[$0].name }
+      if checksOnlyHealth, !unchecked.isEmpty {
+        run.evidence.warnings.append(
+          "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
+        )
+      }
     }
     return end()
   }

@@ -41,6 +41,7 @@ extension ServiceDriver {
 
   /// Adds what is known only when the run is over.
   func addEvidence() {
+    warnOfRestarts()
     if let until = test.until, restarted.contains(until) {
       run.evidence.warnings.append(
         """
@@ -55,6 +56,7 @@ extension ServiceDriver {
     }
     let jobs = services.setupJobs
     for ended in run.testRecord.endedServices {
+      if case .optional = ended.ending { continue }
       // A setup job tests nothing.
       guard case let name = services[ended.node].name, !jobs.contains(name) || ended.node == test.until else {
         continue

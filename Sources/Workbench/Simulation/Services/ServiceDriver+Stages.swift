@@ -19,6 +19,11 @@ extension ServiceDriver {
   /// Whether the test does not begin as soon as all services are up.
   var waitsAfterStart: Bool { test.awaitsSetup || test.isOnlySetup || schedule != nil }
 
+  /// Whether the test has no test command, checker or `--until` service, so that it checks little more than health.
+  var checksOnlyHealth: Bool {
+    schedule == nil && test.until == nil && !test.usesMessages && options.check.name == nil
+  }
+
   /// Whether a service has been told to start, and has not reported that it has.
   var isAnyStarting: Bool { services.indices.contains { starts[$0] == nil && !startup.hasCompleted($0) } }
 
@@ -28,7 +33,7 @@ extension ServiceDriver {
     return switch stage {
     case .awaitingSetup(let since): ifLater(since + Self.startTime)
     case .driving: schedule?.nextDeadline
-    case .checkingHealth: ifLater(endOfRestarts)
+    case .checkingHealth: .earliest(ifLater(endOfRestarts), ifLater(endOfProbations))
     default: nil
     }
   }
@@ -36,11 +41,14 @@ extension ServiceDriver {
   /// Does what is due. Returns whether another stage has begun.
   func advanceStage(at now: Instant) -> Bool {
     for action in startup.advance(to: now) { perform(action) }
+    startDueRestarts(at: now)
     // Without test commands, the test is over when its services are.
     if schedule == nil,
       services.indices.allSatisfy(startup.hasCompleted) || run.phase == .setup && hasUntilEnded
     {
-      return end()
+      guard !unstableServices.isEmpty, !test.isOnlySetup else { return end() }
+      if case .checkingHealth = stage { return checkHealth(at: now) }
+      return beginHealthChecks()
     }
     return switch stage {
     case .starting: advanceStart(at: now)
@@ -91,22 +99,46 @@ extension ServiceDriver {
 
 extension ServiceDriver {
   private func advanceStart(at now: Instant) -> Bool {
+    warnOfUnhealthyServices()
     if !setupReporters.isEmpty, startup.haveAllStarted, !isAnyStarting { return beginFirst() }
     if let service = startup.unhealthy {
-      let retries = services[service].healthCheck?.retries ?? 1
-      let last = lastChecks[service] ?? .timedOut
-      let reason =
-        "its health check failed \(retries.counted("time")) in a row. The last check \(last.summary)."
-      failSetup(of: service, last.lastLine.map { "\(reason) Its last output:".quoting([$0]) } ?? reason)
+      let last = lastChecks[service]?.lastLine
+      let reason = "its \(healthFailure(of: service))"
+      failSetup(of: service, last.map { "\(reason) Its last output:".quoting([$0]) } ?? reason)
     } else if startup.isSettled, !isAnyStarting {
       guard waitsAfterStart else { return beginFirst() }
       let longest = max(Self.longestWait, options.initTimeout)
       return enter(
         .awaitingSetup(since: now), for: test.awaitsSetup || test.isOnlySetup ? longest : options.initTimeout)
     } else if now >= deadline {
-      failSlowStart(after: now - .zero)
+      if failCrashLoops().isEmpty { failSlowStart(after: now - .zero) } else { finish() }
     }
     return false
+  }
+
+  private func healthFailure(of service: Int) -> String {
+    let retries = services[service].healthCheck?.retries ?? 1
+    return
+      "health check failed \(retries.counted("time")) in a row. The last check \((lastChecks[service] ?? .timedOut).summary)."
+  }
+
+  /// As in Docker Compose, an unhealthy service only stops the services that require it to be healthy.
+  private func warnOfUnhealthyServices() {
+    guard startup.unhealthy == nil else { return }
+    let hasFaults = !options.faults.isEmpty || !options.script.isEmpty
+    for service in services.indices
+    where startup.isUnhealthy(service) && unhealthyAtStart.insert(service).inserted {
+      let name = services[service].name
+      let gap =
+        """
+        \(name) is unhealthy: its \(healthFailure(of: service)) No service requires it to be healthy, so the test \
+        continues, but Eddy does not check its health again. Fix the health check, or turn it off with \
+        healthcheck: {disable: true}.
+        """
+      run.evidence.add(
+        Evidence.Item(
+          .service, name, count: 0, need: checksOnlyHealth && hasFaults ? .everyRun : .optional, gap: gap))
+    }
   }
 
   private func failSlowStart(after time: Duration) {
@@ -122,6 +154,8 @@ extension ServiceDriver {
   }
 
   private func awaitSetup(since: Instant, at now: Instant) -> Bool {
+    // A test command cannot start in a service that waits for its restart.
+    guard !isAnyStarting || now >= deadline else { return false }
     guard setupReporters.isEmpty else { return beginFirst() }
     if test.isOnlySetup {
       // Idle time costs nothing, so only busy services end the search early.

@@ -34,6 +34,9 @@ final class ServiceDriver {
   /// When the stage ends at the latest.
   var deadline: Instant
   var startup: ServiceStartup
+  var restarts: ServiceRestarts
+  /// The services whose health check failed during startup, while no service had to wait for them.
+  var unhealthyAtStart: Set<Int> = []
   /// Nil if the services are the whole test.
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.
@@ -64,6 +67,7 @@ final class ServiceDriver {
     self.test = test
     self.hosts = hosts
     startup = ServiceStartup(test.composition.services)
+    restarts = ServiceRestarts(test.composition.services.map(\.restart))
     schedule = test.schedule(options)
     starts = test.composition.services.map { _ in nil }
     deadline = Instant.zero + max(Self.longestWait, options.initTimeout)
@@ -74,7 +78,7 @@ final class ServiceDriver {
     let index = run.testRecord.commands.count
     run.testRecord.commands.append(CommandRun(node: command.service, name: command.name, start: run.now))
     running.append((index, command))
-    run.perform(.startSide(SideProgram(.command(index), [command.path]), node: command.service))
+    run.perform(.startSide(SideProgram(.command(index), command.arguments), node: command.service))
   }
 
   /// Kills running commands. Their ends are reported at the same instant.
@@ -137,6 +141,7 @@ extension ServiceDriver {
 
   private func noteStart(of node: Int) {
     starts[node] = run.now
+    noteRestart(of: node)
     let isRestart = run.phase != .setup
     if isRestart, !restarted.contains(node) { restarted.append(node) }
     guard test.usesMessages else { return }
@@ -155,6 +160,7 @@ extension ServiceDriver {
     defer { starts[node] = nil }
     run.abandonOperations { $0.node == node }
     guard ending != .killed, !run.isFinished else { return }
+    guard !scheduleRestart(of: node, after: ending), !excuseOptional(node, ending) else { return }
     if ending == .exited(code: 0) {
       startup.noteCompletion(of: node)
       warnOfEarlyExit(of: node)
@@ -191,7 +197,8 @@ extension CommandRun.Ending {
   /// What a program did: `exited with code 1`.
   fileprivate var inWords: String {
     switch self {
-    case .exited(let code): "exited with code \(code)"
+    case .exited(let code), .restarted(let code), .crashLoop(let code, _), .optional(let code):
+      "exited with code \(code)"
     case .broken(let words): "failed (\(words))"
     case .killed, .overdue, .unhealthy: "was killed"
     }
@@ -205,7 +212,8 @@ extension ServiceDriver: LoadDriver {
 
   var nextDeadline: Instant? {
     guard let lastInstant else { return .zero }
-    return [startup.nextDeadline, deadline, stageDeadline(after: lastInstant)].reduce(nil, Instant.earliest)
+    return [startup.nextDeadline, nextRestart, deadline, stageDeadline(after: lastInstant)].reduce(
+      nil, Instant.earliest)
   }
 
   func begin(_ run: TestRun) {
@@ -255,7 +263,10 @@ extension ServiceDriver: LoadDriver {
   }
 
   /// No client waits for the reply to `init`, so the node receives messages at once.
-  func nodeRestarted(_ node: Int, _ run: TestRun) { run.network.admit(node) }
+  func nodeRestarted(_ node: Int, _ run: TestRun) {
+    run.network.admit(node)
+    restarts.noteStart(of: node)
+  }
 
   func discardsMessages(to destination: String) -> Bool { destination == Self.client }
 

@@ -1,3 +1,4 @@
+import EddyCheckers
 package import EddyHistory
 import EddyNetwork
 package import EddyRun
@@ -46,10 +47,36 @@ package struct ServiceTest {
   fileprivate func locateAssertions(in record: inout TestRecord) {
     for index in record.observations.indices {
       guard case .assertion(var assertion) = record.observations[index].kind,
-        let path = composition.services[record.observations[index].node].files.source(of: assertion.file)
+        let path = hostPath(of: assertion.file, in: record.observations[index].node)
       else { continue }
-      assertion.file = String(path.trimmingPrefix(workingDirectory + "/"))
+      assertion.file = path
       record.observations[index].kind = .assertion(assertion)
+    }
+  }
+
+  /// Gives the rows of test commands and services their places on the host.
+  fileprivate func locate(_ checks: inout [CheckTally]) {
+    let names = composition.services.map(\.name)
+    var places = Dictionary(composition.places.map { (CheckTally(.service, id: $0).key, $1) }) { first, _ in
+      first
+    }
+    for command in composition.templates.flatMap(\.commands) {
+      let title = CommandRun(node: command.service, name: command.name, start: .zero).title(among: names)
+      places[CheckTally(.command, id: title).key] =
+        hostPath(of: command.path, in: command.service).map { SourcePlace(file: $0, line: 0) }
+        ?? composition.places[names[command.service]]
+    }
+    for index in checks.indices {
+      if let place = places[checks[index].key] {
+        (checks[index].file, checks[index].line) = (place.file, place.line)
+      }
+    }
+  }
+
+  /// The host's path of a file that is mounted into a service.
+  private func hostPath(of path: String, in service: Int) -> String? {
+    composition.services[service].files.source(of: path).map {
+      String($0.trimmingPrefix(workingDirectory + "/"))
     }
   }
 
@@ -80,6 +107,7 @@ extension SimulationPlan {
     }
     test.locateAssertions(in: &run.testRecord)
     var outcome = self.outcome(of: cluster, checker: CheckerRegistry.checker(options))
+    test.locate(&outcome.results.checks)
     outcome.notes = driver.notes
     outcome.isSetupSaid = !driver.setupReporters.isEmpty
     return outcome

@@ -44,6 +44,8 @@ package struct CheckTally: Sendable, Equatable {
   /// The numbers of its evaluations or runs, and of those that passed and failed. A false `sometimes` and a command that
   /// was killed do neither.
   package var (count, passes, failures) = (0, 0, 0)
+  /// How often a service's restart policy has started it again.
+  package var restarts = 0
   /// The first failure in words, and the details that the program gave with it.
   package var failure = ""
   package var details: RawJSON?
@@ -90,7 +92,9 @@ extension CheckTally {
     if !file.isEmpty { object["file"] = .string(file) }
     if line > 0 { object["line"] = JSONValue(line) }
     if !kind.isGuidance { object["outcome"] = .string(word(for: outcome)) }
-    for (key, number) in [("count", count), ("passes", passes), ("failures", failures)] where number > 0 {
+    for (key, number) in [
+      ("count", count), ("passes", passes), ("failures", failures), ("restarts", restarts),
+    ] where number > 0 {
       object[key] = JSONValue(number)
     }
     if !failure.isEmpty { object["failure"] = .string(failure) }
@@ -106,6 +110,7 @@ extension CheckTally {
     func number(_ key: String) -> Int { max(0, json[key]?.integer ?? 0) }
     (line, count, passes, failures) = (number("line"), number("count"), number("passes"), number("failures"))
     (file, failure) = (json["file"]?.text ?? "", json["failure"]?.text ?? "")
+    restarts = number("restarts")
     record = json["record"]?.number
   }
 }
@@ -120,9 +125,14 @@ extension CheckTally {
   /// The texts below ``headings``.
   package var cells: [String] {
     guard let record else {
-      return [word(for: outcome), kind.label, count.grouped, failures.grouped, name]
+      return [word(for: outcome), kind.label, count.grouped, failures.grouped, name(restarts: restarts)]
     }
     return ["best \(record.shortest)", kind.label, "", "", name]
+  }
+
+  /// The name in a table, such as `app (5 restarts)`.
+  package func name(restarts: Int) -> String {
+    restarts == 0 ? name : "\(name) (\(restarts.counted("restart")))"
   }
 
   /// The table of a run for the console. Services are in it only if they have ended.

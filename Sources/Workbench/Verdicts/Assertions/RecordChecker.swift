@@ -108,6 +108,7 @@ struct RecordChecker {
     let index = index(of: tally)
     entries[index].tally.count += 1
     if run.ending == .exited(code: 0) { entries[index].tally.passes += 1 }
+    if case .restarted = run.ending { entries[index].tally.restarts += 1 }
     guard run.failure != nil else { return }
     let name = "\(tally.kind.rawValue) \(tally.name)"
     let subject =

@@ -81,11 +81,13 @@ extension CommandRun {
   /// How it has failed, such as `exited with code 1`; nil if it has not.
   package var failure: String? {
     switch ending {
-    case .exited(code: 0), .killed: nil
+    case .exited(code: 0), .killed, .restarted, .optional: nil
+    case .crashLoop(let code, let restarts):
+      "never stayed up: after \(restarts.counted("restart")), it exited with code \(code) again"
     case .exited(let code): "exited with code \(code)"
     case .broken(let cause): cause.hasPrefix("SIG") ? "was killed by \(cause)" : "was aborted (\(cause))"
     case .overdue: "was still running at its timeout"
-    case .unhealthy(let check): "was still unhealthy after its restart (its last health check \(check))"
+    case .unhealthy(let check): "was still unhealthy after the faults (its last health check \(check))"
     }
   }
 

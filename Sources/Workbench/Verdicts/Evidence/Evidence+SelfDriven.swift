@@ -58,14 +58,15 @@ extension Evidence {
     let checks = items.filter { ($0.kind == .command || $0.kind == .checker) && $0.count > 0 }
     if checks.map(\.name) == [Self.healthAfterFaults] {
       warnings.append(
-        "the only check was that the services are healthy after the faults. Add test commands with --test.")
+        "the only check was that the services are healthy after the faults. To check more, run a test suite with --run, or create test commands with 'eddy new compose'."
+      )
     }
     guard !checks.isEmpty || !items.contains(where: { $0.kind != .fault && $0.leavesRunUnknown }) else {
       return
     }
     let gap =
       "nothing was checked: no test command or service ran to completion, no assertion was evaluated, and no checker saw an "
-      + "operation. Add test commands with --test, or use --until to select the service whose exit code decides the result."
+      + "operation. Run a test suite with --run, add test commands with --test, or use --until to select the service whose exit code decides the result."
     // A fault that never happened matters less.
     items.insert(Item(.checker, "any check", count: checks.count, need: .run, ifNever: gap), at: 0)
   }

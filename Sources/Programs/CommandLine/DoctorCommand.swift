@@ -1,0 +1,41 @@
+import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyImages
+import EddyProcess
+import EddyRunner
+import EddyVirtualProcesses
+
+struct DoctorCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "doctor",
+    abstract: "Check whether this machine can run programs and Compose tests.",
+    discussion: """
+      Each line shows one requirement and, if the requirement is not met, a remedy. The exit code is 0 if Compose \
+      tests can run, and 1 if they cannot.
+
+        eddy doctor
+      """)
+
+  func run() throws {
+    var checks = MachineCheck.all(of: .ofThisMachine)
+    if !checks.contains(where: { $0.status == .failed }) {
+      let obstacle = Runner.obstacleToServices()
+      checks.append(
+        MachineCheck("trial run", obstacle == nil ? .ok : .failed, obstacle?.onOneLine ?? "a service ran"))
+    }
+    do {
+      let engine = try ContainerEngine(searchPath: System.environment["PATH"] ?? "")
+      checks.append(MachineCheck("image engine", .ok, engine.name))
+    } catch {
+      checks.append(MachineCheck("image engine", .warning, "\(error). Only 'eddy image sync' needs one."))
+    }
+    let console = Console()
+    for check in checks { console.report(check.line) }
+    let failures = checks.count { $0.status == .failed }
+    guard failures > 0 else { return console.report("This machine can run Compose tests.") }
+    console.report("This machine cannot run Compose tests: \(failures.counted("check")) failed.")
+    throw ExitCode(1)
+  }
+}

@@ -1,0 +1,42 @@
+import ArgumentParser
+import EddyCompose
+import EddyEventLoop
+import EddyProcess
+
+/// The flags that select the files of a Compose project, as in Docker Compose.
+struct ComposeFileFlags: ParsableArguments {
+  @Option(
+    name: [.customShort("f"), .customLong("file")],
+    help: ArgumentHelp(
+      "A Compose file. Repeat -f to merge several files, as in Docker Compose.", valueName: "file"),
+    transform: FlagValue.path)
+  var files: [String] = []
+
+  @Option(
+    name: .customLong("env-file"),
+    help: ArgumentHelp(
+      "Read the variables for the Compose file from this file instead of .env. Can be repeated.",
+      valueName: "file"),
+    transform: FlagValue.path)
+  var environmentFiles: [String] = []
+
+  /// - Parameter argument: The Compose file or directory among the arguments. It comes before the files of `-f`.
+  func composeFile(_ argument: String?) throws -> ComposeFile {
+    if let argument, !files.isEmpty, FileSystem.info(of: argument)?.isDirectory == true {
+      throw ValidationError("-f cannot be combined with the directory \(argument). Specify each file with -f")
+    }
+    let paths = [argument].compactMap(\.self) + files
+    var file = ComposeFile(path: paths.first ?? ".")
+    file.overrides = Array(paths.dropFirst())
+    file.environmentFiles = environmentFiles
+    file.variables = System.environment
+    return file
+  }
+
+  func outline(of argument: String?) throws -> (
+    file: String, services: [ComposeFile.Outline], warnings: [String]
+  ) {
+    let file = try composeFile(argument)
+    do { return try file.outline() } catch { throw FileProblem("\(error)") }
+  }
+}

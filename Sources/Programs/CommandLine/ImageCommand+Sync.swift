@@ -1,0 +1,72 @@
+import ArgumentParser
+import EddyCompose
+import EddyEventLoop
+import EddyHistory
+import EddyImages
+import EddyProcess
+import EddyServices
+
+extension ImageCommand {
+  struct Sync: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      abstract: "Build or pull the images of a Compose project, and import them.",
+      discussion: """
+        Eddy runs Docker, Podman, or Buildah and Skopeo, whichever works first. It builds each service that has a 'build' \
+        section, asks the registry for the current version of every other image, and imports the images that are missing \
+        or have changed. The exit code is 0 if all images are in the image store, and 255 if an image failed.
+
+          eddy image sync
+          eddy image sync -f compose.yaml -f compose.test.yaml
+        """)
+
+    @Argument(
+      help: ArgumentHelp(
+        "The Compose file or its directory. (default: the working directory)", valueName: "file"),
+      transform: FlagValue.path)
+    var path: String?
+
+    @OptionGroup var files: ComposeFileFlags
+
+    @Option(help: "The container engine to use. (default: the first that works)")
+    var engine: ContainerEngine.Kind?
+
+    func run() throws {
+      let (_, services, warnings) = try files.outline(of: path)
+      let console = Console()
+      for warning in warnings { console.print("warning: \(warning)") }
+      let requests = ImageSync.distinct(services.compactMap(\.image))
+      guard !requests.isEmpty else { return console.report("No service uses an image.") }
+      var sync = ImageSync(store: ImageStore(variables: System.environment), engine: engine)
+      sync.announce = console.print
+      var stale: [String] = []
+      sync.warn = { stale.append($0) }
+      // The engines print a lot, so the results come last.
+      var (lines, failures) = ([String](), [(name: String, reason: String)]())
+      for request in requests {
+        do { lines.append(try sync.sync(request).line(for: request.name)) } catch {
+          failures.append((request.name, "\(error)"))
+        }
+      }
+      for line in lines { console.report(line) }
+      for warning in stale { console.print("warning: \(warning)") }
+      for reason in failures.map(\.reason).uniqued() {
+        console.print(
+          "error: \(failures.filter { $0.reason == reason }.map(\.name).joined(separator: ", ")): \(reason)")
+      }
+      if !failures.isEmpty { throw ExitCode.notCarriedOut }
+    }
+  }
+}
+
+extension ContainerEngine.Kind: ExpressibleByArgument {}
+
+extension ImageSync.Outcome {
+  fileprivate func line(for name: String) -> String {
+    switch self {
+    case .added(let entry): "Added \(name): \(entry.summary)"
+    case .updated(let entry): "Updated \(name): \(entry.summary)"
+    case .upToDate: "\(name) is up to date"
+    case .local: "\(name) is part of the project"
+    }
+  }
+}

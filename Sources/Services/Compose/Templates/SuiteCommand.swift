@@ -1,0 +1,54 @@
+import EddyHistory
+import EddyServices
+
+/// The value of `--run`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
+struct SuiteCommand {
+  let service: String
+  private let arguments: [String]
+  /// The program's file name, for reports.
+  private let program: String
+
+  init(_ text: String) throws {
+    guard case (let name, let line?) = text.cut(at: ":"), let parsed = CommandWords(line),
+      let first = parsed.words.first
+    else {
+      throw Problem(
+        "--run \(text.quoted): must be 'SERVICE: COMMAND' with balanced quotes, as in --run 'api: pytest /tests'"
+      )
+    }
+    service = name.filter { !$0.isWhitespace }
+    // Other commands run without a shell, which an image may lack.
+    let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~()[]\\\n#".contains($0) }
+    arguments = needsShell ? ["/bin/sh", "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
+    let file = Paths.parts(parsed.words.first { !$0.contains("=") } ?? "").last ?? ""
+    program = file.isPlainName ? file : "suite"
+  }
+
+  /// Replaces the drivers of every template with this command.
+  ///
+  /// - Parameter numbers: The numbers of each service's replicas.
+  func add(to composition: inout Composition, numbers: [String: Range<Int>], notes: Notes) throws {
+    let names = composition.services.map(\.name)
+    guard let number = numbers[service]?.first ?? names.firstIndex(of: service) else {
+      throw Problem("--run: unknown service \(service.quoted). Services: \(names.listed)")
+    }
+    let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .singletonDriver]
+    let replaced = composition.templates.flatMap(\.commands).filter { kinds.contains($0.kind) }.map(\.name)
+      .uniqued()
+    if !replaced.isEmpty {
+      notes.warn("--run replaces these driver commands, which do not run: \(replaced.listed).")
+    }
+    if composition.templates.isEmpty { composition.templates = [TestTemplate(name: "run", commands: [])] }
+    let command = TestTemplate.Command(
+      .singletonDriver, service: number, path: CommandKind.singletonDriver.rawValue + program,
+      arguments: arguments)
+    for index in composition.templates.indices {
+      composition.templates[index].commands.removeAll { kinds.contains($0.kind) }
+      composition.templates[index].commands.append(command)
+    }
+    if !composition.services[number].sparedFrom.contains(.kill) {
+      composition.services[number].sparedFrom.insert(.kill)
+      notes.add("random faults never kill \(names[number]), because that would end the command of --run")
+    }
+  }
+}

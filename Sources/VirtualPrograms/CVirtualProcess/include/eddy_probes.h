@@ -1,0 +1,22 @@
+/// Tests of what this machine allows, for `eddy doctor`. Each test runs in a child process, and returns 0 or a negated errno.
+#ifndef EDDY_PROBES_H
+#define EDDY_PROBES_H
+
+#include <stdint.h>
+
+/// Whether a process can be traced by its parent.
+int32_t eddy_probe_ptrace(void);
+
+/// Whether a process can install a seccomp filter.
+int32_t eddy_probe_seccomp(void);
+
+/// Whether this process can create mount, PID and network namespaces without a user namespace, as root can.
+int32_t eddy_probe_namespaces(void);
+
+/// Whether this process can create a user namespace, and mount file systems in it.
+int32_t eddy_probe_user_namespace(void);
+
+/// Whether this process can mount overlayfs in a mount namespace.
+int32_t eddy_probe_overlayfs(void);
+
+#endif

@@ -1,0 +1,111 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+
+// The exits of services that do not fail a run by themselves: those under a restart policy, and those of optional
+// dependencies. A crash by a signal always fails, and so does a service that never stays up.
+
+extension ServiceDriver {
+  /// The exit codes by which a shell reports that SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV or SIGSYS killed its child.
+  private static let crashCodes = [4, 5, 6, 7, 8, 11, 31].map { 128 + $0 }
+
+  /// When a restart policy next starts a service. A service that a fault holds waits for the end of the fault.
+  var nextRestart: Instant? {
+    services.indices.lazy.filter { !self.run.isHeldByFault($0) }.compactMap(restarts.dueTime).min()
+  }
+
+  /// When the last service that its policy has restarted will have shown that it can stay up.
+  var endOfProbations: Instant? {
+    services.indices.compactMap { service in starts[service].map { $0 + restarts.probation(of: service) } }
+      .max()
+  }
+
+  /// The services that have not stayed up since their last failure.
+  var unstableServices: [Int] {
+    services.indices.filter { service in
+      let probation = restarts.probation(of: service)
+      return probation > .zero && !startup.hasCompleted(service)
+        && starts[service].map { run.now < $0 + probation } ?? true
+    }
+  }
+
+  /// Records the exit of a service that its policy restarts. Returns false, and does nothing, for any other exit.
+  func scheduleRestart(of node: Int, after ending: CommandRun.Ending) -> Bool {
+    guard case .exited(let code) = ending, !Self.crashCodes.contains(code),
+      restarts.noteExit(of: node, code: code, after: run.now - (starts[node] ?? run.now), at: run.now)
+    else { return false }
+    run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))
+    return true
+  }
+
+  func startDueRestarts(at now: Instant) {
+    for service in services.indices where restarts.dueTime(of: service).map({ $0 <= now }) == true {
+      guard !run.isHeldByFault(service) else { continue }
+      restarts.noteStart(of: service)
+      run.perform(.order(.start, node: service))
+    }
+  }
+
+  /// A health check that has passed says nothing about a service that has been restarted since.
+  func noteRestart(of node: Int) {
+    guard restarts.count(of: node) > 0 else { return }
+    switch stage {
+    case .starting, .recovering: startup.noteStart(of: node, at: run.now)
+    case .checkingHealth where !unhealthyAtStart.contains(node): startup.checkUntilHealthy(node, at: run.now)
+    default: break
+    }
+  }
+
+  /// Turns the last exit of each service that never stayed up into a failure. Returns those services.
+  @discardableResult
+  func failCrashLoops() -> [Int] {
+    unstableServices.filter { service in
+      guard let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
+        case .restarted(let code) = run.testRecord.endedServices[last].ending
+      else { return false }
+      run.testRecord.endedServices[last].ending = .crashLoop(
+        code: code, restarts: restarts.count(of: service) - 1)
+      return true
+    }
+  }
+
+  /// Records the failure of a service that the waiting services do not require. Returns false for any other exit.
+  func excuseOptional(_ node: Int, _ ending: CommandRun.Ending) -> Bool {
+    let name = services[node].name
+    let dependencies = services.flatMap(\.dependencies).filter { $0.service == name }
+    guard case .starting = stage, case .exited(let code) = ending, code != 0, !Self.crashCodes.contains(code),
+      node != test.until, dependencies.contains(where: { $0.condition != .started }),
+      !dependencies.contains(where: \.isRequired)
+    else { return false }
+    run.testRecord.endedServices.append(record(of: node, .optional(code: code)))
+    startup.noteCompletion(of: node)
+    run.evidence.warnings.append(
+      "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it."
+    )
+    return true
+  }
+
+  /// Adds a warning for each service that failed and was restarted, because the restarts may hide a bug.
+  func warnOfRestarts() {
+    for (node, service) in services.enumerated() {
+      let exits = run.testRecord.endedServices.filter { $0.node == node }
+      guard exits.allSatisfy({ $0.failure == nil }), let last = exits.last(where: \.isRestartedFailure),
+        case .restarted(let code) = last.ending
+      else { continue }
+      let printed = last.output.last.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      run.evidence.warnings.append(
+        """
+        the restart policy of \(service.name) restarted it after \(exits.count(where: \.isRestartedFailure).counted("failure")). \
+        The last time, it exited with code \(code)\(printed). To make such an exit fail the test, set restart: "no".
+        """)
+    }
+  }
+}
+
+extension CommandRun {
+  fileprivate var isRestartedFailure: Bool {
+    if case .restarted(let code) = ending { code != 0 } else { false }
+  }
+}
