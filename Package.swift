@@ -140,8 +140,7 @@ let package = Package(
     library("Services", in: "Services/", base),
     // Of Yams it imports only the parser; see `program` in the Makefile.
     library("Compose", in: "Services/", histories, system, ["EddyNetwork", "EddyServices", yams]),
-    library("Images", in: "Services/", histories, system, ["CEddyImages", "EddyDigest", "EddyServices"]),
-    .target(name: "CEddyImages", dependencies: ["CEddyEventLoop"], path: "Sources/Services/CImages"),
+    library("Images", in: "Services/", histories, system, ["CEddyProcess", "EddyDigest", "EddyServices"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],

@@ -139,15 +139,6 @@ int32_t eddy_working_directory(char *buffer) {
   return getcwd(buffer, EDDY_PATH_CAPACITY) == NULL ? -errno : (int32_t)strlen(buffer);
 }
 
-int32_t eddy_describe_path(const char *path, bool follows_link, eddy_path_info *info) {
-  struct stat found;
-  if ((follows_link ? stat(path, &found) : lstat(path, &found)) < 0) return -errno;
-  // Unsigned, because a time after the year 2262 overflows.
-  uint64_t modified = (uint64_t)found.st_mtim.tv_sec * 1000000000 + (uint64_t)found.st_mtim.tv_nsec;
-  *info = (eddy_path_info){S_ISREG(found.st_mode), S_ISDIR(found.st_mode), found.st_size, (int64_t)modified};
-  return 0;
-}
-
 int64_t eddy_free_space(const char *path) {
   struct statvfs found;
   if (statvfs(path, &found) < 0) return -errno;

@@ -2,22 +2,9 @@ import CEddyProcess
 package import EddyEventLoop
 
 extension FileSystem {
-  /// What `stat` says about a path.
-  package struct Info {
-    package let isRegular: Bool
-    package let isDirectory: Bool
-    package let size: Int
-    /// The time of the last modification, in nanoseconds since 1970.
-    package let modified: Int
-  }
-
-  /// Nil if nothing is at the path.
-  package static func info(of path: String, followsLink: Bool = true) -> Info? {
-    var info = eddy_path_info()
-    guard eddy_describe_path(path, followsLink, &info) == 0 else { return nil }
-    return Info(
-      isRegular: info.is_regular, isDirectory: info.is_directory, size: Int(info.size),
-      modified: Int(info.modified))
+  /// Nil if nothing is at the path. Unlike `FileStatus.init`, it follows a link by default.
+  package static func info(of path: String, followsLink: Bool = true) -> FileStatus? {
+    FileStatus(path, followsLink: followsLink)
   }
 
   /// The bytes that may still be written to the file system of a path; nil if that is not known.
@@ -38,9 +25,9 @@ extension FileSystem {
     below root: String, limit: Int, followsLinks: Bool = false,
     unreadable: (_ path: String, Errno) -> Void = { _, _ in },
     skips: (_ name: String, _ entries: [String]) -> Bool
-  ) -> (files: [(path: String, info: Info)], isComplete: Bool) {
+  ) -> (files: [(path: String, info: FileStatus)], isComplete: Bool) {
     if let info = info(of: root), info.isRegular { return ([(root, info)], true) }
-    var files: [(path: String, info: Info)] = []
+    var files: [(path: String, info: FileStatus)] = []
     var directories: [(path: String, name: String?)] = [(root, nil)]
     var count = 0
     var visited: Set<String> = []

@@ -120,13 +120,21 @@ package enum FileSystem {
 
   /// The names of the files in a directory, sorted. O(n log n).
   package static func entries(of path: String) throws(Errno) -> [String] {
-    final class Names { var list: [String] = [] }
+    try entries(ofBytes: Array(path.utf8)).map { String(decoding: $0, as: UTF8.self) }.sorted()
+  }
+
+  /// The names in a directory, in no order. Neither the path nor the names need be UTF-8.
+  package static func entries(ofBytes path: [UInt8]) throws(Errno) -> [[UInt8]] {
+    final class Names { var list: [[UInt8]] = [] }
     let names = Names()
     try Errno.check(
-      eddy_list_directory(path, Unmanaged.passUnretained(names).toOpaque()) { context, name in
-        Unmanaged<Names>.fromOpaque(context).takeUnretainedValue().list.append(String(cString: name))
+      eddy_list_directory(path + [0], Unmanaged.passUnretained(names).toOpaque()) { context, name in
+        let bytes = UnsafeRawPointer(name).assumingMemoryBound(to: UInt8.self)
+        let length = (0...).first { bytes[$0] == 0 } ?? 0
+        Unmanaged<Names>.fromOpaque(context).takeUnretainedValue().list.append(
+          Array(UnsafeBufferPointer(start: bytes, count: length)))
       })
-    return names.list.sorted()
+    return names.list
   }
 
   /// Writes a text over a file, or to a new one, in one step; see ``replace(_:by:)``.
@@ -172,6 +180,17 @@ package enum FileSystem {
       try? remove(new)
       throw error
     }
+  }
+
+  /// Gives a file another name. A symbolic link is not followed.
+  package static func hardLink(_ path: String, to existing: String) throws(Errno) {
+    try Errno.check(eddy_fs_link(existing, path, true))
+  }
+
+  /// The target of a symbolic link. Neither the path nor the target need be UTF-8.
+  package static func targetOfLink(bytes path: [UInt8]) throws(Errno) -> [UInt8] {
+    var target = [UInt8](repeating: 0, count: Int(EDDY_PATH_CAPACITY))
+    return Array(target.prefix(Int(try Errno.check(eddy_read_link(path + [0], &target)))))
   }
 
   /// The target of the symbolic link `path`.

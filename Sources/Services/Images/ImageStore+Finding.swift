@@ -1,4 +1,4 @@
-import CEddyImages
+import CEddyProcess
 import EddyProcess
 package import EddyServices
 
@@ -49,7 +49,7 @@ extension ImageStore {
   }
 
   private func image(at path: String) throws -> Image {
-    let isFolder = try Files.status(of: path.bytes).attributes.kind == .folder
+    let isFolder = try Files.status(of: path.bytes).kind == .directory
     if isFolder, !Archive(folder: path).hasManifests { return Image(root: path) }
     return try image(ofArchive: path, called: nil)
   }
@@ -91,7 +91,7 @@ extension ImageStore {
   /// A text that changes whenever an archive does. The files of a layout are named by digests, which its index has.
   private static func stamp(of path: String) throws -> String {
     let status = try Files.status(of: path.bytes)
-    guard [.regular, .folder].contains(status.attributes.kind) else {
+    guard [.regular, .directory].contains(status.kind) else {
       throw Problem("not a regular file or directory")
     }
     let parts = ["index.json", "manifest.json"].compactMap { try? Files.status(of: "\(path)/\($0)".bytes) }

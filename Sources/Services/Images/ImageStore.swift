@@ -1,4 +1,4 @@
-import CEddyImages
+import CEddyProcess
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -103,7 +103,7 @@ package struct ImageStore: Sendable {
     if holdsImages {
       Self.heldFolders.withLock { held in
         guard !held.contains(folder), let file = try? FileSystem.open(folder, for: .read),
-          eddy_image_share(file.number) == 0, Files.kind(of: folder) != nil
+          eddy_fs_share(file.number) == 0, Files.kind(of: folder) != nil
         else { return }
         _ = file.release()
         held.insert(folder)

@@ -1,4 +1,4 @@
-import CEddyImages
+import CEddyProcess
 import EddyEventLoop
 import EddyProcess
 import EddyWire
@@ -43,13 +43,13 @@ final class StoreChange {
       do { return try FileSystem.lock(path) } catch {
         guard error == .wouldBlock else { throw error }
       }
-      if let file = try? FileSystem.open(path, for: .read) { try Errno.check(eddy_image_share(file.number)) }
+      if let file = try? FileSystem.open(path, for: .read) { try Errno.check(eddy_fs_share(file.number)) }
     }
   }
 
   /// Other users cannot enter it: an image may have programs with the bit setuid.
   private static func makePrivateFolder(_ path: String) throws {
-    try Errno.check(eddy_image_make(path.bytes + [0], FileKind.folder.rawValue, [0]))
+    try Errno.check(eddy_fs_make(path.bytes + [0], FileKind.directory.rawValue, [0]))
   }
 
   /// A path in the folder for work at which nothing is.
@@ -89,7 +89,7 @@ final class StoreChange {
         let file = try? OpenFile(path.bytes)
       else { continue }
       withExtendedLifetime(file) {
-        if eddy_image_claim(file.descriptor.number) == 0 { try? FileSystem.rename(path, to: newPath()) }
+        if eddy_fs_claim(file.descriptor.number) == 0 { try? FileSystem.rename(path, to: newPath()) }
       }
     }
   }

@@ -15,25 +15,6 @@ static const char ZEROS[CHUNK];
 
 static int64_t least(int64_t a, int64_t b) { return a < b ? a : b; }
 
-static int32_t describe(int result, const struct stat *found, eddy_file_status *status) {
-  if (result < 0) return -errno;
-  *status = (eddy_file_status){
-      .device = found->st_dev, .number = found->st_ino, .size = found->st_size, .links = (int64_t)found->st_nlink,
-      .type = S_ISREG(found->st_mode) ? EDDY_FILE_REGULAR : S_ISDIR(found->st_mode) ? EDDY_FILE_DIRECTORY : EDDY_FILE_OTHER,
-      .permissions = found->st_mode & 07777, .owner = found->st_uid, .group = found->st_gid};
-  return 0;
-}
-
-int32_t eddy_disk_status(const char *path, bool follows_link, eddy_file_status *status) {
-  struct stat found;
-  return describe(follows_link ? stat(path, &found) : lstat(path, &found), &found, status);
-}
-
-int32_t eddy_disk_status_of(int32_t file, eddy_file_status *status) {
-  struct stat found;
-  return describe(fstat(file, &found), &found, status);
-}
-
 int32_t eddy_disk_position(int32_t file, int64_t *position) {
   *position = lseek(file, 0, SEEK_CUR);
   return (int32_t)eddy_result_of(fcntl(file, F_GETFL));
@@ -136,11 +117,9 @@ bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int6
   return first >= 0;
 }
 
-int32_t eddy_disk_link(const char *path, const char *name) { return (int32_t)eddy_result_of(link(path, name)); }
-
-int32_t eddy_disk_make_directory(const char *path, const eddy_file_status *like) {
+int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_t owner, uint32_t group) {
   if (mkdir(path, S_IRWXU) < 0) return -errno;
   // Only root's programs have other owners.
-  (void)!chown(path, like->owner, like->group);
-  return (int32_t)eddy_result_of(chmod(path, like->permissions));
+  (void)!chown(path, owner, group);
+  return (int32_t)eddy_result_of(chmod(path, permissions));
 }

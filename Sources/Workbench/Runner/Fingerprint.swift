@@ -61,7 +61,7 @@ package struct Fingerprint: Equatable {
     Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }.sorted()
   }
 
-  private typealias Files = [(path: String, info: FileSystem.Info)]
+  private typealias Files = [(path: String, info: FileStatus)]
 
   private static func files(below root: String, ignoring ignored: [String]) -> (Files, isComplete: Bool) {
     let (files, isComplete) = FileSystem.files(below: root, limit: entryLimit) { name, entries in
@@ -93,7 +93,9 @@ package struct Fingerprint: Equatable {
       budget -= bytes?.count ?? 0
       hash = hash ?? SHA256()
       hash?.add(
-        Array("\(path.dropFirst(root.count)) \(info.size) \(bytes == nil ? info.modified : 0)\n".utf8))
+        Array(
+          "\(path.dropFirst(root.count)) \(info.size) \(bytes == nil ? info.modified.seconds &* 1_000_000_000 &+ info.modified.nanoseconds : 0)\n"
+            .utf8))
       hash?.add(bytes ?? [])
     }
     return hash.map { String($0.hexadecimal.prefix(16)) }

@@ -16,8 +16,6 @@ package struct ByteStream {
   /// The file in messages.
   var name: String { path == Self.standardInput ? "stdin" : path }
 
-  /// The number of bytes read at a time.
-  private static let chunkSize = 1 << 18
   /// The first bytes of a gzip file; RFC 1952.
   private static let gzipMagic: [UInt8] = [0x1F, 0x8B]
   private static let otherFormats: [(magic: [UInt8], name: String, command: String)] = [
@@ -46,100 +44,40 @@ package struct ByteStream {
   func readBytes(
     isCompressed: Bool?, _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
   ) throws(StoredRunError) -> Bool {
-    let file = try attempt { () throws(Errno) in
-      path == Self.standardInput ? try Descriptor(duplicating: 0) : try FileSystem.open(path, for: .read)
+    let file = try attempt { () throws in
+      let descriptor =
+        path == Self.standardInput ? try Descriptor(duplicating: 0) : try FileSystem.open(path, for: .read)
+      return BufferedSource(OpenFile(descriptor))
     }
-    let start = try firstBytes(of: file)
-    if isCompressed ?? start.starts(with: Self.gzipMagic) { return try decompress(start, file, take) }
+    let start = try attempt { Array(try file.peek(Self.magicLength)) }
+    if isCompressed ?? start.starts(with: Self.gzipMagic) { return try decompress(file, take) }
     if isCompressed == nil, let format = Self.otherFormats.first(where: { $0.magic == start }) {
       throw StoredRunError(
         "\(name) is compressed with \(format.name), which Eddy cannot read. Pipe it through `\(format.command)`"
       )
     }
-    try start.span.bytes.withUnsafeBytes { (bytes) throws(StoredRunError) in
-      if !bytes.isEmpty { try take(bytes) }
-    }
-    // A terminal would wait for a second end of input.
-    if start.count == Self.magicLength { try read(file, take) }
+    // After a short start, a terminal would wait for a second end of input.
+    _ = try attempt { try file.consume(start.count == Self.magicLength ? .max : start.count, take) }
     return true
   }
 
-  private func firstBytes(of file: borrowing Descriptor) throws(StoredRunError) -> [UInt8] {
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: Self.magicLength, alignment: 1)
-    defer { buffer.deallocate() }
-    var count = 0
-    while count < buffer.count, case let more = try read(file, into: .init(rebasing: buffer[count...])),
-      more > 0
-    {
-      count += more
-    }
-    return Array(buffer[..<count])
+  private func attempt<Result>(_ body: () throws -> Result) throws(StoredRunError) -> Result {
+    do { return try body() } catch { throw error as? StoredRunError ?? StoredRunError("\(name): \(error)") }
   }
 
-  /// Returns 0 only at the end of the file.
-  private func read(_ file: borrowing Descriptor, into buffer: UnsafeMutableRawBufferPointer)
-    throws(StoredRunError) -> Int
-  {
-    do throws(Errno) {
-      guard let count = try file.read(into: buffer) else { throw Errno.wouldBlock }
-      return count
-    } catch {
-      throw StoredRunError("\(name): \(error)")
-    }
-  }
-
-  private func read(
-    _ file: borrowing Descriptor, _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
-  ) throws(StoredRunError) {
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: Self.chunkSize, alignment: 1)
-    defer { buffer.deallocate() }
-    while case let count = try read(file, into: buffer), count > 0 {
-      try take(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
-    }
-  }
-
-  private func attempt<Result: ~Copyable>(_ body: () throws(Errno) -> Result) throws(StoredRunError) -> Result
-  {
-    do throws(Errno) { return try body() } catch { throw StoredRunError("\(name): \(error)") }
-  }
-
-  /// Decompresses the bytes that were already read, and the rest of the file, with the program `gzip`.
+  /// Returns false if the data are damaged after their beginning.
   private func decompress(
-    _ start: [UInt8], _ file: borrowing Descriptor,
-    _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
-  ) throws(StoredRunError) -> Bool {
-    let gzip: Decompressor
-    do throws(Errno) { gzip = try Decompressor(start, file) } catch {
-      throw StoredRunError("\(name): \(error)")
+    _ file: BufferedSource, _ take: (UnsafeRawBufferPointer) throws(StoredRunError) -> Void
+  )
+    throws(StoredRunError) -> Bool
+  {
+    try attempt {
+      let searchPath = System.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin"
+      let text = BufferedSource(try Decompressor(file, by: "gzip", searchPath: searchPath))
+      do { try text.consume(.max, take) } catch is Decompressor.Failure where text.position > 0 {
+        return false
+      }
+      return true
     }
-    var sawBytes = false
-    try read(gzip.output) { (bytes) throws(StoredRunError) in
-      sawBytes = true
-      try take(bytes)
-    }
-    switch gzip.child.wait() {
-    case .code(0): return true
-    case .code(127): throw StoredRunError("\(name) is compressed, but the program gzip is not installed")
-    case let exit where !sawBytes: throw StoredRunError("\(name): gzip cannot read it (\(exit))")
-    default: return false
-    }
-  }
-}
-
-/// A process of the program `gzip` that decompresses a file.
-private struct Decompressor: ~Copyable {
-  let child: ChildProcess
-  let output: Descriptor
-
-  init(_ start: [UInt8], _ rest: borrowing Descriptor) throws(Errno) {
-    let pipe = try Pipe()
-    let errors = try FileSystem.open("/dev/null", for: .write)
-    let octal = start.map { "\\" + String($0, radix: 8) }.joined()
-    // The shell finds the programs on PATH.
-    child = try ChildProcess(
-      "/bin/sh", ["-c", "{ printf '\(octal)'; cat; } | gzip -dc"], standardInput: rest,
-      standardOutput: pipe.writeEnd,
-      standardError: errors)
-    output = pipe.readEnd
   }
 }

@@ -243,15 +243,6 @@ int32_t eddy_read_link(const char *path, char *buffer);
 int32_t eddy_real_path(const char *path, char *buffer);
 int32_t eddy_working_directory(char *buffer);
 
-typedef struct {
-  bool is_regular, is_directory;
-  int64_t size;
-  /// The time of the last modification, in nanoseconds since 1970.
-  int64_t modified;
-} eddy_path_info;
-
-int32_t eddy_describe_path(const char *path, bool follows_link, eddy_path_info *info);
-
 /// The bytes that an ordinary user may still write to the file system of a path; 0 if it has no free inode.
 int64_t eddy_free_space(const char *path);
 

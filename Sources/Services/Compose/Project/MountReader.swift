@@ -1,3 +1,4 @@
+import EddyProcess
 import EddyServices
 
 /// Reads `volumes`, `tmpfs`, `configs` and `secrets` of the services of a project.
@@ -122,7 +123,7 @@ struct MountReader {
   /// For a source that is missing Docker makes a folder. A volume takes its place, and the machine stays as it is.
   private mutating func bound(_ source: Value, _ variables: Variables, mayMiss: Bool) throws -> Mount.Source {
     let path = try source.path(variables)
-    if ["docker.sock", "podman.sock"].contains(Paths.parts(path).last) {
+    if ["docker.sock", "podman.sock"].contains(path.pathNames.last) {
       throw source.problem("\(path) is not supported: Eddy does not use a container engine")
     }
     if let real = Paths.real(path) { return .path(real) }

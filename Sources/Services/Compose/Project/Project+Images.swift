@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 import EddyServices
 
 // The images of services, and how they are built.

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 import EddyServices
 
 extension Project.Service {

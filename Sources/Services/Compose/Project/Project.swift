@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 
 /// The files of a project as one: substituted, merged, with `include` and `extends` resolved.
 struct Project {
@@ -33,7 +34,7 @@ struct Project {
     let documents = try files.paths.flatMap { try self.documents(of: $0, in: folder, namedAt: nil) }
     let written = try documents.compactMap { $0["name"] }.last.map(variables.substitute)?.text()
     let names = [
-      variables.values["COMPOSE_PROJECT_NAME"], written, Paths.parts(Paths.real(folder) ?? "").last,
+      variables.values["COMPOSE_PROJECT_NAME"], written, (Paths.real(folder) ?? "").pathNames.last,
     ]
     name = names.lazy.compactMap { $0.map(Self.projectName) }.first { !$0.isEmpty } ?? "compose"
     variables.values["COMPOSE_PROJECT_NAME"] = name

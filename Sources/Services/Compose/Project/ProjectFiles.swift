@@ -1,3 +1,5 @@
+import EddyProcess
+
 /// The Compose files of a project and the variables for their interpolation, chosen as Docker Compose chooses them.
 struct ProjectFiles {
   private static let names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]

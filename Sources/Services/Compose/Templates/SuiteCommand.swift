@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 import EddyServices
 
 /// The value of `--run`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
@@ -20,7 +21,7 @@ struct SuiteCommand {
     // Other commands run without a shell, which an image may lack.
     let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~()[]\\\n#".contains($0) }
     arguments = needsShell ? ["/bin/sh", "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
-    let file = Paths.parts(parsed.words.first { !$0.contains("=") } ?? "").last ?? ""
+    let file = (parsed.words.first { !$0.contains("=") } ?? "").pathNames.last ?? ""
     program = file.isPlainName ? file : "suite"
   }
 

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 import EddyServices
 
 /// Finds the test templates of a cluster: those that `--test` names, or else those that its services have.
@@ -38,17 +39,17 @@ struct TemplateSearch {
     for number in targets {
       var view = FileView(source == nil ? services[number].files : ServiceFiles())
       var path = source ?? Paths.join("/", folder)
-      guard source != nil || Paths.isAbsolute(folder),
+      guard source != nil || folder.isAbsolute,
         let entries = try TemplateFolder.entries(of: path, in: view)
       else {
-        let other = Paths.isAbsolute(folder) ? "in service \(name)" : "next to \(project.start.file)"
+        let other = folder.isAbsolute ? "in service \(name)" : "next to \(project.start.file)"
         throw problem("directory \(folder) not found, either on the host or \(other)")
       }
       guard !entries.isEmpty else { throw problem("the directory contains no test commands") }
       let holdsTemplates =
         try !entries.contains { TemplateFolder.kind(of: $0) != nil }
         && entries.contains { try view.entries(of: Paths.join(path, $0)) != nil }
-      let own = Paths.parts(path).last ?? "main"
+      let own = path.pathNames.last ?? "main"
       if let source {
         path = holdsTemplates ? TemplateFolder.root : Paths.join(TemplateFolder.root, own)
         guard mount(ServiceFiles.Mount(.path(source), at: path, isReadOnly: true), in: number) else {
@@ -70,7 +71,7 @@ struct TemplateSearch {
     if let other = own.first(where: { $0.target == mount.target }) { return other == mount }
     mounted[number] = own + [mount]
     let kept = services[number].files.mounts.filter {
-      own.contains($0) || !Paths.isWithin($0.target, mount.target)
+      own.contains($0) || $0.target.path(below: mount.target) == nil
     }
     services[number].files.mounts = (kept + [mount]).sorted { $0.target < $1.target }
     return true

@@ -1,3 +1,5 @@
+import EddyProcess
+
 extension Value {
   /// A list of arguments, or a text that is split as Docker Compose splits it.
   func words(_ notes: Notes) throws -> [String] {
@@ -66,7 +68,7 @@ extension Value {
 
   /// A path among a service's files.
   func absolutePath() throws -> String {
-    guard Paths.isAbsolute(try text()) else { throw mismatch("an absolute path") }
+    guard try text().isAbsolute else { throw mismatch("an absolute path") }
     return Paths.join("/", try text())
   }
 

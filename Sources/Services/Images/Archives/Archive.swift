@@ -1,4 +1,4 @@
-import CEddyImages
+import CEddyProcess
 import EddyDigest
 import EddyEventLoop
 import EddyHistory
@@ -28,7 +28,7 @@ struct Archive {
   /// - Parameter copy: A path for the decompressed archive, if it cannot be read where it is.
   init(_ path: String, copy: String, searchPath: String) throws {
     let status = path == "-" ? nil : try Files.status(of: path.bytes)
-    if status?.attributes.kind == .folder {
+    if status?.kind == .directory {
       folder = path
       return
     }
@@ -40,7 +40,7 @@ struct Archive {
     if try TarHeader(source.peek(TarHeader.length)) == nil {
       throw Problem("not a tar archive, or an archive with no files")
     }
-    if program != nil || status?.attributes.kind != .regular {
+    if program != nil || status?.kind != .regular {
       let output = try FileSystem.open(copy, for: .replace)
       length = try source.consume { try output.writeAll($0) }
       file = try OpenFile(copy.bytes)

@@ -1,5 +1,6 @@
 import EddyDigest
 import EddyHistory
+import EddyProcess
 import EddyWire
 
 /// An image of an archive that has manifests.

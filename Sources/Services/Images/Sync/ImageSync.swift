@@ -1,3 +1,4 @@
+import EddyProcess
 package import EddyServices
 
 /// Brings the images of a Compose project into the image store: `eddy image sync`.

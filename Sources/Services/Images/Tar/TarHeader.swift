@@ -1,4 +1,5 @@
-import CEddyImages
+import CEddyProcess
+import EddyProcess
 
 /// A block of a tar archive that describes a file, in the formats of Version 7, POSIX and GNU.
 struct TarHeader {
@@ -91,11 +92,11 @@ struct TarHeader {
     }
     let kind: FileKind =
       switch type {
-      case "0", "\0": path.last == Bytes.slash ? .folder : .regular
+      case "0", "\0": path.last == Bytes.slash ? .directory : .regular
       case "1", "7": .regular
       case "2": .symbolicLink
       case "3", "4": .device
-      case "5": .folder
+      case "5": .directory
       case "6": .fifo
       default: throw Problem("tar entries of type '\(type)' are not supported")
       }

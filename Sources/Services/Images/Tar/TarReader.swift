@@ -1,3 +1,5 @@
+import EddyProcess
+
 /// Reads the entries of a tar archive in their order.
 struct TarReader {
   /// The most bytes in the extended headers of an entry.

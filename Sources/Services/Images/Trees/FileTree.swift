@@ -1,6 +1,7 @@
-import CEddyImages
+import CEddyProcess
 import EddyDigest
 import EddyEventLoop
+import EddyProcess
 
 /// A root file system in memory. The contents of its regular files wait in a folder, by numbers.
 ///
@@ -24,11 +25,9 @@ final class FileTree {
     var kind: FileKind { attributes.kind }
   }
 
-  /// The number of symbolic links that Linux follows in one path.
-  private static let mostLinks = 40
   static let deepestFolder = 256
   /// The attributes of the root, and of a folder that an archive only implies.
-  private static let plainFolder = Attributes(.folder, permissions: 0o755)
+  private static let plainFolder = Attributes(.directory, permissions: 0o755)
 
   let root = Node(plainFolder, number: 0)
   private let waitingFolder: Bytes
@@ -56,7 +55,7 @@ final class FileTree {
       (node.content, node.attributes.mode) = (target, attributes.mode | 0o777)
     }
     guard node.kind == .regular else { return node }
-    let file = Descriptor(owning: try Errno.check(eddy_image_create(waitingPath(of: node) + [0])))
+    let file = Descriptor(owning: try Errno.check(eddy_fs_create(waitingPath(of: node) + [0])))
     var hash = hashesFiles ? SHA256() : nil
     try read { bytes in
       try file.writeAll(bytes)
@@ -73,30 +72,35 @@ final class FileTree {
   ///
   /// - Parameter makes: Whether missing folders are made. Otherwise the result is nil if there is no such folder.
   func folder(at path: ArraySlice<Bytes>, makes: Bool) throws -> Node? {
-    var (folders, rest, links) = ([root], Array(path.reversed()), 0)
-    while let name = rest.popLast() {
-      let folder = folders[folders.count - 1]
-      if name == .above {
-        if folders.count > 1 { folders.removeLast() }
-        continue
-      }
+    struct NotFound: Error {}
+    // The directories along the path so far, from the root.
+    var folders = [root]
+    func readLink(_ step: Paths.Components<Bytes>) throws -> Paths.Components<Bytes>? {
+      folders.removeLast(folders.count - step.names.count)
+      let (folder, name) = (folders[folders.count - 1], step.names[step.names.count - 1])
       if makes, folder.children[name] == nil { folder.children[name] = try makeNode(Self.plainFolder) }
-      guard let node = folder.children[name] else { return nil }
-      switch node.kind {
-      case .folder:
-        folders.append(node)
-        if folders.count > Self.deepestFolder { throw Problem.tooDeep }
-      case .symbolicLink:
-        links += 1
-        if links > Self.mostLinks { throw Problem("the path contains a symbolic link loop") }
-        if node.content.first == Bytes.slash { folders = [root] }
-        rest += node.content.names.reversed()
-      default:
-        if makes { throw Problem("the path component \(name.text) is not a directory") }
-        return nil
+      guard let node = folder.children[name] else { throw NotFound() }
+      if node.kind == .symbolicLink {
+        return .init(node.content.names, isAbsolute: node.content.first == Bytes.slash)
       }
+      guard node.kind == .directory else {
+        throw makes ? Problem("the path component \(name.text) is not a directory") : NotFound()
+      }
+      folders.append(node)
+      if folders.count > Self.deepestFolder { throw Problem.tooDeep }
+      return nil
     }
-    return folders.last
+    do {
+      guard
+        let resolved = try Paths.resolve(
+          .init(Array(path), isAbsolute: true), parent: .above, readLink: readLink)
+      else {
+        throw Problem("the path contains a symbolic link loop")
+      }
+      return folders[resolved.names.count]
+    } catch is NotFound {
+      return nil
+    }
   }
 
   /// The file at a path. A symbolic link at its end is not followed.
@@ -115,7 +119,7 @@ final class FileTree {
   ) throws {
     var firstPaths: [Int: Bytes] = [:]
     func walk(_ node: Node, _ path: Bytes) throws {
-      if node.kind == .folder { try enter(path) }
+      if node.kind == .directory { try enter(path) }
       for (name, child) in node.children.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) })
       where child.kind != .device {
         try walk(child, path.appending(name))
@@ -152,19 +156,19 @@ final class FileTree {
       _ = try about(path.text) { try Errno.check(body(base + path + [0])) }
     }
     try walk { path in
-      try call(path) { eddy_image_make($0, FileKind.folder.rawValue, [0]) }
+      try call(path) { eddy_fs_make($0, FileKind.directory.rawValue, [0]) }
     } visit: { node, path, first in
       total.files += 1
-      if let first { return try call(path) { eddy_image_link(base + first + [0], $0, true) } }
+      if let first { return try call(path) { eddy_fs_link(base + first + [0], $0, true) } }
       total.bytes += node.size
       var attributes = node.attributes
       if node.kind == .regular {
-        try call(path) { eddy_image_link(waitingPath(of: node) + [0], $0, false) }
-      } else if node.kind != .folder {
-        try call(path) { eddy_image_make($0, attributes.mode, node.content + [0]) }
+        try call(path) { eddy_fs_link(waitingPath(of: node) + [0], $0, false) }
+      } else if node.kind != .directory {
+        try call(path) { eddy_fs_make($0, attributes.mode, node.content + [0]) }
       }
-      if !setsOwners { attributes.mode |= node.kind == .folder ? 0o700 : 0o400 }
-      try call(path) { eddy_image_set($0, &attributes, setsOwners) }
+      if !setsOwners { attributes.mode |= node.kind == .directory ? 0o700 : 0o400 }
+      try call(path) { eddy_fs_set($0, &attributes, setsOwners) }
     }
     return total
   }
@@ -174,7 +178,7 @@ final class FileTree {
     var attributes = plainFolder
     (attributes.user, attributes.group) = (65534, 65533)
     let path = folder.bytes + [0]
-    return eddy_image_make(path, attributes.mode, [0]) == 0 && eddy_image_set(path, &attributes, true) == 0
+    return eddy_fs_make(path, attributes.mode, [0]) == 0 && eddy_fs_set(path, &attributes, true) == 0
   }
 }
 

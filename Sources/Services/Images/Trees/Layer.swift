@@ -1,4 +1,5 @@
-import CEddyImages
+import CEddyProcess
+import EddyProcess
 
 /// The changes that a tar archive makes to a tree.
 struct Layer {
@@ -41,7 +42,7 @@ struct Layer {
     let attributes = try header.attributes()
     guard !path.isEmpty else {
       // The root keeps its attributes, as in Docker: those of a temporary folder would lock all users out.
-      if attributes.kind == .folder { return }
+      if attributes.kind == .directory { return }
       throw Problem("the root is not a directory")
     }
     guard header.isHardLink else {
@@ -70,7 +71,7 @@ struct Layer {
       // A whiteout in a folder that takes the place of a symbolic link does not reach the link's target.
       let isBehindReplacedLink = removal.folder.indices.contains { end in
         paths.contains(removal.folder[...end])
-          && (try? tree.node(at: removal.folder[...end]))?.kind != .folder
+          && (try? tree.node(at: removal.folder[...end]))?.kind != .directory
       }
       return isBehindReplacedLink ? nil : try? tree.folder(at: removal.folder[...], makes: false)
     }
@@ -82,12 +83,12 @@ struct Layer {
 
   private func place(_ entry: Entry) throws {
     guard let node = try entry.target.flatMap({ try tree.node(at: $0[...]) }) ?? entry.node,
-      entry.target == nil || node.kind != .folder
+      entry.target == nil || node.kind != .directory
     else { throw Problem("the hard link target \(Self.text(entry.target ?? [])) is not a file in the image") }
     let (folder, name) = (
       try tree.folder(at: entry.path.dropLast(), makes: true), entry.path[entry.path.count - 1]
     )
-    if node.kind == .folder, let old = folder?.children[name], old.kind == .folder {
+    if node.kind == .directory, let old = folder?.children[name], old.kind == .directory {
       old.attributes = node.attributes
     } else {
       folder?.children[name] = node

@@ -6,18 +6,6 @@
 
 #pragma clang assume_nonnull begin
 
-typedef enum : int32_t { EDDY_FILE_REGULAR, EDDY_FILE_DIRECTORY, EDDY_FILE_OTHER } eddy_file_type;
-
-typedef struct {
-  uint64_t device, number;
-  int64_t size, links;
-  eddy_file_type type;
-  uint32_t permissions, owner, group;
-} eddy_file_status;
-
-int32_t eddy_disk_status(const char *path, bool follows_link, eddy_file_status *status);
-int32_t eddy_disk_status_of(int32_t file, eddy_file_status *status);
-
 /// The flags of an open file, and its position.
 int32_t eddy_disk_position(int32_t file, int64_t *position);
 
@@ -42,11 +30,8 @@ int32_t eddy_disk_resize(int32_t file, int64_t size);
 /// first and last byte that differ. -1 is a file of zeros. Returns whether there is a difference. Moves the files' positions.
 bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int64_t *end);
 
-/// Gives a file another name.
-int32_t eddy_disk_link(const char *path, const char *name);
-
-/// Makes a directory with the permissions and the owner of another.
-int32_t eddy_disk_make_directory(const char *path, const eddy_file_status *like);
+/// Makes a directory with exactly these permissions, and with this owner if this process may set it.
+int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_t owner, uint32_t group);
 
 #pragma clang assume_nonnull end
 #endif

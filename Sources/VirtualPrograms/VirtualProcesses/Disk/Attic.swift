@@ -76,7 +76,7 @@ final class Attic {
   /// Gives a file a name here. Returns its path.
   func keep(fileAt other: String) throws(Errno) -> String {
     let kept = "\(path)/\(try newName())"
-    try Errno.check(eddy_disk_link(other, kept))
+    try FileSystem.hardLink(kept, to: other)
     return kept
   }
 

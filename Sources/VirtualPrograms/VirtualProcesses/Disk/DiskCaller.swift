@@ -49,7 +49,7 @@ struct DiskCaller {
     case .syncMap(let address, let count):
       // A file system that lies on others shows another device among the maps.
       guard let place = machine.sharedPlace(of: address, of: thread.process),
-        let file = disk.mapped.first(where: { $0.status.number == place.file })
+        let file = disk.mapped.first(where: { $0.status.inode == place.file })
       else { return .none }
       return .wait(
         disk.sync(file, pages: (Int(place.offset)..<Int(place.offset) + count).pages, isForData: true))
@@ -195,14 +195,9 @@ extension DiskCaller {
 
   /// The path at which a file is made that is opened by a symbolic link to nothing.
   private func endOfLinks(from path: String) -> String {
-    var path = path
-    for _ in 0..<8 {
-      guard let target = try? FileSystem.targetOfLink(path), let slash = path.lastIndex(of: "/") else {
-        break
-      }
-      path = (target.hasPrefix("/") ? "/proc/\(thread.id)/root" : String(path[...slash])) + target
-    }
-    return path
+    guard FileStatus(path)?.kind == .symbolicLink, let slash = path.lastIndex(of: "/") else { return path }
+    let (directory, name) = (String(path[..<slash]), String(path[slash...].dropFirst()))
+    return RootFolder("/proc/\(thread.id)/root").locate(name, from: directory) ?? path
   }
 
   private func change(_ paths: [String?], _ change: ProgramDisk.NameChange) -> Action {

@@ -128,7 +128,7 @@ extension DiskTree {
     for case (let place, let inode?) in names {
       guard let path = path(of: place) else { continue }
       if let kept = inode.keptPath {
-        try Errno.check(eddy_disk_link(kept, path))
+        try FileSystem.hardLink(path, to: kept)
       } else if let present = inode.place, present.directory === aside {
         // Of two directories that the disk has in each other, one stays out.
         if (try? FileSystem.rename("\(attic.path)/\(present.name)", to: path)) != nil { inode.place = place }
@@ -142,7 +142,9 @@ extension DiskTree {
     if inode.status.isDirectory {
       guard inode.isRemoved else { return }
       let name = try attic.newName()
-      try Errno.check(eddy_disk_make_directory("\(attic.path)/\(name)", &inode.status))
+      try Errno.check(
+        eddy_disk_make_directory(
+          "\(attic.path)/\(name)", inode.status.permissions, inode.status.owner, inode.status.group))
       guard let status = FileStatus("\(attic.path)/\(name)") else { return }
       (inode.status, inode.isRemoved, inodes[status.id]) = (status, false, inode)
       inode.place = Inode.Place(directory: aside, name: name)

@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyHistory
+import EddyProcess
 import EddyTiming
 
 /// A file or a directory of a simulated disk, with its changes that the disk does not have.

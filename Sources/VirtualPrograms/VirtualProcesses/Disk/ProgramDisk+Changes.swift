@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyHistory
+import EddyProcess
 import EddyRun
 import EddyTiming
 

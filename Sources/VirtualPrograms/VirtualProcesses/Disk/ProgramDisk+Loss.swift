@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyHistory
+import EddyProcess
 import EddyRun
 import EddyTiming
 import EddyWire

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyProcess
 import EddyTiming
 
 extension ProgramDisk {

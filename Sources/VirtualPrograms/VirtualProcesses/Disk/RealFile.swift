@@ -8,23 +8,8 @@ struct FileID: Hashable {
   var number: UInt64
 }
 
-typealias FileStatus = eddy_file_status
-
 extension FileStatus {
-  /// Nil if there is no such file.
-  init?(_ path: String, followsLink: Bool = false) {
-    self.init()
-    guard eddy_disk_status(path, followsLink, &self) == 0 else { return nil }
-  }
-
-  init?(of descriptor: Int32) {
-    self.init()
-    guard eddy_disk_status_of(descriptor, &self) == 0 else { return nil }
-  }
-
-  var id: FileID { FileID(device: device, number: number) }
-  var isDirectory: Bool { type == EDDY_FILE_DIRECTORY }
-  var isRegular: Bool { type == EDDY_FILE_REGULAR }
+  var id: FileID { FileID(device: device, number: inode) }
 }
 
 /// A file of the machine, opened by this process. Beyond its end it has zeros.

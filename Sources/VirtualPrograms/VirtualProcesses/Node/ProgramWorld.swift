@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyProcess
 import EddyVirtualKernel
 
 /// The namespaces that a node's programs run in, with memory for their clocks.

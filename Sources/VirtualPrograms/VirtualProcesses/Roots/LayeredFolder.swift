@@ -99,7 +99,8 @@ final class LayeredFolder {
   /// Shows a file system or a part of one. What overlayfs does not take is read-only, and what cannot be read is left out.
   private func show(_ part: String, layer: String) {
     let real = source.path + part
-    guard let status = FileStatus(real), let covered = FileStatus(path + part), covered.type == status.type
+    guard let status = FileStatus(real), let covered = FileStatus(path + part),
+      covered.isDirectory == status.isDirectory, covered.isRegular == status.isRegular
     else {
       return
     }

@@ -4,8 +4,6 @@ import EddyProcess
 
 /// A folder that is the root for other processes. This process would follow its absolute links to the machine's files.
 struct RootFolder {
-  private static let mostLinks = 40
-
   /// Empty for the machine's root.
   let path: String
 
@@ -15,25 +13,15 @@ struct RootFolder {
   ///
   /// - Parameter start: The folder in which a relative path begins, as this process reaches it; nil for the root.
   func locate(_ inner: String, from start: String? = nil, followsLast: Bool = true) -> String? {
-    var base = inner.isAbsolute ? path : start ?? path
-    var (done, left, links) = ([String](), Array(inner.pathNames.reversed()), 0)
-    while let name = left.popLast() {
-      if name == ".." {
-        if done.popLast() == nil, base != path { base += "/.." }
-        continue
-      }
-      let next = ([base] + done + [name]).joined(separator: "/")
-      guard followsLast || !left.isEmpty, let target = try? FileSystem.targetOfLink(next) else {
-        done.append(name)
-        continue
-      }
-      links += 1
-      guard links <= Self.mostLinks else { return nil }
-      if target.isAbsolute { (base, done) = (path, []) }
-      left += target.pathNames.reversed()
+    func hostPath(_ inner: Paths.Components<String>) -> String {
+      // The base may be a link of /proc.
+      ([inner.isAbsolute ? path : start ?? path] + (inner.names.isEmpty ? ["."] : inner.names)).joined(
+        separator: "/")
     }
-    // The base may be a link of /proc.
-    return ([base] + (done.isEmpty ? ["."] : done)).joined(separator: "/")
+    let whole = Paths.Components(inner.pathNames, isAbsolute: inner.isAbsolute || start ?? path == path)
+    return Paths.resolve(whole, parent: "..", followsLast: followsLast) {
+      (try? FileSystem.targetOfLink(hostPath($0))).map(Paths.Components.init)
+    }.map(hostPath)
   }
 
   /// A path there without links; empty for the root.
@@ -52,26 +40,6 @@ struct RootFolder {
       line.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
         .map { String(decoding: $0, as: UTF8.self) }
     }
-  }
-}
-
-// By bytes: a slash and a combining mark after it are one character.
-extension String {
-  var isAbsolute: Bool { utf8.first == UInt8(ascii: "/") }
-
-  /// The names of a path, without `.`.
-  var pathNames: [String] {
-    utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }.filter { $0 != "." }
-  }
-
-  /// An absolute path without its last name; empty for the root.
-  var parentPath: String { pathNames.dropLast().map { "/" + $0 }.joined() }
-
-  /// The rest of a path after a folder: empty for the folder itself, nil if the path is not in it.
-  func path(below folder: String) -> String? {
-    guard utf8.starts(with: folder.utf8) else { return nil }
-    let rest = String(decoding: utf8.dropFirst(folder.utf8.count), as: UTF8.self)
-    return rest.isEmpty || rest.isAbsolute ? rest : nil
   }
 }
 

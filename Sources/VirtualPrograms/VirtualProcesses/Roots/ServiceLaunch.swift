@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyProcess
 import EddyServices
 
 /// A program of a service, with all that is looked up among the service's files: its file, its user and its home.

@@ -110,7 +110,7 @@ extension Stage {
     try hide(start + "failed")
     for number in 0..<Self.dataFolderCount {
       let name = Self.hiding + start + String(Self.dataFolderCount + number).dropFirst()
-      for name in [name, name + ".lock"] { try Errno.check(eddy_disk_link(first, name)) }
+      for name in [name, name + ".lock"] { try FileSystem.hardLink(name, to: first) }
     }
     // It may be in one of those.
     try? hide(folder)

@@ -1,17 +1,17 @@
 /// A source that is read in large pieces, and whose next bytes can be looked at.
-final class BufferedSource: ByteSource {
+package final class BufferedSource: ByteSource {
   private let source: any ByteSource
   private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 17, alignment: 16)
   private var (start, end) = (0, 0)
   /// The number of bytes that were consumed.
-  private(set) var position = 0
+  package private(set) var position = 0
 
-  init(_ source: any ByteSource) { self.source = source }
+  package init(_ source: any ByteSource) { self.source = source }
 
   deinit { buffer.deallocate() }
 
   /// The next `count` bytes, or fewer at the end, without consuming them. They are valid until the next call.
-  func peek(_ count: Int) throws -> UnsafeRawBufferPointer {
+  package func peek(_ count: Int) throws -> UnsafeRawBufferPointer {
     if end - start < count {
       buffer.baseAddress!.copyMemory(from: buffer.baseAddress! + start, byteCount: end - start)
       (start, end) = (0, end - start)
@@ -25,11 +25,12 @@ final class BufferedSource: ByteSource {
   }
 
   /// The bytes that are at hand: at least one, except at the end.
-  func available() throws -> UnsafeRawBufferPointer { try peek(max(1, end - start)) }
+  package func available() throws -> UnsafeRawBufferPointer { try peek(max(1, end - start)) }
 
   /// Passes the next `count` bytes to `take`, piece by piece. Returns their number, which is lower at the end.
   @discardableResult
-  func consume(_ count: Int = .max, _ take: (UnsafeRawBufferPointer) throws -> Void = { _ in }) throws -> Int
+  package func consume(_ count: Int = .max, _ take: (UnsafeRawBufferPointer) throws -> Void = { _ in }) throws
+    -> Int
   {
     var left = count
     while left > 0 {
@@ -43,7 +44,7 @@ final class BufferedSource: ByteSource {
   }
 
   /// Like ``consume(_:_:)``, but does not read what it need not.
-  func skip(_ count: Int) throws -> Int {
+  package func skip(_ count: Int) throws -> Int {
     guard count > end - start, let file = source as? FilePart else { return try consume(count) }
     let skipped = end - start + file.skip(count - (end - start))
     (start, position) = (end, position + skipped)
@@ -51,13 +52,13 @@ final class BufferedSource: ByteSource {
   }
 
   /// The next `count` bytes, or fewer at the end.
-  func bytes(_ count: Int) throws -> Bytes {
-    var bytes = Bytes()
+  package func bytes(_ count: Int) throws -> [UInt8] {
+    var bytes = [UInt8]()
     try consume(count) { bytes += $0 }
     return bytes
   }
 
-  func read(into target: UnsafeMutableRawBufferPointer) throws -> Int {
+  package func read(into target: UnsafeMutableRawBufferPointer) throws -> Int {
     try consume(min(target.count, try available().count)) { target.copyMemory(from: $0) }
   }
 }

@@ -1,16 +1,27 @@
-import CEddyImages
+import CEddyProcess
 import EddyEventLoop
-import EddyProcess
 
 /// A source as one of the machine's programs decompresses it.
-final class Decompressor: ByteSource {
+package final class Decompressor: ByteSource {
+  package enum Failure: Error, CustomStringConvertible {
+    case notInstalled(program: String)
+    case corrupt(reason: String)
+
+    package var description: String {
+      switch self {
+      case .notInstalled(let program): "cannot decompress: \(program) is not installed"
+      case .corrupt(let reason): "the compressed data is truncated or corrupt (\(reason))"
+      }
+    }
+  }
+
   /// The programs, with the first bytes of their formats.
-  private static let formats: [(program: String, magic: Bytes)] = [
+  private static let formats: [(program: String, magic: [UInt8])] = [
     ("gzip", [0x1F, 0x8B]), ("zstd", [0x28, 0xB5, 0x2F, 0xFD]), ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]),
   ]
 
   /// The program that reads a source; nil if it is not compressed.
-  static func program(for source: BufferedSource) throws -> String? {
+  package static func program(for source: BufferedSource) throws -> String? {
     let start = try source.peek(10)
     // A block of bzip2, and a frame that zstd skips.
     if start.starts(with: "BZh".utf8), start.dropFirst(4).starts(with: "1AY&SY".utf8) { return "bzip2" }
@@ -29,9 +40,9 @@ final class Decompressor: ByteSource {
   private let errors: OpenFile
 
   /// - Parameter searchPath: The folders with programs, as in the variable `PATH`.
-  init(_ source: BufferedSource, by program: String, searchPath: String) throws {
+  package init(_ source: BufferedSource, by program: String, searchPath: String) throws {
     guard let path = FileSystem.executable(program, in: searchPath) else {
-      throw Problem("cannot decompress: \(program) is not installed")
+      throw Failure.notInstalled(program: program)
     }
     var input = try Pipe()
     let output = try Pipe()
@@ -47,9 +58,9 @@ final class Decompressor: ByteSource {
     self.errors = OpenFile(errors.readEnd)
   }
 
-  func read(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
+  package func read(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
     while let input {
-      if try Errno.check(eddy_image_await(output.descriptor.number, input.descriptor.number)) == 1 { break }
+      if try Errno.check(eddy_fs_await(output.descriptor.number, input.descriptor.number)) == 1 { break }
       let bytes = try source.available()
       if bytes.isEmpty {
         self.input = nil
@@ -62,8 +73,9 @@ final class Decompressor: ByteSource {
     input = nil
     let exit = child.wait()
     if exit == .code(0) { return 0 }
-    let words = try BufferedSource(errors).bytes(300).text.split(whereSeparator: \.isWhitespace)
+    let words = String(decoding: try BufferedSource(errors).bytes(300), as: UTF8.self).split(
+      whereSeparator: \.isWhitespace)
     let reason = words.isEmpty ? "\(program): \(exit)" : words.joined(separator: " ")
-    throw Problem("the compressed data is truncated or corrupt (\(reason))")
+    throw Failure.corrupt(reason: reason)
   }
 }
