@@ -172,6 +172,16 @@ package: build
 page-tests:
 	node --test Tests/PageTests/*.test.mjs
 
+## workflow-tests: checks the GitHub Action and the CI workflows, and runs their shell steps; needs .ci/install-tools
+.PHONY: workflow-tests
+workflow-tests: build
+	PATH="$(CURDIR)/.build/release:$$PATH" .build/python/bin/python3 Tests/Workflows/run.py
+
+## image-tests: tests eddy image sync with Buildah, Skopeo and a registry on loopback; needs .ci/install-tools and root
+.PHONY: image-tests
+image-tests: build
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/ImageSync/run.py
+
 ## page-figures: measures a run's HTML report in headless Chromium, into docs/internals/benchmarks/page.md
 .PHONY: page-figures
 page-figures: build

@@ -265,7 +265,7 @@ let package = Package(
       "CommandLineTests", simulator, system,
       [
         "EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
-        "Skipping",
+        "EddyVirtualProcesses", "Skipping",
       ],
       ["EddyTool", "EddyNodeTool", "DurableNode", "MistakenHandler"],
       exclude: ["EarlierDisks", "Nodes", "Stored-f4a7f49"]),

@@ -69,7 +69,9 @@ import Testing
   @Test func partsOfASweepHaveEachSeedOnce() throws {
     for (first, count, parts) in [(1, 1000, 7), (0, 3, 3), (5, 2, 4)] {
       let all = UInt64(first)...UInt64(first + count - 1)
-      let ranges = try (1...parts).compactMap { try #require(SweepPart("\($0)/\(parts)")).seeds(of: all) }
+      let ranges = try (1...parts).compactMap {
+        try #require(SweepPart("\($0)/\(parts)")).seeds(of: SeedRanges([all]))?.contiguous
+      }
       #expect(ranges.flatMap(\.self) == Array(all))
       #expect((ranges.map(\.count).max() ?? 0) - (ranges.map(\.count).min() ?? 0) <= 1)
     }

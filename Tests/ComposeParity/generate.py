@@ -64,6 +64,10 @@ def health_check(service: Fields) -> Fields | None:
 def mounts(service: Fields, config: Fields) -> list[str]:
     # Each entry is the target, the type, the source and whether the mount is read-only.
     entries = [(m["target"], m["type"], m.get("source"), m.get("read_only")) for m in service.get("volumes", [])]
+    # Eddy calls a volume by its `name` key, if it has one. Docker's default name has the project's name as a prefix.
+    names = {key: volume["name"] for key, volume in config.get("volumes", {}).items()}
+    renamed = {key: name for key, name in names.items() if name != f"{config['name']}_{key}"}
+    entries = [(target, kind, renamed.get(source, source), read_only) for target, kind, source, read_only in entries]
     for entry in service.get("tmpfs", []):
         target, _, options = entry.partition(":")
         entries.append((target, "tmpfs", None, "ro" in options.split(",")))

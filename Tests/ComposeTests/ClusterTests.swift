@@ -42,7 +42,7 @@ import Testing
         .init(on: "b-1", .healthy), .init(on: "b-2", .healthy), .init(on: "c", .completedSuccessfully),
       ])
     project.file.variables["COMPOSE_PROFILES"] = "other,debug"
-    #expect(try project.service().dependencies.last == .init(on: "d", .started))
+    #expect(try project.service().dependencies.last == .init(on: "d", .started, isRequired: false))
   }
 
   @Test func servicesThatCannotRunTogetherAreRefused() throws {
@@ -109,6 +109,8 @@ import Testing
     #expect(try project.service().program.arguments == ["new"])
     #expect(try project.environment() == ["A=1", "B=2"])
     project.file.path = project.path + "/empty"
-    #expect(project.refusal.hasPrefix("no Compose file found in empty (looked for compose.yaml"))
+    #expect(
+      project.refusal.hasPrefix(
+        "no Compose file found in empty or its antithesis/config (looked for compose.yaml"))
   }
 }

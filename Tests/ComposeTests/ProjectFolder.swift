@@ -49,8 +49,8 @@ final class ProjectFolder {
   }
 
   func read() throws(ComposeFile.Problem) -> Composition {
-    try file.read { name, _ in
-      guard let image = images[name] else { throw ComposeFile.Problem("there is no image \(name)") }
+    try file.read { request in
+      guard let image = images[request.name] else { throw ComposeFile.MissingImage() }
       return image
     }
   }
@@ -71,6 +71,8 @@ final class ProjectFolder {
   }
 
   func notes() throws -> [String] { try read().notes.map(short) }
+
+  func warnings() throws -> [String] { try read().warnings.map(short) }
 
   private func short(_ text: String) -> String { text.replacingOccurrences(of: path + "/", with: "") }
 }

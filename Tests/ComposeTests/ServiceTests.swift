@@ -24,7 +24,8 @@ import Testing
     ("command: [x, 1]", ["enter", "x", "1"]), ("entrypoint: e f", ["e", "f"]),
     ("entrypoint: [], command: x", ["x"]),
     ("entrypoint: [''], command: x", ["x"]),
-    (#"command: 'a\ b "c \"d\" \e;" ''\f''g ""'"#, ["enter", "a b", #"c "d" \e;"#, #"\fg"#, ""]),
+    (#"command: 'a $$(b c) `d e` f\tg'"#, ["enter", "a", "$(b c)", "`d e`", "f\tg"]),
+    (#"command: 'a\ b "c \"d\" \e;" ''\f''g ""'"#, ["enter", "a b", #"c "d" e;"#, #"\fg"#, ""]),
   ])
   func theCommandIsMergedWithThatOfTheImage(keys: String, arguments: [String]) throws {
     #expect(try withImage(keys).service().program.arguments == arguments)
@@ -78,12 +79,14 @@ import Testing
     project.file.variables["HOME"] = project.path
     let file = ServiceFiles.Mount.Source.path(project.path + "/a.env")
     let mounts = try project.service().files.mounts
+    var run = ServiceFiles.Mount(.memory, at: "/run")
+    run.tmpfs.size = 1 << 20
     #expect(
       mounts.filter { $0.target != "/none" } == [
         .init(.volume("a@a-b.1"), at: "/a-b"), .init(.volume("a@a-b"), at: "/a/b"),
         .init(.path(project.path), at: "/b", isReadOnly: true), .init(.volume("a@data"), at: "/data"),
         .init(file, at: "/etc/key", isReadOnly: true), .init(.volume("kept"), at: "/logs"),
-        .init(file, at: "/logs/a", isReadOnly: true), .init(.memory, at: "/run"),
+        .init(file, at: "/logs/a", isReadOnly: true), run,
         .init(file, at: "/run/secrets/key", isReadOnly: true), .init(.memory, at: "/t"),
       ])
     #expect(mounts.contains { $0.target == "/none" })
@@ -108,22 +111,46 @@ import Testing
   @Test func keysThatArePassedOverGiveOneNote() throws {
     let project = try withImage(
       "ports: ['1:1'], build: ., init: true, privileged: false, user: root, group_add: [g], x-own: 1")
-    #expect(try project.notes() == ["compose.yaml: ignored keys: build, init, ports"])
+    #expect(try project.notes() == ["compose.yaml: ignored keys: init, ports"])
+  }
+
+  @Test func `keys that only restrict a service are ignored with a warning`() throws {
+    let project = try withImage(
+      "read_only: true, cap_drop: [ALL], cap_add: [CAP_CHOWN], security_opt: [no-new-privileges]")
+    #expect(
+      try project.warnings().map {
+        $0.hasPrefix("compose.yaml: ignored keys: cap_add, cap_drop, read_only, security_opt.")
+      } == [true])
+  }
+
+  @Test func `a command ends at a shell operator, with a warning`() throws {
+    let project = try withImage("command: a 2>b && c")
+    #expect(try project.service().program.arguments == ["enter", "a"])
+    #expect(try project.warnings().map { $0.contains("command ends at its unquoted >") } == [true])
+  }
+
+  static let policies: [(String, RestartPolicy)] = [
+    ("restart: no", .no), ("restart: unless-stopped", .always),
+    ("restart: 'on-failure:3'", .onFailure(limit: 3)),
+    (
+      "restart: always, deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}",
+      .onFailure(limit: 2)
+    ),
+  ]
+
+  @Test(arguments: policies) func `the restart policy is read`(keys: String, policy: RestartPolicy) throws {
+    #expect(try withImage(keys).service().restart == policy)
   }
 
   @Test(arguments: [
     ("enviroment: {}", "unknown key \"enviroment\" in the service a; did you mean environment?"),
     ("network_mode: host", "network_mode is not supported: "),
     ("privileged: true", "privileged is not supported: "),
-    (
-      "build: ./app",
-      """
-      build is not supported: Eddy does not build images. Build and import the image, then add 'image: a' to \
-      the service:
-        docker build -t a ./app\n
-      """
-    ),
-    ("image: none", "there is no image none"), ("command: a && b", "command contains an unquoted &"),
+    ("build: ./app", "image "), ("image: none", "image none not found"),
+    ("cap_add: [CHOWN, net_admin]", "cap_add is not supported: services cannot have NET_ADMIN"),
+    ("pre_start: [{command: x}]", "pre_start is not supported"),
+    ("tmpfs: '/a:mode=9'", "the tmpfs option mode must be"),
+    ("extra_hosts: [legacy]", "an entry of extra_hosts must be a host name and an IP address"),
     ("command: a 'b", "command has an unclosed quote"),
     ("command: ${A/b/c}", "invalid variable substitution \"${A/b/c}\""),
     ("command: ${A:-b", "${ has no closing }"),
@@ -144,7 +171,6 @@ import Testing
       "com.antithesis.exclude_from_faults must be one or more of"
     ),
     ("depends_on: [b]", "unknown service \"b\""), ("extends: a", "extends forms a cycle"),
-    ("group_add: [g]\nuser: u", "group_add is not supported"),
     ("scale: 999", "too many services (the limit is 250)"),
   ])
   func whatCannotBeRunIsRefusedWithItsLine(keys: String, start: String) throws {

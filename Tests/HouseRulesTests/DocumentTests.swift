@@ -27,11 +27,13 @@ import Testing
     }
   }
 
-  /// Paths are shown between backquotes. `NAME` stands for a file that the reader adds.
+  /// Paths are shown between backquotes. The reader adds a file that has `NAME` in its path, or follows "Write".
   @Test func pathsThatAreShownExist() throws {
     let pattern = try Pattern("`((?:Sources|Tests|Examples|Fuzz|Benchmarks|docs)/[\\w/+.-]+)`")
     for document in try Document.all() {
-      let paths = pattern.matches(in: document.text, group: 1).filter { !$0.contains("NAME") }
+      let paths = pattern.matches(in: document.text, group: 1).filter {
+        !$0.contains("NAME") && !document.text.contains("\nWrite `\($0)`")
+      }
       let missing = paths.filter {
         !FileManager.default.fileExists(atPath: SourceTree.root.appending(path: $0).path)
       }

@@ -30,7 +30,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("CEddyEventLoop", ["EventLoop", "Process"]), ("CEddyProcess", ["Process"]), ("CEddyStorage", ["Daemon"]),
+    ("CEddyEventLoop", ["EventLoop", "Process"]), ("CEddyProcess", ["Images", "Process"]),
+    ("CEddyStorage", ["Daemon"]),
     ("CEddyPage", ["Report"]),
   ])
   func fewModulesImportTheCModules(module: String, importers: [String]) throws {

@@ -127,7 +127,7 @@ struct ImageStoreTests {
     #expect(try listing(scene.find("redis:7").root) == ["f=stored"])
     let advice = problem { try scene.find("redis:8") }
     for words in [
-      "docker save redis:8 -o", "eddy image add", "x-eddy: {image: host}",
+      "image redis:8 not found",
       "Available images: etcd:3, redis:6, redis:7",
       "notes.tar: not a tar archive",
     ] {

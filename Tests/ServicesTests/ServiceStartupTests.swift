@@ -34,7 +34,7 @@ import Testing
     startup.noteCheck(of: 2, hasPassed: true, at: second(2))
     #expect(!startup.isSettled)
     #expect(startup.advance(to: second(2)) == [.start(service: 0)])
-    #expect(startup.isSettled && startup.unhealthy == nil)
+    #expect(startup.isSettled && !startup.isUnhealthy(0))
   }
 
   @Test func failuresCountOnlyAfterTheStartPeriod() throws {
@@ -53,7 +53,7 @@ import Testing
       startup.noteCheck(of: 0, hasPassed: false, at: time)
     }
     #expect(checks == [1, 2, 3, 13].map(second))
-    #expect(startup.unhealthy == 0)
+    #expect(startup.isUnhealthy(0))
   }
 
   @Test func aCheckThatTakesTooLongIsKilledAndFails() {
@@ -64,6 +64,6 @@ import Testing
     _ = startup.advance(to: second(1))
     #expect(startup.advance(to: second(4)) == [.killCheck(service: 0)])
     startup.noteCheck(of: 0, hasPassed: true, at: second(4))
-    #expect(startup.unhealthy == 0)
+    #expect(startup.isUnhealthy(0))
   }
 }

@@ -55,6 +55,9 @@ STUBS = {
     "sudo": "",
     "apt-get": "",
     "swift": "",
+    # eddy doctor must not ask the engines of this machine.
+    "docker": "exit 1",
+    "podman": "exit 1",
     "sysctl": '[ "$1" != -n ] || { [ -n "$RESTRICTION" ] && echo "$RESTRICTION"; }',
     "id": "echo 1001",
 }

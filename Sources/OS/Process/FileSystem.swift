@@ -190,7 +190,8 @@ package enum FileSystem {
   /// The target of a symbolic link. Neither the path nor the target need be UTF-8.
   package static func targetOfLink(bytes path: [UInt8]) throws(Errno) -> [UInt8] {
     var target = [UInt8](repeating: 0, count: Int(EDDY_PATH_CAPACITY))
-    return Array(target.prefix(Int(try Errno.check(eddy_read_link(path + [0], &target)))))
+    let length = try Errno.check(eddy_read_link(path + [0], &target))
+    return Array(target.prefix(Int(length)))
   }
 
   /// The target of the symbolic link `path`.

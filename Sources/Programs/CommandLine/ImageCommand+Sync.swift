@@ -38,8 +38,8 @@ extension ImageCommand {
       guard !requests.isEmpty else { return console.report("No service uses an image.") }
       var sync = ImageSync(store: ImageStore(variables: System.environment), engine: engine)
       sync.announce = console.print
-      var stale: [String] = []
-      sync.warn = { stale.append($0) }
+      var lateWarnings = requests.compactMap(\.build?.context).uniqued().compactMap(Self.warningOnResults)
+      sync.warn = { lateWarnings.append($0) }
       // The engines print a lot, so the results come last.
       var (lines, failures) = ([String](), [(name: String, reason: String)]())
       for request in requests {
@@ -48,12 +48,20 @@ extension ImageCommand {
         }
       }
       for line in lines { console.report(line) }
-      for warning in stale { console.print("warning: \(warning)") }
+      for warning in lateWarnings { console.print("warning: \(warning)") }
       for reason in failures.map(\.reason).uniqued() {
         console.print(
           "error: \(failures.filter { $0.reason == reason }.map(\.name).joined(separator: ", ")): \(reason)")
       }
       if !failures.isEmpty { throw ExitCode.notCarriedOut }
+    }
+
+    /// `COPY . .` would put the results of earlier runs into the image, which would then change after every run.
+    private static func warningOnResults(inContext context: String) -> String? {
+      let rules = (try? FileSystem.bytes(of: context + "/.dockerignore", limit: 1 << 20)) ?? []
+      guard FileStatus(context + "/store/latest") != nil, !rules.contains("store".utf8) else { return nil }
+      return
+        "Eddy's results directory is part of the build context \(context). Add the line 'store' to .dockerignore."
     }
   }
 }

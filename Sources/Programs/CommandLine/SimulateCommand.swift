@@ -61,7 +61,7 @@ struct SimulateCommand: ParsableCommand {
   @Option(help: .hidden) var awaitsSetup: Bool?
 
   /// The result of resolving the flags, if ``validate()`` could do that.
-  private var resolved = Unparsed<Planner>()
+  private var resolved = Unparsed<Result<Planner, FileProblem>>()
 
   mutating func validate() throws {
     if flags.simulation.seeds != nil, flags.run.seed != nil {
@@ -76,7 +76,12 @@ struct SimulateCommand: ParsableCommand {
     // The value of a flag that does not exist is taken for an argument of the nodes. The parser names the flag after
     // this, so that the nodes' own complaint has to wait.
     if let first = flags.nodeArguments.first, !first.hasPrefix("-") { return }
-    resolved.value = try resolve()
+    do {
+      resolved.value = .success(try resolve())
+    } catch let problem as FileProblem {
+      // The parser would hide the type of this error, which decides the exit code.
+      resolved.value = .failure(problem)
+    }
   }
 
   /// Resolves the target, and rejects flags that do not fit it.
@@ -94,7 +99,7 @@ struct SimulateCommand: ParsableCommand {
   }
 
   func run() throws {
-    let planner = try resolved.value ?? resolve()
+    let planner = try resolved.value?.get() ?? resolve()
     let plan = try planner.plan()
     let console = Console()
     // The sweep or grade that has started a batch has made this check.

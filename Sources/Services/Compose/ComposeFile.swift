@@ -14,8 +14,8 @@ package struct ComposeFile {
     package var image: ImageRequest?
     /// The TCP ports of `ports` and `expose`, as the service listens on them.
     package var ports: [Int]
-    /// Whether another service waits for this service to exit.
-    package var isSetupJob: Bool
+    /// False if another service waits for this service to exit, or if it has no replicas.
+    package var keepsRunning: Bool
   }
 
   /// The file, or a directory with a file of one of the default names.
@@ -42,8 +42,13 @@ package struct ComposeFile {
   /// The Compose file that Eddy would read for the working directory; nil if there is none.
   package static func inWorkingDirectory(variables: [String: String]) -> String? {
     let variables = Variables(values: variables, budget: Budget(), notes: Notes())
-    return (try? ProjectFiles(ComposeFile(path: "."), variables: variables))?.paths[0]
-      ?? ProjectFiles.defaultFiles(in: ".").first
+    if let files = try? ProjectFiles(ComposeFile(path: "."), variables: variables) { return files.paths[0] }
+    // Reading the project will report what is wrong.
+    let settings = (try? variables.budget.text(of: ".env", namedAt: nil)) ?? []
+    return ProjectFiles.defaultFiles(in: ".").first ?? variables.values["COMPOSE_FILE"].flatMap {
+      $0.isEmpty ? nil : $0
+    }
+      ?? (settings.contains("COMPOSE_FILE".utf8) ? "the COMPOSE_FILE of .env" : nil)
   }
 
   /// Reads everything that a run needs. The error lists all problems that were found.

@@ -24,7 +24,7 @@ package struct ServiceFiles: Sendable, Equatable {
       /// An empty folder at each start.
       case memory
       /// A file with this content.
-      case text(String)
+      case text(String, mode: UInt32)
     }
 
     package var source: Source

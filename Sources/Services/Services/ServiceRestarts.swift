@@ -15,8 +15,6 @@ package struct ServiceRestarts {
   private static let resetTime = Duration.seconds(10)
   /// A service that exits with code 0 after this time has done its work, and is not in a crash loop.
   private static let shortestWork = Duration.seconds(1)
-  /// The longest time for which a restarted service is watched.
-  private static let longestProbation = Duration.seconds(120)
 
   private struct State {
     var count = 0
@@ -38,7 +36,7 @@ package struct ServiceRestarts {
   package func count(of service: Int) -> Int { states[service].count }
   package func dueTime(of service: Int) -> Instant? { states[service].due }
 
-  /// How long a service must stay up after its latest start: longer than it lasted before its last failure.
+  /// How long a service must stay up after its latest start: longer than it has ever lasted before a failure.
   package func probation(of service: Int) -> Duration { states[service].probation }
 
   /// Schedules a restart if the service's policy asks for one. Returns whether it does.
@@ -56,7 +54,7 @@ package struct ServiceRestarts {
       ? Self.firstDelay : min(max(state.delay * 2, Self.firstDelay), Self.longestDelay)
     state.due = now + state.delay
     let hasWorked = code == 0 && uptime >= Self.shortestWork
-    state.probation = hasWorked ? .zero : min(max(Self.resetTime, uptime + uptime / 4), Self.longestProbation)
+    state.probation = hasWorked ? .zero : max(Self.resetTime, uptime + uptime / 4, state.probation)
     states[service] = state
     return true
   }

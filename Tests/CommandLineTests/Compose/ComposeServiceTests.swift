@@ -20,7 +20,10 @@ import Testing
   @Test(arguments: [
     ("{command: sh -c 'echo no config; exit 4'}", "no config"),
     ("{command: no-such-program}", "no-such-program"),
-    ("{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}", "3 times in a row"),
+    (
+      "{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}\n"
+        + "app: {command: 'true', depends_on: {client: {condition: service_healthy}}}", "3 times in a row"
+    ),
     ("{command: 'true'}", "its test commands cannot run"),
   ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])

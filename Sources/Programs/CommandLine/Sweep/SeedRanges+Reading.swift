@@ -12,9 +12,11 @@ extension SeedRanges {
     let items =
       isOneFile ? [text] : text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     let seeds = try SeedRanges(
-      items.flatMap { item in
+      items.flatMap { item -> [ClosedRange<UInt64>] in
         let isRange = item.allSatisfy { $0.isNumber || ".+- ".contains($0) }
-        return isRange ? [try SimulationFlags.range(item.filter { $0 != " " })] : try ranges(inFile: item)
+        guard isRange else { return try ranges(inFile: item) }
+        let words = item.split(separator: " ").map(String.init)
+        return try (words.isEmpty ? [item] : words).map(SimulationFlags.range)
       })
     guard !seeds.ranges.isEmpty else { throw ValidationError("lists no seeds") }
     guard seeds.count < .max else { throw ValidationError("must be a smaller range") }

@@ -20,6 +20,10 @@ extension SimulationSession {
       let code = try sweepHere(seeds.bounds)
       throw code
     }
+    // Each batch reads the project again.
+    if let pipe = runner.target.project?.words.first(where: { FileSystem.info(of: $0)?.kind == .fifo }) {
+      throw FileProblem("--seeds cannot read the project from a pipe (\(pipe)). Save it to a file first.")
+    }
     let part = try part(of: seeds)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
     let setup = runner.target.project.map { ["--awaits-setup", "\($0.test.awaitsSetup)"] } ?? []

@@ -10,9 +10,9 @@ struct ComposeStarter {
   /// Such as `db:5432`.
   let addresses: [String]
 
-  /// Nil if every service is a setup job.
+  /// Nil if no service keeps running.
   init?(_ services: [ComposeFile.Outline]) {
-    let lasting = services.filter { !$0.isSetupJob }
+    let lasting = services.filter(\.keepsRunning)
     // The application's own image is the most likely to have the tools for real tests.
     guard let client = lasting.last(where: { $0.image?.build != nil }) ?? lasting.last else { return nil }
     self.client = client.name
@@ -35,8 +35,8 @@ struct ComposeStarter {
 
     # The ports to test, as HOST:PORT, separated by spaces.
     ADDRESSES=\#(addresses.joined(separator: " ").shellQuoted)
-    # The file that lists the ports that answered before the faults.
-    ANSWERED=/tmp/eddy-test-ports
+    # The file that lists the ports that answered before the faults. Its directory survives a restart.
+    ANSWERED=$ANTITHESIS_OUTPUT_DIR/ports
 
     # can_connect HOST:PORT opens a TCP connection, with whichever tool the image has.
     can_connect() {

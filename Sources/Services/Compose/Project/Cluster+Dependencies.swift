@@ -100,7 +100,7 @@ extension Cluster {
       let advice = Spelling.advice(for: entry.key, among: project.services.map(\.name))
       throw entry.keyPlace.problem("unknown service \(entry.key.quoted)\(advice)")
     }
-    if (service.value["scale"] ?? service.value["deploy"]?["replicas"])?.scalar == "0" { return 0..<0 }
+    if service.scale?.scalar == "0" { return 0..<0 }
     throw entry.keyPlace.problem(
       "the required service \(entry.key) is disabled. Add one of its profiles to COMPOSE_PROFILES")
   }

@@ -105,7 +105,7 @@ struct Cluster {
         """
       )
     }
-    let written = service.value["scale"] ?? service.value["deploy"]?["replicas"]
+    let written = service.scale
     let count = try written?.count() ?? 1
     if let other = service.value["deploy"]?["replicas"], try other.count() != count {
       throw other.problem("deploy.replicas and scale have different values")

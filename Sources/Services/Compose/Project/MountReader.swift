@@ -162,9 +162,6 @@ struct MountReader {
     -> Mount
   {
     if entry.scalar == nil { try entry.allow(["source", "target", "uid", "gid", "mode"]) }
-    for key in ["uid", "gid", "mode"] where entry[key] != nil {
-      variables.notes.ignore(key, at: entry.place)
-    }
     let name = try (entry.scalar == nil ? entry.required("source") : entry).text()
     let declared = try project.declaration(of: name, in: section, usedAt: entry.place)
     let others = ["external", "driver", "driver_opts", "template_driver"]
@@ -172,14 +169,18 @@ struct MountReader {
     if let other = others.compactMap({ declared[$0] }).first(where: { $0.scalar != "false" }) {
       throw other.unsupported("\(section) must come from a file, an environment variable or the content key")
     }
+    for key in ["uid", "gid"] + (declared["file"] == nil ? [] : ["mode"]) where entry[key] != nil {
+      variables.notes.ignore(key, at: entry.place)
+    }
+    let mode = try declared["file"] == nil ? entry["mode"]?.fileMode() ?? 0o444 : 0
     let source: Mount.Source
     if let content = declared["content"] {
-      source = .text(try content.text())
+      source = .text(try content.text(), mode: mode)
     } else if let variable = declared["environment"] {
       guard let text = variables.use(try variable.text()) else {
         throw variable.problem("environment variable \(try variable.text()) is not set")
       }
-      source = .text(text)
+      source = .text(text, mode: mode)
     } else {
       source = try bound(declared.required("file"), variables, mayMiss: false)
     }

@@ -42,7 +42,9 @@ extension Project {
       let isBuilt = request.build != nil
       var problem = origin.keyPlace.problem(
         "image \(request.name) not found" + (isBuilt ? " (service \(service.name) builds it)" : ""))
-      problem.missingImages = [.init(name: request.name, isBuilt: isBuilt, profiles: try service.profiles)]
+      problem.missingImages = [
+        .init(name: request.name, isBuilt: isBuilt, profiles: (try? service.profiles) ?? [])
+      ]
       throw problem
     } catch {
       throw origin.problem("\(error)")
@@ -51,7 +53,7 @@ extension Project {
 
   /// The enabled services, each after the services that it depends on.
   func outline() throws -> [ComposeFile.Outline] {
-    let enabled = try enabledServices()
+    let enabled = try enabledServices().filter { $0.scale?.scalar != "0" || $0.value["build"] != nil }
     let dependencies = enabled.map { (try? $0.value["depends_on"]?.pairs()) ?? [] }
     let jobs = dependencies.joined().filter { $0["condition"]?.scalar == "service_completed_successfully" }
       .map(\.key)
@@ -68,7 +70,8 @@ extension Project {
         if image?.build != nil { image?.build = try build(of: service) }
         outlines.append(
           .init(
-            name: service.name, image: image, ports: service.ports, isSetupJob: jobs.contains(service.name)))
+            name: service.name, image: image, ports: service.ports,
+            keepsRunning: !jobs.contains(service.name) && service.scale?.scalar != "0"))
       }
     }
     for index in enabled.indices { try visit(index) }

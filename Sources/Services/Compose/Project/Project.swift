@@ -9,6 +9,8 @@ struct Project {
     /// The project's variables, also for a service of an included file.
     var variables: Variables
     var name: String { value.key }
+    /// The entry with its number of replicas.
+    var scale: Value? { value["scale"] ?? value["deploy"]?["replicas"] }
     var profiles: [String] { get throws { try value["profiles"]?.items().map { try $0.text() } ?? [] } }
   }
 
@@ -42,6 +44,7 @@ struct Project {
     services = try (root["services"]?.entries() ?? []).map {
       Service(value: $0, variables: variables)
     }
+    if services.isEmpty { try variables.notes.problems.throwAll() }
     guard !services.isEmpty else { throw start.problem("the file defines no services") }
     for section in Self.sections {
       for entry in try root[section]?.entries() ?? [] {
@@ -56,10 +59,10 @@ struct Project {
   func enabledServices(targets: [String] = []) throws -> [Service] {
     let written = variables.use("COMPOSE_PROFILES") ?? ""
     let chosen = Set(
-      try written.split { $0 == "," || $0.isWhitespace }.map(String.init)
-        + services.filter { targets.contains($0.name) }.flatMap { try $0.profiles })
+      written.split { $0 == "," || $0.isWhitespace }.map(String.init)
+        + services.filter { targets.contains($0.name) }.flatMap { (try? $0.profiles) ?? [] })
     let (enabled, disabled) = try services.reduce(into: ([Service](), [String]())) { result, service in
-      let own = try service.profiles
+      let own = try variables.notes.problems.attempt { try service.profiles } ?? []
       if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains) {
         result.0.append(service)
       } else {

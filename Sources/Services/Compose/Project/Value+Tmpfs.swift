@@ -26,12 +26,12 @@ extension Value {
   func longTmpfsOptions() throws -> TmpfsOptions {
     var options = TmpfsOptions()
     options.size = try self["size"]?.byteCount()
-    // This mode is a YAML number, which is octal only with a leading zero.
-    if let mode = self["mode"] {
-      options.mode = try mode.permissions(radix: mode.scalar?.hasPrefix("0") == true ? 8 : 10)
-    }
+    options.mode = try self["mode"]?.fileMode() ?? options.mode
     return options
   }
+
+  /// A YAML number, which is octal only with a leading zero.
+  func fileMode() throws -> UInt32 { try permissions(radix: scalar?.hasPrefix("0") == true ? 8 : 10) }
 
   private func permissions(radix: Int) throws -> UInt32 {
     guard let mode = UInt32(try text().trimmingPrefix("0o"), radix: radix), mode <= 0o7777 else {

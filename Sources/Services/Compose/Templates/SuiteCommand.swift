@@ -19,7 +19,7 @@ struct SuiteCommand {
     }
     service = name.filter { !$0.isWhitespace }
     // Other commands run without a shell, which an image may lack.
-    let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~()[]\\\n#".contains($0) }
+    let needsShell = first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
     arguments = needsShell ? ["/bin/sh", "-c", String(line.drop(while: \.isWhitespace))] : parsed.words
     let file = (parsed.words.first { !$0.contains("=") } ?? "").pathNames.last ?? ""
     program = file.isPlainName ? file : "suite"

@@ -84,13 +84,8 @@ struct EnvironmentFile {
     var text: [UInt8] = []
     rest.removeFirst()
     while let byte = rest.popFirst() {
-      if byte == quote {
-        take(while: \.isBlank)
-        guard "#\n".utf8.contains(rest.first ?? 10) else {
-          throw place.problem("only a comment may follow the closing quote")
-        }
-        return String(decoding: text, as: UTF8.self)
-      }
+      // As in Docker Compose, the next variable may follow on the same line.
+      if byte == quote { return String(decoding: text, as: UTF8.self) }
       if byte == 10 { place.line += 1 }
       let escaped = byte == UInt8(ascii: "\\") ? rest.first : nil
       if escaped == quote {

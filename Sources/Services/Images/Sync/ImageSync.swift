@@ -90,7 +90,8 @@ package struct ImageSync {
       announce("Pulling \(request.name)")
       return try engine.pull(name)
     } catch {
-      let cached = try? chosen.get().storedImage(name.qualifiedText)
+      // The engine's copy may be older than the stored image.
+      let cached = isStored ? nil : try? chosen.get().storedImage(name.qualifiedText)
       guard isStored || cached != nil else { throw error }
       warn("\(request.name) may be outdated: \(error).")
       return cached

@@ -171,10 +171,11 @@ extension RootBuilder {
           if mount.isReadOnly { readOnly.append(target + inner) }
         }
       }
-    case .text(let text):
+    case .text(let text, let mode):
       try StartError.when("the file \(mount.target) cannot be created") { () throws(Errno) in
         let file = try stage.newFolder() + "/content"
         try FileSystem.make(file, with: text)
+        try Errno.check(eddy_file_set_mode(file, mode))
         if FileStatus(root.path + target) == nil { try FileSystem.make(root.path + target) }
         try Errno.check(eddy_mount_bind(file, root.path + target))
       }

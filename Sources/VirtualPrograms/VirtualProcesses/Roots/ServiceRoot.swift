@@ -87,7 +87,7 @@ final class ServiceRoots {
       Result { () throws(StartError) in
         var builder = try RootBuilder(service, sharing: shared, on: stage)
         return try builder.build(
-          hosts: hosts.file(of: node) + service.host.extraHosts.map { $0 + "\n" }.joined())
+          hosts: service.host.extraHosts.map { $0 + "\n" }.joined() + hosts.file(of: node))
       }
     }
   }

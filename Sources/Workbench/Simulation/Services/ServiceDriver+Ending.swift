@@ -163,20 +163,22 @@ extension ServiceDriver {
   private var liveServices: [Int] { services.indices.filter { !startup.hasCompleted($0) } }
 
   private var checkedServices: [Int] {
-    liveServices.filter { services[$0].healthCheck != nil && !unhealthyAtStart.contains($0) }
+    liveServices.filter {
+      services[$0].healthCheck != nil && (unhealthyAtStart[$0] == nil || onceHealthy.contains($0))
+    }
   }
 
   func beginHealthChecks() -> Bool {
     guard run.testRecord.commands.allSatisfy({ $0.failure == nil }) else { return end() }
     for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
-    let longestProbation = services.indices.map(restarts.probation).max() ?? .zero
-    return enter(.checkingHealth, for: max(patience, Self.startTime, longestProbation * 2))
+
+    return enter(.checkingHealth, for: max(patience, Self.startTime))
   }
 
   func checkHealth(at now: Instant) -> Bool {
     let checked = checkedServices
     let isOver = checked.allSatisfy(startup.isHealthy) && !isAnyStarting && now >= endOfRestarts ?? now
-    guard isOver && unstableServices.isEmpty || now >= deadline else { return false }
+    guard isOver && unstableServices.isEmpty || isOutOfTime(at: now) else { return false }
     let looping = failCrashLoops()
     for service in checked where !looping.contains(service) {
       let (name, isHealthy) = (services[service].name, startup.isHealthy(service))
@@ -201,16 +203,7 @@ extension ServiceDriver {
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
           gap: isHealthy || isFailure ? nil : gap))
     }
-    if run.effectiveFaultCount > 0, !checked.isEmpty || checksOnlyHealth {
-      run.evidence.add(
-        Evidence.Item(.checker, Evidence.healthAfterFaults, count: liveServices.count, need: .optional))
-      let unchecked = liveServices.filter { services[$0].healthCheck == nil }.map { services[$0].name }
-      if checksOnlyHealth, !unchecked.isEmpty {
-        run.evidence.warnings.append(
-          "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
-        )
-      }
-    }
+    addHealthEvidence(checked: checked, live: liveServices)
     return end()
   }
 }

@@ -10,7 +10,16 @@ extension ServiceDriver {
   /// Warns if the time limit has cut off a test that consists of its services, or the faults of a singleton driver.
   func warnOfTimeLimit() {
     let limit = options.timeLimit.short
-    if schedule == nil, test.until == nil, !test.usesMessages {
+    let exits = run.testRecord.endedServices.filter { $0.ending == .exited(code: 0) && $0.end > run.origin }
+    if checksOnlyHealth, run.effectiveFaultCount == 0, !exits.isEmpty {
+      let names = exits.map { services[$0.node].name }.enumerated(limit: 4)
+      run.evidence.warnings.append(
+        "\(names) exited with code 0, which counts as a pass. A server that exits may have failed.")
+    }
+    // A run that checks only the health after faults has no workload, and another warning says so.
+    let isHealthTest =
+      checksOnlyHealth && run.effectiveFaultCount > 0 && exits.isEmpty && run.testRecord.observations.isEmpty
+    if schedule == nil, test.until == nil, !test.usesMessages, !isHealthTest {
       let names = services.indices.filter { !startup.hasCompleted($0) }.map { services[$0].name }
       run.evidence.warnings.append(
         "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
@@ -39,9 +48,52 @@ extension ServiceDriver {
     run.evidence.warnings.append("\(name) exited with code 0 \(time) and was not restarted.")
   }
 
+  private func warnOfUnhealthyStarts() {
+    for (service, failure) in unhealthyAtStart.sorted(by: { $0.key < $1.key }) {
+      let name = services[service].name
+      let sentence =
+        "\(name) was unhealthy at startup: its \(failure) No service requires it to be healthy, so the test went on."
+      guard !onceHealthy.contains(service) else {
+        run.evidence.warnings.append("\(sentence) To make the test wait for \(name), raise its start_period.")
+        continue
+      }
+      let gap =
+        "\(sentence) It never became healthy. Fix the health check, or turn it off with healthcheck: {disable: true}."
+      let isOnlyCheck = checksOnlyHealth && run.effectiveFaultCount > 0
+      run.evidence.add(
+        Evidence.Item(.service, name, count: 0, need: isOnlyCheck ? .everyRun : .optional, gap: gap))
+    }
+  }
+
+  /// Records that the services were healthy after the faults, and which services that does not cover.
+  func addHealthEvidence(checked: [Int], live: [Int]) {
+    guard run.effectiveFaultCount > 0, !checked.isEmpty || checksOnlyHealth else { return }
+    run.evidence.add(Evidence.Item(.checker, Evidence.healthAfterFaults, count: live.count, need: .optional))
+    guard checksOnlyHealth else { return }
+    let unchecked = live.filter { services[$0].healthCheck == nil }.map { services[$0].name }
+    if !unchecked.isEmpty {
+      run.evidence.warnings.append(
+        "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
+      )
+    }
+    for ended in run.testRecord.endedServices where ended.ending == .exited(code: 0) && ended.end > run.origin
+    {
+      // A service without a health check may be the workload.
+      let service = services[ended.node]
+      let gap =
+        "\(service.name) exited with code 0 during the test, so its health after the faults was not checked. If it is meant to "
+        + "exit, pass it to --until."
+      run.evidence.add(
+        Evidence.Item(
+          .service, service.name, count: 0, need: service.healthCheck == nil ? .optional : .everyRun, gap: gap
+        ))
+    }
+  }
+
   /// Adds what is known only when the run is over.
   func addEvidence() {
     warnOfRestarts()
+    warnOfUnhealthyStarts()
     if let until = test.until, restarted.contains(until) {
       run.evidence.warnings.append(
         """
@@ -61,7 +113,8 @@ extension ServiceDriver {
       guard case let name = services[ended.node].name, !jobs.contains(name) || ended.node == test.until else {
         continue
       }
-      run.evidence.add(Evidence.Item(.checker, "exit code of \(name)", count: 1, need: .optional))
+      let check = if case .restarted = ended.ending { Evidence.restarts } else { "exit code of \(name)" }
+      run.evidence.add(Evidence.Item(.checker, check, count: 1, need: .optional))
     }
   }
 }

@@ -53,16 +53,31 @@ extension ServiceDriver {
     guard restarts.count(of: node) > 0 else { return }
     switch stage {
     case .starting, .recovering: startup.noteStart(of: node, at: run.now)
-    case .checkingHealth where !unhealthyAtStart.contains(node): startup.checkUntilHealthy(node, at: run.now)
+    case .checkingHealth: startup.checkUntilHealthy(node, at: run.now)
     default: break
     }
+  }
+
+  /// Whether the final health checks must end. At their deadline, a restarted service gets one more chance to stay up.
+  func isOutOfTime(at now: Instant) -> Bool {
+    let unstable = unstableServices
+    if let start = startOfLastChance {
+      return now >= deadline || unstable.isEmpty
+        || run.testRecord.endedServices.contains { $0.end > start && unstable.contains($0.node) }
+    }
+    guard now >= deadline else { return false }
+    let ends = unstable.map { (starts[$0] ?? restarts.dueTime(of: $0) ?? now) + restarts.probation(of: $0) }
+    guard let end = ends.max() else { return true }
+    (startOfLastChance, deadline) = (now, end)
+    return false
   }
 
   /// Turns the last exit of each service that never stayed up into a failure. Returns those services.
   @discardableResult
   func failCrashLoops() -> [Int] {
     unstableServices.filter { service in
-      guard let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
+      guard starts[service] == nil || startOfLastChance == nil,
+        let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
         case .restarted(let code) = run.testRecord.endedServices[last].ending
       else { return false }
       run.testRecord.endedServices[last].ending = .crashLoop(
@@ -87,25 +102,20 @@ extension ServiceDriver {
     return true
   }
 
-  /// Adds a warning for each service that failed and was restarted, because the restarts may hide a bug.
+  /// Adds a warning for each service that its policy has restarted, because the restarts may hide a bug.
   func warnOfRestarts() {
-    for (node, service) in services.enumerated() {
+    for (node, service) in services.enumerated() where restarts.count(of: node) > 0 {
       let exits = run.testRecord.endedServices.filter { $0.node == node }
-      guard exits.allSatisfy({ $0.failure == nil }), let last = exits.last(where: \.isRestartedFailure),
-        case .restarted(let code) = last.ending
+      let restarted = exits.compactMap {
+        if case .restarted(let code) = $0.ending { (code, $0.output.last) } else { nil }
+      }
+      guard exits.allSatisfy({ $0.failure == nil }),
+        let (code, line) = restarted.last(where: { $0.0 != 0 }) ?? restarted.last
       else { continue }
-      let printed = last.output.last.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
+      let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
       run.evidence.warnings.append(
-        """
-        the restart policy of \(service.name) restarted it after \(exits.count(where: \.isRestartedFailure).counted("failure")). \
-        The last time, it exited with code \(code)\(printed). To make such an exit fail the test, set restart: "no".
-        """)
+        "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
+          + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#))
     }
-  }
-}
-
-extension CommandRun {
-  fileprivate var isRestartedFailure: Bool {
-    if case .restarted(let code) = ending { code != 0 } else { false }
   }
 }

@@ -99,7 +99,7 @@ extension ServiceDriver {
 
 extension ServiceDriver {
   private func advanceStart(at now: Instant) -> Bool {
-    warnOfUnhealthyServices()
+    noteUnhealthyServices()
     if !setupReporters.isEmpty, startup.haveAllStarted, !isAnyStarting { return beginFirst() }
     if let service = startup.unhealthy {
       let last = lastChecks[service]?.lastLine
@@ -123,21 +123,10 @@ extension ServiceDriver {
   }
 
   /// As in Docker Compose, an unhealthy service only stops the services that require it to be healthy.
-  private func warnOfUnhealthyServices() {
+  private func noteUnhealthyServices() {
     guard startup.unhealthy == nil else { return }
-    let hasFaults = !options.faults.isEmpty || !options.script.isEmpty
-    for service in services.indices
-    where startup.isUnhealthy(service) && unhealthyAtStart.insert(service).inserted {
-      let name = services[service].name
-      let gap =
-        """
-        \(name) is unhealthy: its \(healthFailure(of: service)) No service requires it to be healthy, so the test \
-        continues, but Eddy does not check its health again. Fix the health check, or turn it off with \
-        healthcheck: {disable: true}.
-        """
-      run.evidence.add(
-        Evidence.Item(
-          .service, name, count: 0, need: checksOnlyHealth && hasFaults ? .everyRun : .optional, gap: gap))
+    for service in services.indices where startup.isUnhealthy(service) && unhealthyAtStart[service] == nil {
+      unhealthyAtStart[service] = healthFailure(of: service)
     }
   }
 
@@ -192,6 +181,8 @@ extension ServiceDriver {
   private func beginFirst() -> Bool {
     startup.endChecks()
     guard !test.isOnlySetup else { return end() }
+    // These services may only be slow.
+    for service in unhealthyAtStart.keys.sorted() { startup.checkUntilHealthy(service, at: run.now) }
     if let ended = test.composition.templates.flatMap(\.commands).map(\.service).first(
       where: startup.hasCompleted)
     {

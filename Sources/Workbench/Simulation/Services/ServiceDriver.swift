@@ -35,8 +35,10 @@ final class ServiceDriver {
   var deadline: Instant
   var startup: ServiceStartup
   var restarts: ServiceRestarts
-  /// The services whose health check failed during startup, while no service had to wait for them.
-  var unhealthyAtStart: Set<Int> = []
+  /// How the health checks failed during startup, of the services that no other service had to wait for.
+  var unhealthyAtStart: [Int: String] = [:]
+  /// When the final health checks ran out of time while a restarted service was still being watched.
+  var startOfLastChance: Instant?
   /// Nil if the services are the whole test.
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.

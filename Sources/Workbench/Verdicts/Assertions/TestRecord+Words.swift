@@ -98,6 +98,8 @@ extension CommandRun {
     let sentence =
       "\(subject) \(failure ?? "exited") at \(end.seconds), \((end - start).short) after it started."
     let printed = output.filter { !$0.allSatisfy(\.isWhitespace) }.map { $0.onOneLine.excerpt(limit: 400) }
-    return printed.isEmpty ? "\(sentence) It printed nothing." : sentence.quoting(printed)
+    var advice = ""
+    if case .crashLoop(code: 0, _) = ending { advice = #" If it is meant to exit, set restart: "no"."# }
+    return printed.isEmpty ? "\(sentence) It printed nothing.\(advice)" : (sentence + advice).quoting(printed)
   }
 }

@@ -6,6 +6,8 @@ import EddyTiming
 extension Evidence {
   /// The name of the check that services are healthy again after faults.
   package static let healthAfterFaults = "health after faults"
+  /// The name of the check that services stay up after their restart policy has restarted them.
+  package static let restarts = "uptime after restarts"
   /// The name of the item for all drivers together.
   package static let anyDriver = "any driver"
 
@@ -16,9 +18,13 @@ extension Evidence {
       let title = command.title(among: nodes)
       let started = runs[title] ?? []
       let count = started.count { $0.ending != .killed }
+      let hasExited = record.endedServices.contains { exit in
+        exit.node == command.node && started.contains { $0.end == exit.end }
+      }
+      let advice = hasExited ? "Its service exited. Run it in a service that keeps running." : Self.exemption
       let repeats = ["parallel_driver_", "serial_driver_", "anytime_"].contains(where: command.name.hasPrefix)
       let gap =
-        "\(title) was killed before it finished\(started.count > 1 ? ", every time it ran" : ""). \(Self.exemption)"
+        "\(title) was killed before it finished\(started.count > 1 ? ", every time it ran" : ""). \(advice)"
       add(
         Item(
           .command, title, count: count, need: repeats ? .sweep : .run,
@@ -56,9 +62,9 @@ extension Evidence {
   /// Adds a gap if no check at all could have failed, and a warning if only health checks could.
   mutating func requireAnyCheck() {
     let checks = items.filter { ($0.kind == .command || $0.kind == .checker) && $0.count > 0 }
-    if checks.map(\.name) == [Self.healthAfterFaults] {
+    if checks.map(\.name).filter({ $0 != Self.restarts }) == [Self.healthAfterFaults] {
       warnings.append(
-        "the only check was that the services are healthy after the faults. To check more, run a test suite with --run, or create test commands with 'eddy new compose'."
+        "the only check was that the services are healthy after the faults. To check more, run a test suite with --run or --until, or create test commands with 'eddy new compose'."
       )
     }
     guard !checks.isEmpty || !items.contains(where: { $0.kind != .fault && $0.leavesRunUnknown }) else {

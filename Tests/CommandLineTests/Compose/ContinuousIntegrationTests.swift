@@ -1,0 +1,100 @@
+import Foundation
+import Testing
+
+/// Lists of seeds, and SARIF as GitHub requires it.
+@Suite struct ContinuousIntegrationTests {
+  private let echo = "eddy simulate -w echo --time-limit 1"
+
+  @Test(arguments: ["cat", "iconv -t utf-16", "sed 's/$/\\r/'"])
+  func `the parts of a list of seeds run each seed once`(filter: String) throws {
+    let project = try ProjectFolder(services: "")
+    try project.write("clean", "# Regression seeds\n17  # lost write\n\n18446744073709551615\n40..42\n17\n")
+    let sweep = "\(echo) --seeds seeds.txt,1..3,41"
+    let first = try project.shell(
+      "\(filter) < clean > seeds.txt; \(sweep) --part 1/2 --findings 1.jsonl; eddy summary 1.jsonl")
+    #expect(
+      first.code == 255 && first.text.contains("4 of 8 seeds")
+        && first.text.contains("not run: 40..42, 1844"), "\(first.text)")
+    let both = try project.shell("\(sweep) --part 2/2 --findings 2.jsonl && eddy summary ?.jsonl")
+    #expect(both.code == 0 && both.text.contains("  8 seeds, 0 failing"), "\(both.text)")
+  }
+
+  @Test func `seeds that spaces separate are not joined`() throws {
+    #expect(
+      try ProjectFolder(services: "").shell("\(echo) --seeds '1 2, 5'").text.contains("3 seeds, 0 failing"))
+  }
+
+  @Test(arguments: [("1\nseven", "seeds.txt:2: 'seven' is not a seed"), ("# none", "lists no seeds")])
+  func `a wrong list of seeds is rejected`(content: String, words: String) throws {
+    let project = try ProjectFolder(services: "")
+    try project.write("seeds.txt", content)
+    let (code, text) = try project.shell("\(echo) --seeds seeds.txt")
+    #expect(code == 254 && text.contains(words), "\(text)")
+  }
+
+  @Test func `every result has a place in the repository, and every run has its own category`() throws {
+    let project = try ProjectFolder(services: "")
+    try project.write(
+      "app/compose.yaml",
+      "services:\n  client: {command: sleep infinity}\n  db: {command: [sh, -c, 'sleep 40; exit 1']}")
+    try project.writeScript("app/test/first_a", "always \(String(repeating: "x", count: 900)) false")
+    try project.writeScript("app/test/anytime_b", "exit 1")
+    try project.shell(
+      """
+      mkdir .git; cd app
+      eddy simulate --test client:test --time-limit 60 --seeds 1..1 --findings a.findings
+      for rate in $(seq 21); do \(echo) --rate $rate --operations 0 --seeds 1..1 --findings $rate.findings; done
+      eddy summary a.findings [0-9]*.findings --sarif out.sarif
+      """)
+    let log = try JSONDecoder().decode(Log.self, from: Data(project.text(of: "app/out.sarif").utf8))
+    #expect(log.runs.count == 20 && Set(log.runs.map(\.automationDetails.id)).count == 20)
+    #expect(log.runs.flatMap(\.results).allSatisfy { $0.ruleId.utf8.count <= 255 })
+    let places = log.runs.map {
+      $0.results.map(\.locations[0].physicalLocation).map {
+        "\($0.artifactLocation.uri):\($0.region.startLine)"
+      }
+    }
+    #expect(places[0] == ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
+    #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
+  }
+
+  @Test func `dummy values and URLs of the SDKs are not taken for paths`() throws {
+    let locations = [
+      #""file": "file", "function": "function""#, #""file": "file:///p/a%20b.mjs", "begin_line": 2"#,
+    ]
+    let lines = locations.enumerated().map {
+      #"{"antithesis_assert": {"assert_type": "always", "hit": true, "id": "\#($0)", "condition": false, "location": {\#($1)}}}"#
+    }
+    let project = try ProjectFolder(services: "app: {command: cat /p/lines, volumes: ['.:/p']}")
+    try project.write("lines", lines.map { $0 + "\n" }.joined())
+    let (_, text) = try project.eddy("simulate")
+    #expect(
+      text.split(separator: "\n").filter { $0.contains("Location: ") } == ["  Location: a b.mjs:2"], "\(text)"
+    )
+  }
+}
+
+/// The fields of SARIF that GitHub requires.
+private struct Log: Decodable {
+  struct Artifact: Decodable { let uri: String }
+  struct Region: Decodable { let startLine: Int }
+  struct Location: Decodable { let physicalLocation: Place }
+  struct Automation: Decodable { let id: String }
+
+  struct Place: Decodable {
+    let artifactLocation: Artifact
+    let region: Region
+  }
+
+  struct Result: Decodable {
+    let ruleId: String
+    let locations: [Location]
+  }
+
+  struct Run: Decodable {
+    let automationDetails: Automation
+    let results: [Result]
+  }
+
+  let runs: [Run]
+}

@@ -1,0 +1,100 @@
+import EddyCompose
+import EddyServices
+import Testing
+
+/// Which files are read, and how their problems are reported.
+@Suite struct ProjectFilesTests {
+  private func service(_ command: String) -> String { "services: {a: {command: \(command)}}" }
+
+  @Test(arguments: [
+    (["docker-compose.yaml": "yaml", "docker-compose.yml": "yml"], "yml"),
+    (["compose.yml": "own", "antithesis/config/docker-compose.yaml": "other"], "own"),
+    (["antithesis/config/docker-compose.yaml": "other"], "other"),
+    (
+      ["compose.yml": "base", "compose.override.yaml": "yaml", "docker-compose.override.yml": "later"], "yaml"
+    ),
+  ])
+  func `a directory stands for the files that Docker Compose would read`(
+    files: [String: String], command: String
+  ) throws {
+    let project = try ProjectFolder(
+      "", Dictionary(uniqueKeysWithValues: files.map { ("p/" + $0, service($1)) }))
+    project.file.path = project.path + "/p"
+    #expect(try project.service().program.arguments == [command])
+  }
+
+  @Test func `COMPOSE_FILE and env files select the files and their variables`() throws {
+    let project = try ProjectFolder(
+      service("base"),
+      [
+        ".env": "COMPOSE_FILE=compose.yaml:test.yaml\nV=default", "test.yaml": service("$V"),
+        "ci.env": "V=ci",
+      ])
+    project.file.path = project.path
+    #expect(try project.service().program.arguments == ["default"])
+    project.file.environmentFiles = [project.path + "/ci.env"]
+    #expect(try project.service().program.arguments == ["base"])
+    (project.file.path, project.file.overrides) = (
+      project.path + "/compose.yaml", [project.path + "/test.yaml"]
+    )
+    #expect(try project.service().program.arguments == ["ci"])
+  }
+
+  @Test func `all problems are reported at once, without their consequences`() throws {
+    let project = try ProjectFolder(
+      """
+      services:
+        web:
+          build: .
+          privileged: true
+          devices: [/dev/kvm]
+          depends_on: {db: {condition: service_healthy}, cahce: {}}
+        db:
+          image: postgres:16
+          enviroment: {}
+          volumse: []
+          working_dir: ${DIRECTORY:?}
+          volumes: ['a:/a', 'b:/b']
+      name: shop
+      """)
+    let lines = project.refusal.split(separator: "\n").map {
+      $0.split(separator: " ").prefix(3).joined(separator: " ")
+    }
+    #expect(
+      lines == [
+        "the Compose project", "compose.yaml:3: image shop-web", "compose.yaml:4: privileged is",
+        "compose.yaml:5: devices is",
+        "compose.yaml:6: unknown service", "compose.yaml:8: image postgres:16", "compose.yaml:9: unknown key",
+        "compose.yaml:10: unknown key", "compose.yaml:11: environment variable", "compose.yaml:12: \"a\" is",
+        "compose.yaml:12: \"b\" is",
+      ])
+  }
+
+  @Test func `the syntax of YAML 1.2 is read, and strings stay as they are`() throws {
+    let project = try ProjectFolder(
+      """
+      x-é: &common.env {A: "&a.b {c:}", HOME:}
+      services: {a: {command: run, environment: *common.env}}
+      """)
+    project.file.variables["HOME"] = "/h"
+    #expect(try project.environment() == ["A=&a.b {c:}", "HOME=/h"])
+  }
+
+  @Test func `a service borrows the volumes of another service`() throws {
+    let project = try ProjectFolder(
+      """
+      services:
+        a: {command: run, volumes_from: ['b:ro'], volumes: ['own:/own']}
+        b: {command: run, volumes: ['data:/data', 'data:/own'], tmpfs: /t}
+      volumes: {own: , data: {external: true}}
+      """)
+    #expect(
+      try project.service().files.mounts == [
+        .init(.volume("data"), at: "/data", isReadOnly: true), .init(.volume("own"), at: "/own"),
+      ])
+    #expect(
+      try project.warnings() == [
+        "compose.yaml:4: the external volume data starts as a new volume in each run."
+      ])
+  }
+}
