@@ -29,7 +29,7 @@ import Testing
 
     let image: String
     let arguments: [String]
-    let environment: [String]
+    var environment: [String]
     let user: String?
     let workingDirectory: String
     let hostname: String
@@ -82,14 +82,25 @@ import Testing
     #expect(composition.services.map(\.name).sorted() == expected.services.keys.sorted(), "\(directory)")
     for definition in composition.services {
       let image = try #require(outlines.first { $0.name == definition.name }?.image)
-      let fields = zip(
-        Mirror(reflecting: service(definition, image)).children,
-        Mirror(reflecting: try #require(expected.services[definition.name])).children)
-      for (ours, docker) in fields {
+      let fields = try [service(definition, image), #require(expected.services[definition.name])].map {
+        Mirror(reflecting: try withoutKnownDifferences($0, in: directory)).children
+      }
+      for (ours, docker) in zip(fields[0], fields[1]) {
         #expect(
           "\(ours.value)" == "\(docker.value)", "\(ours.label ?? "") of \(definition.name) in \(directory)")
       }
     }
+  }
+
+  /// Docker Compose ignores `!reset` on a variable if the variables were a list or have been merged before, which
+  /// contradicts its specification. It also keeps the carriage returns in an env file's multi-line values.
+  private func withoutKnownDifferences(_ service: Service, in directory: String) throws -> Service {
+    let files = try FileManager.default.subpathsOfDirectory(atPath: directory).filter { $0.hasSuffix("ml") }
+    let text = try files.map { try String(contentsOfFile: "\(directory)/\($0)", encoding: .utf8) }.joined()
+    var service = service
+    service.environment = service.environment.filter { !text.contains("\($0.prefix { $0 != "=" }): !reset") }
+      .map { $0.replacing("\r\n", with: "\n") }
+    return service
   }
 
   private func service(_ definition: ServiceDefinition, _ image: ImageRequest) -> Service {

@@ -80,6 +80,18 @@ import Testing
     #expect(try project.environment() == ["A=&a.b {c:}", "HOME=/h"])
   }
 
+  @Test func `reset removes an entry, after extends has been resolved`() throws {
+    let project = try ProjectFolder(
+      "services: {a: {command: run, environment: [A=1, B=1], depends_on: [c]}, b: {extends: a, depends_on: !reset []}, c: {}}",
+      [
+        "compose.override.yaml":
+          "services: {a: {environment: {A: !reset null}, depends_on: {c: !reset null}}, c: !reset null}"
+      ])
+    (project.file.path, project.file.variables["A"]) = (project.path, "shell")
+    #expect(try project.read().services.map(\.dependencies) == [[], []])
+    #expect(try project.environment("a") == ["B=1"] && project.environment("b") == ["A=1", "B=1"])
+  }
+
   @Test func `a service borrows the volumes of another service`() throws {
     let project = try ProjectFolder(
       """

@@ -23,7 +23,7 @@ import Testing
   @Test(arguments: [
     ("always", "exit 1", "never stayed up"), ("always", "true", "never stayed up"),
     ("on-failure", "sleep 15; exit 1", "never stayed up"),
-    ("on-failure", "rm /long && sleep 22 || { touch /long; sleep 1; }; exit 1", "never stayed up"),
+    ("on-failure", "rm /long && sleep 12 || { touch /long; sleep 1; }; exit 1", "never stayed up"),
     ("on-failure:2", "exit 3", "exited with code 3"),
     ("always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; kill -SEGV $$$$", "SIGSEGV"),
     ("always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; exit 134", "exited with code 134"),

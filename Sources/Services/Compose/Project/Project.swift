@@ -134,8 +134,7 @@ extension Project {
         let resolved = try services.entries().map {
           try resolve($0, in: [document, root], variables: variables)
         }
-        document = document.with(
-          .map(try document.removing("services").entries() + [services.with(.map(resolved))]))
+        document = try document.setting(services.with(.map(resolved)))
       }
       root = try root.merged(with: document).withoutResets.checkingSize()
     }
@@ -189,8 +188,13 @@ extension Project {
       throw link.problem("\(roots[0].place.file) has no service \(name.quoted) to extend")
     }
     try variables.budget.spend(base.bytes, at: link.place)
-    return try resolve(base, in: roots, variables: variables, depth: depth + 1).withoutResets
-      .extended(by: service.removing("extends"))
+    var resolved = try resolve(base, in: roots, variables: variables, depth: depth + 1).withoutResets
+    // The default build context is the directory of the file that extends.
+    if var build = resolved["build"], build.isMap, build["context"] == nil {
+      build.place.folder = link.place.folder
+      resolved = try resolved.setting(build)
+    }
+    return try resolved.extended(by: service.removing("extends"))
   }
 }
 

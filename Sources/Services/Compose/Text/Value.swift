@@ -84,6 +84,9 @@ struct Value {
     return with(.map(entries.filter { $0.key != key }))
   }
 
+  /// The same map with an entry in place of the entry that has its key.
+  func setting(_ entry: Value) throws -> Value { with(.map(try removing(entry.key).entries() + [entry])) }
+
   /// A map entry at the same place.
   func entry(_ key: String, _ text: String) -> Value {
     var entry = with(.text(text)).named(key)

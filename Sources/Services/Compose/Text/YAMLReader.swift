@@ -161,6 +161,11 @@ struct YAMLReader {
         own.append(entry)
       }
     }
+    // `!reset` discards the values of earlier files, but not the value that `<<` provides.
+    let provided = Dictionary(merged.map { ($0.key, $0) }) { first, _ in first }
+    for (index, entry) in own.enumerated() where entry.isReset {
+      own[index].content = provided[entry.key]?.content ?? .null
+    }
     return merged.filter { lines.updateValue(0, forKey: $0.key) == nil } + own
   }
 }
