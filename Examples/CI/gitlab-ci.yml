@@ -39,6 +39,9 @@ eddy-shard:
     - export PATH="$CI_PROJECT_DIR/.eddy:$PATH"
     - apt-get update -qq
     - apt-get install -y -qq buildah ca-certificates skopeo
+    # Resolve short image names in Dockerfiles as Docker does.
+    - mkdir -p ~/.config/containers
+    - echo 'unqualified-search-registries = ["docker.io"]' > ~/.config/containers/registries.conf
     - eddy doctor
     - eddy image sync
     # Seeds that once failed, one per line. Create this file when you fix your first bug.

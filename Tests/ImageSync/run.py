@@ -185,7 +185,7 @@ class Builds(RealEngines):
         self.write("Dockerfile", "FROM docker.io/library/tiny:1\nCOPY content /\nRUN echo ran > /ran\n")
         self.write("content", "one\n")
         self.compose(web={"build": "."})
-        self.assertIn("eddy image sync", self.simulate(code=255).stderr)
+        self.assertIn("eddy image sync", self.simulate(code=254).stderr)
         self.assertIn("Building shop-web with buildah", self.sync(prints=["Added shop-web"]))
         self.assert_content("web", "one")
         self.simulate("--run", "web: cat /ran")

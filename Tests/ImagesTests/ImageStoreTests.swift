@@ -114,6 +114,16 @@ struct ImageStoreTests {
     #expect(status("\(scene.folder)/calls").st_size == 1)
   }
 
+  @Test func `the exact name comes before the name that Podman would give`() throws {
+    let scene = try Scene()
+    let images = ["localhost/redis:7", "redis:7", "localhost/app:1"].map {
+      TestImage(layers: [[.file("f", $0)]], tags: [$0])
+    }
+    try scene.write("images.tar", TestImage.saved(images[0], images[1], images[2]).archive)
+    #expect(try listing(scene.find("redis:7").root) == ["f=redis:7"])
+    #expect(try listing(scene.find("app:1").root) == ["f=localhost/app:1"])
+  }
+
   @Test func anArchiveBesideTheFileIsFoundByTagOrElseByName() throws {
     let scene = try Scene()
     try scene.write("redis.tar", archive("6", "redis:6"))

@@ -21,6 +21,8 @@ if [ -n "$EDDY_INPUT_BINARY" ]; then
     fail "The input \"binary\" is \"$EDDY_INPUT_BINARY\", which is neither a file nor a command on PATH."
   # A file from a downloaded artifact is not executable.
   [ "$binary" -ef "$directory/eddy" ] || install -m 755 -- "$binary" "$directory/eddy"
+  node=$(dirname -- "$binary")/eddy-node
+  [ ! -f "$node" ] || [ "$node" -ef "$directory/eddy-node" ] || install -m 755 -- "$node" "$directory/eddy-node"
 else
   # The checkout of an action has no commit ID, and hashFiles() reads only the workspace. A build depends on the
   # runner's C library, so the key also covers the operating system.

@@ -50,7 +50,8 @@ import Testing
         b:
           command: sh -c 'test -e /seen/outer -a -d /seen/wal -a ! -e /seen/wal/inner && grep -x hello /run/secrets/key'
           volumes: ["outer:/seen:ro"]
-          secrets: [key]
+          user: '1000'
+          secrets: [{source: key, uid: '1000', mode: 0400}]
           depends_on: {a: {condition: service_completed_successfully}}
         a: {command: touch /data/outer /data/wal/inner, volumes: ["outer:/data", "inner:/data/wal"]}
       volumes: {outer: , inner: }

@@ -53,6 +53,14 @@ import Testing
     #expect(code == 0 && text.contains("the only check was"), "\(text)")
   }
 
+  @Test func `a first exit while another service is watched is no crash loop`() throws {
+    let services = [("a", 590), ("b", 1_000)].map {
+      "\($0): {restart: on-failure, command: [sh, -c, 'mkdir /ran || exec sleep infinity; sleep \($1); exit 1']}"
+    }
+    let (code, text) = try run(services.joined(separator: "\n"), "--time-limit 600")
+    #expect(code == 0, "\(text)")
+  }
+
   @Test func `a service that becomes healthy late must be healthy after the faults`() throws {
     let script = "rm -f /up; mkdir /lock && sleep 5 && touch /up; sleep infinity"
     let api = "api: {command: [sh, -c, '\(script)'], healthcheck: {test: test -e /up, interval: 1s}}"

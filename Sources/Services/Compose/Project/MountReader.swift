@@ -172,7 +172,9 @@ struct MountReader {
     for key in ["uid", "gid"] + (declared["file"] == nil ? [] : ["mode"]) where entry[key] != nil {
       variables.notes.ignore(key, at: entry.place)
     }
-    let mode = try declared["file"] == nil ? entry["mode"]?.fileMode() ?? 0o444 : 0
+    var mode = try declared["file"] == nil ? entry["mode"]?.fileMode() ?? 0o444 : 0
+    // The file belongs to root, so its intended owner needs the permissions as any other user.
+    if entry["uid"] != nil || entry["gid"] != nil { mode |= (mode >> 6 | mode >> 3) & 0o7 }
     let source: Mount.Source
     if let content = declared["content"] {
       source = .text(try content.text(), mode: mode)

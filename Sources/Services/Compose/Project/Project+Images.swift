@@ -7,7 +7,7 @@ import EddyServices
 extension Project {
   /// The build keys that do not change an image's files.
   private static let irrelevantBuildKeys = [
-    "cache_from", "cache_to", "isolation", "labels", "platforms", "provenance", "sbom", "tags",
+    "cache_from", "cache_to", "isolation", "labels", "platforms", "provenance", "sbom",
   ]
 
   /// The image of a service and the value that selects it; nil for the host file system.
@@ -90,7 +90,8 @@ extension Project {
     for entry in try written.entries() where !entry.isNull && !entry.key.hasPrefix("x-") {
       switch entry.key {
       case "context": break
-      case "dockerfile": build.dockerfile = try entry.text()
+      case "dockerfile": build.dockerfile = entry.scalar == "" ? nil : try entry.text()
+      case "tags": build.flags += try entry.items().map { "--tag=\(try $0.text())" }
       case "dockerfile_inline": build.inlineDockerfile = try entry.text()
       case "target": build.target = entry.scalar == "" ? nil : try entry.text()
       case "args":
@@ -130,7 +131,8 @@ extension Project {
       return "docker-image://\(image.request.name)"
     }
     let text = try context.text()
-    if text.contains("://") || text.hasPrefix("git@") || text.hasPrefix("github.com/") { return text }
+    let isURL = text.contains("://") || text.hasPrefix("git@") || text.hasPrefix("github.com/")
+    if isURL, !text.hasPrefix("-") { return text }
     let path = try context.path(service.variables)
     return Paths.real(path) ?? Paths.join(Paths.real(".") ?? ".", path)
   }

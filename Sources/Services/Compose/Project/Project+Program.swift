@@ -96,14 +96,15 @@ extension Project.Service {
   /// The variables of the files that a key names.
   private func files(under key: String, variables: Variables) throws -> [String: String] {
     var values: [String: String] = [:]
-    // A file that is listed again keeps its first position, and gets the later options.
-    var (paths, entries) = ([String](), [String: Value]())
+    // An entry that is repeated keeps its first position, and gets the later options.
+    var (keys, entries) = ([String](), [String: (path: String, entry: Value)]())
     for entry in try value[key]?.oneOrMore() ?? [] {
       if entry.scalar == nil { try entry.allow(["path", "required", "format"]) }
-      let path = try (entry.scalar == nil ? entry.required("path") : entry).path(variables)
-      if entries.updateValue(entry, forKey: path) == nil { paths.append(path) }
+      let written = try entry.scalar == nil ? entry.required("path") : entry
+      let key = try written.place.folder + "/" + written.text()
+      if entries.updateValue((try written.path(variables), entry), forKey: key) == nil { keys.append(key) }
     }
-    for case (let path, let entry?) in paths.map({ ($0, entries[$0]) }) {
+    for (path, entry) in keys.compactMap({ entries[$0] }) {
       if try entry["required"]?.flag() == false, Paths.real(path) == nil { continue }
       if let format = entry["format"], format.scalar != "raw" { throw format.mismatch("raw") }
       try variables.notes.problems.attempt {

@@ -157,9 +157,12 @@ extension Project {
       (try $0.path(variables), Optional($0.place))
     }
     let own = try variables.adding(environmentFiles, orDefaultIn: folder)
-    return try load(
+    let root = try load(
       files.flatMap { try documents(of: $0, in: folder, namedAt: entry.place) }, variables: own,
       within: within + real)
+    guard let services = root["services"] else { return root }
+    return try root.setting(
+      services.with(.map(services.entries().map { try $0.fillingEnvironment(from: own) })))
   }
 
   /// A service with all that it extends.
@@ -199,6 +202,16 @@ extension Project {
 }
 
 extension Value {
+  /// The same service, in whose `environment` list the names without a value get the values of an included project.
+  fileprivate func fillingEnvironment(from variables: Variables) throws -> Value {
+    guard let list = self["environment"], list.isList else { return self }
+    let items = try list.items().map { item in
+      guard let name = item.scalar, !name.contains("="), let value = variables.use(name) else { return item }
+      return item.with(.text("\(name)=\(value)"))
+    }
+    return try setting(list.with(.list(items)))
+  }
+
   /// The same project. Throws if it has too many services.
   fileprivate func checkingSize() throws -> Value {
     guard let extra = try self["services"]?.entries().dropFirst(Budget.services).first else { return self }

@@ -58,7 +58,9 @@ extension [ImageLabel] {
 
   /// The image that is called so, or else the only one.
   func choose(_ name: ImageName?) throws -> ImageLabel {
-    let called = filter { name.map($0.isCalled) ?? false }
+    // The exact name comes before its form with localhost/.
+    let exact = filter { label in name.map { label.names.contains($0.text) } ?? false }
+    let called = exact.isEmpty ? filter { name.map($0.isCalled) ?? false } : exact
     let candidates = try (called.isEmpty ? self : called).supported()
     if candidates.count == 1 || !called.isEmpty { return candidates[0] }
     let names = candidates.flatMap { $0.names.isEmpty ? [$0.digest] : $0.names }

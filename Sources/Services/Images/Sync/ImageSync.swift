@@ -26,12 +26,15 @@ package struct ImageSync {
     self.store.holdsImages = false
   }
 
-  /// Each image once. If one service builds an image that other services only name, the build counts.
+  /// Each image once, with builds first, because a build can tag the image of another service.
+  ///
+  /// If one service builds an image that other services only name, the build counts.
   package static func distinct(_ requests: [ImageRequest]) -> [ImageRequest] {
     func key(_ request: ImageRequest) -> String { ImageName(request.name)?.text ?? request.name }
-    let built = Set(requests.filter { $0.build != nil }.map(key))
+
     var seen: Set<String> = []
-    return requests.filter { ($0.build != nil || !built.contains(key($0))) && seen.insert(key($0)).inserted }
+    let ordered = requests.filter { $0.build != nil } + requests.filter { $0.build == nil }
+    return ordered.filter { seen.insert(key($0)).inserted }
   }
 
   package mutating func sync(_ request: ImageRequest) throws -> Outcome {

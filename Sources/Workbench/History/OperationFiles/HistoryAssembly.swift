@@ -149,7 +149,7 @@ struct HistoryAssembly {
 
   var history: History {
     let origins = table.writers.map { $0.container ?? source.files[$0.stream] }
-    var quick = QuickPairing(table, origins: origins)
+    let quick = QuickPairing(table, origins: origins)
     var lines = OperationLines(hasSeveralOrigins: origins.count > 1)
     var history =
       paired { quick.add($0, at: $1, to: &$2) }

@@ -5,7 +5,9 @@ import EddyWire
 ///
 /// It gives the same history as ``OperationLines``, several times faster, because it makes no ``Operation`` and no
 /// `String` for a line. At the first line that needs a guess or is wrong, it gives up.
-struct QuickPairing {
+///
+/// It is a class, because a mutating method of a struct would copy the table for each line.
+final class QuickPairing {
   private struct Client {
     /// Its number in ``LineClients``.
     let number: Int
@@ -20,14 +22,14 @@ struct QuickPairing {
 
   private let table: LineTable
   private let origins: [String]
-  private var lineClients = LineClients()
+  @exclusivity(unchecked) private var lineClients = LineClients()
   /// By writer and process.
-  private var clientNumbers = ByteTable()
-  private var clients: [Client] = []
+  @exclusivity(unchecked) private var clientNumbers = ByteTable()
+  @exclusivity(unchecked) private var clients: [Client] = []
   /// By function, node and first process: a label of the history.
-  private var labelNumbers = ByteTable()
-  private var labels: [Int] = []
-  private var buffer: [UInt8] = []
+  @exclusivity(unchecked) private var labelNumbers = ByteTable()
+  @exclusivity(unchecked) private var labels: [Int] = []
+  @exclusivity(unchecked) private var buffer: [UInt8] = []
 
   init(_ table: LineTable, origins: [String]) {
     self.table = table
@@ -36,7 +38,7 @@ struct QuickPairing {
   }
 
   /// Adds a row to the history. Returns false if the row is not ordinary.
-  mutating func add(_ row: LineTable.Row, at time: Instant, to history: inout History) -> Bool {
+  func add(_ row: LineTable.Row, at time: Instant, to history: inout History) -> Bool {
     guard let kind = row.kind else { return false }
     let index = clientNumbers.number(of: Int(row.writer), Int(row.process))
     if index == clients.count {
@@ -72,7 +74,7 @@ struct QuickPairing {
 
   private func name(_ number: Int32) -> String? { number < 0 ? nil : table.names[Int(number)] }
 
-  private mutating func begin(_ row: LineTable.Row, of index: Int) {
+  private func begin(_ row: LineTable.Row, of index: Int) {
     if clients[index].needsProcess {
       let process = lineClients.process(of: clients[index].number, named: name(row.process))
       clients[index].process = process.number
@@ -86,7 +88,7 @@ struct QuickPairing {
     clients[index].invocation = row
   }
 
-  private mutating func label(of client: Client, node: Int32, in history: inout History) -> Int {
+  private func label(of client: Client, node: Int32, in history: inout History) -> Int {
     let number = withUnsafeBytes(of: (client.firstProcess, client.function, node)) {
       labelNumbers.number(of: $0)
     }
@@ -100,7 +102,7 @@ struct QuickPairing {
   }
 
   /// Adds an entry with the value that follows from the keys and values of its row and its invocation.
-  private mutating func add(
+  private func add(
     _ entry: NewEntry, of row: LineTable.Row, _ invocation: LineTable.Row, _ client: Client,
     to history: inout History
   ) -> Bool {

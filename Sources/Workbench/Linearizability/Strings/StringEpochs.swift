@@ -56,14 +56,18 @@ struct StringEpochs {
     for start in starts {
       let put = trace.writer(of: start)
       var (firstEnd, lastStart) = (RegisterOperation.never, Int32(-1))
-      for value in sequence(first: start, next: { successors[$0] }) {
-        for step in [[trace.writer(of: value)], readers[value] ?? []] {
-          let times = step.map(times)
-          guard times.allSatisfy({ $0.completion >= lastStart }) else { return false }
-          for time in times {
-            (firstEnd, lastStart) = (min(firstEnd, time.completion), max(lastStart, time.invocation))
-          }
+      var next: Int? = start
+      while let value = next {
+        let write = times(of: trace.writer(of: value))
+        guard write.completion >= lastStart else { return false }
+        (firstEnd, lastStart) = (min(firstEnd, write.completion), max(lastStart, write.invocation))
+        let afterWrite = lastStart
+        for reader in readers[value] ?? [] {
+          let read = times(of: reader)
+          guard read.completion >= afterWrite else { return false }
+          (firstEnd, lastStart) = (min(firstEnd, read.completion), max(lastStart, read.invocation))
         }
+        next = successors[value]
       }
       if put != 0 { register.append(.write(Int32(put), -1, RegisterOperation.never)) }
       register.append(.read(Int32(put), lastStart, max(firstEnd, 0)))

@@ -64,9 +64,7 @@ struct StringTrace {
     for table in [puts, appends] {
       for (text, writers) in table.writers.enumerated() { for writer in writers { numbers[writer] = text } }
     }
-    let gets = all.indices.filter { all[$0].function == .get }.sorted {
-      all[$0].text.precedes(all[$1].text[...])
-    }
+    let gets = all.indicesSortedByText(of: .get)
     // By length: the value that the current result begins with, or -1.
     var path: [Int] = []
     for (rank, get) in gets.enumerated() {
@@ -144,8 +142,7 @@ struct TextTable {
   private(set) var longest = 0
 
   init(_ function: StringOperation.Function, in operations: [StringOperation]) {
-    let own = operations.indices.filter { operations[$0].function == function }
-    for index in own.sorted(by: { operations[$0].text.precedes(operations[$1].text[...]) }) {
+    for index in operations.indicesSortedByText(of: function) {
       let text = operations[index].text
       if texts.last != text {
         parents.append(longestBeginning(of: text[...], upTo: texts.count - 1))
@@ -179,15 +176,33 @@ struct TextTable {
   }
 }
 
+extension [StringOperation] {
+  /// The operations of one function, in the order of their texts. Equal texts keep their order.
+  ///
+  /// The texts are copied into one buffer, because retaining two arrays costs more than comparing them.
+  fileprivate func indicesSortedByText(of function: StringOperation.Function) -> [Int] {
+    var (bytes, entries) = ([UInt8](), [(index: Int, range: Range<Int>)]())
+    for index in indices where self[index].function == function {
+      entries.append((index, bytes.count..<bytes.count + self[index].text.count))
+      bytes += self[index].text
+    }
+    bytes.withUnsafeBytes { bytes in
+      entries.sort {
+        let (one, other) = (
+          UnsafeRawBufferPointer(rebasing: bytes[$0.range]), UnsafeRawBufferPointer(rebasing: bytes[$1.range])
+        )
+        let common = one.commonPrefixCount(with: other)
+        return common < other.count && (common == one.count || one[common] < other[common])
+      }
+    }
+    return entries.map(\.index)
+  }
+}
+
 extension [UInt8] {
   /// The number of first bytes that are the same in both.
   func commonLength(with other: ArraySlice<UInt8>) -> Int {
     withUnsafeBytes { mine in other.withUnsafeBytes { mine.commonPrefixCount(with: $0) } }
-  }
-
-  fileprivate func precedes(_ other: ArraySlice<UInt8>) -> Bool {
-    let common = commonLength(with: other)
-    return common < other.count && (common == count || self[common] < other[other.startIndex + common])
   }
 
   fileprivate func follows(_ other: ArraySlice<UInt8>) -> Bool {

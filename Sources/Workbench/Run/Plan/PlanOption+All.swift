@@ -193,8 +193,8 @@ extension PlanOption {
     help: """
       Keep the last faults active until the run ends. With --no-heal, the last partition, kill, pause and \
       power loss that --nemesis injects are permanent. A partition, kill, pause or power loss from --fault \
-      is permanent if you give it no end time. A test with --no-heal requires the nodes that can still reach \
-      each other to keep working.
+      is permanent if you give it no end time. With --no-heal, Eddy checks that the nodes that are still \
+      connected continue to serve requests.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.keepsFaults = try presence.parse(text) },
     writer: { presence.print($0.options.keepsFaults) }

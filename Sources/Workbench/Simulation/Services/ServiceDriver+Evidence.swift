@@ -58,7 +58,7 @@ extension ServiceDriver {
         continue
       }
       let gap =
-        "\(sentence) It never became healthy. Fix the health check, or turn it off with healthcheck: {disable: true}."
+        "\(sentence) It was still not healthy at the end. Raise its start_period, fix the health check, or turn it off with healthcheck: {disable: true}."
       let isOnlyCheck = checksOnlyHealth && run.effectiveFaultCount > 0
       run.evidence.add(
         Evidence.Item(.service, name, count: 0, need: isOnlyCheck ? .everyRun : .optional, gap: gap))

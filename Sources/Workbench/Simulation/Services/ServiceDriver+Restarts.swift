@@ -26,7 +26,8 @@ extension ServiceDriver {
   var unstableServices: [Int] {
     services.indices.filter { service in
       let probation = restarts.probation(of: service)
-      return probation > .zero && !startup.hasCompleted(service)
+      return probation > .zero && lastChance?.services.contains(service) != false
+        && !startup.hasCompleted(service)
         && starts[service].map { run.now < $0 + probation } ?? true
     }
   }
@@ -61,14 +62,14 @@ extension ServiceDriver {
   /// Whether the final health checks must end. At their deadline, a restarted service gets one more chance to stay up.
   func isOutOfTime(at now: Instant) -> Bool {
     let unstable = unstableServices
-    if let start = startOfLastChance {
+    if let start = lastChance?.start {
       return now >= deadline || unstable.isEmpty
         || run.testRecord.endedServices.contains { $0.end > start && unstable.contains($0.node) }
     }
     guard now >= deadline else { return false }
     let ends = unstable.map { (starts[$0] ?? restarts.dueTime(of: $0) ?? now) + restarts.probation(of: $0) }
     guard let end = ends.max() else { return true }
-    (startOfLastChance, deadline) = (now, end)
+    (lastChance, deadline) = ((now, unstable), end)
     return false
   }
 
@@ -76,7 +77,7 @@ extension ServiceDriver {
   @discardableResult
   func failCrashLoops() -> [Int] {
     unstableServices.filter { service in
-      guard starts[service] == nil || startOfLastChance == nil,
+      guard starts[service] == nil || lastChance == nil,
         let last = run.testRecord.endedServices.lastIndex(where: { $0.node == service }),
         case .restarted(let code) = run.testRecord.endedServices[last].ending
       else { return false }

@@ -37,8 +37,8 @@ final class ServiceDriver {
   var restarts: ServiceRestarts
   /// How the health checks failed during startup, of the services that no other service had to wait for.
   var unhealthyAtStart: [Int: String] = [:]
-  /// When the final health checks ran out of time while a restarted service was still being watched.
-  var startOfLastChance: Instant?
+  /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
+  var lastChance: (start: Instant, services: [Int])?
   /// Nil if the services are the whole test.
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.
