@@ -281,7 +281,7 @@ class Builds(RealEngines):
         self.compose(web={"image": "base"}, debug={"build": ".", "profiles": ["tools"]})
         self.sync(prints=["Added base"])
         self.environment["COMPOSE_PROFILES"] = "tools"
-        self.sync(prints=["base is up to date", "Added shop-debug"])
+        self.sync(prints=["Added shop-debug", "base is up to date"])
 
     def test_merged_files_and_a_file_elsewhere(self):
         self.write("Dockerfile", "FROM base\nARG A\nRUN echo $A > /content\n")

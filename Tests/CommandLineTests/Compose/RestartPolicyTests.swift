@@ -34,6 +34,14 @@ import Testing
     #expect(code == 1 && text.contains(words), "\(text)")
   }
 
+  @Test func `a crash loop quotes only its last attempt, and the report counts the restarts`() throws {
+    let project = try ProjectFolder(
+      services: "app: {restart: always, command: [sh, -c, 'echo stale lock; exit 1']}")
+    let (_, text) = try project.eddy("simulate")
+    #expect(text.ranges(of: "| stale lock").count == 1, "\(text)")
+    #expect(try project.text(of: "store/latest/index.html").contains(" restarts)</td>"))
+  }
+
   @Test func `a crash loop fails although the --until service is done at once`() throws {
     let services =
       "app: {restart: always, command: [sh, -c, 'sleep 0.1; exit 1']}\ntests: {command: sleep 0.15}"

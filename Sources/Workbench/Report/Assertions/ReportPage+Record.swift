@@ -107,7 +107,9 @@ extension ReportPage {
               "td", ["class": tally.outcome == .failed ? "error" : ""],
               text: (outcome ?? tally.outcome.rawValue).replacing(" ", with: "\u{A0}"))
             cells.element(
-              "td", text: (tally.kind == .service ? "service " : "") + tally.name.visible(limit: 300))
+              "td",
+              text: (tally.kind == .service ? "service " : "")
+                + tally.name(restarts: tally.restarts).visible(limit: 300))
             middle(row, &cells)
             cells.element("td") { cell in
               guard let first = row.first else { return cell.text("–") }

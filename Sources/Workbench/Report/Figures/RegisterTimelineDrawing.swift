@@ -134,10 +134,10 @@ extension RegisterTimelineDrawing {
       svg.path("grid", "M\(px: Self.left) \(px: y + 6)H\(px: right)")
       // A process talks to one node.
       let bar = timeline.bars.first { $0.process == process }
-      svg.label(
-        "tick", Self.left - 10, y + 10,
-        "\(bar?.clientName ?? "")\(bar?.node.map { ", \($0)" } ?? "")".shortened(to: 18),
-        anchor: .end)
+      let name = "\(bar?.clientName ?? "")\(bar?.node.map { ", \($0)" } ?? "")"
+      // A longer label would be cut off at the left edge.
+      let label = name.count <= 14 ? name : String(name.trimmingPrefix("process ")).shortened(to: 14)
+      svg.label("tick", Self.left - 10, y + 10, label, anchor: .end)
     }
   }
 

@@ -203,7 +203,7 @@ extension ServiceDriver {
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
           gap: isHealthy || isFailure ? nil : gap))
     }
-    addHealthEvidence(checked: checked, live: liveServices)
+    if looping.isEmpty { addHealthEvidence(checked: checked, live: liveServices) }
     return end()
   }
 }

@@ -114,7 +114,10 @@ final class ServiceDriver {
     let name = services[node].program.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     var record = CommandRun(node: node, name: name, start: starts[node] ?? run.now)
     (record.end, record.ending) = (run.now, ending)
-    record.output = hosts.log.filter { $0.node == node }.suffix(Self.outputLength).map(\.text)
+    // A service in a crash loop prints the same lines after every restart.
+    let start = restarts.count(of: node) > 0 ? record.start : .zero
+    let lines = hosts.log.reversed().lazy.prefix { $0.time >= start }.filter { $0.node == node }
+    record.output = Array(lines.prefix(Self.outputLength)).map(\.text).reversed()
     return record
   }
 
