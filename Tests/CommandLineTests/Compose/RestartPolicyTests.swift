@@ -111,6 +111,16 @@ import Testing
     #expect(try run(services(required: true), "--until app").code >= 254)
   }
 
+  @Test(arguments: ["pause", "kill"])
+  func `a fault on an optional dependency that has failed has no effect`(fault: String) throws {
+    let services = """
+      extra: {command: 'false', healthcheck: {test: 'false', interval: 1s}}
+      app: {command: sleep infinity, depends_on: {extra: {condition: service_healthy, required: false}}}
+      """
+    let (code, text) = try run(services, "--run 'app: sleep 5' --fault '\(fault) extra 1..2'")
+    #expect(code == 2 && text.contains("extra had already exited"), "\(text)")
+  }
+
   @Test func `an unhealthy service that nobody waits for does not stop the test`() throws {
     let web = "web: {command: sleep infinity, healthcheck: {test: 'false', interval: 1s}}"
     let (code, text) = try run(web, "--run 'web: true'")

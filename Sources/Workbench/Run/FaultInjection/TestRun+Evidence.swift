@@ -56,7 +56,7 @@ extension TestRun {
         ? nil : "it affected no messages, because little or no network traffic was sent while it was active"
     case .nodes:
       let ended = testRecord.endedServices.filter {
-        $0.ending == .exited(code: 0) && $0.end - origin <= interval.start - .zero
+        $0.leavesServiceDown && $0.end - origin <= interval.start - .zero
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
@@ -226,5 +226,12 @@ extension TestOptions {
     let targets = spared.targets(of: fault, among: nodes).count
     if case .nodes = fault.effect { return targets > 0 }
     return targets > (isSelfDriven ? 1 : 0)
+  }
+}
+
+extension CommandRun {
+  /// Whether a service stays down after this exit, while the test continues.
+  fileprivate var leavesServiceDown: Bool {
+    if case .optional = ending { true } else { ending == .exited(code: 0) }
   }
 }

@@ -91,8 +91,11 @@ extension ServiceDriver {
   func excuseOptional(_ node: Int, _ ending: CommandRun.Ending) -> Bool {
     let name = services[node].name
     let dependencies = services.flatMap(\.dependencies).filter { $0.service == name }
-    guard case .starting = stage, case .exited(let code) = ending, code != 0, !Self.crashCodes.contains(code),
-      node != test.until, dependencies.contains(where: { $0.condition != .started }),
+    guard case .exited(let code) = ending, code != 0, !Self.crashCodes.contains(code) else { return false }
+    // The end of a kill also starts a service that the test has already continued without.
+    if startup.hasCompleted(node) { return true }
+    guard case .starting = stage, node != test.until,
+      dependencies.contains(where: { $0.condition != .started }),
       !dependencies.contains(where: \.isRequired)
     else { return false }
     run.testRecord.endedServices.append(record(of: node, .optional(code: code)))
