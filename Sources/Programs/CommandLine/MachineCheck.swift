@@ -25,7 +25,7 @@ struct MachineCheck {
 
   static func all(of machine: MachineAbilities) -> [MachineCheck] {
     let privileged = "Start the container with --privileged."
-    /// The line of a feature that is required.
+    /// The check of a kernel feature without which Compose tests cannot run.
     func feature(_ name: String, _ error: Errno?, remedy: String) -> MachineCheck {
       guard let error else { return MachineCheck(name, .ok, "allowed") }
       return MachineCheck(name, .failed, "\(error). \(machine.isInContainer ? privileged : remedy)")
