@@ -147,8 +147,17 @@ let package = Package(
       path: "Sources/VirtualPrograms/CVirtualProcess"),
     library("VirtualKernel", in: "VirtualPrograms/", base),
     library(
+      "VirtualDisk", in: "VirtualPrograms/", histories, system,
+      ["CEddyVirtualProcess", "EddyRun", "EddyVirtualKernel"]),
+    library(
+      "Containers", in: "VirtualPrograms/", system,
+      ["CEddyVirtualProcess", "EddyServices", "EddyVirtualDisk", "EddyVirtualKernel"]),
+    library(
       "VirtualProcesses", in: "VirtualPrograms/", histories, system,
-      ["CEddyVirtualProcess", "EddyRun", "EddyServices", "EddySimulation", "EddyVirtualKernel"]),
+      [
+        "CEddyVirtualProcess", "EddyContainers", "EddyRun", "EddyServices", "EddySimulation",
+        "EddyVirtualDisk", "EddyVirtualKernel",
+      ]),
     // SHA-256, for reports, grades and images.
     .target(name: "CEddyDigest", path: "Sources/Workbench/CDigest"),
     library("Digest", in: "Workbench/", ["CEddyDigest"]),
@@ -251,7 +260,10 @@ let package = Package(
     // Programs in virtual time.
     tests(
       "VirtualProcessesTests", simulator, system,
-      ["EddyServices", "EddyVirtualKernel", "EddyVirtualProcesses", "Skipping", "SystemCallProbe"]),
+      [
+        "EddyServices", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses", "Skipping",
+        "SystemCallProbe",
+      ]),
     tests(
       "StoreTests", simulator, system, ["EddyReport", "EddyStore", "EddyWorkloads"], exclude: ["EarlierRuns"]),
     tests(
@@ -278,7 +290,8 @@ let package = Package(
 if Context.environment["EDDY_TEST_BUILD"] != nil {
   let modules = [
     "EddyCommandLine", "EddyCompose", "EddyDiagnosis", "EddyImages", "EddyJudges", "EddyReport", "EddyRunner",
-    "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark", "LoopBenchmark",
+    "EddyContainers", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark",
+    "LoopBenchmark",
   ]
   for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }
 }

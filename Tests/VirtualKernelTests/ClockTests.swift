@@ -1,12 +1,13 @@
 import EddyTiming
-import EddyVirtualKernel
 import Testing
+
+@testable import EddyVirtualKernel
 
 @Suite struct ClockTests {
   private let fixture = Fixture()
 
   private func time(_ clock: UInt64) -> Int? {
-    guard fixture.call(.clock_gettime, clock, 0x2000) == .complete(0) else { return nil }
+    guard fixture.call(.clock_gettime, clock, 0x2000) == .emulate(0) else { return nil }
     return fixture.get(Int.self, at: 0x2000)! * 1_000_000_000 + fixture.get(Int.self, at: 0x2008)!
   }
 
@@ -25,15 +26,16 @@ import Testing
     var last = 0
     var reads = 0
     while let reading = time(1) { (last, reads) = (reading, reads + 1) }
-    let longReads = (ClockPage.lead - ClockPage.patience + ClockPage.longStep - 1) / ClockPage.longStep
-    #expect(reads == ClockPage.patience / ClockPage.step + longReads)
-    #expect(fixture.kernel.nextDeadline == Instant(nanoseconds: last + ClockPage.longStep))
+    let longReads =
+      (ClockPage.maximumLead - ClockPage.loopThreshold + ClockPage.loopStep - 1) / ClockPage.loopStep
+    #expect(reads == ClockPage.loopThreshold / ClockPage.step + longReads)
+    #expect(fixture.kernel.nextDeadline == Instant(nanoseconds: last + ClockPage.loopStep))
     // It goes on with long reads, so that it comes to its end soon.
-    fixture.kernel.advance(to: Instant(nanoseconds: last + ClockPage.longStep))
+    fixture.kernel.advance(to: Instant(nanoseconds: last + ClockPage.loopStep))
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .complete(0))
+    #expect(fixture.again() == .emulate(0))
     let first = time(1)!
-    #expect(time(1) == first + ClockPage.longStep)
+    #expect(time(1) == first + ClockPage.loopStep)
     // After a wait for something else, reads are short again.
     fixture.advance(to: 5)
     #expect(time(1) == 5_000_000 && time(1) == 5_000_000 + ClockPage.step)
@@ -53,10 +55,10 @@ import Testing
       for _ in 0..<reads { _ = read() }
       // A deadline, and a length of time.
       fixture.setTime(0, read() + 20_000_000, at: 0x3000)
-      #expect(fixture.call(.clock_nanosleep, 1, 1, 0x3000) == .hold)
+      #expect(fixture.call(.clock_nanosleep, 1, 1, 0x3000) == .block)
       let first = fixture.kernel.nextDeadline
       fixture.setTime(0, 10_000_000, at: 0x3000)
-      #expect(fixture.call(.nanosleep, 0x3000, by: thread) == .hold)
+      #expect(fixture.call(.nanosleep, 0x3000, by: thread) == .block)
       return [first, fixture.kernel.nextDeadline]
     }
     if few > 0 { #expect(ends[0] == ends[1]) }
@@ -67,17 +69,17 @@ import Testing
   /// Each pushes the clock on while the other waits, so that the other finds it ahead again when its time has come.
   @Test func severalThreadsMayReadTheClockInLoops() {
     let threads = [fixture.main, fixture.addThread(7)]
-    func read(_ thread: VirtualThread) -> Kernel.Decision {
-      if thread.hold != nil { return fixture.again(thread) }
+    func read(_ thread: VirtualThread) -> Decision {
+      if thread.blocked != nil { return fixture.again(thread) }
       return fixture.call(.clock_gettime, 1, 0x2000, by: thread)
     }
-    for thread in threads { while read(thread) != .hold {} }
+    for thread in threads { while read(thread) != .block {} }
     for _ in 0..<100 {
       guard let next = fixture.kernel.nextDeadline else { break }
       fixture.kernel.advance(to: next)
       for (id, _) in fixture.takeWoken() {
         let thread = threads.first { $0.id == id }!
-        while read(thread) != .hold {}
+        while read(thread) != .block {}
       }
       #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
     }
@@ -90,16 +92,16 @@ import Testing
     fixture.setTime(0, 400_000_000, at: 0x3100)
     fixture.set(UInt32(0), at: 0x2000)
     let threads = (1...3).map { fixture.addThread($0) }
-    #expect(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: threads[0]) == .hold)
+    #expect(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: threads[0]) == .block)
     // FUTEX_WAIT_BITSET with FUTEX_CLOCK_REALTIME.
-    #expect(fixture.call(.futex, 0x2000, 9 | 256, 0, 0x3000, 0, 1, by: threads[1]) == .hold)
-    #expect(fixture.call(.clock_nanosleep, 0, 0, 0x3100, by: threads[2]) == .hold)
+    #expect(fixture.call(.futex, 0x2000, 9 | 256, 0, 0x3000, 0, 1, by: threads[1]) == .block)
+    #expect(fixture.call(.clock_nanosleep, 0, 0, 0x3100, by: threads[2]) == .block)
     fixture.kernel.moveWallClock(by: 200_000_000, of: [fixture.process])
     fixture.advance(to: 99)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 100)
     #expect(fixture.takeWoken().map(\.thread) == [1, 2])
-    #expect(fixture.again(threads[0]) == .complete(0))
+    #expect(fixture.again(threads[0]) == .emulate(0))
     fixture.kernel.moveWallClock(by: -100_000_000, of: [fixture.process])
     fixture.advance(to: 399)
     #expect(fixture.takeWoken().isEmpty)
@@ -112,7 +114,7 @@ import Testing
     fixture.advance(to: 1000)
     #expect(time(1) == 3_001_000_000)
     fixture.setTime(1, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .hold)
+    #expect(fixture.call(.nanosleep, 0x3000) == .block)
     // A fast clock's second is shorter.
     let end = fixture.kernel.nextDeadline!
     #expect(end > .zero + .milliseconds(1998) && end < .zero + .milliseconds(2000))
@@ -120,10 +122,10 @@ import Testing
 
   @Test func theWallClockMayBeAhead() {
     fixture.kernel.clock.wall = 5_000_000_000
-    #expect(fixture.call(.time, 0) == .complete(5))
-    #expect(fixture.call(.gettimeofday, 0x3000) == .complete(0))
+    #expect(fixture.call(.time, 0) == .emulate(5))
+    #expect(fixture.call(.gettimeofday, 0x3000) == .emulate(0))
     #expect(fixture.get(Int.self, at: 0x3000) == 5 && fixture.get(Int.self, at: 0x3008) == 0)
-    #expect(fixture.call(.clock_settime, 0, 0x3000) == .complete(-1))
+    #expect(fixture.call(.clock_settime, 0, 0x3000) == .emulate(-1))
   }
 
   @Test func aSharedClockIsReadAndSetWithoutTheMachine() {
@@ -134,25 +136,25 @@ import Testing
     fixture.process.hasClockPage = true
     fixture.process.sharedClock = SharedClock(page) { isFree = true }
     fixture.advance(to: 1500)
-    fixture.kernel.synchronizeClock(of: fixture.process)
+    fixture.kernel.updateClock(of: fixture.process)
     #expect(page.pointee.now == 1_500_000_000)
     // The program reads it itself.
     page.pointee.now += 700
     #expect(time(1) == 1_500_000_700)
     #expect(page.pointee.now == 1_500_000_700 + ClockPage.step && page.pointee.step == ClockPage.step)
-    #expect(fixture.get(Int.self, at: Kernel.clockPageAddress) == nil)
-    let child = fixture.kernel.addChild(id: 200, innerID: 3, startedBy: fixture.main, isVFork: false)
+    #expect(fixture.get(Int.self, at: ClockPage.address) == nil)
+    let child = fixture.kernel.addChild(id: 200, innerID: 3, createdBy: fixture.main, isVFork: false)
     #expect(child.sharedClock === fixture.process.sharedClock, "a child has its parent's memory of the clock")
-    _ = fixture.kernel.execute(fixture.process, by: fixture.main)
+    _ = fixture.kernel.executed(fixture.process, by: fixture.main)
     #expect(!isFree)
-    fixture.kernel.processEnded(child)
+    fixture.kernel.processExited(child)
     #expect(isFree)
   }
 
   @Test func aClockThatIsNoneIsAnError() {
-    #expect(fixture.call(.clock_gettime, 99, 0x2000) == .complete(-22))
-    #expect(fixture.call(.clock_getres, 99, 0x2000) == .complete(-22))
-    #expect(fixture.call(.clock_getres, 1, 0x2000) == .complete(0))
+    #expect(fixture.call(.clock_gettime, 99, 0x2000) == .emulate(-22))
+    #expect(fixture.call(.clock_getres, 99, 0x2000) == .emulate(-22))
+    #expect(fixture.call(.clock_getres, 1, 0x2000) == .emulate(0))
   }
 
   @Test func processorTimeIsInvented() {
@@ -162,19 +164,19 @@ import Testing
 
   @Test func aSleepEndsInTime() {
     fixture.setTime(0, 250_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .hold)
+    #expect(fixture.call(.nanosleep, 0x3000) == .block)
     fixture.advance(to: 249)
     #expect(fixture.takeWoken().isEmpty)
     fixture.advance(to: 250)
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .complete(0))
+    #expect(fixture.again() == .emulate(0))
     #expect(fixture.kernel.nextDeadline == nil)
   }
 
   /// Go's monitor looks for work each 20 µs.
   @Test func aShortSleepLastsATick() {
     fixture.setTime(0, 20_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .hold)
+    #expect(fixture.call(.nanosleep, 0x3000) == .block)
     #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(1))
   }
 
@@ -182,7 +184,7 @@ import Testing
     fixture.advance(to: 100)
     let wall = clock == 0 ? NodeClock.defaultDate / 1_000_000_000 : 0
     fixture.setTime(wall, 300_000_000, at: 0x3000)
-    #expect(fixture.call(.clock_nanosleep, clock, 1, 0x3000) == .hold)
+    #expect(fixture.call(.clock_nanosleep, clock, 1, 0x3000) == .block)
     #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(end))
   }
 
@@ -190,13 +192,13 @@ import Testing
     fixture.setTime(0, 0, at: 0x3000)
     #expect(fixture.call(.nanosleep, 0x3000) == .yield(0))
     fixture.setTime(0, 1_000_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .complete(-22))
-    #expect(fixture.call(.nanosleep, 0x10) == .complete(-14))
+    #expect(fixture.call(.nanosleep, 0x3000) == .emulate(-22))
+    #expect(fixture.call(.nanosleep, 0x10) == .emulate(-14))
   }
 
   @Test func aSleepWithoutEndIsNotTooLong() {
     fixture.setTime(.max, 0, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .hold)
+    #expect(fixture.call(.nanosleep, 0x3000) == .block)
     fixture.advance(to: 1_000_000)
     #expect(fixture.takeWoken().isEmpty)
   }
@@ -207,8 +209,8 @@ import Testing
     #expect(yields == 50)
     #expect(fixture.kernel.nextDeadline == .zero + .milliseconds(1))
     fixture.advance(to: 1)
-    #expect(fixture.takeWoken().map(\.resumption) == [.complete(0)])
-    #expect(fixture.call(.getcpu) == .complete(0))
+    #expect(fixture.takeWoken().map(\.resumption) == [.emulate(0)])
+    #expect(fixture.call(.getcpu) == .emulate(0))
     #expect(fixture.call(.sched_yield) == .yield(0))
   }
 }

@@ -17,14 +17,14 @@ struct ConnectionTimerTests {
   private func set(_ options: Options) {
     for (level, name, value) in options {
       client.set(value, at: 0x7000)
-      #expect(client.call(.setsockopt, 7, level, name, 0x7000, 4) == .complete(0))
+      #expect(client.call(.setsockopt, 7, level, name, 0x7000, 4) == .emulate(0))
     }
   }
 
   private func write() {
     client.set(UInt8(7), at: 0x7000)
-    #expect(client.call(.write, 7, 0x7000, 1) == .complete(1))
-    client.kernel.carryData()
+    #expect(client.call(.write, 7, 0x7000, 1) == .emulate(1))
+    client.kernel.net.flush()
   }
 
   /// Expects that a partition ends the connection at that time, in milliseconds; nil for never.
@@ -54,8 +54,8 @@ struct ConnectionTimerTests {
   @Test func keepAliveGoesOnAfterTheEndOfWriting() throws {
     try two.connect()
     set(Self.keepAlive)
-    client.machine.sockets.links[0]?.written = [.end]
-    client.kernel.carryData()
+    client.machine.sockets.links[0]?.written = [.endOfFile]
+    client.kernel.net.flush()
     two.deliver()
     expectEnd(at: 3000)
   }
@@ -95,10 +95,10 @@ struct ConnectionTimerTests {
     let copy = try #require(two.lines.first)
     for host in two.hosts {
       host.machine.sockets.links[0]?.written = [.closed]
-      host.kernel.carryData()
+      host.kernel.net.flush()
       two.deliver()
     }
-    two.hosts[1].kernel.receive(copy.line)
+    two.hosts[1].kernel.net.receive(copy.line)
     #expect(two.lines.isEmpty)
   }
 
@@ -121,7 +121,7 @@ struct ConnectionTimerTests {
     try two.call(.connect, 7, "10.0.0.2:80", on: 0)
     two.run(until: 500, isCut: true)
     client.machine.sockets.links[0]?.written = [.closed]
-    client.kernel.carryData()
+    client.kernel.net.flush()
     #expect(two.run(until: 200_000).isEmpty)
   }
 
@@ -131,20 +131,20 @@ struct ConnectionTimerTests {
     two.socket(7, on: 0)
     client.machine.descriptors[7]?.file.timeout = 300_000_000
     for (end, result) in [(400, -115), (800, -114), (1000, 0)] {
-      #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .hold)
+      #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .block)
       // For other threads the socket is neither readable, writable nor hung up.
       #expect(client.machine.sockets.links[0]?.isConfirmed == false)
       two.run(until: end, isCut: result != 0)
       #expect(client.takeWoken().count == 1)
-      #expect(client.again() == .complete(result))
+      #expect(client.again() == .emulate(result))
     }
   }
 
   @Test func shutdownEndsTheWaitOfConnect() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .hold)
-    #expect(client.call(.shutdown, 7, 2, by: client.addThread(101)) == .complete(0))
+    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .block)
+    #expect(client.call(.shutdown, 7, 2, by: client.addThread(101)) == .emulate(0))
     #expect(client.takeWoken().map(\.thread) == [100])
-    #expect(client.again() == .complete(-104))
+    #expect(client.again() == .emulate(-104))
   }
 }

@@ -14,7 +14,7 @@ struct DatagramTests {
   }
 
   /// Sends a byte from socket 6 of host 0.
-  private func send(to text: String) throws -> Kernel.Decision {
+  private func send(to text: String) throws -> Decision {
     let (address, host) = (try #require(SocketAddress(text[...])), two.hosts[0])
     let name = address.bytes(isV6: false)
     _ = name.withUnsafeBytes { host.machine.write(host.process, at: 0x5000, $0) }
@@ -23,35 +23,35 @@ struct DatagramTests {
   }
 
   private func unread(_ socket: SocketID, on host: Int) -> [Datagram] {
-    Array(two.hosts[host].kernel.sockets[socket]?.datagrams.unread ?? [])
+    Array(two.hosts[host].kernel.net.table[socket]?.datagrams.unread ?? [])
   }
 
   init() { two.socket(6, on: 0, isStream: false) }
 
   @Test func aDatagramToTheOutsideIsRefusedWithARemark() throws {
-    #expect(try send(to: "192.0.2.1:53") == .complete(-101))
-    #expect(try two.call(.connect, 6, "10.0.0.9:53", on: 0) == .complete(-101))
+    #expect(try send(to: "192.0.2.1:53") == .emulate(-101))
+    #expect(try two.call(.connect, 6, "10.0.0.9:53", on: 0) == .emulate(-101))
     #expect(two.hosts[0].remarks.map { $0.prefix { $0 != " " } } == ["192.0.2.1:53", "10.0.0.9:53"])
     for port in 1...100 { _ = try send(to: "192.0.2.1:\(port)") }
     #expect(two.hosts[0].remarks.count == 9)
   }
 
   @Test func aRawSocketIsNamedAndRefusedWhereItsPacketsWouldLeave() {
-    #expect(two.hosts[0].call(.socket, 2, 3, 1) == .make)
-    two.hosts[0].kernel.hasOwnNetwork = false
-    #expect(two.hosts[0].call(.socket, 17, 2, 0) == .complete(-1))
+    #expect(two.hosts[0].call(.socket, 2, 3, 1) == .passThrough)
+    two.hosts[0].kernel.net.hasNetworkNamespace = false
+    #expect(two.hosts[0].call(.socket, 17, 2, 0) == .emulate(-1))
     #expect(two.hosts[0].remarks.map { $0.contains("raw socket") } == [true, true])
   }
 
   @Test func multicastAndBroadcastReachOtherNodes() throws {
     two.socket(5, on: 1, isStream: false)
     try two.call(.bind, 5, "0.0.0.0:53", on: 1)
-    #expect(try send(to: "233.252.0.1:53") == .complete(1))
+    #expect(try send(to: "233.252.0.1:53") == .emulate(1))
     set(0, 35, UInt64(0x0100_FCE9), of: 5, on: 1)
-    #expect(try send(to: "233.252.0.1:53") == .complete(1))
-    #expect(try send(to: "10.255.255.255:53") == .complete(-13))
+    #expect(try send(to: "233.252.0.1:53") == .emulate(1))
+    #expect(try send(to: "10.255.255.255:53") == .emulate(-13))
     set(1, 6, Int32(1), of: 6, on: 0)
-    #expect(try send(to: "10.255.255.255:53") == .complete(1))
+    #expect(try send(to: "10.255.255.255:53") == .emulate(1))
     #expect(
       unread(5, on: 1).map { "\($0.to) \($0.marks.hopLimit)" } == [
         "233.252.0.1:53 1", "10.255.255.255:53 64",
@@ -65,7 +65,7 @@ struct DatagramTests {
       two.socket(socket, on: 1, isStream: false)
       set(1, 2, Int32(1), of: UInt64(socket), on: 1)
       set(1, 8, Int32(0), of: UInt64(socket), on: 1)
-      #expect(try two.call(.bind, socket, "0.0.0.0:53", on: 1) == .complete(0))
+      #expect(try two.call(.bind, socket, "0.0.0.0:53", on: 1) == .emulate(0))
     }
     for _ in 0..<5 { _ = try send(to: "10.0.0.2:53") }
     #expect(unread(4, on: 1).count == 0 && unread(5, on: 1).count == 2)

@@ -11,9 +11,9 @@ struct FakeSockets {
   /// What has come to a socket, by its name.
   var datagrams: [Int: [[UInt8]]] = [:]
 
-  struct Link {
+  struct TCPConnection {
     /// What the program has written, and what it does next.
-    var written: [LinkInput] = []
+    var written: [SocketOutput] = []
     var received: [UInt8] = []
     var isConfirmed = false
     var hasEnded = false
@@ -22,10 +22,10 @@ struct FakeSockets {
     /// How many more bytes the program's socket takes.
     var room = 1 << 20
   }
-  var links: [Int: Link] = [:]
+  var links: [Int: TCPConnection] = [:]
 }
 
-extension FakeMachine {
+extension FakeHost {
   func socket(_ descriptor: Int32, of process: VirtualProcess) -> SocketID? {
     descriptors[descriptor]?.file.kind == .stream ? SocketID(descriptor) : nil
   }
@@ -52,7 +52,7 @@ extension FakeMachine {
 
   func write(_ bytes: [UInt8], into descriptor: Int32, of process: VirtualProcess) -> Int? { nil }
 
-  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, leavesThem: Bool) -> [UInt8] {
+  func take(_ count: Int, from descriptor: Int32, of process: VirtualProcess, peeks: Bool) -> [UInt8] {
     []
   }
 
@@ -89,13 +89,13 @@ extension FakeMachine {
 
   func confirm(_ link: Int) { sockets.links[link]?.isConfirmed = true }
 
-  func takeReadyLinks() -> [Int] {
+  func takeReadyConnections() -> [Int] {
     sockets.links.keys.sorted().filter { sockets.links[$0]?.isClosed == false }
   }
 
   func hasOutput(_ link: Int) -> Bool { sockets.links[link]?.written.isEmpty == false }
 
-  func read(_ link: Int, atMost count: Int) -> LinkInput {
+  func read(_ link: Int, atMost count: Int) -> SocketOutput {
     guard let next = sockets.links[link]?.written.first else { return .nothing }
     guard case .data(let bytes) = next, bytes.count > count else {
       return sockets.links[link]!.written.removeFirst()

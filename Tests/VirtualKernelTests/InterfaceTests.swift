@@ -12,7 +12,7 @@ struct InterfaceTests {
     let two = TwoHosts()
     two.socket(7, on: 1, isStream: false)
     let fixture = two.hosts[1]
-    func ask(_ request: UInt64, of name: String) -> (Kernel.Decision, String) {
+    func ask(_ request: UInt64, of name: String) -> (Decision, String) {
       for (index, byte) in (Array(name.utf8) + [0]).enumerated() {
         fixture.set(byte, at: 0x7000 + UInt64(index))
       }
@@ -23,10 +23,10 @@ struct InterfaceTests {
     }
     for index in 0..<16 { fixture.set(UInt8(0), at: 0x7000 + UInt64(index)) }
     for (request, address) in zip([0x8915, 0x8919, 0x891B] as [UInt64], expected) {
-      #expect(ask(request, of: name) == (.complete(0), address))
+      #expect(ask(request, of: name) == (.emulate(0), address))
     }
-    #expect(ask(0x8915, of: "eth7").0 == .complete(-19), "no such device")
-    #expect(ask(0x8916, of: name).0 == .complete(-1), "it cannot be changed")
+    #expect(ask(0x8915, of: "eth7").0 == .emulate(-19), "no such device")
+    #expect(ask(0x8916, of: name).0 == .emulate(-1), "it cannot be changed")
   }
 
   /// Reads of /proc/net/tcp, in parts.
@@ -39,7 +39,7 @@ struct InterfaceTests {
     fixture.machine.sockets.closed = [8]
     fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.internet(isStream: true, isV6: false))))
     var text = ""
-    while case .complete(let count) = fixture.call(.read, 3, 0x9000, 100), count > 0 {
+    while case .emulate(let count) = fixture.call(.read, 3, 0x9000, 100), count > 0 {
       text += String(
         decoding: (0..<count).map { fixture.get(UInt8.self, at: 0x9000 + UInt64($0))! }, as: UTF8.self)
     }
@@ -58,7 +58,7 @@ struct InterfaceTests {
     try two.listen(7, "0.0.0.0:8080", on: 0)
     fixture.machine.sockets.isListed = false
     fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.internet(isStream: true, isV6: false))))
-    #expect(fixture.call(.read, 3, 0x9000, 1000) == .complete(300), "titles and the socket")
+    #expect(fixture.call(.read, 3, 0x9000, 1000) == .emulate(300), "titles and the socket")
     #expect(two.address(.getsockname, 7, on: 0) == "0.0.0.0:8080")
   }
 
@@ -68,7 +68,7 @@ struct InterfaceTests {
     two.socket(7, on: 0)
     fixture.machine.descriptors[5] = .init(file: OpenFile(.stream))
     fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.unix)))
-    #expect(fixture.call(.read, 3, 0x9000, 100) == .complete(11), "titles, 3 and 5")
+    #expect(fixture.call(.read, 3, 0x9000, 100) == .emulate(11), "titles, 3 and 5")
     #expect(fixture.get(UInt8.self, at: 0x9009) == UInt8(ascii: "5"))
   }
 }

@@ -9,17 +9,17 @@ import Testing
   /// No call leads there. A mistake in the model would, and the run would never end.
   @Test func aThreadWhoseTimerIsLostIsFoundAndWoken() {
     fixture.setTime(0, 250_000_000, at: 0x3000)
-    #expect(fixture.call(.nanosleep, 0x3000) == .hold)
-    fixture.kernel.events.remove(fixture.main.hold!.timer!)
-    fixture.main.hold?.timer = nil
+    #expect(fixture.call(.nanosleep, 0x3000) == .block)
+    fixture.kernel.events.remove(fixture.main.blocked!.timer!)
+    fixture.main.blocked?.timer = nil
     fixture.advance(to: 249)
     #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
     fixture.advance(to: 250)
     #expect(fixture.takeWoken().isEmpty)
     #expect(fixture.kernel.overdueThread(of: fixture.process) === fixture.main)
-    fixture.kernel.wake(fixture.main)
+    fixture.kernel.timeOut(fixture.main)
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .complete(0))
+    #expect(fixture.again() == .emulate(0))
     #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
   }
 }

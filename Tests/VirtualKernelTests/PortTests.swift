@@ -24,8 +24,9 @@ struct PortTests {
     let (host, server) = (Hosts.address(of: 0), SocketAddress(host: Hosts.address(of: 1), port: 80))
     var count = 0
     while count <= Self.count, let port = table.takePort(isStream: true, for: (host, server), at: .zero) {
-      let link = table.addLink(to: 1, local: SocketAddress(host: host, port: port), remote: server, .open)
-      (link.hasSentEnd, link.hasEndedFirst) = (true, true)
+      let link = table.addConnection(
+        to: 1, local: SocketAddress(host: host, port: port), remote: server, .established)
+      (link.hasSentFIN, link.isActiveClose) = (true, true)
       if count % 2 == 0 { table.remove(link, at: .zero) }
       count += 1
     }

@@ -8,31 +8,32 @@ import Testing
   private let fixture = Fixture()
 
   private func addChild(_ id: Int32, inner: Int32) -> VirtualProcess {
-    fixture.kernel.addChild(id: id, innerID: inner, startedBy: fixture.main, isVFork: false)
+    fixture.kernel.addChild(id: id, innerID: inner, createdBy: fixture.main, isVFork: false)
   }
 
   @Test func aParentWaitsForItsChild() {
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1)) == .make, "the kernel reports that there is none")
+    #expect(
+      fixture.call(.wait4, UInt64(bitPattern: -1)) == .passThrough, "the kernel reports that there is none")
     let child = addChild(200, inner: 3)
     let doesNotWait: UInt64 = 1
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, doesNotWait) == .make)
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1)) == .hold)
-    fixture.kernel.processEnded(child)
+    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, doesNotWait) == .passThrough)
+    #expect(fixture.call(.wait4, UInt64(bitPattern: -1)) == .block)
+    fixture.kernel.processExited(child)
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .make)
-    #expect(fixture.call(.wait4, 3) == .make, "it has been waited for")
+    #expect(fixture.again() == .passThrough)
+    #expect(fixture.call(.wait4, 3) == .passThrough, "it has been waited for")
   }
 
   @Test func aParentMayWaitForOneOfItsChildren() {
     let (first, second) = (addChild(200, inner: 3), addChild(201, inner: 4))
-    #expect(fixture.call(.wait4, 4) == .hold)
-    fixture.kernel.processEnded(first)
-    #expect(fixture.again() == .hold)
-    fixture.kernel.processEnded(second)
-    #expect(fixture.again() == .make)
+    #expect(fixture.call(.wait4, 4) == .block)
+    fixture.kernel.processExited(first)
+    #expect(fixture.again() == .block)
+    fixture.kernel.processExited(second)
+    #expect(fixture.again() == .passThrough)
     let byID: UInt64 = 1
     let ended: UInt64 = 4
-    #expect(fixture.call(.waitid, byID, 3, 0x2000, ended) == .make)
+    #expect(fixture.call(.waitid, byID, 3, 0x2000, ended) == .passThrough)
   }
 
   @Test func aChildHasRandomNumbersOfItsOwn() {
@@ -44,19 +45,19 @@ import Testing
   @Test func aChildsFutexesAreItsOwn() {
     let child = addChild(200, inner: 3)
     fixture.set(UInt32(0), at: 0x2000)
-    #expect(fixture.call(.futex, 0x2000, 0, 0) == .hold)
-    #expect(fixture.call(.futex, 0x2000, 1, 9, by: child.threads[0]) == .complete(0))
-    let sharing = fixture.kernel.addChild(id: 201, innerID: 4, startedBy: fixture.main, isVFork: true)
-    #expect(fixture.call(.futex, 0x2000, 1, 9, by: sharing.threads[0]) == .complete(1))
+    #expect(fixture.call(.futex, 0x2000, 0, 0) == .block)
+    #expect(fixture.call(.futex, 0x2000, 1, 9, by: child.threads[0]) == .emulate(0))
+    let sharing = fixture.kernel.addChild(id: 201, innerID: 4, createdBy: fixture.main, isVFork: true)
+    #expect(fixture.call(.futex, 0x2000, 1, 9, by: sharing.threads[0]) == .emulate(1))
   }
 
   @Test func anotherProgramForgetsTimersAndThreads() {
     let other = fixture.addThread(7)
-    #expect(fixture.call(.timer_create, 1, 0, 0x3000) == .complete(0))
+    #expect(fixture.call(.timer_create, 1, 0, 0x3000) == .emulate(0))
     fixture.setTime(0, 0, at: 0x4000)
     fixture.setTime(0, 5_000_000, at: 0x4010)
-    #expect(fixture.call(.timer_settime, 0, 0, 0x4000) == .complete(0))
-    let first = fixture.kernel.execute(fixture.process, by: other)
+    #expect(fixture.call(.timer_settime, 0, 0, 0x4000) == .emulate(0))
+    let first = fixture.kernel.executed(fixture.process, by: other)
     // The one that goes on has the first one's id.
     #expect(first.id == fixture.process.id && fixture.process.threads.map(\.id) == [first.id])
     #expect(fixture.kernel.nextDeadline == nil)
@@ -66,79 +67,79 @@ import Testing
     let other = fixture.addThread(7)
     #expect(fixture.call(.set_tid_address, 0x2000) == .observe)
     fixture.set(UInt32(1), at: 0x2000)
-    #expect(fixture.call(.futex, 0x2000, 0, 1, by: other) == .hold)
-    fixture.kernel.clearThreadID(of: fixture.main)
-    fixture.kernel.threadEnded(fixture.main)
+    #expect(fixture.call(.futex, 0x2000, 0, 1, by: other) == .block)
+    fixture.kernel.clearChildTID(of: fixture.main)
+    fixture.kernel.threadExited(fixture.main)
     #expect(fixture.get(UInt32.self, at: 0x2000) == 0)
-    #expect(other.resumption == .complete(0))
+    #expect(other.resumption == .emulate(0))
   }
 
   @Test func endedChildrenCountUntilTheyAreWaitedForUnlessTheirEndsAreIgnored() {
     for id: Int32 in 200..<203 {
-      let child = fixture.kernel.addChild(id: id, innerID: id, startedBy: fixture.main, isVFork: false)
-      if id < 202 { fixture.kernel.processEnded(child) }
+      let child = fixture.kernel.addChild(id: id, innerID: id, createdBy: fixture.main, isVFork: false)
+      if id < 202 { fixture.kernel.processExited(child) }
     }
-    #expect(fixture.kernel.forgetChildren(of: fixture.process) == 2)
+    #expect(fixture.kernel.countZombies(of: fixture.process) == 2)
     fixture.machine.signals[100] = SignalSets()
     fixture.machine.signals[100]?.ignored = 1 << 16
-    #expect(fixture.kernel.forgetChildren(of: fixture.process) == 0)
-    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, 1) == .make)
+    #expect(fixture.kernel.countZombies(of: fixture.process) == 0)
+    #expect(fixture.call(.wait4, UInt64(bitPattern: -1), 0, 1) == .passThrough)
   }
 
   @Test func theEndOfAProcessEndsItsTimers() {
-    #expect(fixture.call(.alarm, 3) == .complete(0))
-    fixture.machine.descriptors[6] = .init(file: OpenFile(.timer))
+    #expect(fixture.call(.alarm, 3) == .emulate(0))
+    fixture.machine.descriptors[6] = .init(file: OpenFile(.timerfd))
     fixture.setTime(0, 0, at: 0x4000)
     fixture.setTime(0, 5_000_000, at: 0x4010)
-    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .complete(0))
-    #expect(fixture.call(.nanosleep, 0x4010) == .hold)
-    fixture.kernel.processEnded(fixture.process)
+    #expect(fixture.call(.timerfd_settime, 6, 0, 0x4000, 0) == .emulate(0))
+    #expect(fixture.call(.nanosleep, 0x4010) == .block)
+    fixture.kernel.processExited(fixture.process)
     #expect(fixture.kernel.nextDeadline == nil)
   }
 
   /// Go's os/exec waits so.
   @Test func aChildMayBeNamedByADescriptor() {
     let children = [(200, 3), (201, 4)].map { (id: Int32, inner: Int32) in
-      fixture.kernel.addChild(id: id, innerID: inner, startedBy: fixture.main, isVFork: false)
+      fixture.kernel.addChild(id: id, innerID: inner, createdBy: fixture.main, isVFork: false)
     }
     fixture.machine.processes = [8: (201, false), 9: (201, true)]
-    fixture.kernel.processEnded(children[0])
+    fixture.kernel.processExited(children[0])
     let (byDescriptor, ended) = (UInt64(3), UInt64(4))
-    #expect(fixture.call(.waitid, byDescriptor, 8, 0x2000, ended) == .hold, "the other child has ended")
-    fixture.kernel.processEnded(children[1])
+    #expect(fixture.call(.waitid, byDescriptor, 8, 0x2000, ended) == .block, "the other child has ended")
+    fixture.kernel.processExited(children[1])
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
-    #expect(fixture.again() == .make)
-    #expect(fixture.call(.waitid, byDescriptor, 9, 0x2000, ended) == .make, "the kernel does not wait")
-    #expect(fixture.call(.waitid, byDescriptor, 5, 0x2000, ended) == .make, "no process is open there")
+    #expect(fixture.again() == .passThrough)
+    #expect(fixture.call(.waitid, byDescriptor, 9, 0x2000, ended) == .passThrough, "the kernel does not wait")
+    #expect(fixture.call(.waitid, byDescriptor, 5, 0x2000, ended) == .passThrough, "no process is open there")
   }
 
   // MARK: What the machine is like
 
   @Test func theMachineHasOneProcessor() {
-    #expect(fixture.call(.sched_getaffinity, 0, 128, 0x2000) == .complete(8))
+    #expect(fixture.call(.sched_getaffinity, 0, 128, 0x2000) == .emulate(8))
     #expect(fixture.get(UInt64.self, at: 0x2000) == 1)
-    #expect(fixture.call(.sched_setaffinity, 0, 8, 0x2000) == .complete(0))
-    #expect(fixture.call(.getcpu, 0x3000) == .complete(0))
+    #expect(fixture.call(.sched_setaffinity, 0, 8, 0x2000) == .emulate(0))
+    #expect(fixture.call(.getcpu, 0x3000) == .emulate(0))
     #expect(fixture.get(UInt32.self, at: 0x3000) == 0)
   }
 
   @Test func itsMemoryAndLoadAreInvented() {
     fixture.advance(to: 5_000)
-    #expect(fixture.call(.sysinfo, 0x2000) == .complete(0))
+    #expect(fixture.call(.sysinfo, 0x2000) == .emulate(0))
     #expect(fixture.get(Int.self, at: 0x2000) == 5, "seconds since the start")
     #expect(fixture.get(UInt64.self, at: 0x2020) == 8 << 30, "total memory")
     #expect(fixture.get(UInt32.self, at: 0x2068) == 1, "the unit of memory")
-    #expect(fixture.call(.getrusage, 0, 0x3000) == .complete(0))
+    #expect(fixture.call(.getrusage, 0, 0x3000) == .emulate(0))
     #expect(fixture.get(Int.self, at: 0x3008) == 1, "microseconds of processor time")
-    #expect(fixture.call(.times, 0x4000) == .complete(500))
+    #expect(fixture.call(.times, 0x4000) == .emulate(500))
   }
 
   @Test(arguments: [
-    SystemCall.rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue,
+    SyscallNumber.rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue,
   ])
-  func whatIsNotModelledIsRefused(_ call: SystemCall) {
-    #expect(fixture.call(call) == .complete(-38))
-    #expect(fixture.call(.ptrace) == .complete(-1))
+  func whatIsNotModelledIsRefused(_ call: SyscallNumber) {
+    #expect(fixture.call(call) == .emulate(-38))
+    #expect(fixture.call(.ptrace) == .emulate(-1))
   }
 }
 
@@ -228,15 +229,14 @@ import Testing
     }
   }
 
-  @Test func outputStopsOnlyWhereTheOrderIsDrawn() {
-    let output: Set<SystemCall> = [.write, .writev]
-    // The filter looks at what these ask for.
-    let filtered: Set<SystemCall> = [.ioctl, .fcntl, .flock]
-    let usual = Set(SystemCall.allCases.filter { !$0.isForDisk })
-    #expect(Set(SystemCall.stopping(.fair)) == usual.subtracting(output).subtracting(filtered))
-    #expect(Set(SystemCall.stopping(.random)) == usual.subtracting(filtered))
-    let withDisk = SystemCall.stopping(.fair, hasDisk: true)
-    #expect(Set(SystemCall.allCases).subtracting(withDisk) == filtered.union([.open, .openat, .mmap]))
-    #expect(Fixture().call(.write, 1) == .make)
+  @Test func theFilterFollowsTheTable() {
+    let plain = FilterRule.stops(hasDisk: false, stopsAtOutput: false)
+    let withDisk = FilterRule.stops(hasDisk: true, stopsAtOutput: true)
+    #expect(plain.filter { $0.number == .write }.map(\.tests) == [[.isNoStandardStream]])
+    #expect(withDisk.filter { $0.number == .write }.map(\.tests) == [[]])
+    #expect(Set(withDisk.map(\.number)) == Set(SyscallNumber.allCases))
+    #expect(!plain.contains { $0.error != nil } && withDisk.contains { $0.error == .EOPNOTSUPP })
+    #expect(withDisk.allSatisfy { $0.tests.count <= 2 })
+    #expect(Fixture().call(.write, 1) == .passThrough)
   }
 }

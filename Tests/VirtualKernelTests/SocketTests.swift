@@ -12,8 +12,8 @@ struct SocketTests {
     #expect(two.hosts[0].machine.sockets.links[0]?.isConfirmed == true)
     #expect(two.error(of: 7, on: 0) == 0)
     // As Linux has it: the first call after the answer succeeds.
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(0))
-    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-106))
+    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(0))
+    #expect(try two.call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-106))
     #expect(two.address(.getsockname, 7, on: 0) == "10.0.0.1:32768")
     #expect(two.address(.getpeername, 7, on: 0) == "10.0.0.2:80")
     #expect(two.address(.getsockname, 9, on: 1) == "10.0.0.2:80")
@@ -23,8 +23,8 @@ struct SocketTests {
   @Test func dataArrivesInOrderWhateverItsSegmentsDo() throws {
     try two.connect()
     let written = (0..<200).map { UInt8($0) }
-    two.hosts[0].machine.sockets.links[0]!.written = written.map { .data([$0]) } + [.end]
-    two.hosts[0].kernel.carryData()
+    two.hosts[0].machine.sockets.links[0]!.written = written.map { .data([$0]) } + [.endOfFile]
+    two.hosts[0].kernel.net.flush()
     two.deliver { lines in
       // Each comes twice, the last one first.
       lines = lines.reversed() + lines
@@ -39,17 +39,17 @@ struct SocketTests {
     two.hosts[1].machine.sockets.links[0]!.room = 100_000
     let megabytes = [UInt8](repeating: 7, count: 3 << 20)
     two.hosts[0].machine.sockets.links[0]!.written = [.data(megabytes)]
-    two.hosts[0].kernel.carryData()
+    two.hosts[0].kernel.net.flush()
     two.deliver()
     func left() -> Int {
       guard case .data(let rest)? = two.hosts[0].machine.sockets.links[0]?.written.first else { return 0 }
       return rest.count
     }
     #expect(two.hosts[1].machine.sockets.links[0]?.received.count == 100_000)
-    #expect(left() == megabytes.count - Link.window)
+    #expect(left() == megabytes.count - TCPConnection.windowSize)
     for _ in 0..<40 {
       two.hosts[1].machine.sockets.links[0]!.room = 100_000
-      two.hosts[1].kernel.carryData()
+      two.hosts[1].kernel.net.flush()
       two.deliver()
     }
     #expect(left() == 0)
@@ -58,7 +58,7 @@ struct SocketTests {
 
   @Test func aPortOfNobodyIsRefused() throws {
     two.socket(7, on: 0, isNonBlocking: true)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .complete(-115))
+    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .emulate(-115))
     two.deliver()
     #expect(two.error(of: 7, on: 0) == 111)
     #expect(two.error(of: 7, on: 0) == 0)
@@ -66,27 +66,27 @@ struct SocketTests {
 
   @Test func aCallThatWaitsGetsTheAnswer() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .hold)
+    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .block)
     two.deliver()
     #expect(two.hosts[0].takeWoken().map(\.resumption) == [.decide])
-    #expect(two.hosts[0].again() == .complete(-111))
+    #expect(two.hosts[0].again() == .emulate(-111))
   }
 
   @Test func anAnswerThatNeverComesIsNotAwaitedForEver() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .hold)
+    #expect(try two.call(.connect, 7, "10.0.0.2:81", on: 0) == .block)
     two.hosts[0].advance(to: 126_000)
     #expect(two.hosts[0].takeWoken().isEmpty)
     two.hosts[0].advance(to: 127_000)
-    #expect(two.hosts[0].again() == .complete(-110))
+    #expect(two.hosts[0].again() == .emulate(-110))
   }
 
   @Test func nothingLeavesTheCluster() throws {
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "93.184.216.34:80", on: 0) == .complete(-101))
-    #expect(try two.call(.connect, 7, "10.0.0.3:80", on: 0) == .complete(-101))
+    #expect(try two.call(.connect, 7, "93.184.216.34:80", on: 0) == .emulate(-101))
+    #expect(try two.call(.connect, 7, "10.0.0.3:80", on: 0) == .emulate(-101))
     // AF_VSOCK.
-    #expect(two.hosts[0].call(.socket, 40, 1) == .complete(-97))
+    #expect(two.hosts[0].call(.socket, 40, 1) == .emulate(-97))
     #expect(two.lines.isEmpty)
     #expect(two.hosts[0].remarks.first?.contains("93.184.216.34:80") == true)
   }
@@ -94,11 +94,11 @@ struct SocketTests {
   @Test func dataForAClosedSocketIsRefused() throws {
     try two.connect()
     two.hosts[1].machine.sockets.links[0]!.written = [.closed]
-    two.hosts[1].kernel.carryData()
+    two.hosts[1].kernel.net.flush()
     two.deliver()
     #expect(two.hosts[0].machine.sockets.links[0]?.hasEnded == true)
     two.hosts[0].machine.sockets.links[0]!.written = [.data([1])]
-    two.hosts[0].kernel.carryData()
+    two.hosts[0].kernel.net.flush()
     two.deliver()
     #expect(two.hosts[0].machine.sockets.links[0]?.isClosed == true)
     // Who has read the end learns by a broken pipe.
@@ -107,8 +107,8 @@ struct SocketTests {
 
   @Test func whoClosesWithoutReadingResetsTheConnection() throws {
     try two.connect()
-    two.hosts[1].machine.sockets.links[0]!.written = [.aborted]
-    two.hosts[1].kernel.carryData()
+    two.hosts[1].machine.sockets.links[0]!.written = [.closedWithUnreadData]
+    two.hosts[1].kernel.net.flush()
     two.deliver()
     #expect(two.hosts[0].machine.sockets.links[0]?.isAborted == true)
     #expect(two.error(of: 7, on: 0) == 104)
@@ -118,12 +118,12 @@ struct SocketTests {
     two.socket(8, on: 0)
     try two.listen(8, "127.0.0.1:80", on: 0)
     two.socket(7, on: 0)
-    #expect(try two.call(.connect, 7, "127.0.0.1:80", on: 0) == .hold)
-    two.hosts[0].kernel.carryData()
+    #expect(try two.call(.connect, 7, "127.0.0.1:80", on: 0) == .block)
+    two.hosts[0].kernel.net.flush()
     #expect(two.hosts[0].takeWoken().map(\.resumption) == [.decide])
-    #expect(two.hosts[0].again() == .complete(0))
-    two.hosts[0].machine.sockets.links[0]!.written = [.data([1, 2, 3]), .end]
-    two.hosts[0].kernel.carryData()
+    #expect(two.hosts[0].again() == .emulate(0))
+    two.hosts[0].machine.sockets.links[0]!.written = [.data([1, 2, 3]), .endOfFile]
+    two.hosts[0].kernel.net.flush()
     #expect(two.hosts[0].machine.sockets.links[1]?.received == [1, 2, 3])
     #expect(two.hosts[0].machine.sockets.links[1]?.hasEnded == true)
     #expect(two.lines.isEmpty)
@@ -133,16 +133,16 @@ struct SocketTests {
   @Test func aPortIsNotFreeAtOnce() throws {
     try two.connect()
     two.hosts[1].machine.sockets.links[0]!.written = [.closed]
-    two.hosts[1].kernel.carryData()
+    two.hosts[1].kernel.net.flush()
     two.deliver()
     two.hosts[0].machine.sockets.links[0]!.written = [.closed]
-    two.hosts[0].kernel.carryData()
+    two.hosts[0].kernel.net.flush()
     two.deliver()
     two.hosts[1].machine.sockets.closed = [8, 9]
     two.socket(10, on: 1)
-    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .complete(Self.taken))
+    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .emulate(Self.taken))
     two.hosts[1].advance(to: 61_000)
-    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .complete(0))
+    #expect(try two.call(.bind, 10, "0.0.0.0:80", on: 1) == .emulate(0))
   }
 
   /// A host that is silent for too long ends a connection; one that answers does not.
@@ -151,7 +151,7 @@ struct SocketTests {
     // SO_KEEPALIVE first, as programs do: it begins with two hours. Then 2 s of silence, 1 s apart, three times.
     for (level, name, value) in [(1, 9, 1), (6, 4, 2), (6, 5, 1), (6, 6, 3)] as [(UInt64, UInt64, Int32)] {
       two.hosts[0].set(value, at: 0x7000)
-      #expect(two.hosts[0].call(.setsockopt, 7, level, name, 0x7000, 4) == .complete(0))
+      #expect(two.hosts[0].call(.setsockopt, 7, level, name, 0x7000, 4) == .emulate(0))
     }
     for second in 1...5 {
       #expect(two.error(of: 7, on: 0) == 0)
@@ -164,11 +164,11 @@ struct SocketTests {
   /// The real kernel has no more room for a length than this.
   @Test func aLengthBeyondAllMemoryIsNoTrap() throws {
     two.socket(6, on: 0, isStream: false)
-    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .complete(0))
+    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .emulate(0))
     for entry in 0..<2 as Range<UInt64> {
       two.hosts[0].set((UInt64(0x5000), UInt64.max), at: 0x7000 + 16 * entry)
     }
-    #expect(two.hosts[0].call(.writev, 6, 0x7000, 2) == .complete(-90))
+    #expect(two.hosts[0].call(.writev, 6, 0x7000, 2) == .emulate(-90))
   }
 
   // MARK: Ports
@@ -184,19 +184,19 @@ struct SocketTests {
   ]) func aPortHasOneSocketForEachAddress(first: String, second: String, result: Int) throws {
     two.socket(5, on: 0, isV6: first.first == "[")
     two.socket(6, on: 0, isV6: second.first == "[")
-    #expect(try two.call(.bind, 5, first, on: 0) == .complete(0))
-    #expect(try two.call(.bind, 6, second, on: 0) == .complete(result))
+    #expect(try two.call(.bind, 5, first, on: 0) == .emulate(0))
+    #expect(try two.call(.bind, 6, second, on: 0) == .emulate(result))
     // A closed socket leaves its port to others.
     two.hosts[0].machine.sockets.closed = [5]
     #expect(
       try two.call(.bind, 6, second, on: 0)
-        == .complete(result == Self.unknown ? result : result == 0 ? -22 : 0))
+        == .emulate(result == Self.unknown ? result : result == 0 ? -22 : 0))
   }
 
   @Test func aPortOfIPv6OnlyLeavesThatOfIPv4() throws {
     two.socket(5, on: 0, isV6: true)
     two.hosts[0].set(Int32(1), at: 0x7000)
-    #expect(two.hosts[0].call(.setsockopt, 5, 41, 26, 0x7000, 4) == .complete(0))
+    #expect(two.hosts[0].call(.setsockopt, 5, 41, 26, 0x7000, 4) == .emulate(0))
     try two.listen(5, "[::]:80", on: 0)
     two.socket(6, on: 0)
     try two.listen(6, "0.0.0.0:80", on: 0)
@@ -206,17 +206,17 @@ struct SocketTests {
 
   @Test func aDatagramHasItsSender() throws {
     two.socket(5, on: 1, isStream: false)
-    #expect(try two.call(.bind, 5, "0.0.0.0:53", on: 1) == .complete(0))
+    #expect(try two.call(.bind, 5, "0.0.0.0:53", on: 1) == .emulate(0))
     two.socket(6, on: 0, isStream: false)
-    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .complete(0))
+    #expect(try two.call(.connect, 6, "10.0.0.2:53", on: 0) == .emulate(0))
     two.hosts[0].set(UInt32(0x0403_0201), at: 0x7000)
-    #expect(two.hosts[0].call(.write, 6, 0x7000, 4) == .complete(4))
+    #expect(two.hosts[0].call(.write, 6, 0x7000, 4) == .emulate(4))
     two.deliver()
     #expect(two.hosts[1].machine.sockets.datagrams[0] == [[1, 2, 3, 4]])
     two.hosts[1].set(Int32(16), at: 0x6000)
-    two.hosts[1].machine.descriptors[5]?.found = PollRequest.readable
-    let call = Call(.recvfrom, [5, 0x7000, 4, 0, 0x6100, 0x6000])
-    #expect(two.hosts[1].kernel.decide(call, by: two.hosts[1].main) == .complete(4))
+    two.hosts[1].machine.descriptors[5]?.found = POLLIN
+    let call = Syscall(.recvfrom, [5, 0x7000, 4, 0, 0x6100, 0x6000])
+    #expect(two.hosts[1].kernel.decide(call, by: two.hosts[1].main) == .emulate(4))
     var bytes = [UInt8](repeating: 0, count: 16)
     _ = bytes.withUnsafeMutableBytes { two.hosts[1].machine.read(two.hosts[1].process, at: 0x6100, into: $0) }
     #expect(SocketAddress(bytes)?.description == "10.0.0.1:32768")
@@ -242,7 +242,7 @@ struct SegmentTests {
     let all = [UInt8](0...255)
     let contents: [Segment.Content] =
       [
-        .connect, .accept, .end, .reset, .window(7), .datagram([]), .data(Array("GET / HTTP/1.1\r\n".utf8)),
+        .syn, .synAck, .fin, .rst, .windowUpdate(7), .datagram([]), .data(Array("GET / HTTP/1.1\r\n".utf8)),
         .data(all),
       ]
       + (0..<5).map { .data(Array(all.dropFirst($0))) }

@@ -13,7 +13,7 @@ final class TwoHosts {
     let names = Hosts(names: ["n0", "n1"])
     hosts = (0..<2).map { Fixture(node: $0, hosts: names) }
     for host in hosts {
-      host.kernel.sendLine = { [unowned self] line, node, _ in lines.append((line, node)) }
+      host.kernel.net.sendLine = { [unowned self] line, node, _ in lines.append((line, node)) }
     }
   }
 
@@ -43,11 +43,11 @@ final class TwoHosts {
     socket(8, on: 1)
     try listen(8, "0.0.0.0:80", on: 1)
     socket(7, on: 0, isNonBlocking: true)
-    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-115))
-    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .complete(-114))
+    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-115))
+    #expect(try call(.connect, 7, "10.0.0.2:80", on: 0) == .emulate(-114))
     deliver()
     hosts[1].machine.descriptors[9] = .init(file: OpenFile(.stream))
-    hosts[1].kernel.returned(Call(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: hosts[1].main)
+    hosts[1].kernel.returned(Syscall(.accept4, [8, 0, 0, 0, 0, 0]), 9, by: hosts[1].main)
   }
 
   /// Makes a socket, whose number the test chooses.
@@ -56,16 +56,16 @@ final class TwoHosts {
   ) {
     let fixture = hosts[host]
     fixture.machine.descriptors[number] = .init(file: OpenFile(.stream, isNonBlocking: isNonBlocking))
-    let call = Call(.socket, [isV6 ? 10 : 2, isStream ? 1 : 2, 0, 0, 0, 0])
+    let call = Syscall(.socket, [isV6 ? 10 : 2, isStream ? 1 : 2, 0, 0, 0, 0])
     #expect(
       fixture.kernel.decide(call, by: fixture.main)
-        == .makeAs(Call(.socket, [1, isStream ? 1 : 2, 0, 0, 0, 0])))
+        == .rewrite(Syscall(.socket, [1, isStream ? 1 : 2, 0, 0, 0, 0])))
     fixture.kernel.returned(call, Int(number), by: fixture.main)
   }
 
   /// Makes a call that names an address.
   @discardableResult
-  func call(_ call: SystemCall, _ number: Int32, _ address: String, on host: Int) throws -> Kernel.Decision {
+  func call(_ call: SyscallNumber, _ number: Int32, _ address: String, on host: Int) throws -> Decision {
     let address = try #require(SocketAddress(address[...]))
     let bytes = address.bytes(isV6: address.host.v4 == nil)
     let fixture = hosts[host]
@@ -74,17 +74,17 @@ final class TwoHosts {
   }
 
   func listen(_ number: Int32, _ address: String, on host: Int) throws {
-    #expect(try call(.bind, number, address, on: host) == .complete(0))
+    #expect(try call(.bind, number, address, on: host) == .emulate(0))
     #expect(
       hosts[host].call(.listen, UInt64(number), 5)
-        == .makeAs(Call(.listen, [UInt64(number), 4096, 0, 0, 0, 0])))
+        == .rewrite(Syscall(.listen, [UInt64(number), 4096, 0, 0, 0, 0])))
   }
 
   /// The address that a call tells.
-  func address(_ call: SystemCall, _ number: Int32, on host: Int) -> String {
+  func address(_ call: SyscallNumber, _ number: Int32, on host: Int) -> String {
     let fixture = hosts[host]
     fixture.set(Int32(28), at: 0x6000)
-    guard fixture.call(call, UInt64(number), 0x6100, 0x6000) == .complete(0) else { return "" }
+    guard fixture.call(call, UInt64(number), 0x6100, 0x6000) == .emulate(0) else { return "" }
     var bytes = [UInt8](repeating: 0, count: Int(fixture.get(Int32.self, at: 0x6000) ?? 0))
     _ = bytes.withUnsafeMutableBytes { fixture.machine.read(fixture.process, at: 0x6100, into: $0) }
     return SocketAddress(bytes)?.description ?? ""
@@ -96,8 +96,8 @@ final class TwoHosts {
       var next = lines
       lines = []
       order(&next)
-      for entry in next { hosts[entry.to].kernel.receive(entry.line) }
-      for host in hosts { host.kernel.carryData() }
+      for entry in next { hosts[entry.to].kernel.net.receive(entry.line) }
+      for host in hosts { host.kernel.net.flush() }
     }
   }
 
@@ -105,7 +105,7 @@ final class TwoHosts {
     let fixture = hosts[host]
     fixture.set(Int32(4), at: 0x6000)
     // What the model does not know the real kernel answers, which has no error here.
-    guard fixture.call(.getsockopt, UInt64(number), 1, 4, 0x6100, 0x6000) != .make else { return 0 }
+    guard fixture.call(.getsockopt, UInt64(number), 1, 4, 0x6100, 0x6000) != .passThrough else { return 0 }
     return fixture.get(Int32.self, at: 0x6100)
   }
 }

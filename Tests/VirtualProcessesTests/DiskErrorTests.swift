@@ -4,6 +4,7 @@ import EddyTiming
 import Foundation
 import Testing
 
+@testable import EddyVirtualDisk
 @testable import EddyVirtualProcesses
 
 extension ProgramTests {
@@ -94,7 +95,7 @@ extension ProgramTests {
     }
 
     @Test func oldDataBeyondTheMemoryComesBackFromAFile() throws {
-      let count = 3 * Attic.memoryLimit / 2
+      let count = 3 * UndoStore.memoryLimit / 2
       let run = try DiskRun(setup: "put('a', bytes(range(1, 256)) * \(count / 255)); truncate('a', 1 << 40)")
       run.run("put('a', b'n' * \(count), 0); truncate('a', 5)")
       run.order(.cutPower)
@@ -106,11 +107,11 @@ extension ProgramTests {
       #expect(try FileManager.default.contentsOfDirectory(atPath: run.folder) == ["n0"])
     }
 
-    @Test func theAtticHoldsLittleInMemoryAndGivesItsSpaceBack() throws {
-      let run = try DiskRun(setup: "put('a', b'o' * \(3 * Attic.memoryLimit))")
-      let attic = Attic(run.folder + "/attic")
+    @Test func theUndoStoreHoldsLittleInMemoryAndGivesItsSpaceBack() throws {
+      let run = try DiskRun(setup: "put('a', b'o' * \(3 * UndoStore.memoryLimit))")
+      let attic = UndoStore(run.folder + "/attic")
       var kept = try attic.keep(.everything, of: RealFile(run.folder + "/n0/a"))
-      #expect(attic.bytesInMemory == Attic.memoryLimit && attic.bytesInFile == 2 * Attic.memoryLimit)
+      #expect(attic.bytesInMemory == UndoStore.memoryLimit && attic.bytesInFile == 2 * UndoStore.memoryLimit)
       kept.removeAll()
       #expect(attic.bytesInMemory == 0 && attic.bytesInFile == 0)
     }

@@ -3,26 +3,17 @@
 #include "CVirtualProcess.h"
 #include "eddy_child.h"
 #include "eddy_result.h"
-#include "tracee.h"
-#include "tracing.h"
+#include "sandbox/sandbox.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/fs.h>
-#include <linux/seccomp.h>
-#include <linux/sockios.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
-#include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -45,86 +36,13 @@ const char *eddy_trace_failed_step(void) {
   return names[failed_step];
 }
 
-// MARK: The filter
-
-/// The largest number of traced calls: jumps of a filter are a byte long.
-enum { MAXIMUM_CALLS = 200 };
-
-// Processors without virtual time may lack the call.
-#ifndef SYS_open
-#define SYS_open SYS_openat
-#endif
-
-/// The rules for a simulated disk, where the number of the call is loaded. Its files cannot share blocks, as on ext4.
-static const struct sock_filter FILE_RULES[] = {
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_open, 0, 2),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1])),
-    BPF_STMT(BPF_JMP | BPF_JA, 2),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_openat, 0, 2),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[2])),
-    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY), 6, 7),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 7),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[3])),
-    BPF_STMT(BPF_ALU | BPF_AND | BPF_K, MAP_SHARED | MAP_ANONYMOUS),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MAP_SHARED, 0, 3),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[2])),
-    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, PROT_WRITE, 0, 1),
-    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
-    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ioctl, 0, 5),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1])),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FICLONE, 1, 0),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FICLONERANGE, 0, 1),
-    BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EOPNOTSUPP),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
-};
-enum { FILE_RULE_COUNT = sizeof FILE_RULES / sizeof *FILE_RULES };
-
-/// Installs a filter that stops at the given calls, at ioctl for the addresses of interfaces, and at fcntl and flock that
-/// wait for a lock. It lets all others run. 32-bit calls, which have other numbers, fail.
-static int install_filter(const eddy_traced_command *command) {
-  struct sock_filter filter[MAXIMUM_CALLS + FILE_RULE_COUNT + 32];
-  // The last instructions are: run, look at the first argument, is it a standard stream, stop.
-  int count = command->call_count + command->file_call_count;
-  if (count > MAXIMUM_CALLS) return errno = E2BIG, -1;
-  int n = 0;
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch));
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
-  for (int i = 0; command->watches_files && i < FILE_RULE_COUNT; i++) filter[n++] = FILE_RULES[i];
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ioctl, 0, 5);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, SIOCGIFADDR, 0, 2);
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, SIOCGIFNETMASK, 1, 0);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fcntl, 0, 3);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_SETLKW, 4, 0);
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_OFD_SETLKW, 3, 4);
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_flock, 0, 4);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]));
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, LOCK_NB | LOCK_UN, 1, 0);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
-  for (int i = 0; i < count; i++) {
-    bool is_of_file = i >= command->call_count;
-    int32_t call = is_of_file ? command->file_calls[i - command->call_count] : command->calls[i];
-    filter[n++] = (struct sock_filter)BPF_JUMP(
-        BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)call, (uint8_t)(count - i + (is_of_file ? 0 : 2)), 0);
-  }
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args));
-  filter[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, STDERR_FILENO, 0, 1);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
-  filter[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
-  struct sock_fprog program = {.len = (unsigned short)n, .filter = filter};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return -1;
-  return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
-}
-
 // MARK: The child
+
+/// Installs the filter with the command's rules. 32-bit calls, which have other numbers, fail.
+static int install_filter(const eddy_traced_command *command) {
+  const eddy_filter filter = {.rules = command->rules, .rule_count = command->rule_count, .checks_architecture = true};
+  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ? -1 : eddy_filter_install(&filter);
+}
 
 /// Sets the usual limit of the stack: the kernel places a program's memory, and threads their stacks, by it.
 static void limit_stack(void) {
@@ -214,12 +132,12 @@ bool eddy_trace_fixes_addresses(void) {
 
 int32_t eddy_trace_try(void) {
   char *const arguments[] = {"eddy", NULL};
-  const int32_t no_call = 0;
+  const eddy_rule no_rule = {0};
   int null = open("/dev/null", O_RDWR | O_CLOEXEC);
   // It is killed before its first instruction.
   eddy_traced_command command = {
       .path = "/proc/self/exe", .arguments = arguments, .environment = arguments + 1, .standard_input = null,
-      .standard_output = null, .standard_error = null, .calls = &no_call, .file_calls = &no_call};
+      .standard_output = null, .standard_error = null, .rules = &no_rule, .rule_count = 0};
   int32_t pid = eddy_trace_spawn(&command);
   if (null >= 0) eddy_close(null);
   if (pid > 0) discard(pid);
@@ -251,7 +169,7 @@ int32_t eddy_trace_spawn(const eddy_traced_command *command) {
   eddy_close(go[0]);
   eddy_close(reports[1]);
   if (pid > 0) {
-    result = (int32_t)eddy_result_of(ptrace(PTRACE_SEIZE, pid, NULL, (void *)TRACE_OPTIONS));
+    result = eddy_ptrace(PTRACE_SEIZE, pid, 0, (void *)TRACE_OPTIONS);
     if (result < 0) {
       failed_step = STEP_PTRACE;
       eddy_close(go[1]), go[1] = -1;
@@ -269,3 +187,16 @@ int32_t eddy_trace_spawn(const eddy_traced_command *command) {
   eddy_close(reports[0]);
   return result < 0 ? result : pid;
 }
+
+#if EDDY_VIRTUAL_TIME
+
+int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t place, const uint8_t random[16]) {
+  uint64_t vdso = 0;
+  int32_t kind = eddy_prepare_clock(process, page, place, random, &vdso);
+  if (kind < 0) return kind;
+  eddy_tracee *tracee = eddy_tracee_find(process);
+  if (kind != EDDY_CLOCK_MISSING && tracee != NULL && tracee->family->pretends_users) eddy_show_user(tracee);
+  return eddy_prepare_vdso(process, vdso, kind);
+}
+
+#endif

@@ -1,315 +1,192 @@
 package import EddyTiming
 
-/// The kernel as a node's programs in virtual time see it: clocks, sleeping, futexes, waiting for descriptors, timers, random
-/// numbers, threads and children.
+/// The model of Linux that the programs of one node see: clocks, timers, futexes, blocking I/O, signals and processes.
 ///
-/// It decides each call, and says which threads may go on. It makes no system call itself: it reaches a process
-/// through its ``Machine``. So it is tested without programs, and its decisions follow from the calls, the
-/// clock and the seed alone.
+/// **Design.** The model makes no system call itself. It reaches a process only through ``HostKernel``, so its decisions
+/// follow from the calls, the virtual clock and the seed, and tests need no programs. Linux still does all the work that
+/// cannot block and does not depend on time. The model decides a call in one of three ways:
 ///
-/// A call is decided in this order:
+/// 1. The result is known, such as a clock reading. The call is emulated.
+/// 2. The call cannot block now, such as a read of data that has arrived. The call is passed through to Linux.
+/// 3. Otherwise the thread blocks, until another thread wakes it, its deadline passes or its descriptors may be ready.
 ///
-/// 1. A known result is returned at once, and the call is not made: a clock's reading, a futex that nobody waits at.
-/// 2. A call that cannot wait now is made by the real kernel: a read of a line that has arrived.
-/// 3. Everything else holds the thread. It goes on when another thread wakes it, when its deadline comes, or when the
-///    descriptors that it waits for may be ready; then the call is decided again.
+/// TCP and UDP are in ``NetStack``.
 ///
-/// Only one thread of the node runs at a time.
+/// **Invariants.**
+///
+/// - Only one thread of the node runs at a time, so memory does not change while a call is decided.
+/// - No thread ever blocks in Linux, where time is real.
+/// - A blocked thread with a deadline has a timer in `events`, or is in the run queue. ``overdueThread(of:)`` checks this.
+/// - A thread is in a futex queue only while it is blocked on that futex.
 package final class Kernel {
-  /// A decision on a system call.
-  package enum Decision: Equatable, Sendable {
-    /// The call returns this value without being made.
-    case complete(Int)
-    /// The call returns this value without being made, and other threads run first.
-    case yield(Int)
-    /// The real kernel makes the call, which does not wait.
-    case make
-    /// The real kernel makes the call, which uses a file and concerns no other thread.
-    case readFile
-    /// The real kernel makes the call. ``Kernel/returned(_:_:by:)`` gets its result.
-    case observe
-    /// The real kernel makes this call instead. ``Kernel/returned(_:_:by:)`` gets the program's call and the result.
-    case makeAs(Call)
-    /// The real kernel makes this call instead, and ends it where it would wait. ``Kernel/attempted(_:by:)`` gets the result.
-    case attempt(Call)
-    /// The thread waits.
-    case hold
-    /// The call ends the thread, or its process.
-    case end
-  }
-
-  /// The way in which a held thread goes on.
-  package enum Resumption: Equatable, Sendable {
-    /// Its call returns this.
-    case complete(Int)
-    /// Its call is decided again.
-    case decide
-    /// The real kernel makes its call.
-    case make
-    /// It makes its call once more, after a signal's handler.
-    case restart
-  }
-
   enum Event {
-    case wake(VirtualThread)
+    /// The deadline of a blocked call.
+    case timeout(VirtualThread)
     case alarm(VirtualProcess)
-    case timer(VirtualProcess, Int32)
-    case descriptor(VirtualProcess, Int32)
-    case connection(ConnectionTimer)
+    case posixTimer(VirtualProcess, Int32)
+    case timerfd(VirtualProcess, Int32)
+    case tcp(TCPTimer)
   }
 
-  unowned let machine: any Machine
-  /// Called when a thread that was held may go on: it waits for its turn.
+  unowned let host: any HostKernel
+  package let net: NetStack
+  /// Called when a blocked thread becomes runnable.
   package var enqueue: (VirtualThread) -> Void = { _ in }
   /// Called when a process may have sent a signal to another thread of the node.
-  package var signalled: () -> Void = {}
-  /// Called when a program asks for something that is refused, or that makes a run hard to repeat.
-  package var remark: (String) -> Void = { _ in }
-  /// Called when a run depends on more than its seed.
-  package var doubt: (String) -> Void = { _ in }
-  /// Whether the real network of the programs is one of their own, from which nothing leaves.
-  package var hasOwnNetwork = true
-  /// Whether the driver has a simulated disk, which answers syncs.
+  package var didSignal: () -> Void = {}
+  /// Called when a program uses a feature that is not supported.
+  package var didWarn: (String) -> Void = { _ in }
+  /// Called when the run depends on more than its seed.
+  package var didFindNondeterminism: (String) -> Void = { _ in }
+  /// Whether the node has a simulated disk, which handles fsync.
   package var hasDisk = false
-  /// The addresses outside of the cluster that programs have tried.
-  var outsiders: [SocketAddress] = []
-  /// The threads whose attempts have failed, in the order of their first ones. Some wait no more.
-  var contenders: [VirtualThread] = []
+  /// Whether data has moved between sockets or pipes since the driver last reset this flag.
+  package var hasMovedData = false
 
   package internal(set) var now = Instant.zero
+  package var clock = NodeClock()
   var events = TimerQueue<Event>()
   var futexes = FutexTable()
-  /// The node's clocks.
-  package var clock = NodeClock()
-  /// The number of address spaces so far.
-  var memories = 0
-  var sockets: SocketTable
-  /// Whether data has moved between sockets since a driver last set this to false: threads that wait may find something.
-  package var hasMovedData = false
-  /// Called with a line for another node: a message from this host to that one, and whether the network may lose it
-  /// silently. Otherwise ``receive(_:)`` gets the line back if it is lost.
-  package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
+  /// The threads whose calls are retried after another thread has run, oldest first. Some may no longer be blocked.
+  var retryWaiters: [VirtualThread] = []
+  var addressSpaceCount = 0
 
   /// - Parameters:
   ///   - node: The node's number in the cluster.
   ///   - hosts: The hosts of the cluster.
-  package init(machine: any Machine, node: Int = 0, hosts: Hosts = Hosts(names: ["n0"])) {
-    self.machine = machine
-    sockets = SocketTable(node: node, hosts: hosts)
+  package init(
+    host: any HostKernel, sockets: any HostSockets, node: Int = 0, hosts: Hosts = Hosts(names: ["n0"])
+  ) {
+    self.host = host
+    net = NetStack(host: host, sockets: sockets, node: node, hosts: hosts)
+    net.kernel = self
   }
 
-  /// The time of the next event; nil if there is none.
+  /// The time of the next event.
   package var nextDeadline: Instant? { events.nextDeadline }
 
   /// Handles all events that are due by `now`.
   ///
-  /// - Returns: Whether descriptors may have become ready. Then ``recheck(_:besides:)`` is due for all processes.
+  /// - Returns: Whether descriptors may have become ready. If so, call ``recheck(_:besides:)`` for all processes.
   @discardableResult
   package func advance(to now: Instant) -> Bool {
     self.now = max(self.now, now)
     var hasChangedDescriptors = false
     while let due = events.popDue(at: now) {
       switch due.element {
-      case .wake(let thread): endWait(of: thread)
-      case .alarm(let process): ringAlarm(of: process)
-      case .timer(let process, let id): expire(id, of: process)
-      case .descriptor(let process, let descriptor):
-        expire(descriptor: descriptor, of: process)
+      case .timeout(let thread): timeOut(thread)
+      case .alarm(let process): expireAlarm(of: process)
+      case .posixTimer(let process, let id): expirePosixTimer(id, of: process)
+      case .timerfd(let process, let fd):
+        expireTimerfd(fd, of: process)
         hasChangedDescriptors = true
-      case .connection(let timer):
-        expire(timer)
+      case .tcp(let timer):
+        net.expire(timer)
         hasChangedDescriptors = true
       }
     }
     return hasChangedDescriptors
   }
 
-  /// Decides what becomes of a call that a running thread is about to make, or made when it was held.
-  package func decide(_ call: Call, by thread: VirtualThread) -> Decision {
-    if thread.hold == nil { thread.lastCalls.add(call.number) }
-    if sockets.isBusy, call.number.looksAtSockets { carryData() }
-    let before = thread.fruitlessCalls
+  /// Decides a call that a running thread is about to make, or decides the call of a resumed thread again.
+  package func decide(_ call: Syscall, by thread: VirtualThread) -> Decision {
+    let traits = call.number.traits
+    if thread.blocked == nil { thread.recentCalls.add(call.number) }
+    if traits.readsSockets { net.flush() }
+    let spinCount = thread.spinCount
     let decision = dispatch(call, thread)
-    // The real kernel makes a call that does not wait without a look, and that counts as fruitless.
-    thread.hasFoundReady =
-      call.number.waitsForDescriptor && thread.fruitlessCalls == before && before < Self.fruitlessLimit
-    // Only calls in a row count.
-    if thread.fruitlessCalls == before, decision != .hold || thread.hold?.cause != .descriptors {
-      thread.fruitlessCalls = 0
-    }
+    let hasSpun = thread.spinCount != spinCount
+    thread.hasSeenReadiness = traits.consumesReadiness && !hasSpun && spinCount < Self.spinLimit
+    if !hasSpun, decision != .block || thread.blocked?.cause != .descriptors { thread.spinCount = 0 }
     switch decision {
-    case .hold, .attempt: break
-    default: release(thread)
+    case .block, .tryNonBlocking: break
+    default: endCall(of: thread)
     }
     return decision
   }
 
-  func dispatch(_ call: Call, _ thread: VirtualThread) -> Decision {
+  func dispatch(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     switch call.number {
     case .read, .readv: read(call, thread)
-    case .write, .writev, .sendto, .sendmsg, .sendmmsg: writeLocally(call, thread) ?? write(call, thread)
-    case .socket: makeRawSocket(call) ?? socketCall(call, thread)
-    case .bind, .listen, .connect, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt,
-      .ioctl:
-      socketCall(call, thread)
+    case .write, .writev, .sendto, .sendmsg, .sendmmsg: writeLocally(call, thread) ?? net.write(call, thread)
     case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg:
       receiveLocally(call, thread) ?? receive(call, thread)
-    case .splice, .tee, .sendfile: moveWithRoom(call, thread)
+    case .splice, .tee, .sendfile: splice(call, thread)
+    case .socket: net.socket(call)
+    case .connect: net.control(call, thread) ?? connectLocally(call, thread)
+    case .bind, .listen, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt, .ioctl:
+      net.control(call, thread) ?? .passThrough
     case .flock, .fcntl, .semop, .semtimedop, .msgsnd, .msgrcv, .mq_timedsend, .mq_timedreceive:
-      contend(call, thread)
+      lockOrIPC(call, thread)
     case .poll, .ppoll: poll(call, thread)
     case .select, .pselect6: select(call, thread)
-    case .epoll_wait, .epoll_pwait, .epoll_pwait2: waitForEvents(call, thread)
+    case .epoll_wait, .epoll_pwait, .epoll_pwait2: epollWait(call, thread)
     case .nanosleep, .clock_nanosleep: sleep(call, thread)
     case .gettimeofday, .time, .clock_gettime, .clock_getres: readClock(call, thread)
-    case .clock_settime, .settimeofday, .adjtimex, .clock_adjtime: failure(.notPermitted)
-    case .getitimer, .setitimer, .alarm: alarm(call, thread)
-    case .timer_create, .timer_settime, .timer_gettime, .timer_getoverrun, .timer_delete: timer(call, thread)
+    case .clock_settime, .settimeofday, .adjtimex, .clock_adjtime: .fail(.EPERM)
+    case .alarm: alarm(call, thread.process)
+    case .getitimer, .setitimer: intervalTimer(call, thread.process)
+    case .timer_create: createPosixTimer(call, thread.process)
+    case .timer_settime, .timer_gettime, .timer_getoverrun, .timer_delete: posixTimer(call, thread.process)
+    case .timerfd_settime, .timerfd_gettime: timerfd(call, thread)
     case .timerfd_create, .signalfd, .signalfd4, .statfs, .fstatfs, .getdents, .getdents64: .observe
-    case .timerfd_settime, .timerfd_gettime: timerDescriptor(call, thread)
     case .futex: futex(call, thread)
     case .sched_yield: yield(thread)
-    case .clone, .clone3, .set_tid_address, .exit, .exit_group: threadCall(call, thread)
+    case .clone, .clone3: clone(call, thread)
+    case .set_tid_address: setTIDAddress(call, thread)
+    case .exit, .exit_group: .exit
     case .wait4, .waitid: waitForChild(call, thread)
-    case .rt_sigaction, .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal,
-      .pause, .rt_sigsuspend, .rt_sigtimedwait:
-      signalCall(call, thread)
-    case .fsync, .fdatasync, .sync, .syncfs: synchronize(call, thread)
+    case .rt_sigaction: sigaction(call, thread.process)
+    case .pause, .rt_sigsuspend: sigsuspend(call, thread)
+    case .rt_sigtimedwait: sigtimedwait(call, thread)
+    case .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal: sendSignal()
+    case .fsync, .fdatasync, .sync, .syncfs: sync(call, thread)
     case .open, .openat, .mmap, .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate,
       .ftruncate, .fallocate, .msync, .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink,
       .symlinkat, .rename,
       .renameat, .renameat2, .unlink, .unlinkat, .rmdir:
-      .readFile
+      .accessFile
     case .getrusage, .sysinfo, .times, .sched_setaffinity, .sched_getaffinity, .getcpu, .getrandom:
-      describeMachine(call, thread)
+      describeMachine(call, thread.process)
     case .ptrace, .rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue:
-      refuse(call)
+      reject(call)
     }
   }
 
-  /// A call that was to be observed has returned.
-  package func returned(_ call: Call, _ result: Int, by thread: VirtualThread) {
-    guard result >= 0 else {
-      thread.readsStatistics = false
-      return
-    }
+  /// Takes the result of a call for which the decision was ``Decision/observe`` or ``Decision/rewrite(_:)``.
+  package func returned(_ call: Syscall, _ result: Int, by thread: VirtualThread) {
+    defer { thread.readsStatistics = false }
+    guard result >= 0 else { return }
     switch call.number {
-    case .timerfd_create: created(Int32(result), call, thread.process)
-    case .signalfd, .signalfd4: thread.process.hasSignalDescriptors = true
-    case .wait4, .waitid: hideUsage(of: call, thread.process)
-    case .statfs, .fstatfs: inventDisk(call, thread.process)
-    case .getdents, .getdents64: sortEntries(of: call, count: result, thread)
-    case .socket, .accept, .accept4: madeSocket(call, Int32(result), by: thread)
-    case .read where thread.readsStatistics:
-      thread.readsStatistics = false
-      hideStatistics(call, count: result, thread)
+    case .timerfd_create: createdTimerfd(Int32(result), call, thread.process)
+    case .signalfd, .signalfd4: thread.process.hasSignalfd = true
+    case .wait4, .waitid: host.store(ResourceUsage(), at: WaitArguments(call).rusage, of: thread.process)
+    case .statfs, .fstatfs: replaceFreeSpace(call, thread.process)
+    case .getdents, .getdents64: sortEntries(of: call, length: result, thread.process)
+    case .socket, .accept, .accept4: net.created(Int32(result), call, thread)
+    case .read where thread.readsStatistics: hideStatistics(call, count: result, thread.process)
     default: break
     }
   }
 
-  private func refuse(_ call: Call) -> Decision {
-    if call.number == .io_uring_setup { remark("io_uring is not supported, so io_uring_setup failed") }
-    if call.number == .io_setup {
-      remark("Linux asynchronous I/O is not supported, so io_setup failed")
-    }
-    return failure(call.number == .ptrace ? .notPermitted : .notImplemented)
+  private func reject(_ call: Syscall) -> Decision {
+    if call.number == .io_uring_setup { warn("io_uring is not supported, so io_uring_setup failed") }
+    if call.number == .io_setup { warn("Linux asynchronous I/O is not supported, so io_setup failed") }
+    return .fail(call.number == .ptrace ? .EPERM : .ENOSYS)
   }
 
-  func failure(_ error: ErrorNumber) -> Decision { .complete(-error.rawValue) }
+  func warn(_ text: String) { didWarn(text) }
 }
 
-// MARK: - Holding threads
+extension Kernel: NetStackKernel {
+  var wallTime: Int { clock.monotonic.local(now).nanoseconds + clock.wall }
 
-extension Kernel {
-  /// Holds a thread by its call, or keeps holding it: a deadline that is still to come stays, one that has come is
-  /// replaced.
-  ///
-  /// - Parameters:
-  ///   - wallReading: The wall time of the deadline in nanoseconds, if the call waits for a wall time.
-  ///   - isPunctual: Whether it ends at the deadline, and not up to the slack of timers later.
-  func hold(
-    _ call: Call, _ thread: VirtualThread, _ cause: Hold.Cause, until deadline: Instant? = nil,
-    wallReading: Int? = nil, isPunctual: Bool = false
-  ) -> Decision {
-    var hold =
-      thread.hold ?? Hold(call: call, cause: cause, signalMask: signalMask(of: call, thread.process))
-    hold.cause = cause
-    if hold.timer == nil, let deadline {
-      hold.deadline = deadline
-      hold.wallReading = wallReading
-      let end = isPunctual ? max(now, deadline) : end(ofWaitUntil: deadline, thread.process)
-      hold.timer = events.insert(.wake(thread), at: end)
-      hold.isOver = false
-    }
-    thread.hold = hold
-    return .hold
-  }
+  func schedule(_ timer: TCPTimer, at time: Instant) -> TimerID { events.insert(.tcp(timer), at: time) }
 
-  /// A held thread that nothing will wake though its deadline has come; nil if there is none, as should be.
-  package func overdueThread(of process: VirtualProcess) -> VirtualThread? {
-    process.threads.first { thread in
-      guard let hold = thread.hold, let deadline = hold.deadline else { return false }
-      return deadline <= now && hold.timer == nil && !thread.isQueued
-    }
-  }
+  func cancel(_ timer: TimerID) { events.remove(timer) }
 
-  /// Resumes an overdue thread.
-  package func wake(_ thread: VirtualThread) { endWait(of: thread) }
-
-  /// Whether the deadline of the call that is decided again has come.
-  func isOver(_ thread: VirtualThread) -> Bool { thread.hold?.isOver ?? false }
-
-  /// Ends a call, and the hold if there is one.
-  func release(_ thread: VirtualThread) {
-    machine.forgetCall(of: thread)
-    guard let hold = thread.hold.take() else { return }
-    if let timer = hold.timer { events.remove(timer) }
-    if case .futex(let key) = hold.cause { futexes.remove(thread, at: key) }
-  }
-
-  func resume(_ thread: VirtualThread, _ resumption: Resumption) {
-    if resumption != .decide { release(thread) }
-    // A thread that is queued already may be interrupted meanwhile.
-    thread.resumption = resumption
-    guard !thread.isQueued else { return }
-    thread.isQueued = true
-    enqueue(thread)
-  }
-
-  /// Ends the wait of a thread whose deadline has come.
-  private func endWait(of thread: VirtualThread) {
-    guard let hold = thread.hold else { return }
-    thread.hold?.isOver = true
-    thread.hold?.hasTimedOut = true
-    thread.hold?.timer = nil
-    switch hold.cause {
-    case .futex: resume(thread, .complete(-ErrorNumber.timedOut.rawValue))
-    case .fruitless(let result): resume(thread, .complete(result))
-    case .sleep, .descriptors, .connection, .child, .signal, .others: resume(thread, .decide)
-    }
-  }
-
-  /// Returns a result that means that nothing was found. After too many in a row the thread waits a moment, so that
-  /// time goes on.
-  func fruitless(_ call: Call, _ thread: VirtualThread, _ result: Int) -> Decision {
-    thread.fruitlessCalls += 1
-    guard thread.fruitlessCalls > Self.fruitlessLimit else { return .complete(result) }
-    return hold(call, thread, .fruitless(result), until: now + Self.pause)
-  }
-
-  /// Decides that the real kernel makes a call that does not wait, whether it finds anything or not. Nil after
-  /// too many in a row: they may all have found nothing.
-  func makeUnseen(_ thread: VirtualThread) -> Decision? {
-    guard thread.fruitlessCalls < Self.fruitlessLimit else { return nil }
-    thread.fruitlessCalls += 1
-    return .make
-  }
-
-  private static let fruitlessLimit = 50
-  private static let pause = Duration.milliseconds(1)
-
-  func yield(_ thread: VirtualThread) -> Decision {
-    let decision = fruitless(Call(.sched_yield, [0, 0, 0, 0, 0, 0]), thread, 0)
-    return decision == .hold ? .hold : .yield(0)
+  func raiseSIGPIPE(in process: VirtualProcess) {
+    host.send(TimerSignal(number: SIGPIPE), to: process)
+    didSignal()
   }
 }

@@ -2,9 +2,8 @@ package import EddyTiming
 
 /// A node's clocks, as functions of virtual time.
 package struct NodeClock: Sendable {
-  /// The monotonic clock's difference from virtual time.
   package var monotonic = SkewedClock()
-  /// Wall minus monotonic time, in nanoseconds.
+  /// Wall time minus monotonic time, in nanoseconds.
   package var wall = NodeClock.defaultDate
 
   package init() {}
@@ -13,29 +12,31 @@ package struct NodeClock: Sendable {
   package static let defaultDate = 1_767_225_600_000_000_000
 }
 
-/// The clock of a process, as its page has it. A read within the process returns `now`, advances it by `step`, and
-/// needs no stop while it is below `limit`.
+/// The clock of a process, which the process reads without a system call. A read returns `now` and advances it by `step`.
+/// Once `now` reaches `limit`, a read makes a system call.
 ///
-/// Computation takes no virtual time, and a read of the clock next to none: a program's start reads it some hundred times,
-/// and how often depends on what else is installed. A process that reads it thousands of times at one instant waits for
-/// a time in a loop. For this process reads take longer, or the loop would never end.
+/// A read normally takes 1 ns, because the number of reads at a program's start depends on what else is installed. A process
+/// that reads the clock thousands of times at one instant is busy-waiting. Its reads take longer, so that the loop ends.
 package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
   /// Nanoseconds of the monotonic clock.
   package var now = 0
-  /// Wall minus monotonic time, in nanoseconds.
+  /// Wall time minus monotonic time, in nanoseconds.
   package var wall = 0
   package var limit = 0
   package var step = ClockPage.step
 
   package init() {}
 
-  /// The nanoseconds of a read: two reads differ.
+  /// The address of the page in every process.
+  package static let address: UInt64 = 0x6FFF_0000_0000
+
+  /// The nanoseconds that a read takes, so that two readings differ.
   package static let step = 1
-  /// Nanoseconds by which a process's reads may be ahead of its node before they take longer.
-  package static let patience = 10_000
-  /// The nanoseconds of a read of a process that waits for a time in a loop. Not 100: a program that looks for the moment
-  /// at which the microsecond changes would never see it between two reads.
-  package static let longStep = 101
-  /// Nanoseconds by which such a process may be ahead before it waits for the others.
-  package static let lead = 100_000
+  /// A process whose clock is this many nanoseconds ahead of its node is busy-waiting.
+  package static let loopThreshold = 10_000
+  /// The nanoseconds that a read takes in a busy-waiting process. With a round number, a program that waits for the
+  /// microsecond to change between two particular reads might never see it change.
+  package static let loopStep = 101
+  /// A process whose clock is this many nanoseconds ahead of its node sleeps until the node has caught up.
+  package static let maximumLead = 100_000
 }

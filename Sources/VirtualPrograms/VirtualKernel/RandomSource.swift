@@ -1,13 +1,13 @@
 package import EddyWire
 
-/// The source of what is random in a process.
+/// The random numbers of a process.
 ///
-/// Requests of each length have a sequence of their own. So what a program draws does not change if a package that is
-/// installed beside it draws others before, as Python's do that are loaded at each start.
+/// Each request length has a separate sequence. So a program gets the same random bytes even if a library, such as a Python
+/// package that is loaded at every start, has requested bytes of another length before.
 package struct RandomSource {
   private let seed: UInt64
   private var sequences: [Int: SeededGenerator] = [:]
-  /// For what the process does not ask for.
+  /// For the random numbers that the process does not request, such as `AT_RANDOM`.
   package var generator: SeededGenerator
 
   init(_ generator: SeededGenerator) {
@@ -15,7 +15,7 @@ package struct RandomSource {
     seed = self.generator.next()
   }
 
-  /// The words of the next request for `count` bytes.
+  /// The words for the next request of `count` bytes.
   mutating func take(_ count: Int) -> [UInt64] {
     var sequence = sequences.removeValue(forKey: count) ?? SeededGenerator(seed: seed ^ UInt64(count) << 32)
     defer { sequences[count] = sequence }

@@ -1,109 +1,75 @@
 package import EddyTiming
 import EddyWire
 
-/// A process of a node in virtual time: the program itself, or a child of it.
+/// A process of a node: the node's program, a descendant, or a command that runs in the node.
 package final class VirtualProcess {
-  /// The machine's id of the process.
+  /// The process ID in the tracer's PID namespace.
   package let id: Int32
-  /// The process's own id for itself.
+  /// The process ID in the node's PID namespace, which getpid(2) returns.
   package let innerID: Int32
   package let parent: VirtualProcess?
 
-  /// The address space, which a child made by vfork shares with its parent until it executes a program.
-  var memory: Int
-  /// Its threads, in the order of their starts.
+  /// The number of the address space. The child of vfork(2) shares its parent's address space until it calls exec.
+  var addressSpace: Int
+  /// In the order of their creation.
   package internal(set) var threads: [VirtualThread] = []
   var children: [VirtualProcess] = []
-  /// Whether it has ended. Its parent has not asked for that yet.
-  var hasEnded = false
+  /// Whether the process has exited, and its parent has not waited for it.
+  var isZombie = false
 
-  /// Whether its clock page is mapped.
   package var hasClockPage = false
-  /// The page, if it can be reached without a call.
+  /// The clock page, if the tracer can access it without a system call.
   package var sharedClock: SharedClock?
-  /// The virtual time that the page was last set to; nil if it has not been.
-  package var synchronized: Instant?
-  /// The clock, if there is no page.
+  /// The virtual time that the clock page was last set to.
+  package var clockUpdateTime: Instant?
+  /// The clock of a process that has no clock page.
   package var clock = ClockPage()
-  var times: Times
+  /// When the process, or the ancestor that it was forked from, called exec.
+  var execTime: Instant
+  /// When the process was last found reading the clock in a loop, or when the resulting sleep ends.
+  var clockLoopTime: Instant?
+  /// The fictitious CPU time in nanoseconds, which grows with each query.
+  var cpuTime = 0
 
   package var random: RandomSource
-  /// The signals whose handlers do not interrupt a call.
+  /// The signals whose handlers have `SA_RESTART`.
   var restartingSignals: UInt64 = 0
-  /// The program's action at SIGSEGV; nil if it has not set one.
-  package var faultAction: SignalAction?
-  /// Whether it may have descriptors of signalfd(2).
-  package internal(set) var hasSignalDescriptors = false
+  /// The program's action for `SIGSEGV`. Nil if the program has not set an action.
+  package var segvAction: SignalAction?
+  /// Whether the process may have a signalfd.
+  package internal(set) var hasSignalfd = false
 
-  var alarm = RepeatingTimer()
-  var timers: [Int32: PosixTimer] = [:]
-  var nextTimer: Int32 = 0
-  var timerDescriptors: [Int32: TimerDescriptor] = [:]
+  var alarm = IntervalTimer()
+  var posixTimers: [Int32: PosixTimer] = [:]
+  var nextPosixTimer: Int32 = 0
+  var timerfds: [Int32: Timerfd] = [:]
 
   init(
-    id: Int32, innerID: Int32, parent: VirtualProcess?, memory: Int, start: Instant, random: SeededGenerator
+    id: Int32, innerID: Int32, parent: VirtualProcess?, addressSpace: Int, execTime: Instant,
+    random: SeededGenerator
   ) {
     self.id = id
     self.innerID = innerID
     self.parent = parent
-    self.memory = memory
-    times = Times(start: start)
+    self.addressSpace = addressSpace
+    self.execTime = execTime
     self.random = RandomSource(random)
   }
-}
 
-extension VirtualProcess {
-  struct Times {
-    /// The instant at which it executed its program.
-    var start: Instant
-    /// The instant at which it was last found reading the clock in a loop, or at which its wait for that ends; nil if it
-    /// never was.
-    var loopingSince: Instant?
-    /// Nanoseconds of processor time, which are invented: each question costs something.
-    var processor = 0
-  }
-
-  /// Removes a thread that has ended together with its process.
+  /// Removes a thread that has exited together with its process.
   package func drop(_ thread: VirtualThread) { threads.removeAll { $0 === thread } }
 }
 
-/// A clock page in memory that a program and this process have in common.
-///
-/// Children that execute no program have their parent's.
+/// A clock page in memory that a process shares with the tracer. A forked child uses its parent's page until it calls exec.
 package final class SharedClock {
   package let page: UnsafeMutablePointer<ClockPage>
   private let free: () -> Void
 
-  /// - Parameter free: Called when no process has the page any more.
+  /// - Parameter free: Called when no process uses the page any more.
   package init(_ page: UnsafeMutablePointer<ClockPage>, free: @escaping () -> Void) {
     self.page = page
     self.free = free
   }
 
   deinit { free() }
-}
-
-/// A time in the future, again and again if there is an interval.
-struct RepeatingTimer {
-  var deadline: Instant?
-  /// The wall time of the deadline in nanoseconds, if the timer waits for a wall time.
-  var wallReading: Int?
-  var interval = Duration.zero
-  var event: TimerID?
-}
-
-/// A timer made by timer_create.
-struct PosixTimer {
-  var timer = RepeatingTimer()
-  /// Nil if it only counts.
-  var signal: TimerSignal?
-  var isWallClock = false
-}
-
-/// A timer made by timerfd_create and set.
-struct TimerDescriptor {
-  var timer = RepeatingTimer()
-  /// Expirations that have not been read.
-  var expirations: UInt64 = 0
-  var isWallClock = false
 }

@@ -1,36 +1,34 @@
 package import EddyTiming
 
-/// A thread of a program in virtual time.
+/// A thread of a traced program.
 package final class VirtualThread {
-  /// The machine's id of the thread.
+  /// The thread ID in the tracer's PID namespace.
   package let id: Int32
   package let process: VirtualProcess
 
-  /// The address at which the kernel writes zero when the thread ends, and wakes the threads that wait there.
-  var clearAddress: UInt64 = 0
-  /// Arguments of the clone(2) that it is making: the flags, and the address at which the new thread's id is cleared.
-  var cloning = (flags: UInt64(0), clearAddress: UInt64(0))
+  /// `clear_child_tid`: when the thread exits, Linux writes 0 to this address and wakes the futex there.
+  var clearChildTID: UInt64 = 0
+  /// The arguments of the clone(2) call that the thread is making.
+  var cloning = CloneArguments()
 
-  /// Its priority, if the order of threads follows from priorities.
+  /// The thread's priority under `--thread-priorities`.
   var priority: Int?
-
-  /// Whether it waits for its turn.
+  /// Whether the thread is runnable and waits for its turn.
   package var isQueued = false
-  /// The way in which it goes on at its next turn; nil if it has stopped between two calls.
-  package var resumption: Kernel.Resumption?
+  /// How the thread continues at its next turn. Nil if the thread has stopped between two calls.
+  package var resumption: Resumption?
 
-  /// The call that holds the thread; nil while it runs or may run.
-  package internal(set) var hold: Hold?
-  /// The number of calls in a row that returned without having found anything.
-  var fruitlessCalls = 0
-  /// Whether the last decision may rest on a look at a descriptor.
-  var hasFoundReady = false
-  /// The number of times in a row that it was found waiting in the real kernel.
-  package var kernelWaits = 0
-  /// Whether its present call reads statistics of a process in /proc.
+  /// The call in which the thread is blocked. A resumed thread keeps the call until the call is decided again.
+  package internal(set) var blocked: BlockedCall?
+  /// The number of consecutive calls that polled and found nothing.
+  var spinCount = 0
+  /// Whether the last decision may depend on a descriptor being ready.
+  var hasSeenReadiness = false
+  /// The number of consecutive times that the tracer found the thread sleeping in Linux.
+  package var hostSleepCount = 0
+  /// Whether the current call reads a process's statistics in `/proc`.
   var readsStatistics = false
-  /// The last calls, for a report.
-  package internal(set) var lastCalls = RecentCalls()
+  package internal(set) var recentCalls = RecentCalls()
 
   init(id: Int32, process: VirtualProcess) {
     self.id = id
@@ -38,62 +36,64 @@ package final class VirtualThread {
   }
 
   func outranks(_ other: VirtualThread) -> Bool { (priority ?? 0) > (other.priority ?? 0) }
+
+  /// Whether the timeout of the call that is being decided again has expired.
+  var isExpired: Bool { blocked?.isExpired ?? false }
+
+  /// The number of bytes or messages that the call being decided again has transferred so far.
+  var transferredCount: Int { blocked?.transferredCount ?? 0 }
 }
 
-/// A call that waits.
-package struct Hold {
+/// The state of a system call that blocks.
+package struct BlockedCall {
+  /// What the call waits for.
   enum Cause: Equatable {
     case sleep
     case futex(FutexKey)
-    /// The readiness of descriptors, which only the real kernel knows.
+    /// The readiness of descriptors, which only Linux knows.
     case descriptors
-    /// The answer of another host to connect(2).
+    /// The peer's answer to connect(2).
     case connection
-    /// Something that other threads do, and that only another attempt shows.
-    case others
-    /// The end of a child process.
+    /// Something that no descriptor shows, such as a file lock. The call is retried after another thread has run.
+    case retry
+    /// The exit of a child process.
     case child
-    /// A signal, unless it is in the set.
-    case signal(blocked: UInt64?)
-    /// The program found nothing so often that time must go on; then the call returns this.
-    case fruitless(Int)
+    /// A signal that is not in the mask.
+    case signal(mask: UInt64)
+    /// The end of the pause after a poll that found nothing. The call then returns the result.
+    case spinning(result: Int)
   }
 
-  /// The call as it was made.
-  package var call: Call
+  /// The call as the program made it.
+  package var call: Syscall
   var cause: Cause
-  /// The virtual time at which it ends by itself.
   package var deadline: Instant?
-  /// The wall time of the deadline in nanoseconds, if the call waits for that. A jump of the clock moves the deadline.
-  var wallReading: Int?
-  /// The signals that are blocked while it waits, if the call names them; otherwise those of its thread.
+  /// The deadline in nanoseconds since 1970, if the call waits for `CLOCK_REALTIME`. A clock jump then moves the deadline.
+  var wallDeadline: Int?
+  /// The signal mask that the call itself specifies, as ppoll(2) does.
   var signalMask: UInt64?
-  /// The number of bytes moved so far by a call that goes on until all are moved.
-  var movedCount = 0
-  /// The number of bytes or messages that attempts move before the call returns.
-  var wantedCount = 0
-  /// The reading of the clock at which the timeout of recvmmsg(2) ends.
-  var batchEnd: Int?
-  /// Whether an attempt has failed, and whether no thread of the node has run since the last one.
-  var isContending = false
-  var isUnprompted = false
-  /// Whether any deadline of the call has come. A last attempt follows.
-  var hasTimedOut = false
-  /// The deadline in the queue of events.
+  /// The number of bytes or messages transferred so far, and the number at which the call returns.
+  var transferredCount = 0
+  var requestedCount = 0
+  /// The reading of the monotonic clock at which the timeout of recvmmsg(2) expires.
+  var batchDeadline: Int?
+  /// Whether the thread is in ``Kernel/retryWaiters``.
+  var isRetryWaiter = false
+  /// Whether no simulated thread has run since the last attempt.
+  var isRetryUnprompted = false
   var timer: TimerID?
-  /// Whether the deadline has come.
-  var isOver = false
+  /// Whether the current deadline has passed, and whether any deadline of the call has passed.
+  var isExpired = false
+  var hasEverExpired = false
 }
 
-/// The last calls of a thread, as many as help to see what it was doing.
+/// The last system calls of a thread, which reports show.
 package struct RecentCalls: Sendable {
   private static let capacity = 8
-  private var calls: [SystemCall] = []
+  private var calls: [SyscallNumber] = []
   private var next = 0
 
-  package init() {}
-
-  mutating func add(_ call: SystemCall) {
+  mutating func add(_ call: SyscallNumber) {
     if calls.count < Self.capacity {
       calls.append(call)
     } else {
@@ -102,8 +102,8 @@ package struct RecentCalls: Sendable {
     }
   }
 
-  package var last: SystemCall? { next == 0 ? calls.last : calls[next - 1] }
+  package var last: SyscallNumber? { next == 0 ? calls.last : calls[next - 1] }
 
   /// From the oldest to the newest.
-  package var list: [SystemCall] { Array(calls[next...] + calls[..<next]) }
+  package var list: [SyscallNumber] { Array(calls[next...] + calls[..<next]) }
 }

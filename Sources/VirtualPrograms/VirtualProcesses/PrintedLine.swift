@@ -8,7 +8,7 @@ package struct PrintedLine: Sendable {
   package var node: Int
   package var text: [UInt8]
   /// The last calls of its thread.
-  package var calls: [SystemCall]
+  package var calls: [SyscallNumber]
 
   private func isSame(as other: PrintedLine) -> Bool {
     (time, node) == (other.time, other.node) && text == other.text

@@ -25,8 +25,9 @@ package struct ProgramLaunch: Sendable {
   package static var isSupported: Bool { eddy_trace_is_supported() }
 
   /// The error of a node that cannot be started.
-  package struct CannotStart: Error {
+  package struct CannotStart: Error, CustomStringConvertible {
     package var reason: String
+    package var description: String { reason }
 
     package init(reason: String) { self.reason = reason }
   }

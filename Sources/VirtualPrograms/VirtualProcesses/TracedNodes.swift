@@ -28,7 +28,7 @@ package final class TracedNodes: ServiceHosts {
   private let seeds: [UInt64]
   private let processor: Int32
   /// Nil before the first step and after the end.
-  private var group: TracedGroup?
+  private var group: TracerHandle?
   private var nodes: [Node]
   private var now = Instant.zero
 
@@ -55,7 +55,7 @@ package final class TracedNodes: ServiceHosts {
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
   package private(set) var lines: [PrintedLine] = []
   /// The calls before the next of these lines.
-  private var calls: [SystemCall] = []
+  private var calls: [SyscallNumber] = []
 
   /// - Parameters:
   ///   - names: The nodes' names.
@@ -96,6 +96,12 @@ extension TracedNodes {
   package var callsBeforeNotifications: Int32 {
     get { setup.callsBeforeNotifications }
     set { setup.callsBeforeNotifications = newValue }
+  }
+
+  /// Whether the invariants of the models are checked after every step.
+  package var checksInvariants: Bool {
+    get { setup.checksInvariants }
+    set { setup.checksInvariants = newValue }
   }
 
   package var limits: ResourceLimits {
@@ -161,9 +167,9 @@ extension TracedNodes {
 
 extension TracedNodes {
   package func start(_ program: SideProgram, on node: Int) {
-    var packet = Packet()
-    packet.put(list: program.arguments) { $0.put(bytes: Array($1.utf8)) }
-    tell(node, .startSide(program.purpose), packet.bytes)
+    var message = IPCMessage()
+    message.put(list: program.arguments) { $0.put(bytes: Array($1.utf8)) }
+    tell(node, .startSide(program.purpose), message.bytes)
   }
 
   package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
@@ -213,7 +219,7 @@ extension TracedNodes {
       nodes[number].segments = []
     }
     guard !step.steps.isEmpty else { return [] }
-    let group = group ?? TracedGroup(setup, seeds: seeds, processor: processor)
+    let group = group ?? TracerHandle(setup, seeds: seeds, processor: processor)
     self.group = group
     let report = group.carryOut(step)
     for state in report.states { nodes[state.node].state = state }
@@ -253,15 +259,15 @@ extension TracedNodes {
         SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: isLossy))
     case .failed: if let cause = event.failure { fail(cause, node) }
     case .disk:
-      var packet = Packet(event.bytes)
-      diskObserver?.events(packet.takeDiskEvent())
+      var message = IPCMessage(event.bytes)
+      diskObserver?.events(message.takeDiskEvent())
     case .gaveUp: diskObserver?.gaveUp(node)
-    case .uncertain: audit.add(reason: event.text)
+    case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text
     case .hostFull:
       isHostFull = true
       fail(.notStarted(reason: "the host file system is full"), node)
-    case .refused: audit.add(remark: event.text)
+    case .warning: audit.add(remark: event.text)
     case .executed(let length):
       let path = event.text
       guard !audit.executables.contains(where: { $0.path == path }) else { return }
@@ -280,8 +286,8 @@ extension TracedNodes {
   }
 
   private func pass(endOf purpose: SideProgram.Purpose?, _ report: NodeReport) {
-    var packet = Packet(report.event.bytes)
-    let (ending, output) = packet.takeEnd()
+    var message = IPCMessage(report.event.bytes)
+    let (ending, output) = message.takeEnd()
     if recordsLines {
       let text = (["a program's end, \(ending)"] + output).joined(separator: ": ")
       lines.append(PrintedLine(time: now, node: report.node, text: Array(text.utf8), calls: []))

@@ -47,6 +47,26 @@ int32_t eddy_tick(int32_t milliseconds);
 /// The size of a page of memory.
 enum { EDDY_PAGE_SIZE = 4096 };
 
+// MARK: Filter rules
+
+/// A test of a system call's arguments. It passes if `low <= (W & mask) <= high`, unsigned.
+typedef struct {
+  /// Selects W among the 32-bit words of the six arguments: 2 * i is the lower half of argument i, 2 * i + 1 its upper half.
+  uint32_t word;
+  uint32_t mask, low, high;
+} eddy_test;
+
+/// A rule of a seccomp filter. It matches a call that has this number and passes all tests.
+///
+/// Several rules may have the same number: the first match wins. A call that matches no rule runs.
+typedef struct {
+  uint32_t number;
+  /// 0 if the call stops. Otherwise the call fails with this errno.
+  int32_t error;
+  int32_t test_count;
+  eddy_test tests[2];
+} eddy_rule;
+
 // MARK: Starting a program
 
 /// The user of a service's program, and its working directory.
@@ -66,14 +86,9 @@ typedef struct {
   char *_Nullable const *_Nonnull environment;
   /// The program's descriptors 0, 1 and 2. The caller still owns them.
   int32_t standard_input, standard_output, standard_error;
-  /// The numbers of the system calls that stop, and how many there are.
-  const int32_t *calls;
-  int32_t call_count;
-  /// The numbers of the system calls that stop unless their first argument is a standard stream.
-  const int32_t *file_calls;
-  int32_t file_call_count;
-  /// Whether calls stop that make or empty a file, or map one for writing.
-  bool watches_files;
+  /// The rules of the program's filter, at most 256. 32-bit calls always fail with ENOSYS.
+  const eddy_rule *rules;
+  int32_t rule_count;
   /// Null unless the program is a service's.
   const eddy_service_user *_Nullable user;
 } eddy_traced_command;
@@ -146,6 +161,10 @@ int32_t eddy_trace_kill(int32_t process);
 /// Sends a signal to a process, or to one thread of it unless that is 0. `value` is the signal's value, and the
 /// sender looks like a POSIX timer if `is_timer`.
 int32_t eddy_trace_signal(int32_t process, int32_t thread, int32_t signal, uint64_t value, bool is_timer);
+
+/// Returns and clears the first errno other than ESRCH with which a ptrace request of this thread has failed since the last
+/// call; 0 if there is none. The errno is positive. A failure to attach is left out, because `eddy_trace_spawn` reports it.
+int32_t eddy_trace_take_error(void);
 
 // MARK: Calls
 
@@ -225,8 +244,11 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
 
 // MARK: The clock page
 
+/// `EDDY_CLOCK_PAGE` as a literal, for assembly and constant expressions.
+#define EDDY_CLOCK_PAGE_ADDRESS 0x6FFF00000000
+
 /// Address of the clock page in every traced process. The code of the clock functions is in the next page.
-static const uint64_t EDDY_CLOCK_PAGE = 0x6FFF00000000;
+__attribute__((unused)) static const uint64_t EDDY_CLOCK_PAGE = EDDY_CLOCK_PAGE_ADDRESS;
 
 /// The file among a service's that has the clocks of its processes.
 #define EDDY_SERVICE_CLOCKS "/dev/.eddy-clocks"

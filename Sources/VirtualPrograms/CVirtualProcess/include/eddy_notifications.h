@@ -15,7 +15,10 @@
 /// Lets each process of a thread's family change to notifications. Where the kernel refuses them, it stays with ptrace.
 ///
 /// - threshold: The number of calls that a thread makes before, more if signals are sent meanwhile; 0 for never.
-void eddy_notifications_allow(int32_t thread, int32_t threshold);
+/// - rules: The calls to notify. Each must stop by the program's filter too, must send no signal to another thread, and must
+///   ignore the upper half of its sixth argument. At least 32 rules fit. They are copied, unless a process of the family
+///   uses notifications already: a filter cannot be changed, so the earlier rules then stay.
+void eddy_notifications_allow(int32_t thread, int32_t threshold, const eddy_rule *rules, int32_t rule_count);
 
 /// Keeps those processes of a thread's family with ptrace that have not changed yet.
 void eddy_notifications_forgo(int32_t thread);

@@ -10,9 +10,9 @@
 /// runs in between. ESRCH if the thread has ended; `eddy_trace_wait` then says how.
 int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call);
 
-/// Makes write and writev stop also for the standard streams, in a thread and in those that it starts. The thread is stopped
-/// outside of a call, and has a clock page.
-int32_t eddy_trace_stop_at_output(int32_t thread);
+/// Adds a filter with these rules to a thread and to those that it starts. The thread is stopped outside of a call, and has a
+/// clock page. At least 32 rules fit; E2BIG if there are too many.
+int32_t eddy_trace_add_rules(int32_t thread, const eddy_rule *rules, int32_t rule_count);
 
 /// The inode of a pipe or a socket; EINVAL for other descriptors.
 int64_t eddy_channel_id(int32_t descriptor);

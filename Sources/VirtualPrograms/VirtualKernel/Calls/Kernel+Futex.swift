@@ -1,168 +1,95 @@
 import EddyTiming
 
-/// The operations of futex(2), without their flags.
-private enum FutexOperation {
-  static let wait = 0
-  static let wake = 1
-  static let requeue = 3
-  static let compareAndRequeue = 4
-  static let wakeAndChange = 5
-  static let waitWithBits = 9
-  static let wakeWithBits = 10
-
-  static let isPrivate = 128
-  static let isWallClock = 256
-}
+// futex(2), which the model implements without Linux. No other thread runs between the comparison of a word and the wait.
 
 extension Kernel {
-  func futex(_ call: Call, _ thread: VirtualThread) -> Decision {
-    let flags = FutexOperation.isPrivate | FutexOperation.isWallClock
-    let operation = Int(call.int(1))
-    let key = futexKey(call, call.arguments[0], thread.process)
-    let count = Int(call.int(2))
-    switch operation & ~flags {
-    case FutexOperation.wait, FutexOperation.waitWithBits: return waitAtFutex(call, key, thread)
-    case FutexOperation.wake: return wakeFutex(key, count: count, bits: FutexTable.anyBits)
-    case FutexOperation.wakeWithBits:
-      let bits = UInt32(truncatingIfNeeded: call.arguments[5])
-      return bits == 0 ? failure(.invalid) : wakeFutex(key, count: count, bits: bits)
-    case FutexOperation.requeue: return requeue(call, key, thread)
-    case FutexOperation.compareAndRequeue:
-      guard let word = machine.load(UInt32.self, at: call.arguments[0], of: thread.process) else {
-        return failure(.badAddress)
+  func futex(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    let futex = FutexArguments(call)
+    let process = thread.process
+    let key = key(at: futex.uaddr, futex, process)
+    return .catching { () throws(ErrorNumber) in
+      switch futex.operation {
+      case FUTEX_WAIT, FUTEX_WAIT_BITSET: return try wait(futex, key, call, thread)
+      case FUTEX_WAKE: return .emulate(wake(key, count: max(1, futex.val)))
+      case FUTEX_WAKE_BITSET:
+        guard futex.val3 != 0 else { throw .EINVAL }
+        return .emulate(wake(key, count: max(1, futex.val), bitset: futex.val3))
+      case FUTEX_REQUEUE: return .emulate(requeue(futex, key, process))
+      case FUTEX_CMP_REQUEUE:
+        try expect(futex.val3, at: futex.uaddr, process)
+        return .emulate(requeue(futex, key, process))
+      case FUTEX_WAKE_OP: return .emulate(try wakeOp(futex, key, process))
+      default:
+        warn("futex operation \(futex.operation) (priority inheritance) is not supported, so the call failed")
+        throw .ENOSYS
       }
-      guard word == UInt32(truncatingIfNeeded: call.arguments[5]) else { return failure(.tryAgain) }
-      return requeue(call, key, thread)
-    case FutexOperation.wakeAndChange: return wakeAndChange(call, key, thread)
-    default:
-      remark(
-        "futex operation \(operation & ~flags) (priority inheritance) is not supported, so the call failed")
-      return failure(.notImplemented)
     }
   }
 
-  /// The queue of an address. Without the flag "private" it is that of all processes which share the memory.
-  private func futexKey(_ call: Call, _ address: UInt64, _ process: VirtualProcess) -> FutexKey {
-    if Int(call.int(1)) & FutexOperation.isPrivate == 0,
-      let place = machine.sharedPlace(of: address, of: process)
-    {
-      return FutexKey(place)
+  private func key(at address: UInt64, _ futex: FutexArguments, _ process: VirtualProcess) -> FutexKey {
+    if !futex.isPrivate, let location = host.sharedLocation(of: address, of: process) {
+      return .shared(location)
     }
-    return FutexKey(memory: process.memory, address: address)
+    return .private(addressSpace: process.addressSpace, address: address)
   }
 
-  private func waitAtFutex(_ call: Call, _ key: FutexKey, _ thread: VirtualThread) -> Decision {
-    let operation = Int(call.int(1))
-    guard let word = machine.load(UInt32.self, at: call.arguments[0], of: thread.process) else {
-      return failure(.badAddress)
-    }
-    guard word == UInt32(truncatingIfNeeded: call.arguments[2]) else { return failure(.tryAgain) }
-    var end: Instant?
-    var wallReading: Int?
-    if call.arguments[3] != 0 {
-      guard let time = machine.load(TimeValue.self, at: call.arguments[3], of: thread.process) else {
-        return failure(.badAddress)
-      }
-      guard let nanoseconds = time.nanoseconds else { return failure(.invalid) }
-      let isAbsolute = operation & 0x7F == FutexOperation.waitWithBits
-      let isWallClock = operation & FutexOperation.isWallClock != 0
-      if isAbsolute, isWallClock { wallReading = nanoseconds }
-      end =
-        isAbsolute
-        ? deadline(at: nanoseconds, isWallClock: isWallClock, thread.process)
-        : deadline(in: nanoseconds, thread.process)
-    }
-    let hasBits = operation & 0x7F == FutexOperation.waitWithBits
-    let bits = hasBits ? UInt32(truncatingIfNeeded: call.arguments[5]) : FutexTable.anyBits
-    guard bits != 0 else { return failure(.invalid) }
-    futexes.add(thread, at: key, address: call.arguments[0], bits: bits)
-    return hold(call, thread, .futex(key), until: end, wallReading: wallReading)
+  private func expect(_ value: UInt32, at address: UInt64, _ process: VirtualProcess) throws(ErrorNumber) {
+    guard let word = host.load(UInt32.self, at: address, of: process) else { throw .EFAULT }
+    guard word == value else { throw .EAGAIN }
   }
 
-  /// Wakes a waiter at each lock whose owner has ended: the real kernel has marked the word, if the lock is a robust one
-  /// (set_robust_list(2)).
-  func wakeAtAbandonedLocks() {
-    // FUTEX_OWNER_DIED, alone or with FUTEX_WAITERS.
-    let marks: Set<UInt32> = [0x4000_0000, 0xC000_0000]
-    for (key, waiter) in futexes.first {
-      guard let word = machine.load(UInt32.self, at: waiter.address, of: waiter.thread.process),
-        marks.contains(word)
-      else { continue }
-      for thread in futexes.wake(key, count: 1) { resume(thread, .complete(0)) }
+  private func wait(_ futex: FutexArguments, _ key: FutexKey, _ call: Syscall, _ thread: VirtualThread)
+    throws(ErrorNumber) -> Decision
+  {
+    try expect(UInt32(bitPattern: futex.val), at: futex.uaddr, thread.process)
+    // FUTEX_WAIT_BITSET has an absolute timeout, and FUTEX_WAIT has a relative timeout.
+    let hasBitset = futex.operation == FUTEX_WAIT_BITSET
+    let time = futex.timeout == 0 ? nil : try host.timespec(at: futex.timeout, of: thread.process)
+    let end = time.map {
+      hasBitset ? deadline(at: $0, isWallClock: futex.usesRealtimeClock) : deadline(in: $0, thread.process)
+    }
+    let bitset = hasBitset ? futex.val3 : FUTEX_BITSET_MATCH_ANY
+    guard bitset != 0 else { throw .EINVAL }
+    futexes.add(FutexTable.Waiter(thread: thread, address: futex.uaddr, bitset: bitset), at: key)
+    return block(
+      call, thread, on: .futex(key), until: end,
+      wallDeadline: hasBitset && futex.usesRealtimeClock ? time : nil)
+  }
+
+  /// Returns the number of threads that were woken.
+  @discardableResult
+  func wake(_ key: FutexKey, count: Int32, bitset: UInt32 = FUTEX_BITSET_MATCH_ANY) -> Int {
+    let woken = futexes.wake(key, count: Int(count), bitset: bitset)
+    for thread in woken { resume(thread, .emulate(0)) }
+    return woken.count
+  }
+
+  /// Wakes one waiter of each robust futex whose owner has exited. Linux has already marked the word (set_robust_list(2)).
+  func wakeAbandonedFutexes() {
+    for (key, waiter) in futexes.firstWaiters {
+      let word = host.load(UInt32.self, at: waiter.address, of: waiter.thread.process) ?? 0
+      if word & ~FUTEX_WAITERS == FUTEX_OWNER_DIED { wake(key, count: 1) }
     }
   }
 
-  private func wakeFutex(_ key: FutexKey, count: Int, bits: UInt32) -> Decision {
-    let woken = futexes.wake(key, count: max(1, count), bits: bits)
-    for thread in woken { resume(thread, .complete(0)) }
-    return .complete(woken.count)
+  private func requeue(_ futex: FutexArguments, _ key: FutexKey, _ process: VirtualProcess) -> Int {
+    let target = self.key(at: futex.uaddr2, futex, process)
+    let wokenCount = wake(key, count: futex.val)
+    let moved = futexes.move(from: key, to: target, address: futex.uaddr2, count: Int(futex.val2))
+    for thread in moved { thread.blocked?.cause = .futex(target) }
+    // Linux counts the moved threads for FUTEX_REQUEUE too, although futex(2) says otherwise.
+    return wokenCount + moved.count
   }
 
-  private func requeue(_ call: Call, _ key: FutexKey, _ thread: VirtualThread) -> Decision {
-    let other = futexKey(call, call.arguments[4], thread.process)
-    let woken = futexes.wake(key, count: Int(call.int(2)))
-    for thread in woken { resume(thread, .complete(0)) }
-    let moved = futexes.move(from: key, to: other, address: call.arguments[4], count: Int(call.int(3)))
-    for thread in moved { thread.hold?.cause = .futex(other) }
-    // Linux counts both for either operation, though futex(2) says otherwise.
-    return .complete(woken.count + moved.count)
-  }
-
-  /// FUTEX_WAKE_OP: changes the second word, wakes at the first, and at the second if it compares as asked.
-  private func wakeAndChange(_ call: Call, _ key: FutexKey, _ thread: VirtualThread) -> Decision {
-    let encoded = UInt32(truncatingIfNeeded: call.arguments[5])
-    guard let old = machine.load(Int32.self, at: call.arguments[4], of: thread.process) else {
-      return failure(.badAddress)
-    }
-    guard let change = FutexChange(encoded) else { return failure(.notImplemented) }
-    machine.store(change.apply(to: old), at: call.arguments[4], of: thread.process)
-    var woken = futexes.wake(key, count: Int(call.int(2)))
-    if change.compares(old) {
-      let other = futexKey(call, call.arguments[4], thread.process)
-      woken += futexes.wake(other, count: Int(call.int(3)))
-    }
-    for thread in woken { resume(thread, .complete(0)) }
-    return .complete(woken.count)
-  }
-}
-
-/// The last argument of FUTEX_WAKE_OP: an operation, a comparison, and an operand of 12 bits of each.
-struct FutexChange {
-  private let operation: UInt32
-  private let comparison: UInt32
-  private let operand: Int32
-  private let comparand: Int32
-
-  /// Nil if there is no such operation or comparison.
-  init?(_ encoded: UInt32) {
-    operation = encoded >> 28 & 7
-    comparison = encoded >> 24 & 15
-    guard operation < 5, comparison < 6 else { return nil }
-    func signed(_ bits: UInt32) -> Int32 { Int32(bitPattern: bits << 20) >> 20 }
-    let isShift = encoded >> 31 != 0
-    let given = signed(encoded >> 12 & 0xFFF)
-    operand = isShift ? 1 << (given & 31) : given
-    comparand = signed(encoded & 0xFFF)
-  }
-
-  func apply(to old: Int32) -> Int32 {
-    switch operation {
-    case 0: operand
-    case 1: old &+ operand
-    case 2: old | operand
-    case 3: old & ~operand
-    default: old ^ operand
-    }
-  }
-
-  func compares(_ old: Int32) -> Bool {
-    switch comparison {
-    case 0: old == comparand
-    case 1: old != comparand
-    case 2: old < comparand
-    case 3: old <= comparand
-    case 4: old > comparand
-    default: old >= comparand
-    }
+  /// Changes the second word, wakes the first futex, and wakes the second futex if its old value passes the comparison.
+  private func wakeOp(_ futex: FutexArguments, _ key: FutexKey, _ process: VirtualProcess) throws(ErrorNumber)
+    -> Int
+  {
+    guard let old = host.load(Int32.self, at: futex.uaddr2, of: process) else { throw .EFAULT }
+    guard let operation = FutexWakeOperation(futex.val3) else { throw .ENOSYS }
+    host.store(operation.apply(to: old), at: futex.uaddr2, of: process)
+    let count = wake(key, count: futex.val)
+    guard operation.compares(old) else { return count }
+    return count + wake(self.key(at: futex.uaddr2, futex, process), count: futex.val2)
   }
 }

@@ -1,157 +1,126 @@
 import EddyTiming
 
+// Linux delivers signals. The model only ends the blocked calls that a signal interrupts.
+
 extension Kernel {
-  /// The signal that glibc and Go send to each thread of a process whose user changes.
-  private static let changeOfUser = 33
+  /// `SIGSETXID`, which glibc and Go send to every thread of a process whose user changes.
+  private static let setxidSignal: Int32 = 33
 
-  func signalCall(_ call: Call, _ thread: VirtualThread) -> Decision {
-    switch call.number {
-    case .rt_sigaction:
-      rememberHandler(call, thread.process)
-      return .make
-    case .pause: return waitForSignal(call, thread, blocked: nil)
-    case .rt_sigsuspend:
-      let mask = machine.load(UInt64.self, at: call.arguments[0], of: thread.process)
-      return waitForSignal(call, thread, blocked: mask)
-    case .rt_sigtimedwait: return takeSignal(call, thread)
-    default:
-      signalled()
-      return .make
-    }
+  /// kill(2) and its variants.
+  func sendSignal() -> Decision {
+    didSignal()
+    return .passThrough
   }
 
-  /// Records whether a signal's handler restarts calls (SA_RESTART), and the action at SIGSEGV.
-  private func rememberHandler(_ call: Call, _ process: VirtualProcess) {
-    let signal = call.int(0)
-    // The kernel's struct sigaction: the handler, then the flags.
-    guard call.arguments[1] != 0, (1...64).contains(signal),
-      let action = machine.load(SignalAction.self, at: call.arguments[1], of: process)
-    else { return }
-    if signal == SignalAction.fault { process.faultAction = action }
-    let restarts: UInt64 = 0x1000_0000
-    let bit: UInt64 = 1 << UInt64(signal - 1)
-    if action.flags & restarts != 0 {
-      process.restartingSignals |= bit
+  /// Records whether a handler has `SA_RESTART`, and the action for `SIGSEGV`.
+  func sigaction(_ call: Syscall, _ process: VirtualProcess) -> Decision {
+    let (signal, address) = call.sigaction
+    guard address != 0, (1...64).contains(signal),
+      let action = host.load(SignalAction.self, at: address, of: process)
+    else { return .passThrough }
+    if signal == SIGSEGV { process.segvAction = action }
+    if action.flags & SA_RESTART != 0 {
+      process.restartingSignals |= SignalSets.bit(signal)
     } else {
-      process.restartingSignals &= ~bit
+      process.restartingSignals &= ~SignalSets.bit(signal)
     }
+    return .passThrough
   }
 
-  /// pause(2) and sigsuspend(2): the real kernel answers once a signal waits.
-  private func waitForSignal(_ call: Call, _ thread: VirtualThread, blocked: UInt64?) -> Decision {
-    let sets = machine.signals(of: thread)
-    let blocked = blocked ?? sets.blocked
-    if sets.caughtSignal(blocked: blocked) != nil || sets.hasDefaultAction(blocked: blocked) { return .make }
-    return hold(call, thread, .signal(blocked: blocked))
+  /// pause(2) and sigsuspend(2). Linux runs the call once a signal is pending.
+  func sigsuspend(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    let given =
+      call.number == .pause ? nil : host.load(UInt64.self, at: call.signalWait.set, of: thread.process)
+    let signals = host.signals(of: thread)
+    let mask = given ?? signals.blocked
+    return signals.interrupts(blocked: mask) ? .passThrough : block(call, thread, on: .signal(mask: mask))
   }
 
-  /// rt_sigtimedwait(2).
-  private func takeSignal(_ call: Call, _ thread: VirtualThread) -> Decision {
-    let wanted = machine.load(UInt64.self, at: call.arguments[0], of: thread.process) ?? 0
-    if machine.signals(of: thread).pending & wanted != 0 { return .make }
-    if isOver(thread) { return failure(.tryAgain) }
-    let timeout = timespec(call.arguments[2], thread.process)
-    if timeout == 0 { return .make }
-    return hold(
-      call, thread, .signal(blocked: ~wanted), until: timeout.map { deadline(in: $0, thread.process) })
+  func sigtimedwait(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    let wanted = host.load(UInt64.self, at: call.signalWait.set, of: thread.process) ?? 0
+    if host.signals(of: thread).pending & wanted != 0 { return .passThrough }
+    if thread.isExpired { return .fail(.EAGAIN) }
+    let timeout = nanoseconds(of: .timespec(call.signalWait.timeout), thread.process)
+    return timeout == 0 ? .passThrough : block(call, thread, on: .signal(mask: ~wanted), timeout: timeout)
   }
 
-  /// Resumes the threads that a signal interrupts. The first thread that does not block it runs its handler.
-  ///
-  /// For a process that may have got a signal while its threads were held.
+  /// Resumes the blocked threads that a pending signal interrupts. The first thread that does not block a signal handles it.
   package func deliverSignals(to process: VirtualProcess) {
-    // A signal of the process is taken by one thread.
-    var taken: UInt64 = 0
+    // Only one thread handles a signal that was sent to the process.
+    var claimed: UInt64 = 0
     for thread in process.threads {
-      guard let hold = thread.hold else { continue }
-      let sets = machine.signals(of: thread)
-      if case .signal(let blocked) = hold.cause {
-        // sigtimedwait takes blocked signals, which need no handler.
-        let isTaken = hold.call.number == .rt_sigtimedwait && sets.pending & ~(blocked ?? 0) != 0
-        let mask = blocked ?? sets.blocked
-        if isTaken || sets.caughtSignal(blocked: mask) != nil || sets.hasDefaultAction(blocked: mask) {
-          resume(thread, .make)
-        }
+      guard let blocked = thread.blocked else { continue }
+      let signals = host.signals(of: thread)
+      if case .signal(let mask) = blocked.cause {
+        // sigtimedwait(2) accepts signals that have no handler.
+        let isAccepted = blocked.call.number == .rt_sigtimedwait && signals.pending & ~mask != 0
+        if isAccepted || signals.interrupts(blocked: mask) { resume(thread, .passThrough) }
         continue
       }
-      let blocked = hold.signalMask ?? sets.blocked
-      if sets.hasDefaultAction(blocked: blocked) {
-        return resume(thread, hold.movedCount > 0 ? .complete(hold.movedCount) : .make)
+      let mask = blocked.signalMask ?? signals.blocked
+      if signals.hasDefaultAction(blocked: mask) {
+        return resume(
+          thread, blocked.transferredCount > 0 ? .emulate(blocked.transferredCount) : .passThrough)
       }
-      guard let signal = sets.caughtSignal(blocked: blocked | taken) else { continue }
-      if signal != Self.changeOfUser { taken |= 1 << UInt64(signal - 1) }
-      // The real kernel exchanges the masks, and runs the handler.
-      if hold.signalMask != nil { resume(thread, .make) } else { interrupt(thread, hold, by: signal) }
+      guard let signal = signals.caughtSignal(blocked: mask | claimed) else { continue }
+      if signal != Self.setxidSignal { claimed |= SignalSets.bit(signal) }
+      // If the call has a signal mask, only Linux can install the mask and run the handler.
+      resume(thread, blocked.signalMask != nil ? .passThrough : interrupt(thread, blocked, by: signal))
     }
-    // A thread may wait for a descriptor of blocked signals.
-    if process.hasSignalDescriptors { recheck(process) }
+    if process.hasSignalfd { recheck(process) }
   }
 
-  /// The signals that a call blocks while it waits, if it names them.
-  func signalMask(of call: Call, _ process: VirtualProcess) -> UInt64? {
-    var address: UInt64 = 0
-    switch call.number {
-    case .ppoll: address = call.arguments[3]
-    case .epoll_pwait, .epoll_pwait2: address = call.arguments[4]
-    case .pselect6:
-      // The address and the size of the set.
-      if call.arguments[5] != 0 { address = machine.words(2, at: call.arguments[5], of: process)?[0] ?? 0 }
-    default: return nil
-    }
-    return address == 0 ? nil : machine.load(UInt64.self, at: address, of: process)
+  /// The signal mask that a call installs while it waits.
+  func signalMask(of call: Syscall, _ process: VirtualProcess) -> UInt64? {
+    let address: UInt64? =
+      switch PollArguments(call)?.signalMask {
+      case .at(let address): address
+      case .behind(let pair): pair == 0 ? nil : host.load(UInt64.self, at: pair, of: process)
+      case .some(.none), nil: nil
+      }
+    guard let address, address != 0 else { return nil }
+    return host.load(UInt64.self, at: address, of: process)
   }
 
-  /// Whether the mask of a call unblocks a pending signal. The real kernel then makes the call, which does not wait.
-  func isInterrupted(_ call: Call, _ thread: VirtualThread) -> Bool {
-    guard let mask = thread.hold == nil ? signalMask(of: call, thread.process) : thread.hold?.signalMask
-    else {
-      return false
-    }
-    let sets = machine.signals(of: thread)
-    return sets.caughtSignal(blocked: mask) != nil || sets.hasDefaultAction(blocked: mask)
+  /// Whether the signal mask of a call unblocks a pending signal. Linux then fails the call without blocking.
+  func unblocksPendingSignal(_ call: Syscall, _ thread: VirtualThread) -> Bool {
+    let mask = thread.blocked == nil ? signalMask(of: call, thread.process) : thread.blocked?.signalMask
+    return mask.map { host.signals(of: thread).interrupts(blocked: $0) } ?? false
   }
 
-  /// Ends a held call because of a signal, as signal(7) says for each call.
-  private func interrupt(_ thread: VirtualThread, _ hold: Hold, by signal: Int) {
-    let restarts = thread.process.restartingSignals >> UInt64(signal - 1) & 1 != 0
-    if hold.movedCount > 0 { return resume(thread, .complete(hold.movedCount)) }
-    if case .fruitless(let result) = hold.cause { return resume(thread, .complete(result)) }
-    switch hold.call.number {
-    case .nanosleep, .clock_nanosleep:
-      storeRest(of: hold, thread)
-      resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
-    case .read, .readv, .write, .writev, .accept, .accept4, .recvfrom, .recvmsg, .sendto, .sendmsg, .connect,
-      .wait4,
-      .waitid, .splice, .tee, .sendfile, .futex, .sendmmsg, .recvmmsg, .flock, .fcntl,
-      .mq_timedsend,
-      .mq_timedreceive:
-      let canRestart = restarts && (hold.deadline == nil || hold.cause == .others && hold.wallReading != nil)
-      resume(thread, canRestart ? .restart : .complete(-ErrorNumber.interrupted.rawValue))
-    case .poll, .ppoll, .select, .pselect6, .epoll_wait, .epoll_pwait, .epoll_pwait2, .semop, .semtimedop,
-      .msgsnd, .msgrcv:
-      storeTimeoutLeft(thread)
-      resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
-    default: resume(thread, .restart)
+  /// How a blocked call ends when a signal handler runs.
+  private func interrupt(_ thread: VirtualThread, _ blocked: BlockedCall, by signal: Int32) -> Resumption {
+    if blocked.transferredCount > 0 { return .emulate(blocked.transferredCount) }
+    if case .spinning(let result) = blocked.cause { return .emulate(result) }
+    switch blocked.call.number.traits.interruption {
+    case .transparent: return .restart
+    case .restartable:
+      // A timeout prevents the restart, except for the absolute timeout of a message queue.
+      let mayRestart = blocked.deadline == nil || blocked.cause == .retry && blocked.wallDeadline != nil
+      if mayRestart, thread.process.restartingSignals & SignalSets.bit(signal) != 0 { return .restart }
+    case .fails where blocked.cause == .sleep: storeRemainingSleep(of: blocked, thread.process)
+    case .fails: storeRemainingTimeout(thread)
     }
+    return .emulate(ErrorNumber.EINTR.result)
   }
 
-  /// Ends the held calls that do not survive when their process is stopped and continued, as signal(7) lists them. A call
-  /// that has moved some of its bytes returns their number.
+  /// Ends the blocked calls that fail when their process is stopped and continued, as listed in signal(7). A call that has
+  /// transferred some bytes returns their number.
   package func interruptByStop(_ process: VirtualProcess) {
     for thread in process.threads where !thread.isQueued {
-      guard let hold = thread.hold else { continue }
-      if case .fruitless = hold.cause { continue }
+      guard let blocked = thread.blocked else { continue }
+      if case .spinning = blocked.cause { continue }
+      let hasSocketTimeout = blocked.deadline != nil
       let fails =
-        switch hold.call.number {
+        switch blocked.call.number {
         case .epoll_wait, .epoll_pwait, .epoll_pwait2, .rt_sigtimedwait, .semop, .semtimedop: true
-        // Those of a socket with a timeout.
-        case .connect, .sendmmsg: hold.deadline != nil
-        default: hold.call.number.waitsForDescriptor && hold.deadline != nil
+        case .connect, .sendmmsg: hasSocketTimeout
+        default: blocked.call.number.traits.consumesReadiness && hasSocketTimeout
         }
-      if hold.movedCount > 0 {
-        resume(thread, .complete(hold.movedCount))
+      if blocked.transferredCount > 0 {
+        resume(thread, .emulate(blocked.transferredCount))
       } else if fails {
-        resume(thread, .complete(-ErrorNumber.interrupted.rawValue))
+        resume(thread, .emulate(ErrorNumber.EINTR.result))
       }
     }
   }

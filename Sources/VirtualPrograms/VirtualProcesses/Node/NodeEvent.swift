@@ -5,23 +5,23 @@ import EddyVirtualKernel
 
 /// Something that a program does and that the run, or its reader, learns of.
 struct NodeEvent {
-  /// Without references: see ``Packet``.
+  /// Without references: see ``IPCMessage``.
   enum Kind {
     /// The bytes are lines of standard output, or of standard error.
     case printed, logged
     /// One of the last calls of the thread whose lines follow, if they are recorded.
-    case called(SystemCall)
+    case called(SyscallNumber)
     /// The bytes are a line for another node's host: what programs say to each other by sockets.
     case transmitted(to: Int, isLossy: Bool)
-    /// The text says what depends on more than the seed, or what the program was refused.
-    case uncertain, refused
+    /// The text says what depends on more than the seed, or what is not supported.
+    case nondeterminism, warning
     /// The text says why assertions or operations may have been lost.
     case lostLines
     /// The host's file system that holds the nodes' files is full.
     case hostFull
     /// The text is the path of an executable that a process runs.
     case executed(length: Int)
-    /// The bytes are a packet with an event of its disk.
+    /// The bytes are a message with an event of its disk.
     case disk
     /// The program has ended after an error of its disk. The node is down.
     case gaveUp
@@ -29,7 +29,7 @@ struct NodeEvent {
     case wrote(EventWriter)
     /// In a self-driven test: the node's program has started.
     case started
-    /// There too: that program or another has ended. The bytes are a packet with its ending and its last output.
+    /// There too: that program or another has ended. The bytes are a message with its ending and its last output.
     case ended(SideProgram.Purpose?)
     case failed(Failure, amount: Int = 0, limit: Int = 0)
   }
@@ -41,7 +41,11 @@ struct NodeEvent {
   let bytes: [UInt8]
   var text: String { String(decoding: bytes, as: UTF8.self) }
 
-  init(_ kind: Kind, bytes: [UInt8] = []) { (self.kind, self.bytes) = (kind, bytes) }
+  init(_ kind: Kind, bytes: [UInt8] = []) {
+    self.kind = kind
+    self.bytes = bytes
+  }
+
   init(_ kind: Kind, _ text: String) { self.init(kind, bytes: Array(text.utf8)) }
 
   init(failure: RunFailure.Cause) {

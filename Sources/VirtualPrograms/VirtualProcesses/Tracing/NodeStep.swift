@@ -16,7 +16,7 @@ struct NodeStep {
 
 /// A command to one node.
 struct NodeCommand {
-  /// Without references: see ``Packet``.
+  /// Without references: see ``IPCMessage``.
   enum Kind {
     case order(NodeOrder)
     /// The bytes are a line for its standard input, without newline.
@@ -30,7 +30,7 @@ struct NodeCommand {
     case processingDelay(Duration)
     /// Its disk may have faults from now on, or works.
     case diskFaults(Bool)
-    /// The bytes are a packet with the arguments of a program to start beside the node's own.
+    /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)
   }

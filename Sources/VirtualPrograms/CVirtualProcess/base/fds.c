@@ -1,0 +1,138 @@
+/// Descriptors of other processes, and the open files behind them.
+#define _GNU_SOURCE
+#include "base.h"
+#include "eddy_result.h"
+#include "eddy_waits.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+int32_t eddy_process_descriptor(int32_t process) {
+  return (int32_t)eddy_result_of(syscall(SYS_pidfd_open, process, 0));
+}
+
+int32_t eddy_descriptor_take(int32_t process_descriptor, int32_t descriptor) {
+  return (int32_t)eddy_result_of(syscall(SYS_pidfd_getfd, process_descriptor, descriptor, 0));
+}
+
+/// The path of the open file; empty if it has none.
+static void path_of(int32_t descriptor, char *path, size_t capacity) {
+  char link[64];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
+  ssize_t length = readlink(link, path, capacity - 1);
+  path[length < 0 ? 0 : length] = '\0';
+}
+
+/// The kind of a file of length 0. A process's statistics and socket lists in /proc have kinds of their own.
+static eddy_descriptor_kind kind_of_empty_file(int32_t descriptor) {
+  static const struct { const char *name; eddy_descriptor_kind kind; } special[] = {
+      {"/stat", EDDY_KIND_STATISTICS}, {"/statm", EDDY_KIND_STATISTICS}, {"/net/tcp", EDDY_KIND_TCP},
+      {"/net/tcp6", EDDY_KIND_TCP6},   {"/net/udp", EDDY_KIND_UDP},      {"/net/udp6", EDDY_KIND_UDP6},
+      {"/net/unix", EDDY_KIND_UNIX},   {"/mountinfo", EDDY_KIND_MOUNTS},
+  };
+  char path[64];
+  path_of(descriptor, path, sizeof path);
+  if (strncmp(path, "/proc/", 6) != 0 || path[6] < '0' || path[6] > '9') return EDDY_KIND_FILE;
+  // The files of a thread are in a folder of the process.
+  const char *name = strstr(path, "/net/");
+  if (name == NULL) name = strrchr(path, '/');
+  for (size_t i = 0; i < sizeof special / sizeof *special; i++) {
+    if (strcmp(name, special[i].name) == 0) return special[i].kind;
+  }
+  return EDDY_KIND_FILE;
+}
+
+static eddy_descriptor_kind kind_of(int32_t descriptor, const struct stat *file) {
+  if (S_ISFIFO(file->st_mode) || S_ISSOCK(file->st_mode)) return EDDY_KIND_STREAM;
+  if (S_ISREG(file->st_mode) && file->st_size == 0) return kind_of_empty_file(descriptor);
+  if (S_ISREG(file->st_mode) || S_ISDIR(file->st_mode) || S_ISBLK(file->st_mode)) return EDDY_KIND_FILE;
+  if (S_ISCHR(file->st_mode)) {
+    // The numbers of /dev/random and /dev/urandom; the terminal is a stream, and the null device never waits.
+    if (major(file->st_rdev) != 1) return EDDY_KIND_STREAM;
+    return minor(file->st_rdev) == 8 || minor(file->st_rdev) == 9 ? EDDY_KIND_RANDOM : EDDY_KIND_FILE;
+  }
+  char target[64];
+  path_of(descriptor, target, sizeof target);
+  return strcmp(target, "anon_inode:[timerfd]") == 0 ? EDDY_KIND_TIMER : EDDY_KIND_STREAM;
+}
+
+/// Timeout of a read or write of a socket, in nanoseconds; 0 for none.
+static int64_t timeout_of(int32_t descriptor, bool is_write) {
+  struct timeval time;
+  socklen_t length = sizeof time;
+  if (getsockopt(descriptor, SOL_SOCKET, is_write ? SO_SNDTIMEO : SO_RCVTIMEO, &time, &length) < 0) return 0;
+  return (int64_t)time.tv_sec * 1000000000 + time.tv_usec * 1000;
+}
+
+int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_file *file) {
+  struct stat status;
+  if (fstat(descriptor, &status) < 0) return -errno;
+  bool is_socket = S_ISSOCK(status.st_mode);
+  *file = (eddy_open_file){
+      .kind = kind_of(descriptor, &status),
+      .is_nonblocking = eddy_descriptor_is_nonblocking(descriptor) == 1,
+      .socket = is_socket ? (int64_t)status.st_ino : -ENOTSOCK,
+  };
+  if (S_ISFIFO(status.st_mode)) file->channel = EDDY_CHANNEL_PIPE;
+  if (!is_socket || file->is_nonblocking) return 0;
+  file->timeout = timeout_of(descriptor, is_write);
+  int type = 0;
+  socklen_t length = sizeof type;
+  (void)getsockopt(descriptor, SOL_SOCKET, SO_TYPE, &type, &length);
+  file->channel = type == SOCK_STREAM ? EDDY_CHANNEL_BYTES : EDDY_CHANNEL_PACKETS;
+  return 0;
+}
+
+int64_t eddy_descriptor_advance(int32_t descriptor, int64_t count) {
+  return eddy_result_of(lseek(descriptor, count, SEEK_CUR));
+}
+
+int32_t eddy_descriptor_is_nonblocking(int32_t descriptor) {
+  int flags = fcntl(descriptor, F_GETFL);
+  return flags < 0 ? -errno : (flags & O_NONBLOCK) != 0;
+}
+
+int32_t eddy_poll_now(struct pollfd *descriptors, uint32_t count) {
+  int64_t result;
+  EDDY_UNINTERRUPTED(result, poll(descriptors, count, 0));
+  return (int32_t)result;
+}
+
+bool eddy_descriptor_is_event_queue(int32_t descriptor) {
+  struct epoll_event event;
+  int64_t result;
+  EDDY_UNINTERRUPTED(result, epoll_wait(descriptor, &event, 1, 0));
+  return result >= 0;
+}
+
+int32_t eddy_timer_descriptor_set(int32_t descriptor, bool is_due) {
+  // One nanosecond after the clock's origin has long passed.
+  struct itimerspec when = {.it_value = {.tv_nsec = is_due ? 1 : 0}};
+  if (timerfd_settime(descriptor, TFD_TIMER_ABSTIME, &when, NULL) < 0) return -errno;
+  if (!is_due) return 0;
+  // The kernel's timer interrupt comes a moment later.
+  struct pollfd timer = {.fd = descriptor, .events = POLLIN};
+  int64_t result;
+  EDDY_UNINTERRUPTED(result, poll(&timer, 1, 1000));
+  return result < 0 ? (int32_t)result : result == 1 ? 0 : -EAGAIN;
+}
+
+int32_t eddy_pipe_enlarge(int32_t descriptor) {
+  // Fails above the user's limit, whose default this is.
+  (void)fcntl(descriptor, F_SETPIPE_SZ, 1 << 20);
+  return (int32_t)eddy_result_of(fcntl(descriptor, F_GETPIPE_SZ));
+}
+
+int64_t eddy_channel_id(int32_t descriptor) {
+  struct stat file;
+  if (fstat(descriptor, &file) < 0) return -errno;
+  return S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode) ? (int64_t)file.st_ino : -EINVAL;
+}

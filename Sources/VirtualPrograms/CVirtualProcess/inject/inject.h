@@ -1,0 +1,32 @@
+/// The inject layer: makes a traced thread execute system calls that its program does not contain. With these calls it maps the
+/// clock page, replaces the functions of the vDSO, adds seccomp filters, and controls cpuid and the action for SIGSEGV.
+#ifndef EDDY_INJECT_H
+#define EDDY_INJECT_H
+
+#include "../stops/stops.h"
+#include "scratch.h"
+
+// MARK: inject.c
+
+/// Continues by `request` to the thread's next stop that is not the one before a traced call.
+int32_t eddy_advance(int32_t thread, enum __ptrace_request request);
+
+/// Makes a system call in the stopped thread, by the syscall instruction at an address. Returns the call's
+/// result.
+int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, const uint64_t arguments[6]);
+
+// MARK: vdso.c
+
+/// Makes a system call in a thread that is stopped outside of a call. The model does not decide it. The
+/// thread's clock page must be mapped. Returns the call's result.
+int64_t eddy_call_unseen(int32_t thread, int64_t number, const uint64_t arguments[6]);
+
+/// The first half of `eddy_trace_prepare`: finishes the exec, replaces the random bytes, and maps the clock page and the code.
+/// Returns an `eddy_clock_kind`, and stores the address of the process's vDSO, or 0 if it has none.
+int32_t eddy_prepare_clock(
+    int32_t process, const eddy_clock_page *page, int32_t place, const uint8_t random[16], uint64_t *vdso);
+
+/// The second half: redirects the vDSO to the injected code, or else hides it. Returns the final `eddy_clock_kind`.
+int32_t eddy_prepare_vdso(int32_t process, uint64_t base, eddy_clock_kind kind);
+
+#endif

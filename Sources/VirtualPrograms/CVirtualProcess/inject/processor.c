@@ -1,0 +1,104 @@
+#define _GNU_SOURCE
+#include "CVirtualProcess.h"
+#include "eddy_result.h"
+#include "inject.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#if EDDY_VIRTUAL_TIME
+
+#include <cpuid.h>
+
+/// Bits of an answer that a program must not see, as what they stand for differs from run to run.
+typedef struct {
+  uint32_t leaf;
+  uint32_t eax, ebx, ecx, edx;
+} hidden_bits;
+
+static const hidden_bits hidden[] = {
+    // The number of the processor, and rdrand.
+    {.leaf = 1, .ebx = 0xFF000000, .ecx = 1U << 30},
+    // Transactions in memory (hle, rtm), which end at any time, and rdseed; waiting for the real counter (umwait), and
+    // rdpid.
+    {.leaf = 7, .ebx = 1U << 4 | 1U << 11 | 1U << 18, .ecx = 1U << 5 | 1U << 22},
+    // The number of the processor.
+    {.leaf = 0xB, .edx = ~0U},
+    {.leaf = 0x1F, .edx = ~0U},
+    {.leaf = 0x8000001E, .eax = ~0U},
+};
+
+/// An answer of the real instruction. In a virtual machine that takes longer than all else here.
+typedef struct {
+  uint32_t leaf, part;
+  uint32_t answer[4];
+} known_answer;
+
+void eddy_answer_cpuid(eddy_registers *registers) {
+  static known_answer known[128];
+  static size_t count;
+  uint32_t leaf = (uint32_t)registers->rax, part = (uint32_t)registers->rcx;
+  known_answer *found = known;
+  while (found < known + count && (found->leaf != leaf || found->part != part)) found++;
+  if (found == known + count) {
+    // The last place is for those that have none.
+    if (count < sizeof known / sizeof *known - 1) count++;
+    *found = (known_answer){.leaf = leaf, .part = part};
+    uint32_t *answer = found->answer;
+    __cpuid_count(leaf, part, answer[0], answer[1], answer[2], answer[3]);
+    for (size_t i = 0; i < sizeof hidden / sizeof *hidden; i++) {
+      if (hidden[i].leaf != leaf || (leaf == 7 && part != 0)) continue;
+      answer[0] &= ~hidden[i].eax, answer[1] &= ~hidden[i].ebx;
+      answer[2] &= ~hidden[i].ecx, answer[3] &= ~hidden[i].edx;
+    }
+  }
+  registers->rax = found->answer[0], registers->rbx = found->answer[1];
+  registers->rcx = found->answer[2], registers->rdx = found->answer[3];
+}
+
+int32_t eddy_trace_refuse_cpuid(int32_t thread) {
+  const uint64_t arguments[6] = {SET_CPUID, 0};
+  int32_t result = (int32_t)eddy_call_unseen(thread, SYS_arch_prctl, arguments);
+  eddy_tracee *tracee = eddy_tracee_find(thread);
+  if (result == 0 && tracee != NULL) tracee->refuses_cpuid = true;
+  return result;
+}
+
+int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
+  const uint64_t place = EDDY_SCRATCH_ADDRESS(fault_action);
+  const size_t size = EDDY_SCRATCH_SIZE(fault_action);
+  if (eddy_memory_write(thread, place, action, size) != (int64_t)size) return -EFAULT;
+  const uint64_t arguments[6] = {SIGSEGV, place, 0, sizeof(uint64_t)};
+  int64_t result = eddy_call_unseen(thread, SYS_rt_sigaction, arguments);
+  uint64_t mask = 0;
+  if (result == 0) result = eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
+  mask |= 1ULL << (SIGSEGV - 1);
+  if (result == 0) result = eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof mask, &mask);
+  return (int32_t)result;
+}
+
+#endif
+
+bool eddy_program_asks_processor(int32_t process) {
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/exe", process);
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  struct stat status;
+  void *bytes = MAP_FAILED;
+  size_t size = fstat(file, &status) < 0 ? 0 : (size_t)status.st_size;
+  if (size > 0) bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, file, 0);
+  close(file);
+  if (bytes == MAP_FAILED) return false;
+  // The name of one of its functions in a table of symbols.
+  static const char name[] = "_ZNSt13random_device";
+  bool is_found = memmem(bytes, size, name, sizeof name - 1) != NULL;
+  munmap(bytes, size);
+  return is_found;
+}

@@ -1,0 +1,34 @@
+/// The calls after which the kernel sends signals by itself, and those that install a filter. They stop only to be noted.
+#define _GNU_SOURCE
+#include "stops.h"
+
+#include <fcntl.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+static const eddy_rule exposing[] = {
+    // Signals of descriptors.
+    EDDY_STOP_IF(SYS_fcntl, 1, F_SETOWN),
+    EDDY_STOP_IF(SYS_fcntl, 1, F_SETOWN_EX),
+    EDDY_STOP_IF(SYS_fcntl, 1, F_SETLEASE),
+    EDDY_STOP_IF(SYS_fcntl, 1, F_NOTIFY),
+    EDDY_STOP_IF(SYS_ioctl, 1, FIOSETOWN),
+    EDDY_STOP_IF(SYS_ioctl, 1, SIOCSPGRP),
+    // A new terminal.
+    EDDY_STOP_IF(SYS_ioctl, 1, TIOCSPTLCK),
+    EDDY_STOP_AT(SYS_mq_notify),
+    EDDY_STOP_IF(SYS_prctl, 0, PR_SET_PDEATHSIG),
+    EDDY_STOP_IF(SYS_prctl, 0, PR_SET_SECCOMP),
+    EDDY_STOP_AT(SYS_seccomp),
+};
+
+enum { EXPOSING = sizeof exposing / sizeof *exposing };
+
+int eddy_install_exposure_filter(void) {
+  return eddy_filter_install(&(eddy_filter){.rules = exposing, .rule_count = EXPOSING});
+}
+
+bool eddy_exposes(const eddy_call *call) { return eddy_rules_have(exposing, EXPOSING, call); }

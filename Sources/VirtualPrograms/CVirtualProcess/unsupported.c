@@ -1,0 +1,90 @@
+/// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
+#include "eddy_waits.h"
+#include "sandbox/sandbox.h"
+
+#include <errno.h>
+
+#if !EDDY_VIRTUAL_TIME
+
+void eddy_give_up_counter(void) {}
+void eddy_match_cpuid(bool is_refused) { (void)is_refused; }
+void eddy_take_counter(void) {}
+
+int32_t eddy_trace_get_registers(int32_t thread, eddy_registers *registers) {
+  (void)thread;
+  *registers = (eddy_registers){0};
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers) {
+  (void)thread, (void)registers;
+  return -ENOSYS;
+}
+
+int32_t eddy_plain_call(int32_t thread, eddy_call *call) {
+  (void)thread, (void)call;
+  return -ENOSYS;
+}
+
+int32_t eddy_set_last_argument(int32_t thread, uint64_t value) {
+  (void)thread, (void)value;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_skip_call(int32_t thread, int64_t result) {
+  (void)thread, (void)result;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_replace_call(int32_t thread, const eddy_call *call) {
+  (void)thread, (void)call;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_finish_call(int32_t thread, const eddy_call *call) {
+  (void)thread, (void)call;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_restart_call(int32_t thread) {
+  (void)thread;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_repeat_call(int32_t thread, const eddy_call *call) {
+  (void)thread, (void)call;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_add_rules(int32_t thread, const eddy_rule *rules, int32_t rule_count) {
+  (void)thread, (void)rules, (void)rule_count;
+  return -ENOSYS;
+}
+
+bool eddy_thread_opens_pipe(int32_t process, int32_t thread) {
+  (void)process, (void)thread;
+  return false;
+}
+
+int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t place, const uint8_t random[16]) {
+  (void)process, (void)page, (void)place, (void)random;
+  return -ENOSYS;
+}
+
+void eddy_answer_cpuid(eddy_registers *registers) { (void)registers; }
+
+int32_t eddy_trace_refuse_cpuid(int32_t thread) {
+  (void)thread;
+  return -ENOSYS;
+}
+
+int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
+  (void)thread, (void)action;
+  return -ENOSYS;
+}
+
+int eddy_install_user_filter(void) { return errno = ENOSYS, -1; }
+bool eddy_pretend_user(eddy_tracee *tracee) { return (void)tracee, false; }
+void eddy_show_user(eddy_tracee *tracee) { (void)tracee; }
+
+#endif

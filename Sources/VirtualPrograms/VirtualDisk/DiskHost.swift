@@ -1,0 +1,37 @@
+import EddyProcess
+package import EddyVirtualKernel
+
+/// The disk's access to the processes that use it.
+package protocol DiskHost: HostKernel {
+  /// Calls `body` with a duplicate of a process's descriptor. Returns nil if the descriptor is not open.
+  func withDuplicate<Result>(of fd: Int32, in process: VirtualProcess, _ body: (Int32) -> Result) -> Result?
+}
+
+extension DiskHost {
+  /// Reads a null-terminated path from a process's memory. Nil if the path is not mapped or too long.
+  func pathBytes(at address: UInt64, of process: VirtualProcess) -> [UInt8]? {
+    var bytes: [UInt8] = []
+    // Each read ends at a page boundary, because the next page may not be mapped.
+    while !bytes.contains(0) {
+      let next = address &+ UInt64(bytes.count)
+      var part = [UInt8](repeating: 0, count: min(256, Range.pageSize - Int(next % UInt64(Range.pageSize))))
+      guard bytes.count < Range.pageSize, part.withUnsafeMutableBytes({ read(process, at: next, into: $0) })
+      else { return nil }
+      bytes += part
+    }
+    return Array(bytes.prefix { $0 != 0 })
+  }
+}
+
+extension VirtualThread {
+  /// The path by which the tracer reaches a path of this thread.
+  ///
+  /// - Parameters:
+  ///   - directory: The descriptor from which a relative path is resolved. Nil for the working directory.
+  ///   - hasOwnRoot: Whether the thread's root directory differs from the tracer's, so that links must be resolved here.
+  func hostPath(of path: String, from directory: Int32?, hasOwnRoot: Bool, followsLast: Bool) -> String? {
+    let start = path.utf8.first == UInt8(ascii: "/") ? "root" : directory.map { "fd/\($0)" } ?? "cwd"
+    guard hasOwnRoot else { return "/proc/\(id)/\(start)/\(path)" }
+    return RootFolder("/proc/\(id)/root").locate(path, from: "/proc/\(id)/\(start)", followsLast: followsLast)
+  }
+}

@@ -1,0 +1,228 @@
+import CEddyVirtualProcess
+import EddyProcess
+package import EddyVirtualKernel
+
+extension ProgramDisk {
+  /// Decides a call that the kernel model has passed through.
+  package func decide(_ call: Syscall, by thread: VirtualThread, on host: any DiskHost) -> Decision {
+    DiskSyscall(call: call, disk: self, host: host, thread: thread).decide()
+  }
+
+  /// Takes the result of a call that the disk has observed or rewritten. The call may still be delayed, and may fail.
+  package func returned(_ result: Int) -> Decision { observer.take()?(result) ?? .passThrough }
+}
+
+/// One system call on a simulated disk: finds the files behind its descriptors and paths, and records the change.
+struct DiskSyscall {
+  let call: Syscall
+  let disk: ProgramDisk
+  let host: any DiskHost
+  let thread: VirtualThread
+
+  func decide() -> Decision {
+    guard let fileCall = FileCall(call, host, thread.process) else { return .passThrough }
+    disk.concludeWrite()
+    disk.noticeClosings()
+    switch fileCall {
+    case .write(let write):
+      return self.write(write, mayBeShort: call.number == .write || call.number == .pwrite64)
+    case .truncate(let path, let size):
+      return resize(self.path(path, followsLast: true), to: size) { _ in nil }
+    case .ftruncate(let fd, let size): return resize(holder(fd).path, to: size) { _ in holder(fd) }
+    case .fallocate(let fd, let mode, let range): return allocate(holder(fd).path, mode, range)
+    case .mmap(let fd):
+      if let (file, _) = file(at: holder(fd).path) { disk.map(file, at: holder(fd).path) }
+      return .passThrough
+    case .open(let path, let flags): return open(self.path(path, followsLast: true), flags)
+    case .mkdir(let path):
+      let path = self.path(path)
+      let isNew = place(of: path) != nil && path.flatMap { FileStatus($0) } == nil
+      return isNew && disk.room(for: 0..<1, in: nil) != nil ? .fail(.ENOSPC) : change([path], .create)
+    case .changeEntries(let paths, let kind): return change(paths.map { path($0) }, kind)
+    case .sync(let fd, let number): return sync(fd, number)
+    case .msync(let address, let count):
+      // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
+      guard let location = host.sharedLocation(of: address, of: thread.process),
+        let file = disk.mapped.first(where: { $0.status.inode == location.inode })
+      else { return .passThrough }
+      return disk.sync(
+        file, pages: (Int(location.offset)..<Int(location.offset) + count).pages, isForData: true
+      ).decision()
+    }
+  }
+
+  /// Observes a call, and records its change if the call succeeds.
+  private func observe(_ record: @escaping (Int) -> Void) -> Decision {
+    disk.observer = {
+      if $0 >= 0 { record($0) }
+      return .passThrough
+    }
+    return .observe
+  }
+}
+
+// MARK: - Finding files
+
+extension DiskSyscall {
+  private func holder(_ descriptor: Int32) -> OpenDescriptor {
+    OpenDescriptor(process: thread.process.id, descriptor: descriptor)
+  }
+
+  /// The regular file of the disk that a path leads to, and its size.
+  private func file(at path: String?) -> (Inode, size: Int)? {
+    guard let status = path.flatMap({ FileStatus($0, followsLink: true) }), status.isRegular,
+      let file = disk.tree[status.id]
+    else { return nil }
+    return (file, Int(status.size))
+  }
+
+  /// The path by which this process reaches what the program names.
+  private func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
+    guard let bytes = host.pathBytes(at: path.address, of: thread.process) else { return nil }
+    guard let text = String(validating: bytes, as: UTF8.self) else {
+      disk.owner.warn("a file name is not valid UTF-8, so a power loss does not undo changes to that name")
+      return nil
+    }
+    return thread.hostPath(
+      of: text, from: path.directory, hasOwnRoot: disk.tree.service != nil, followsLast: followsLast)
+  }
+
+  /// The directory of the disk in which a path ends, and its last name.
+  private func place(of path: String?) -> Inode.Place? {
+    var parts = path?.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) } ?? []
+    guard let name = parts.popLast(), name != ".", name != "..",
+      let status = FileStatus("/" + parts.joined(separator: "/"), followsLink: true), status.isDirectory,
+      let directory = disk.tree[status.id]
+    else { return nil }
+    let place = Inode.Place(directory: directory, name: name)
+    return disk.tree.path(of: place) == nil ? nil : place
+  }
+}
+
+// MARK: - Calls
+
+extension DiskSyscall {
+  private func write(_ write: FileCall.Write, mayBeShort: Bool) -> Decision {
+    var position: Int64 = 0
+    let found = host.withDuplicate(of: write.fd, in: thread.process) {
+      duplicate -> (Inode, Int, FileCall.OpenFlags)? in
+      guard let status = FileStatus(of: duplicate), status.isRegular, let file = disk.tree[status.id] else {
+        return nil
+      }
+      return (file, status.size, FileCall.OpenFlags(eddy_disk_position(duplicate, &position) | write.flags))
+    }
+    guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0, flags.isWritable
+    else {
+      return .passThrough
+    }
+    let start = flags.appends ? size : write.offset ?? Int(position)
+    let room = disk.room(for: start..<start + write.count, in: file)
+    if let room, room == 0 || !mayBeShort { return .fail(.ENOSPC) }
+    let holder = holder(write.fd)
+    let record = disk.willWrite(start..<start + write.count, of: file, at: holder.path, size: size)
+    // Fast path: skip the syscall-exit stop. A short append shows in st_size later. A short overwrite is harmless, because
+    // undoing it restores unchanged bytes.
+    if room == nil, !flags.syncsData, !write.isCopy, file.mapping == nil, file.place != nil {
+      disk.unconcludedWrite = { [tree = disk.tree] in
+        let end = start + write.count
+        let newSize = end > size ? tree.path(ofFile: file).flatMap { FileStatus($0) }?.size : nil
+        record(max(0, min(end, newSize ?? end) - start))
+      }
+      return .passThrough
+    }
+    disk.observer = { count in
+      guard count > 0 else { return .passThrough }
+      record(count)
+      guard flags.syncsData else { return .passThrough }
+      return disk.sync(
+        file, pages: (start..<start + count).pages, isForData: !flags.syncsMetadata, by: holder
+      ).decision(result: count)
+    }
+    return room.map { .rewrite(call.shortened(to: $0)) } ?? .observe
+  }
+
+  /// - Parameter holder: The descriptor by which it is done, from the call's result.
+  private func resize(_ path: String?, to newSize: Int, holder: @escaping (Int) -> OpenDescriptor?)
+    -> Decision
+  {
+    guard let path, let (file, size) = file(at: path) else { return .passThrough }
+    let note = disk.willResize(file, at: path, from: size, to: newSize)
+    return observe { note(holder($0)) }
+  }
+
+  /// fallocate(2).
+  private func allocate(_ path: String, _ mode: FileCall.AllocationMode, _ range: Range<Int>) -> Decision {
+    guard let (file, size) = file(at: path) else { return .passThrough }
+    guard mode.isSupported else { return .fail(.EOPNOTSUPP) }
+    if !mode.punchesHole, disk.room(for: range, in: file) != nil { return .fail(.ENOSPC) }
+    let cleared = range.clamped(to: 0..<size)
+    let clear = !mode.clearsData ? nil : disk.willWrite(cleared, of: file, at: path, size: size)
+    let grows = !mode.keepsSize && range.upperBound > size
+    let grow = grows ? disk.willResize(file, at: path, from: size, to: range.upperBound) : nil
+    return observe { _ in
+      clear?(cleared.count)
+      grow?(nil)
+      if !mode.punchesHole { file.data.preallocate(range) }
+    }
+  }
+
+  private func open(_ path: String?, _ flags: FileCall.OpenFlags) -> Decision {
+    guard let path else { return .passThrough }
+    guard let status = FileStatus(path, followsLink: true) else {
+      return flags.creates ? change([endOfLinks(from: path)], .create) : .passThrough
+    }
+    if flags.isTemporary, disk.tree[status.id] != nil {
+      return observe { disk.madeNameless(holder(Int32($0))) }
+    }
+    guard flags.truncates else { return .passThrough }
+    return resize(path, to: 0) { holder(Int32($0)) }
+  }
+
+  /// The path at which a file is made that is opened by a symbolic link to nothing.
+  private func endOfLinks(from path: String) -> String {
+    guard FileStatus(path)?.kind == .symbolicLink, let slash = path.lastIndex(of: "/") else { return path }
+    let (directory, name) = (String(path[..<slash]), String(path[slash...].dropFirst()))
+    return RootFolder("/proc/\(thread.id)/root").locate(name, from: directory) ?? path
+  }
+
+  private func change(_ paths: [String?], _ change: FileCall.EntryChange) -> Decision {
+    let places = paths.map(place)
+    guard places.contains(where: { $0 != nil }) else { return .passThrough }
+    let note = disk.willChange(places, change)
+    // The disk compares the entries before and after, so the result does not matter.
+    disk.observer = { _ in
+      note()
+      return .passThrough
+    }
+    return .observe
+  }
+
+  private func sync(_ descriptor: Int32?, _ number: SyscallNumber) -> Decision {
+    guard let descriptor else { return disk.sync(nil).decision() }
+    // For anything but a file, Linux returns the error at once.
+    guard case let status?? = host.withDuplicate(of: descriptor, in: thread.process, FileStatus.init(of:)),
+      status.isRegular || status.isDirectory
+    else { return .passThrough }
+    guard let inode = disk.tree[status.id] else {
+      guard number != .syncfs else { return disk.sync(nil).decision() }
+      if status.isRegular { noteSyncElsewhere(by: holder(descriptor)) }
+      return .emulate(0)
+    }
+    return disk.sync(number == .syncfs ? nil : inode, isForData: number == .fdatasync, by: holder(descriptor))
+      .decision()
+  }
+
+  /// Says once that a service keeps data where its disk is not. Locks and temporary files are no such data.
+  private func noteSyncElsewhere(by holder: OpenDescriptor) {
+    guard let service = disk.tree.service, !disk.hasSyncedElsewhere,
+      let file = try? FileSystem.targetOfLink(holder.path),
+      !["/dev", "/run", "/tmp", "/var/run"].contains(where: { file.path(below: $0) != nil })
+    else { return }
+    disk.hasSyncedElsewhere = true
+    disk.owner.warn(
+      """
+      \(service) syncs \(file), which is not in a volume that only this service writes to. Disk faults and \
+      power losses do not affect such files
+      """)
+  }
+}

@@ -1,0 +1,141 @@
+/// A row in the table of system calls. The seccomp filters are generated from this table.
+package struct SyscallTraits: Sendable {
+  /// The runs in which a call stops.
+  enum Scope {
+    case everyRun
+    case withDisk
+    /// The call always stops on descriptors above 2. On the standard streams, the call stops only if the run asks for it.
+    case output
+  }
+
+  /// What happens to a blocked call when a signal handler runs, as listed in signal(7).
+  enum Interruption {
+    /// The call is restarted if the handler has `SA_RESTART`, and otherwise fails with `EINTR`.
+    case restartable
+    /// The call fails with `EINTR`.
+    case fails
+    /// The call blocks only in the model, so it is always restarted.
+    case transparent
+  }
+
+  var scope = Scope.everyRun
+  /// The call stops if its arguments pass all tests of any element.
+  var conditions: [[ArgumentTest]] = [[]]
+  /// The tests that the arguments must pass to be served by a seccomp notification. Nil if the call always needs ptrace.
+  ///
+  /// A notification suits a frequent call that sends no signal and is rarely rewritten or observed. The call must also
+  /// ignore the upper half of its sixth argument, where the tracer marks a call that has to stop by ptrace.
+  var notification: [ArgumentTest]?
+  /// Whether the result depends on the data in a socket.
+  var readsSockets = false
+  /// Whether the call waits for a descriptor, and then consumes something that another thread could consume too.
+  var consumesReadiness = false
+  /// Whether the call may change a file or wait for the disk.
+  package var usesDisk = false
+  var interruption = Interruption.transparent
+}
+
+extension SyscallNumber {
+  package var traits: SyscallTraits { Self.table[Int(rawValue)] }
+
+  private static let table: [SyscallTraits] = (0...(allCases.map(\.rawValue).max() ?? 0)).map {
+    SyscallNumber(rawValue: $0)?.row ?? SyscallTraits()
+  }
+
+  private var row: SyscallTraits {
+    typealias Row = SyscallTraits
+    switch self {
+    // Reading and writing.
+    case .read, .readv, .recvmsg:
+      return Row(notification: [], readsSockets: true, consumesReadiness: true, interruption: .restartable)
+    case .recvfrom:
+      return Row(
+        notification: .isNull(4), readsSockets: true, consumesReadiness: true, interruption: .restartable)
+    case .accept, .accept4, .recvmmsg:
+      return Row(readsSockets: true, consumesReadiness: true, interruption: .restartable)
+    case .write, .writev:
+      return Row(
+        scope: .output, notification: [.isNoStandardStream], consumesReadiness: true, usesDisk: true,
+        interruption: .restartable)
+    case .sendto, .sendmsg: return Row(notification: [], consumesReadiness: true, interruption: .restartable)
+    case .sendmmsg: return Row(interruption: .restartable)
+    case .sendfile, .splice: return Row(consumesReadiness: true, usesDisk: true, interruption: .restartable)
+    case .tee: return Row(consumesReadiness: true, interruption: .restartable)
+
+    // Sockets.
+    case .socket, .bind, .listen, .shutdown: return Row()
+    case .connect: return Row(readsSockets: true, interruption: .restartable)
+    case .getsockname, .getpeername, .setsockopt: return Row(notification: [])
+    case .getsockopt: return Row(notification: [], readsSockets: true)
+    case .ioctl: return Row(conditions: [[.argument(1, isIn: SIOCGIFADDR...SIOCGIFNETMASK)]])
+
+    // Waiting for descriptors.
+    case .poll, .ppoll: return Row(notification: [], readsSockets: true, interruption: .fails)
+    case .select, .pselect6: return Row(readsSockets: true, interruption: .fails)
+    case .epoll_wait:
+      return Row(notification: [], readsSockets: true, consumesReadiness: true, interruption: .fails)
+    case .epoll_pwait:
+      return Row(notification: .isNull(4), readsSockets: true, consumesReadiness: true, interruption: .fails)
+    case .epoll_pwait2: return Row(readsSockets: true, consumesReadiness: true, interruption: .fails)
+
+    // Locks, semaphores and message queues.
+    case .futex: return Row(notification: [], interruption: .restartable)
+    case .flock:
+      return Row(conditions: [[.argument(1, masked: LOCK_NB | LOCK_UN, is: 0)]], interruption: .restartable)
+    case .fcntl:
+      return Row(
+        conditions: [[.argument(1, is: F_SETLKW)], [.argument(1, is: F_OFD_SETLKW)]],
+        interruption: .restartable)
+    case .mq_timedsend, .mq_timedreceive: return Row(interruption: .restartable)
+    case .semop, .semtimedop, .msgsnd, .msgrcv: return Row(interruption: .fails)
+
+    // Clocks and timers.
+    case .nanosleep, .clock_nanosleep: return Row(notification: [], interruption: .fails)
+    case .clock_gettime: return Row(notification: [])
+    case .gettimeofday, .time, .clock_getres, .clock_settime, .settimeofday, .adjtimex, .clock_adjtime,
+      .getitimer,
+      .alarm, .setitimer, .timer_create, .timer_settime, .timer_gettime, .timer_getoverrun, .timer_delete,
+      .timerfd_create, .timerfd_settime, .timerfd_gettime:
+      return Row()
+
+    // Threads, processes and signals.
+    case .sched_yield: return Row(notification: [])
+    case .wait4, .waitid: return Row(interruption: .restartable)
+    case .clone, .clone3, .set_tid_address, .exit, .exit_group, .rt_sigaction, .pause, .rt_sigsuspend,
+      .rt_sigtimedwait, .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal,
+      .signalfd,
+      .signalfd4:
+      return Row()
+
+    // Files.
+    case .getdents, .getdents64: return Row()
+    case .fsync, .fdatasync, .sync, .syncfs: return Row(usesDisk: true)
+    case .open, .openat:
+      let changesFile = O_CREAT | O_TRUNC | O_TMPFILE & ~O_DIRECTORY
+      return Row(
+        scope: .withDisk, conditions: [[.argument(self == .open ? 1 : 2, hasAnyOf: changesFile)]],
+        usesDisk: true)
+    case .mmap:
+      let isFile = ArgumentTest.argument(3, masked: MAP_SHARED | MAP_ANONYMOUS, is: MAP_SHARED)
+      return Row(
+        scope: .withDisk, conditions: [[isFile, .argument(2, hasAnyOf: PROT_WRITE)]], usesDisk: true)
+    case .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate, .ftruncate,
+      .fallocate, .msync,
+      .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink, .symlinkat, .rename, .renameat,
+      .renameat2, .unlink,
+      .unlinkat, .rmdir:
+      return Row(scope: .withDisk, usesDisk: true)
+
+    // Properties of the machine.
+    case .getrusage, .getrandom: return Row(notification: [])
+    case .sysinfo, .statfs, .fstatfs, .times, .sched_setaffinity, .sched_getaffinity, .getcpu: return Row()
+
+    // Unsupported calls.
+    case .ptrace, .rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue:
+      return Row()
+    }
+  }
+
+  /// Whether the call can write to standard output or standard error without stopping.
+  package var isOutput: Bool { traits.scope == .output }
+}

@@ -1,0 +1,189 @@
+import EddyTiming
+
+// MARK: - The clock page
+
+extension Kernel {
+  /// The node's monotonic clock, in nanoseconds.
+  private var nodeTime: Int { clock.monotonic.local(now).nanoseconds }
+
+  /// The content of a process's clock page at this instant.
+  ///
+  /// - Parameter lastReading: The process's last reading. A clock that is ahead of the node does not go back.
+  package func clockPage(of process: VirtualProcess, lastReading: Int) -> ClockPage {
+    var page = ClockPage()
+    page.now = max(nodeTime, lastReading)
+    page.limit = nodeTime + (isInClockLoop(process) ? ClockPage.maximumLead : ClockPage.loopThreshold)
+    page.step = clockStep(of: process)
+    page.wall = clock.wall
+    return page
+  }
+
+  /// Writes the current time into a process's clock page.
+  package func updateClock(of process: VirtualProcess) {
+    guard process.hasClockPage, process.clockUpdateTime != now else { return }
+    process.clockUpdateTime = now
+    let page = clockPage(of: process, lastReading: lastReading(of: process))
+    if let shared = process.sharedClock {
+      shared.page.pointee = page
+    } else {
+      host.store(page, at: ClockPage.address, of: process)
+    }
+  }
+
+  func monotonicTime(of process: VirtualProcess) -> Int { max(lastReading(of: process), nodeTime) }
+
+  private func lastReading(of process: VirtualProcess) -> Int {
+    if let shared = process.sharedClock { return shared.page.pointee.now }
+    guard process.hasClockPage else { return process.clock.now }
+    return host.load(Int.self, at: ClockPage.address, of: process) ?? 0
+  }
+
+  private func setLastReading(_ reading: Int, _ process: VirtualProcess) {
+    if let shared = process.sharedClock {
+      shared.page.pointee.now = reading
+    } else if process.hasClockPage {
+      host.store(reading, at: ClockPage.address, of: process)
+    } else {
+      process.clock.now = reading
+    }
+  }
+
+  private func isInClockLoop(_ process: VirtualProcess) -> Bool { process.clockLoopTime == now }
+
+  /// The nanoseconds by which a read advances a process's clock.
+  private func clockStep(of process: VirtualProcess) -> Int {
+    isInClockLoop(process) ? ClockPage.loopStep : ClockPage.step
+  }
+}
+
+// MARK: - Deadlines
+
+extension Kernel {
+  /// The default timer slack of Linux in nanoseconds (`PR_SET_TIMERSLACK`).
+  private static let timerSlack = 50_000
+
+  /// Rounds a deadline up to a multiple of the timer slack, counted from the process's exec.
+  ///
+  /// A program computes a deadline from a clock reading, and its earlier reads have advanced the clock by a few nanoseconds.
+  /// Rounding hides the number of those reads, which depends on what else is installed.
+  func addSlack(to deadline: Instant, _ process: VirtualProcess) -> Instant {
+    guard deadline > now else { return now }
+    let excess = (deadline - process.execTime).nanoseconds % Self.timerSlack
+    return excess <= 0 ? deadline : deadline + .nanoseconds(Self.timerSlack - excess)
+  }
+
+  /// The virtual time at which a process's clock has advanced by `nanoseconds`.
+  func deadline(in nanoseconds: Int, _ process: VirtualProcess) -> Instant {
+    deadline(at: monotonicTime(of: process) + min(nanoseconds, TimeValue.longest), isWallClock: false)
+  }
+
+  /// The virtual time at which a clock of the node shows `reading`.
+  func deadline(at reading: Int, isWallClock: Bool) -> Instant {
+    clock.monotonic.virtual(Instant(nanoseconds: isWallClock ? max(0, reading - clock.wall) : reading))
+  }
+
+  func nanoseconds(until deadline: Instant, _ process: VirtualProcess) -> Int {
+    max(0, clock.monotonic.local(deadline).nanoseconds - monotonicTime(of: process))
+  }
+
+  /// Moves the wall clock. Calls and timers that wait for a wall time become due earlier or later.
+  package func moveWallClock(by nanoseconds: Int, of processes: [VirtualProcess]) {
+    clock.wall += nanoseconds
+    for process in processes {
+      process.clockUpdateTime = nil
+      for thread in process.threads {
+        guard let wallDeadline = thread.blocked?.wallDeadline, let timer = thread.blocked?.timer else {
+          continue
+        }
+        let deadline = deadline(at: wallDeadline, isWallClock: true)
+        thread.blocked?.deadline = deadline
+        events.reschedule(timer, at: addSlack(to: deadline, process))
+      }
+      moveWallClockTimers(of: process)
+    }
+  }
+}
+
+// MARK: - Reading clocks
+
+extension Kernel {
+  /// clock_gettime(2), clock_getres(2), gettimeofday(2) and time(2).
+  func readClock(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    let process = thread.process
+    let arguments = ClockArguments(call)
+    guard let id = arguments.clock else { return .fail(.EINVAL) }
+    if call.number == .clock_getres {
+      if arguments.result != 0 { host.store(TimeValue(nanoseconds: 1), at: arguments.result, of: process) }
+      return .emulate(0)
+    }
+    if id == .cpuTime { return store(process.queryCPUTime(), for: call, process) }
+    let reading = monotonicTime(of: process)
+    let lead = reading - nodeTime
+    if lead >= ClockPage.maximumLead {
+      let end = max(now, deadline(at: reading, isWallClock: false))
+      process.clockLoopTime = end
+      return block(call, thread, on: .sleep, until: end, hasSlack: false)
+    }
+    if lead >= ClockPage.loopThreshold, !isInClockLoop(process) {
+      process.clockLoopTime = now
+      process.clockUpdateTime = nil
+      updateClock(of: process)
+    }
+    setLastReading(reading + clockStep(of: process), process)
+    return store(id == .realtime ? reading + clock.wall : reading, for: call, process)
+  }
+
+  private func store(_ reading: Int, for call: Syscall, _ process: VirtualProcess) -> Decision {
+    let arguments = ClockArguments(call)
+    switch call.number {
+    case .time:
+      let seconds = reading / 1_000_000_000
+      return arguments.result == 0 || host.store(seconds, at: arguments.result, of: process)
+        ? .emulate(seconds) : .fail(.EFAULT)
+    case .gettimeofday:
+      if arguments.timezone != 0 { host.store(0, at: arguments.timezone, of: process) }
+      if arguments.result == 0 { return .emulate(0) }
+      return host.returning(TimeValue(timevalOf: reading), at: arguments.result, of: process)
+    default: return host.returning(TimeValue(nanoseconds: reading), at: arguments.result, of: process)
+    }
+  }
+
+  /// The result of `rdtsc`. The time stamp counter counts the nanoseconds of the monotonic clock.
+  package func readTimeStampCounter(of process: VirtualProcess) -> Int {
+    let reading = monotonicTime(of: process) + ClockPage.loopStep
+    setLastReading(reading, process)
+    return reading
+  }
+}
+
+// MARK: - Sleeping
+
+extension Kernel {
+  /// The shortest relative sleep in nanoseconds, as on a kernel without high-resolution timers. Go's runtime monitor sleeps
+  /// for 20 µs at a time, and each sleep costs a stop.
+  private static let shortestSleep = 1_000_000
+
+  /// nanosleep(2) and clock_nanosleep(2).
+  func sleep(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    if thread.isExpired { return .emulate(0) }
+    let arguments = SleepArguments(call)
+    return .catching { () throws(ErrorNumber) in
+      let time = try host.timespec(at: arguments.request, of: thread.process)
+      let isWallClock = arguments.isAbsolute && arguments.clock == .realtime
+      let end =
+        arguments.isAbsolute
+        ? deadline(at: time, isWallClock: isWallClock)
+        : deadline(in: time == 0 ? 0 : max(time, Self.shortestSleep), thread.process)
+      if end <= now, arguments.isAbsolute || time == 0 { return yield(thread) }
+      return block(call, thread, on: .sleep, until: end, wallDeadline: isWallClock ? time : nil)
+    }
+  }
+
+  /// Stores the remaining time of a sleep that a signal interrupts.
+  func storeRemainingSleep(of blocked: BlockedCall, _ process: VirtualProcess) {
+    let arguments = SleepArguments(blocked.call)
+    guard arguments.remain != 0, !arguments.isAbsolute, let deadline = blocked.deadline else { return }
+    host.store(
+      TimeValue(nanoseconds: nanoseconds(until: deadline, process)), at: arguments.remain, of: process)
+  }
+}

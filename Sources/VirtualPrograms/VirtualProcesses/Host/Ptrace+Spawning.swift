@@ -1,0 +1,63 @@
+import CEddyVirtualProcess
+import EddyContainers
+import EddyEventLoop
+import EddyProcess
+import EddyServices
+import EddyVirtualKernel
+
+extension Ptrace {
+  /// The descriptors of standard input, output and error.
+  typealias Streams = (Int32, Int32, Int32)
+
+  private static let notificationRules = FilterRule.notifications.map(eddy_rule.init)
+
+  /// Starts a program, stopped at its exec. Returns its process ID.
+  ///
+  /// - Parameter service: Nil unless the program belongs to a service.
+  static func spawn(
+    _ setup: NodeSetup, _ program: ServiceProgram, _ streams: Streams, as service: ServiceLaunch?
+  ) throws -> Int32 {
+    let path = service?.path ?? program.arguments[0]
+    let rules = FilterRule.stops(hasDisk: setup.disks != nil, stopsAtOutput: setup.stopsAtOutput).map(
+      eddy_rule.init)
+    let result = withArgumentVector([path] + program.arguments) { arguments in
+      withArgumentVector(service?.environment ?? program.environment) { environment in
+        rules.withUnsafeBufferPointer { rules in
+          withUser(of: service) { user in
+            var command = eddy_traced_command(
+              path: arguments[0]!, arguments: arguments + 1, environment: environment,
+              standard_input: streams.0,
+              standard_output: streams.1, standard_error: streams.2, rules: rules.baseAddress!,
+              rule_count: Int32(rules.count), user: user)
+            return eddy_trace_spawn(&command)
+          }
+        }
+      }
+    }
+    guard result < 0 else {
+      eddy_notifications_allow(
+        result, setup.callsBeforeNotifications, notificationRules, Int32(notificationRules.count))
+      return result
+    }
+    let error = Errno(code: -result)
+    if let sentence = service?.explain(error, at: String(cString: eddy_trace_failed_step())) {
+      throw ProgramLaunch.CannotStart(reason: sentence)
+    }
+    if let obstacle = ProgramLaunch.Obstacle(ofStart: result) { throw obstacle }
+    throw ProgramLaunch.CannotStart(reason: error.explanation(ofStarting: path))
+  }
+
+  private static func withUser(
+    of service: ServiceLaunch?, _ body: (UnsafePointer<eddy_service_user>?) -> Int32
+  ) -> Int32 {
+    guard let service else { return body(nil) }
+    return service.program.workingDirectory.withCString { directory in
+      service.groups.withUnsafeBufferPointer { groups in
+        let user = eddy_service_user(
+          working_directory: directory, user: service.user, group: service.group, groups: groups.baseAddress!,
+          group_count: Int32(groups.count), is_pretended: service.isPretended)
+        return withUnsafePointer(to: user, body)
+      }
+    }
+  }
+}

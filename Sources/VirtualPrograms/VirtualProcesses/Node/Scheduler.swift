@@ -1,0 +1,168 @@
+import EddyTiming
+import EddyVirtualKernel
+
+/// Decides which thread of a node runs, and for how long.
+///
+/// **Design.** A thread runs for one *turn*: until it blocks, exits or has used up its time slice. A time slice is counted
+/// in stops, never in real time. Stops count only while another thread is runnable, and file accesses do not count. So the
+/// order of threads does not depend on the number of files that a program reads when it starts or loads a module.
+///
+/// **Invariant.** Between turns, each thread is in exactly one state: runnable, sleeping here, blocked in the kernel model,
+/// waiting for a vfork child, or opening a FIFO. ``TracedNode`` checks this in tests.
+final class Scheduler {
+  /// What a thread does after a stop.
+  enum Step {
+    case runs
+    /// The thread's turn is over.
+    case waits
+  }
+
+  /// The number of file accesses in a turn that do not count against the time slice.
+  private static let freeFileAccessLimit = 1_000
+
+  unowned var handler: (any SyscallHandler)!
+  private(set) var now = Instant.zero
+  private var queue: RunQueue
+  /// The runnable threads of a paused node. Nil while the node is not paused.
+  private var paused: [VirtualThread]?
+  private var wakeUps = TimerQueue<VirtualThread>()
+  private var sleepers: [Int32: (thread: VirtualThread, timer: TimerID)] = [:]
+  /// The thread that runs, or that ran last.
+  private(set) var current: VirtualThread?
+  private var freeFileAccesses = 0
+  var strain = Strain()
+
+  init(_ order: RunQueue.Order, seed: UInt64) { queue = RunQueue(order, seed: seed) }
+
+  var isPaused: Bool { paused != nil }
+
+  /// The time at which a thread can run next.
+  var nextDeadline: Instant? { queue.isEmpty ? wakeUps.nextDeadline : now }
+
+  func isSleeping(_ thread: VirtualThread) -> Bool { sleepers[thread.id]?.thread === thread }
+
+  /// The number of times that a thread is listed as runnable.
+  func queueCount(of thread: VirtualThread) -> Int {
+    (queue.threads + (paused ?? [])).count { $0 === thread }
+  }
+
+  func setTime(_ now: Instant) { self.now = now }
+
+  /// Makes the threads runnable whose sleep has ended.
+  func wakeSleepers() {
+    while let thread = wakeUps.popDue(at: now)?.element {
+      sleepers[thread.id] = nil
+      enqueue(thread)
+    }
+  }
+
+  // MARK: Threads
+
+  func enqueue(_ thread: VirtualThread) {
+    thread.isQueued = true
+    if paused != nil { paused?.append(thread) } else { queue.add(thread) }
+  }
+
+  /// Ends the turn of the running thread, which stays runnable.
+  func requeue(_ thread: VirtualThread, _ resumption: Resumption?) -> Step {
+    thread.resumption = resumption
+    enqueue(thread)
+    return .waits
+  }
+
+  /// Like ``requeue(_:_:)``, but all other runnable threads run first, whatever their priorities.
+  func yield(_ thread: VirtualThread, _ resumption: Resumption) -> Step {
+    queue.yielded(thread)
+    return requeue(thread, resumption)
+  }
+
+  /// Ends the turn of the running thread, which sleeps. No signal interrupts this sleep.
+  @discardableResult
+  func sleep(_ thread: VirtualThread, _ resumption: Resumption?, for duration: Duration) -> Step {
+    thread.resumption = resumption
+    sleepers[thread.id] = (thread, wakeUps.insert(thread, at: now + duration))
+    return .waits
+  }
+
+  /// Removes the threads of a process that has exited or called exec.
+  func remove(_ process: VirtualProcess) {
+    queue.remove(process)
+    paused?.removeAll { $0.process === process }
+    // Any order: each sleeper has a separate timer.
+    for (id, sleeper) in sleepers where sleeper.thread.process === process {
+      wakeUps.remove(sleeper.timer)
+      sleepers[id] = nil
+    }
+  }
+
+  func pause() { paused = (paused ?? []) + queue.removeAll() }
+
+  func unpause() { for thread in paused.take() ?? [] { enqueue(thread) } }
+
+  /// Forgets the last thread, whose process was killed.
+  func forgetCurrent() { current = nil }
+
+  /// Forgets the state of an incarnation whose processes have all been removed.
+  func reset() {
+    current = nil
+    paused = nil
+    strain = Strain()
+  }
+
+  // MARK: Turns
+
+  /// Returns whether a file access is exempt from the time slice. With a random order no access is exempt, because
+  /// threads can race through files.
+  func exemptFileAccess() -> Bool {
+    guard queue.order == .fair, freeFileAccesses < Self.freeFileAccessLimit else { return false }
+    freeFileAccesses += 1
+    return true
+  }
+
+  /// Exempts a directory listing from the time slice.
+  func exemptListing() { freeFileAccesses += 1 }
+
+  /// Gives the next runnable thread a turn. Returns false if no thread is runnable.
+  func runNextTurn() -> Bool {
+    guard let thread = queue.next() else { return false }
+    thread.isQueued = false
+    current = thread
+    freeFileAccesses = 0
+    var quantum: Int?
+    var stopsAlone = 0
+    var step = handler.beginTurn(of: thread)
+    while step == .runs, handler.mayRun, let stop = handler.nextStop(of: thread) {
+      guard !queue.isEmpty else {
+        stopsAlone += 1
+        // The thread's output may make other threads runnable.
+        if stopsAlone % RunQueue.defaultQuantum == 0 { handler.endTurn() }
+        if handler.mayRun { step = handler.handle(stop, of: thread, isPreempted: false) }
+        continue
+      }
+      let remaining = (quantum ?? queue.quantum()) - 1
+      let isOutranked = queue.isOutranked(atStopOf: thread)
+      let accessesBefore = freeFileAccesses
+      step = handler.handle(stop, of: thread, isPreempted: remaining <= 0 || isOutranked)
+      quantum = freeFileAccesses > accessesBefore ? remaining + 1 : remaining
+    }
+    handler.endTurn()
+    return true
+  }
+}
+
+/// What the scheduler needs to run a thread.
+protocol SyscallHandler: AnyObject {
+  /// False once the node has failed or its main program has exited.
+  var mayRun: Bool { get }
+
+  /// Continues a thread as its ``VirtualThread/resumption`` says.
+  func beginTurn(of thread: VirtualThread) -> Scheduler.Step
+
+  /// Waits for the next stop of a running thread that counts against its time slice. Nil if the turn is over.
+  func nextStop(of thread: VirtualThread) -> Ptrace.Stop?
+
+  /// - Parameter isPreempted: Whether other threads should run before this thread continues.
+  func handle(_ stop: Ptrace.Stop, of thread: VirtualThread, isPreempted: Bool) -> Scheduler.Step
+
+  func endTurn()
+}

@@ -1,0 +1,46 @@
+import CEddyVirtualProcess
+import EddyProcess
+import EddyVirtualKernel
+
+// The instructions rdtsc, rdtscp and cpuid would show the host. In a traced program they raise SIGSEGV, and are emulated.
+
+extension StopHandler {
+  /// Passes a signal on to a thread, unless an emulated instruction has raised it.
+  func deliver(_ signal: Int32, to thread: VirtualThread) -> Step {
+    guard signal == Ptrace.segmentationFault else { return run(thread, signal: signal) }
+    var registers = Ptrace.registers(of: thread.id)
+    let instruction = eddy_instruction_at(thread.process.id, registers.rip)
+    switch instruction {
+    case EDDY_INSTRUCTION_RDTSC, EDDY_INSTRUCTION_RDTSCP:
+      let counter = UInt64(kernel.readTimeStampCounter(of: thread.process))
+      registers.rax = counter & 0xFFFF_FFFF
+      registers.rdx = counter >> 32
+      if instruction == EDDY_INSTRUCTION_RDTSCP { registers.rcx = 0 }
+    case EDDY_INSTRUCTION_CPUID: eddy_answer_cpuid(&registers)
+    default: return run(thread, signal: signal)
+    }
+    registers.rip += instruction == EDDY_INSTRUCTION_RDTSCP ? 3 : 2
+    _ = eddy_trace_set_registers(thread.id, &registers)
+    restoreSegvHandler(of: thread)
+    return run(thread)
+  }
+
+  /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.
+  private func restoreSegvHandler(of thread: VirtualThread) {
+    guard var action = thread.process.segvAction, action.hasHandler,
+      host.signals(of: thread).caught & SignalSets.bit(Ptrace.segmentationFault) == 0
+    else { return }
+    _ = eddy_trace_restore_fault_action(thread.id, &action)
+  }
+
+  /// Makes `cpuid` deny `rdrand` and `rdseed`, so that the program uses getrandom(2) instead.
+  ///
+  /// The C library has queried the CPU before it calls set_tid_address(2). Its many queries would be slow to emulate, and it
+  /// does not use the two instructions.
+  func hideRandomInstructions(from thread: VirtualThread) {
+    if thread.process.hasClockPage, eddy_trace_refuse_cpuid(thread.id) == 0 { return }
+    guard eddy_program_asks_processor(thread.process.id) else { return }
+    kernel.didFindNondeterminism(
+      "std::random_device may read random numbers from the CPU, which Eddy cannot prevent on this machine")
+  }
+}

@@ -1,0 +1,129 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+import EddyProcess
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyVirtualKernel
+
+// Waiting for a thread's next stop. A thread that does not stop is computing, or sleeps in Linux for a reason that the model
+// does not know. Real time then decides what happens, so the run is reported as not reproducible.
+
+extension StopHandler {
+  /// The number of ticks that a thread may sleep in Linux before it is interrupted for the first time.
+  private static let hostSleepTicks = 3
+
+  /// Nil if the thread was preempted or interrupted instead.
+  func waitForStop(of thread: VirtualThread) -> Ptrace.Stop? {
+    var ticks = 0
+    var firstCPUTime: Int64?
+    while true {
+      switch Ptrace.wait(for: thread.id) {
+      case .stopped(let stop): return stop
+      case .gone: return waitForExec(by: thread)
+      case .tick: break
+      }
+      if output.drain() { ticks = 0 }
+      if output.isLoggingTooMuch { return preempt(thread) }
+      guard mayRun else {
+        _ = Ptrace.stop(thread.id)
+        return nil
+      }
+      var activity = eddy_thread_activity()
+      guard eddy_thread_activity_of(thread.process.id, thread.id, &activity) >= 0 else { continue }
+      // The states of proc(5).
+      switch UInt8(bitPattern: activity.state) {
+      case UInt8(ascii: "R"):
+        let memory = System.residentMemory(of: thread.process.id)
+        guard memory <= setup.limits.nodeMemory else {
+          node.fail(.memory(bytes: memory, limit: setup.limits.nodeMemory), exit: nil)
+          return nil
+        }
+        let cpuTime = eddy_processor_time(thread.process.id)
+        if firstCPUTime == nil { firstCPUTime = cpuTime }
+        let limit = scheduler.strain.computationLimit(at: scheduler.now)
+        if cpuTime - (firstCPUTime ?? cpuTime) > Int64(limit.nanoseconds) { return preempt(thread) }
+      case UInt8(ascii: "Z"):
+        // A signal has terminated the process. Linux reports the leader only after the other threads.
+        for other in thread.process.threads where other !== thread {
+          Ptrace.reap(other.id)
+          thread.process.drop(other)
+        }
+      case UInt8(ascii: "S"):
+        if eddy_thread_opens_pipe(thread.process.id, thread.id) { return leaveOpeningFIFO(thread) }
+        ticks += 1
+        if ticks > Self.hostSleepTicks || thread.hostSleepCount > 0 {
+          return interrupt(thread, in: activity.call)
+        }
+      case UInt8(ascii: "D"):
+        // exec waits until the other threads have been reaped.
+        for other in thread.process.threads where other !== thread && other.id != thread.process.id {
+          _ = Ptrace.wait(for: other.id, blocks: false)
+        }
+      default: continue
+      }
+    }
+  }
+
+  /// A thread whose ID has disappeared has called exec and now has the leader's ID, or it was killed.
+  private func waitForExec(by thread: VirtualThread) -> Ptrace.Stop {
+    guard thread.id != thread.process.id else { return .exited(.signal(.kill)) }
+    while true {
+      switch Ptrace.wait(for: thread.process.id) {
+      case .stopped(.executed): return .executed
+      case .stopped(.exited(let exit)): return .exited(exit)
+      case .stopped: Ptrace.resume(thread.process.id)
+      case .gone: return .exited(.signal(.kill))
+      case .tick: continue
+      }
+    }
+  }
+
+  /// Stops a thread that computes, and lets it sleep for about as long as it has computed.
+  private func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
+    if let other = Ptrace.stop(thread.id) { return other }
+    kernel.didFindNondeterminism("a thread was preempted because it ran for too long without a system call")
+    scheduler.sleep(thread, nil, for: scheduler.strain.countComputation(at: scheduler.now))
+    return nil
+  }
+
+  /// Stops a thread that sleeps in Linux. The thread restarts its call a little later.
+  private func interrupt(_ thread: VirtualThread, in call: Int32) -> Ptrace.Stop? {
+    if let other = Ptrace.stop(thread.id) { return other }
+    if takeOverWrite(of: thread) { return nil }
+    // Whether a pipe is full depends on what was written and read, not on real time.
+    if ![.write, .writev, .sendfile, .splice, .tee].contains(SyscallNumber(rawValue: call)) {
+      kernel.didFindNondeterminism("system call \(call) of thread \(thread.id) blocked in the real kernel")
+    }
+    scheduler.sleep(thread, nil, for: Strain.pause(afterWaits: thread.hostSleepCount))
+    thread.hostSleepCount += 1
+    return nil
+  }
+
+  /// Hands the rest of an interrupted write to the model, if the program has redirected a standard stream since its exec.
+  private func takeOverWrite(of thread: VirtualThread) -> Bool {
+    let registers = Ptrace.registers(of: thread.id)
+    guard let call = Syscall(registers), call.number.isOutput, (0...2).contains(call.fd),
+      stopAtOutput(call.fd, of: thread)
+    else { return false }
+    // Installing the notification filter would give this thread's new filter to the other threads.
+    eddy_notifications_forgo(thread.id)
+    guard Ptrace.repeatCall(of: thread.id, call) else { return false }
+    kernel.continueWriting(call, after: max(0, Int(Int64(bitPattern: registers.rax))), by: thread)
+    return true
+  }
+
+  /// Leaves a thread asleep in the open(2) of a FIFO, because the other end can be opened only while the thread is there.
+  /// The thread stops when the call returns. Returns any other stop that comes first.
+  private func leaveOpeningFIFO(_ thread: VirtualThread) -> Ptrace.Stop? {
+    if let other = Ptrace.stop(thread.id) { return other }
+    // The call is restarted, with a stop at its entry.
+    Ptrace.runToCallEnd(thread.id)
+    let entry = waitForStop(of: thread)
+    guard case .callReturned = entry else { return entry }
+    Ptrace.runToCallEnd(thread.id)
+    guard eddy_thread_is_asleep(thread.process.id, thread.id) else { return waitForStop(of: thread) }
+    wakeUps.fifoOpeners.append(thread)
+    return nil
+  }
+}

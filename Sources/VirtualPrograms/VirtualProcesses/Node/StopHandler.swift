@@ -1,0 +1,217 @@
+import CEddyVirtualProcess
+import EddyProcess
+import EddyRun
+import EddyTiming
+import EddyVirtualDisk
+import EddyVirtualKernel
+
+/// Handles the stops of a node's threads: asks the kernel model and the disk model for a decision, and applies the decision
+/// to the real thread with ptrace.
+final class StopHandler: SyscallHandler {
+  typealias Step = Scheduler.Step
+
+  /// The number of writes to redirected standard streams in a turn that do not count against the time slice.
+  private static let freeWriteLimit = 10_000
+
+  unowned var node: (any NodeLifecycle)!
+  let setup: NodeSetup
+  let kernel: Kernel
+  let host: TracedHost
+  let scheduler: Scheduler
+  let table: ProcessTable
+  let output: OutputCollector
+  let wakeUps: WakeUps
+  private let disk: ProgramDisk?
+  private var freeWrites = 0
+
+  init(
+    _ setup: NodeSetup, _ kernel: Kernel, _ host: TracedHost, _ scheduler: Scheduler, _ table: ProcessTable,
+    _ output: OutputCollector, _ wakeUps: WakeUps, _ disk: ProgramDisk?
+  ) {
+    self.setup = setup
+    self.kernel = kernel
+    self.host = host
+    self.scheduler = scheduler
+    self.table = table
+    self.output = output
+    self.wakeUps = wakeUps
+    self.disk = disk
+    scheduler.handler = self
+  }
+
+  var mayRun: Bool { node.mayRun }
+
+  func beginTurn(of thread: VirtualThread) -> Step {
+    freeWrites = 0
+    kernel.updateClock(of: thread.process)
+    switch thread.resumption.take() {
+    case nil: return run(thread)
+    case .passThrough: return passThrough(thread)
+    case .emulate(let result): return emulate(result, thread)
+    case .restart:
+      _ = eddy_trace_restart_call(thread.id)
+      return run(thread)
+    case .decide:
+      let wasPostponed = thread.blocked == nil
+      guard let call = thread.blocked?.call ?? Ptrace.call(of: thread.id) else { return run(thread) }
+      let step = apply(kernel.decide(call, by: thread), to: thread, isPreempted: false)
+      // A signal may have arrived while the thread was not blocked.
+      if wasPostponed, thread.blocked != nil { wakeUps.hasSignalled = true }
+      return step
+    }
+  }
+
+  func nextStop(of thread: VirtualThread) -> Ptrace.Stop? {
+    while true {
+      wakeUps.hasRun = true
+      guard let stop = waitForStop(of: thread) else { return nil }
+      guard isFreeWrite(stop, of: thread) else { return stop }
+      freeWrites += 1
+      _ = run(thread)
+      guard mayRun else { return nil }
+    }
+  }
+
+  /// Whether a thread has stopped at a write to a redirected standard stream that cannot block.
+  private func isFreeWrite(_ stop: Ptrace.Stop, of thread: VirtualThread) -> Bool {
+    guard case .call = stop, table.redirected.contains(thread.process.id), freeWrites < Self.freeWriteLimit,
+      let call = Ptrace.call(of: thread.id)
+    else { return false }
+    return call.number.isOutput && (0...2).contains(call.fd) && kernel.writesAtOnce(call, by: thread)
+  }
+
+  func handle(_ stop: Ptrace.Stop, of thread: VirtualThread, isPreempted: Bool) -> Step {
+    switch stop {
+    case .call:
+      guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
+      thread.hostSleepCount = 0
+      if let pause = scheduler.strain.countStop(at: scheduler.now) {
+        return scheduler.sleep(thread, .restart, for: pause)
+      }
+      let decision = kernel.decide(call, by: thread)
+      if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
+      return apply(decision, to: thread, isPreempted: isPreempted)
+    case .cloned(let id) where kernel.isCreatingThread(thread):
+      table.addThread(id: id, createdBy: thread)
+      return run(thread)
+    case .cloned(let id): return forked(id, by: thread, isVFork: false)
+    case .forked(let id, let isVFork): return forked(id, by: thread, isVFork: isVFork)
+    case .executed: return executed(thread)
+    case .signal(let signal): return deliver(signal, to: thread)
+    case .exited(let exit): return exited(thread, exit)
+    case .interrupted, .callReturned: return run(thread)
+    }
+  }
+
+  /// Collects what the program has written, and wakes the threads that wait for it.
+  func endTurn() {
+    disk?.concludeWrite()
+    output.finishTurn()
+    kernel.net.flush()
+    if mayRun, setup.stdout == .messages, output.streams?.isOutputClosed == true,
+      table.main?.threads.isEmpty == false
+    {
+      node.fail(.closed(stream: "standard output"), exit: nil)
+    }
+    wakeUps.countTurn(mayRun: mayRun)
+  }
+}
+
+// MARK: - Applying decisions
+
+extension StopHandler {
+  func run(_ thread: VirtualThread, signal: Int32 = 0) -> Step {
+    Ptrace.resume(thread.id, signal: signal)
+    return .runs
+  }
+
+  private func emulate(_ result: Int, _ thread: VirtualThread) -> Step {
+    _ = eddy_trace_skip_call(thread.id, Int64(result))
+    return run(thread)
+  }
+
+  private func apply(_ decision: Decision, to thread: VirtualThread, isPreempted: Bool) -> Step {
+    switch decision {
+    case .emulate(let result):
+      isPreempted ? scheduler.requeue(thread, .emulate(result)) : emulate(result, thread)
+    case .yield(let result): scheduler.yield(thread, .emulate(result))
+    case .delay(let time, let result):
+      time > .zero ? scheduler.sleep(thread, .emulate(result), for: time) : emulate(result, thread)
+    case .passThrough: isPreempted ? scheduler.requeue(thread, .passThrough) : passThrough(thread)
+    case .accessFile:
+      !scheduler.exemptFileAccess() && isPreempted
+        ? scheduler.requeue(thread, .passThrough) : passThrough(thread)
+    case .observe: observe(thread, as: nil)
+    case .rewrite(let call): observe(thread, as: call)
+    case .tryNonBlocking(let call): attempt(call, thread)
+    case .block: .waits
+    case .exit: exit(thread)
+    }
+  }
+
+  /// Lets Linux run a thread's call, unless the disk decides otherwise.
+  private func passThrough(_ thread: VirtualThread) -> Step {
+    guard let disk, thread.recentCalls.last?.traits.usesDisk == true, let call = Ptrace.call(of: thread.id)
+    else {
+      return run(thread)
+    }
+    defer { disk.enforceLimits() }
+    func finish(_ result: Int) -> Step {
+      guard case .delay(let time, let finalResult) = disk.returned(result) else { return run(thread) }
+      if finalResult != result { Ptrace.setResult(finalResult, of: thread.id) }
+      return time > .zero ? scheduler.sleep(thread, nil, for: time) : run(thread)
+    }
+    switch disk.decide(call, by: thread, on: host) {
+    case .passThrough: return run(thread)
+    case .observe: return step(thread, through: call, as: nil, then: finish)
+    case .rewrite(let shorter): return step(thread, through: call, as: shorter, then: finish)
+    case let decision: return apply(decision, to: thread, isPreempted: false)
+    }
+  }
+
+  /// Lets Linux run a thread's call or its replacement, and passes the result to the kernel model.
+  private func observe(_ thread: VirtualThread, as replacement: Syscall?) -> Step {
+    guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
+    return step(thread, through: call, as: replacement) { result in
+      kernel.returned(call, result, by: thread)
+      if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
+      if call.number == .getdents64 || call.number == .getdents { scheduler.exemptListing() }
+      return run(thread)
+    }
+  }
+
+  /// Runs a thread to the end of its call. `finish` gets the result, unless another stop comes first.
+  private func step(
+    _ thread: VirtualThread, through call: Syscall, as replacement: Syscall?, then finish: (Int) -> Step
+  ) -> Step {
+    if let replacement { Ptrace.replaceCall(of: thread.id, with: replacement) }
+    Ptrace.runToCallEnd(thread.id)
+    guard let stop = waitForStop(of: thread) else { return .waits }
+    if replacement != nil { Ptrace.restoreArguments(of: thread.id, call) }
+    guard case .callReturned = stop else { return handle(stop, of: thread, isPreempted: false) }
+    return finish(Ptrace.result(of: thread.id))
+  }
+
+  /// Runs a call in place of the thread's blocked call, without letting it block.
+  ///
+  /// To Linux, a pending `PTRACE_INTERRUPT` is like a pending signal: a call does what it can at once, and returns where it
+  /// would sleep. The stop at the end of the call consumes the interrupt.
+  private func attempt(_ call: Syscall, _ thread: VirtualThread) -> Step {
+    guard let original = thread.blocked?.call else { return run(thread) }
+    Ptrace.replaceCall(of: thread.id, with: call)
+    // These two calls check for signals before they do anything. They are attempted only if the output has room.
+    if call.number != .sendfile, call.number != .splice { Ptrace.interrupt(thread.id) }
+    Ptrace.runToCallEnd(thread.id)
+    guard let stop = waitForStop(of: thread) else { return .waits }
+    guard case .callReturned = stop else { return handle(stop, of: thread, isPreempted: false) }
+    let result = Ptrace.result(of: thread.id)
+    if result > 0 { wakeUps.hasRun = true }
+    let decision = kernel.attempted(result, by: thread)
+    if case .emulate(let result) = decision {
+      Ptrace.restoreArguments(of: thread.id, original)
+      return emulate(result, thread)
+    }
+    return Ptrace.repeatCall(of: thread.id, original)
+      ? apply(decision, to: thread, isPreempted: false) : .runs
+  }
+}

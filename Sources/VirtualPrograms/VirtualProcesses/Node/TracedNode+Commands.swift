@@ -1,0 +1,96 @@
+import EddyHistory
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyVirtualDisk
+import EddyVirtualKernel
+import EddyWire
+
+// What the run tells a node: input and faults.
+
+extension TracedNode {
+  func execute(_ command: NodeCommand, at now: Instant) {
+    move(to: now)
+    switch command.kind {
+    case .order(.start): start()
+    case .order(.kill): stop(losingPower: table.main != nil && setup.disks?.conditions.killsLosePower == true)
+    case .order(.cutPower): stop(losingPower: true)
+    case .order(.pause): pause()
+    case .order(.resume): resume()
+    case .line: deliver(line: command.bytes)
+    case .segment: deliver(segment: command.bytes)
+    case .clock(let clock): kernel.clock.monotonic = clock
+    case .clockJumps(let largest):
+      largestClockJump = largest
+      scheduleClockJump()
+    case .processingDelay(let delay): processingDelay = delay
+    case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+    case .startSide(let purpose):
+      var message = IPCMessage(command.bytes)
+      exec(SideProgram(purpose, message.takeList { $0.takeText() }))
+    case .killSide(let purpose): kill(purpose)
+    }
+  }
+
+  func handle(_ event: Event) {
+    switch event {
+    case .line(let line, let recipient): if recipient == incarnation { receive(line: line) }
+    case .segment(let bytes): receive(segment: bytes)
+    case .clockJump:
+      let largest = largestClockJump.nanoseconds
+      kernel.moveWallClock(by: random.below(2 * largest + 1) - largest, of: table.processes)
+      scheduleClockJump()
+    }
+  }
+
+  private func pause() {
+    scheduler.pause()
+    wasPausedAfterDiskError = hasRecentDiskError
+    for process in table.processes { kernel.interruptByStop(process) }
+  }
+
+  private func resume() {
+    guard scheduler.isPaused else { return }
+    if wasPausedAfterDiskError { disk?.lastError = now }
+    scheduler.unpause()
+  }
+
+  /// On average, the wall clock jumps every four seconds.
+  private func scheduleClockJump() {
+    events.insert(.clockJump, at: now + .nanoseconds(1 + Int(random.unit() * 8e9)))
+  }
+}
+
+// MARK: - Input
+
+extension TracedNode {
+  private func deliver(line: [UInt8]) {
+    guard processingDelay > .zero else { return receive(line: line) }
+    events.insert(.line(line, incarnation: incarnation), at: now + randomDelay())
+  }
+
+  /// A slow node delays segments, in order, if they carry its load. A workload's requests are lines, and are delayed already.
+  private func deliver(segment: [UInt8]) {
+    guard processingDelay > .zero, setup.stdout != .messages else { return receive(segment: segment) }
+    lastSegmentTime = max(lastSegmentTime, now + randomDelay())
+    events.insert(.segment(segment), at: lastSegmentTime)
+  }
+
+  private func randomDelay() -> Duration {
+    .nanoseconds(Int(random.unit() * Double(processingDelay.nanoseconds)))
+  }
+
+  private func receive(segment: [UInt8]) {
+    kernel.net.receive(segment)
+    wakeUps.checkDescriptors()
+  }
+
+  private func receive(line: [UInt8]) {
+    guard let streams = output.streams else { return }
+    streams.send(line)
+    if streams.isInputClosed, setup.stdout == .messages {
+      return fail(.closed(stream: "standard input"), exit: nil)
+    }
+    wakeUps.checkDescriptors()
+  }
+}

@@ -1,0 +1,188 @@
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import EddyVirtualDisk
+import EddyVirtualKernel
+import EddyWire
+
+// MARK: - Starting programs
+
+extension TracedNode {
+  func start() {
+    guard state != .completed, state != .failed else { return }
+    incarnation += 1
+    state = .running
+    scheduler.unpause()
+    do {
+      let program = try mainProgram()
+      disk?.programStarts()
+      if setup.stdout != .messages { disk?.programIsReady() }
+      let null = try Descriptor.null()
+      var id: Int32 = -1
+      output.streams = try NodeStreams.open { ends in
+        let input = setup.services == nil || program.keepsInputOpen ? ends.input.number : null.number
+        id = try table.spawn(
+          program, streams: (input, ends.output.number, ends.errors.number), incarnation: incarnation)
+      }
+      table.linkStreams(of: id)
+      table.main = addProgram(id: id)
+      if setup.onExit == .report { report(NodeEvent(.started)) }
+    } catch let error as ProgramLaunch.CannotStart {
+      fail(.notStarted(reason: error.reason), exit: nil)
+    } catch {
+      fail(.notStarted(reason: "\(error)"), exit: nil)
+    }
+  }
+
+  /// Starts a test command or a health check beside the main program, as `docker exec` does.
+  func exec(_ command: SideProgram) {
+    guard state == .running else { return output.reportExit(of: command.purpose, .killed) }
+    do {
+      var program = try mainProgram()
+      program.arguments = command.arguments
+      let null = try Descriptor.null()
+      let session = try ExecSession(command) { pipe in
+        addProgram(id: try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation))
+      }
+      if let process = session.process { table.sessions[process.id] = session }
+    } catch {
+      output.reportExit(of: command.purpose, .broken("not started: \(error)"))
+    }
+  }
+
+  /// The main program, with the environment variables that lead to the SDK's file.
+  private func mainProgram() throws(ProgramLaunch.CannotStart) -> ServiceProgram {
+    var program = try setup.program(of: number)
+    if let eventFile = output.eventFile {
+      program.environment = eventFile.environment(added: program.environment)
+    }
+    return program
+  }
+
+  private func addProgram(id: Int32) -> VirtualProcess {
+    var random = random.split()
+    return table.addProgram(id: id, random: random.split())
+  }
+}
+
+// MARK: - Stopping programs
+
+extension TracedNode {
+  /// Kills all processes. After a power loss, the disk also loses what is not durable.
+  func stop(losingPower: Bool) {
+    // The files that the kill closes do not count as closed before a power loss.
+    disk?.noticeClosings()
+    let reason: ExitReason? = if case .exiting(let reason) = state { reason } else { nil }
+    let wasUp = table.main != nil
+    for session in table.runningSessions { output.finish(session, .killed) }
+    table.kill(table.processes)
+    table.main = nil
+    // The host stays up, so the peers learn that the sockets are closed.
+    kernel.net.flush()
+    output.reset()
+    scheduler.reset()
+    wakeUps.reset()
+    wasPausedAfterDiskError = false
+    let ending: CommandRun.Ending = if case .exited(let ending) = reason { ending } else { .killed }
+    if wasUp { output.reportExit(of: nil, ending) }
+    if losingPower { disk?.losePower() } else { disk?.programsHaveEnded() }
+    if reason == .diskError { report(NodeEvent(.gaveUp)) }
+    guard state != .failed, state != .completed else { return }
+    state = ending == .exited(code: 0) && setup.services?.all[number].restart != .always ? .completed : .down
+  }
+
+  /// Kills a test command or a health check, with its descendants.
+  func kill(_ purpose: SideProgram.Purpose) {
+    guard let session = table.runningSessions.first(where: { $0.purpose == purpose }) else { return }
+    table.kill(table.processes.filter { table.sessions[$0.id] === session })
+    kernel.net.flush()
+    scheduler.forgetCurrent()
+    wakeUps.noteKill()
+    output.finish(session, .killed)
+  }
+}
+
+extension TracedNode: NodeLifecycle {
+  /// A file system of the host with fewer free bytes counts as full.
+  private static let minimumFreeSpace = 64 << 10
+
+  var mayRun: Bool { state == .running || state == .down || state == .completed }
+
+  func fail(_ cause: RunFailure.Cause, exit: ChildProcess.Exit?) {
+    guard mayRun else { return }
+    switch cause {
+    case .ended where isReactionToDiskError(exit), .crashed where isReactionToDiskError(exit),
+      .closed where isReactionToDiskError(exit):
+      state = .exiting(.diskError)
+    default:
+      state = .failed
+      report(NodeEvent(failure: cause))
+    }
+  }
+
+  func halt() { if mayRun { state = .failed } }
+
+  func mainProgramExited(_ exit: ChildProcess.Exit?) {
+    guard setup.onExit == .report else {
+      return fail(exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation), exit: exit)
+    }
+    if mayRun {
+      state = .exiting(isReactionToDiskError(exit) ? .diskError : .exited(CommandRun.Ending(exit)))
+    }
+  }
+
+  func checkHostSpace() {
+    guard let directory = setup.dataDirectory, let space = FileSystem.freeSpace(at: directory) else { return }
+    if space < Self.minimumFreeSpace { report(NodeEvent(.hostFull)) }
+  }
+}
+
+// MARK: - The disk
+
+extension TracedNode {
+  /// The time after a disk error within which the exit of a program counts as its reaction to that error.
+  private static let reactionTime = Duration.seconds(3)
+  /// `SIGBUS`, `SIGFPE` and `SIGSEGV`, by which no program exits on purpose.
+  private static let crashSignals: [Int32] = [7, 8, 11]
+
+  var hasRecentDiskError: Bool { disk?.lastError.map { now <= $0 + Self.reactionTime } ?? false }
+
+  private func isReactionToDiskError(_ exit: ChildProcess.Exit?) -> Bool {
+    if case .signal(let signal) = exit, Self.crashSignals.contains(signal.rawValue) { return false }
+    // A shell adds 128 to the signal that terminated its child.
+    if case .code(let code) = exit, Self.crashSignals.contains(Int32(code) - 128) { return false }
+    // A service that exits with code 0 has finished.
+    if setup.onExit == .report, exit == .code(0) { return false }
+    if let error = disk?.lastError, !hasRecentDiskError {
+      kernel.didWarn(
+        """
+        \(name) exited \((now - error).short) after its last disk error. Only an exit \
+        within \(Self.reactionTime.short) counts as a reaction to the error
+        """)
+    }
+    return hasRecentDiskError && setup.services?.all[number].exitIsResult != true
+  }
+
+  /// The disk below a node's directory, or below the volumes that only a service writes to. Nil if the run has no disks.
+  static func makeDisk(
+    of node: Int, _ setup: NodeSetup, seed: UInt64, _ table: ProcessTable,
+    report: @escaping (NodeEvent) -> Void
+  ) -> ProgramDisk? {
+    guard let (conditions, folder) = setup.disks else { return nil }
+    let owner = ProgramDisk.Owner(
+      processes: { table.processes.map(\.id) },
+      report: { report(NodeEvent(.disk, bytes: IPCMessage(DiskEvent(node: node, time: $0, $1)).bytes)) },
+      warn: { report(NodeEvent(.warning, $0)) })
+    let name = setup.hosts.names[node]
+    let tree =
+      setup.services.map {
+        DiskTree(folder: "\($0.folder)/\($0.all[node].name)", name: "volumes", ofService: name)
+      }
+      ?? DiskTree(folder: folder, name: name)
+    return ProgramDisk(conditions, below: tree, seed: seed, owner: owner)
+  }
+}

@@ -1,0 +1,114 @@
+import CEddyVirtualProcess
+import EddyTiming
+import EddyVirtualKernel
+
+/// Wakes the blocked threads of a node after other threads have run.
+///
+/// The model does not see every call that makes a descriptor ready or releases a lock. So blocked calls are checked again
+/// after a batch of turns. Checking after every turn would be slow, because threads that wake each other have many turns.
+final class WakeUps {
+  /// The number of turns after which blocked calls are checked even though threads are still runnable.
+  private static let turnsPerBatch = 32
+  /// The interval at which calls are retried although no simulated thread has run. A process of the host may hold a lock.
+  private static let retryInterval = Duration.milliseconds(50)
+
+  private let kernel: Kernel
+  private let scheduler: Scheduler
+  private let table: ProcessTable
+  private let output: OutputCollector
+
+  /// The number of turns since the last check.
+  private(set) var turnCount = 0
+  /// Whether a thread has made progress, or has sent a signal, since the last check.
+  var hasRun = false
+  var hasSignalled = false
+  /// The threads that sleep in Linux until the other end of a FIFO is opened.
+  var fifoOpeners: [VirtualThread] = []
+  private(set) var nextRetry: Instant?
+
+  init(_ kernel: Kernel, _ scheduler: Scheduler, _ table: ProcessTable, _ output: OutputCollector) {
+    self.kernel = kernel
+    self.scheduler = scheduler
+    self.table = table
+    self.output = output
+  }
+
+  func reset() {
+    turnCount = 0
+    hasRun = false
+    hasSignalled = false
+    fifoOpeners = []
+    nextRetry = nil
+  }
+
+  func countTurn(mayRun: Bool) {
+    turnCount += 1
+    if turnCount == Self.turnsPerBatch { check(mayRun: mayRun) }
+  }
+
+  /// Requests a check because processes were killed, which releases their locks and closes their descriptors.
+  func noteKill() {
+    turnCount += 1
+    hasRun = true
+  }
+
+  /// Resumes the threads that wait for something that the threads of the last turns may have done.
+  func check(mayRun: Bool) {
+    turnCount = 0
+    guard mayRun, let streams = output.streams else { return }
+    let hasInput = streams.unwrittenCount > 0
+    streams.flush()
+    if hasSignalled {
+      hasSignalled = false
+      for process in table.processes { kernel.deliverSignals(to: process) }
+    }
+    checkDescriptors(besides: hasInput || kernel.hasMovedData ? nil : scheduler.current)
+    kernel.hasMovedData = false
+    retryBlockedCalls()
+  }
+
+  /// - Parameter last: A thread that has polled its descriptors since the last change.
+  func checkDescriptors(besides last: VirtualThread? = nil) {
+    for process in table.processes { kernel.recheck(process, besides: last) }
+  }
+
+  private func retryBlockedCalls() {
+    if hasRun { kernel.retryBlockedCalls(isUnprompted: false) }
+    hasRun = false
+    _ = wakeFIFOOpeners()
+    if nextRetry == nil, kernel.hasRetryWaiters || !fifoOpeners.isEmpty {
+      nextRetry = scheduler.now + Self.retryInterval
+    }
+  }
+
+  func retryIfDue() {
+    guard let due = nextRetry, due <= scheduler.now else { return }
+    nextRetry = nil
+    kernel.retryBlockedCalls(isUnprompted: true)
+    retryBlockedCalls()
+  }
+
+  /// Resumes the threads whose FIFO has opened, or that a signal has interrupted. Returns whether there were any.
+  func wakeFIFOOpeners() -> Bool {
+    guard !fifoOpeners.isEmpty else { return false }
+    let alive = fifoOpeners.filter { thread in thread.process.threads.contains { $0 === thread } }
+    let woken = alive.filter { !eddy_thread_is_asleep($0.process.id, $0.id) }
+    fifoOpeners = alive.filter { thread in !woken.contains { $0 === thread } }
+    for thread in woken { scheduler.enqueue(thread) }
+    return !woken.isEmpty
+  }
+
+  /// Resumes and reports the threads that stayed blocked past their deadlines. Returns whether there were any.
+  func wakeOverdueThreads() -> Bool {
+    var hasWoken = false
+    for process in table.processes {
+      while let thread = kernel.overdueThread(of: process), let call = thread.blocked?.call.number {
+        kernel.didFindNondeterminism(
+          "a thread stayed blocked in \(call) past its timeout, which is a bug in Eddy")
+        kernel.timeOut(thread)
+        hasWoken = true
+      }
+    }
+    return hasWoken
+  }
+}

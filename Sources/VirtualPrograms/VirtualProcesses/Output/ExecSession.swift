@@ -1,0 +1,50 @@
+import EddyEventLoop
+import EddyRun
+import EddyVirtualKernel
+
+/// A test command or a health check that runs in a node, and the pipe of its output.
+///
+/// It ends with its first process. Its children may run on, and their output is still read.
+final class ExecSession {
+  private static let lastLineCount = 10
+  private static let longestLine = 1 << 20
+  /// The beginning of what the SDK for Python prints in each process. It says nothing of the command.
+  private static let greeting = "Assertion output will be sent to"
+
+  let purpose: SideProgram.Purpose
+  /// What stands before its lines in the node's log; nil if they are not logged.
+  let label: String?
+  let output: Descriptor
+  /// Nil once it has ended.
+  var process: VirtualProcess?
+  private var lines = LineSplitter(maximumLength: longestLine)
+  private(set) var lastLines: [String] = []
+
+  /// Calls `start` with the descriptor for the program's output, which is closed afterwards.
+  init(_ program: SideProgram, start: (Int32) throws -> VirtualProcess) throws {
+    let pipe = try Pipe()
+    var output = pipe.readEnd
+    try NodeStreams.prepare(&output)
+    process = try start(pipe.writeEnd.number)
+    self.output = output
+    purpose = program.purpose
+    let name = program.arguments.first?.split(separator: "/").last ?? ""
+    label = if case .command = purpose { "[\(name)] " } else { nil }
+  }
+
+  /// Reads what it has written. Returns whether there was anything.
+  ///
+  /// - Parameter isLast: Whether a line without newline counts too.
+  func drain(isLast: Bool, line: (UnsafeRawBufferPointer) -> Void) -> Bool {
+    func take(_ bytes: UnsafeRawBufferPointer) {
+      line(bytes)
+      guard !EventFile.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
+      if lastLines.count == Self.lastLineCount { lastLines.removeFirst() }
+      lastLines.append(String(decoding: bytes.prefix(2_000), as: UTF8.self))
+    }
+    func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }
+    let count = NodeStreams.read(output, 0, &lines, take, leaveOut, awaitsEnd: true).count
+    if isLast, case .complete(let bytes)? = lines.finish() { take(bytes) }
+    return count > 0
+  }
+}

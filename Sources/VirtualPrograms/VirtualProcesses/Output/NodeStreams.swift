@@ -1,0 +1,157 @@
+import CEddyVirtualProcess
+import EddyEventLoop
+
+/// The pipes to and from a node's program.
+final class NodeStreams {
+  /// The ends that the program gets.
+  struct ProgramEnds: ~Copyable {
+    let input: Descriptor
+    let output: Descriptor
+    let errors: Descriptor
+  }
+
+  /// The longest line accepted, 64 MiB.
+  static let maximumLineLength = LineSplitter.defaultMaximumLength
+
+  private let input: Descriptor
+  private let output: Descriptor
+  private let errors: Descriptor
+  private var outputLines = LineSplitter(maximumLength: maximumLineLength)
+  private var errorLines = LineSplitter(maximumLength: maximumLineLength)
+  /// Input that the program's pipe has no room for yet.
+  private var unwritten: [UInt8] = []
+  private(set) var isInputClosed = false
+  private(set) var isOutputClosed = false
+
+  private init(
+    _ input: consuming Descriptor, _ output: consuming Descriptor, _ errors: consuming Descriptor
+  ) throws(Errno) {
+    try Self.prepare(&input)
+    try Self.prepare(&output)
+    try Self.prepare(&errors)
+    self.input = input
+    self.output = output
+    self.errors = errors
+  }
+
+  /// Makes this process's end of a pipe ready for use.
+  static func prepare(_ pipe: inout Descriptor) throws(Errno) {
+    _ = eddy_pipe_enlarge(pipe.number)
+    try pipe.makeNonBlocking()
+  }
+
+  /// What a log has in place of a line that is too long.
+  static func note(onLineOf length: Int) -> String { "… a line of \(length) bytes is left out here." }
+
+  /// Opens the pipes, and calls `start` with the program's ends, which are closed afterwards.
+  static func open(_ start: (borrowing ProgramEnds) throws -> Void) throws -> NodeStreams {
+    let input = try Pipe()
+    let output = try Pipe()
+    let errors = try Pipe()
+    let streams = try NodeStreams(input.writeEnd, output.readEnd, errors.readEnd)
+    try start(ProgramEnds(input: input.readEnd, output: output.writeEnd, errors: errors.writeEnd))
+    return streams
+  }
+
+  /// Whether a descriptor is open on a pipe or a socket that is not the node's output or log, nor the output of `session`.
+  func isOtherChannel(_ descriptor: Int32, session: ExecSession?) -> Bool {
+    let id = eddy_channel_id(descriptor)
+    let own = [output.number, errors.number] + (session.map { [$0.output.number] } ?? [])
+    return id >= 0 && !own.contains { eddy_channel_id($0) == id }
+  }
+
+  /// The number of bytes that the program's pipe has no room for.
+  var unwrittenCount: Int { unwritten.count }
+
+  /// Queues a line, without newline, and writes what there is room for.
+  func send(_ line: [UInt8]) {
+    unwritten += line
+    unwritten.append(UInt8(ascii: "\n"))
+    flush()
+  }
+
+  func flush() {
+    guard !unwritten.isEmpty, !isInputClosed else { return }
+    do throws(Errno) {
+      let count = try unwritten.span.bytes.withUnsafeBytes { (bytes) throws(Errno) in try input.write(bytes) }
+      if let count { unwritten.removeFirst(count) }
+    } catch {
+      isInputClosed = true
+    }
+  }
+
+  /// Reads the program's output and log. Returns whether there was any.
+  ///
+  /// - Parameters:
+  ///   - overlong: Called with the length of a line of output that is too long, even if its end has not come.
+  ///   - overlongLog: The same for a line of the log, once its end has come.
+  func drain(
+    line: (UnsafeRawBufferPointer) -> Void, overlong: (Int) -> Void, overlongLog: (Int) -> Void,
+    logLine: (UnsafeRawBufferPointer) -> Void
+  ) -> Bool {
+    // Most turns print nothing: one call finds that out.
+    let found = withUnsafeTemporaryAllocation(of: pollfd.self, capacity: 2) { streams in
+      streams[0] = pollfd(fd: errors.number, events: Int16(POLLIN), revents: 0)
+      streams[1] = pollfd(fd: output.number, events: Int16(POLLIN), revents: 0)
+      _ = eddy_poll_now(streams.baseAddress!, 2)
+      return (errors: streams[0].revents, output: streams[1].revents)
+    }
+    let hasLogged =
+      found.errors != 0
+      && Self.read(errors, found.errors, &errorLines, logLine, overlongLog, awaitsEnd: true).count > 0
+    guard found.output != 0 else { return hasLogged }
+    let result = Self.read(output, found.output, &outputLines, line, overlong, awaitsEnd: false)
+    if result.hasEnded { isOutputClosed = true }
+    return hasLogged || result.count > 0
+  }
+
+  /// Takes the last lines of output and log, which have no newline.
+  func finish(_ line: (UnsafeRawBufferPointer) -> Void) {
+    if case .complete(let bytes)? = outputLines.finish() { line(bytes) }
+    if case .complete(let bytes)? = errorLines.finish() { line(bytes) }
+  }
+
+  /// More than a pipe has room for: a program that runs on may fill it as fast as it is read.
+  private static let mostAtOnce = 4 << 20
+
+  /// Reads a pipe of which a poll has found something.
+  static func read(
+    _ pipe: borrowing Descriptor, _ found: Int16, _ splitter: inout LineSplitter,
+    _ line: (UnsafeRawBufferPointer) -> Void, _ overlong: (Int) -> Void, awaitsEnd: Bool
+  ) -> (count: Int, hasEnded: Bool) {
+    var total = 0
+    while total < mostAtOnce {
+      var count: Int?
+      var isEmpty = false
+      do throws(Errno) {
+        count = try splitter.fill { (room) throws(Errno) in
+          let count = try pipe.read(into: room)
+          isEmpty = (count ?? 0) < room.count
+          return count
+        }
+      } catch {
+        return (total, true)
+      }
+      guard let count else { return (total, false) }
+      if count == 0 { return (total, true) }
+      total += count
+      while let next = splitter.next() {
+        switch next {
+        case .complete(let bytes): line(bytes)
+        case .overlong(let length): overlong(length)
+        }
+      }
+      // Its end may never come.
+      if !awaitsEnd, splitter.unfinishedCount > maximumLineLength {
+        overlong(splitter.unfinishedCount)
+        return (total, false)
+      }
+      // Another read would find nothing, or the end.
+      if isEmpty, found & Int16(POLLHUP) == 0 { return (total, false) }
+    }
+    return (total, false)
+  }
+
+  /// The beginning of the program's last output line, if the line has no newline; otherwise empty.
+  var unfinishedLine: [UInt8] { outputLines.unfinishedLine(atMost: 1000) }
+}

@@ -1,0 +1,215 @@
+import EddyHistory
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyVirtualKernel
+import EddyWire
+
+/// Reads what a node's programs write to their standard streams and to the SDK's file, and reports it line by line.
+///
+/// Pipes are also drained while a thread runs, at instants of real time. In a self-driven test, lines of several streams end
+/// up in one log. To keep their order reproducible, they are reported only at the end of a turn, stream by stream.
+final class OutputCollector {
+  unowned var node: (any NodeLifecycle)!
+  private let number: Int
+  private let setup: NodeSetup
+  private let scheduler: Scheduler
+  private let table: ProcessTable
+  private let report: (NodeEvent) -> Void
+  /// Nil if the node has no private directory for the file.
+  let eventFile: EventFile?
+  /// The pipes of the main program. Nil while the node is down.
+  var streams: NodeStreams?
+  /// Called before the node's messages are reported.
+  var willReportMessages: () -> Void = {}
+
+  private var unreported = UnreportedLines()
+  /// The number of messages, and of bytes of log, at the current instant. Both are limited.
+  private var messageCount = 0
+  private var logLength = 0
+
+  init(
+    node number: Int, _ setup: NodeSetup, _ scheduler: Scheduler, _ table: ProcessTable,
+    _ eventFile: EventFile?,
+    report: @escaping (NodeEvent) -> Void
+  ) {
+    self.number = number
+    self.setup = setup
+    self.scheduler = scheduler
+    self.table = table
+    self.eventFile = eventFile
+    self.report = report
+    eventFile?.processes = { table.processes.map(\.id) }
+    eventFile?.lostLines = { report(NodeEvent(.lostLines, $0)) }
+  }
+
+  /// Whether a part of the log at this instant is left out.
+  var isLoggingTooMuch: Bool { logLength > setup.limits.logsInMemory / 4 }
+
+  func beginInstant() {
+    messageCount = 0
+    logLength = 0
+  }
+
+  /// Closes the streams after all processes were killed.
+  func reset() {
+    streams = nil
+    unreported = UnreportedLines()
+    eventFile?.forgetUnfinishedLines()
+  }
+
+  /// Reads the node's new output. Returns whether there was any.
+  ///
+  /// - Parameter isLast: Whether a line without a newline counts too.
+  @discardableResult
+  func drain(isLast: Bool = false) -> Bool {
+    guard let streams else { return false }
+    let session = currentSession
+    let hasSessionOutput = session.map { drain($0, isLast: false) } ?? false
+    let limit = setup.limits.messagesPerInstant
+    var overlong: RunFailure.Cause?
+    let hasOutput = streams.drain(
+      line: { line in
+        guard isMessage(line) else { return log(line, from: .output) }
+        guard overlong == nil else { return }
+        messageCount += 1
+        // The run fails when it gets the first message above the limit.
+        if messageCount <= limit + 1 { unreported.messages.add(line) }
+      },
+      overlong: { overlong = overlong ?? .overlongLine(length: $0, limit: NodeStreams.maximumLineLength) },
+      overlongLog: { unreported.errors.log.add(NodeStreams.note(onLineOf: $0)) },
+      logLine: { log($0, from: .errors) })
+    if isLast { streams.finish { log($0, from: .output) } }
+    guard node.mayRun else {
+      unreported = UnreportedLines()
+      return hasOutput
+    }
+    if setup.stdout == .messages || messageCount > limit || overlong != nil { reportLines(of: session) }
+    if let overlong { node.fail(overlong, exit: nil) }
+    if messageCount > limit { node.halt() }
+    return hasOutput || hasSessionOutput
+  }
+
+  /// Reports everything that the last thread has written. The thread must not be running.
+  ///
+  /// - Parameter hasExited: Whether the thread's process has exited.
+  func finishTurn(hasExited: Bool = false) {
+    let process = scheduler.current?.process
+    drain(isLast: hasExited && setup.stdout != .messages && process === table.main)
+    if setup.stdout != .messages { reportLines(of: currentSession) }
+    guard let eventFile, let process else { return }
+    report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)
+    for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
+      let warning =
+        "the assertions in $ANTITHESIS_OUTPUT_DIR/\(name) were ignored, because Eddy reads only sdk.jsonl in that directory"
+      report(NodeEvent(.warning, warning))
+    }
+  }
+
+  /// Reports the last output and the exit of a test command or a health check.
+  func finish(_ session: ExecSession, _ ending: CommandRun.Ending) {
+    drain(session, isLast: true)
+    reportLines(of: session)
+    session.process = nil
+    reportExit(of: session.purpose, ending, output: session.lastLines)
+  }
+
+  /// - Parameter purpose: Nil for the node's main program.
+  func reportExit(of purpose: SideProgram.Purpose?, _ ending: CommandRun.Ending, output: [String] = []) {
+    guard setup.onExit == .report else { return }
+    report(NodeEvent(.ended(purpose), bytes: IPCMessage(ending, output: output).bytes))
+  }
+
+  private var currentSession: ExecSession? {
+    table.sessions.isEmpty ? nil : scheduler.current.flatMap { table.sessions[$0.process.id] }
+  }
+
+  @discardableResult
+  private func drain(_ session: ExecSession, isLast: Bool) -> Bool {
+    session.drain(isLast: isLast) { line in
+      if session.label != nil || EventFile.isEvent(line) { log(line, after: session.label, from: .session) }
+    }
+  }
+
+  /// Whether a line of standard output is meant for the network.
+  private func isMessage(_ line: UnsafeRawBufferPointer) -> Bool {
+    switch setup.stdout {
+    case .messages: true
+    case .mixed: line.first == UInt8(ascii: "{") && (try? Message(tolerating: line)) != nil
+    case .log: false
+    }
+  }
+
+  private func log(
+    _ line: UnsafeRawBufferPointer, after label: String? = nil, from stream: UnreportedLines.Stream
+  ) {
+    if setup.stdout != .messages, EventFile.isEvent(line) { return unreported[stream].events.add(line) }
+    let wasTooMuch = isLoggingTooMuch
+    logLength += line.count
+    if !isLoggingTooMuch {
+      unreported[stream].log.add(line, after: label)
+    } else if !wasTooMuch {
+      unreported[stream].log.add("… lines are left out here: too many at one instant.")
+    }
+  }
+
+  private func reportLines(of session: ExecSession?) {
+    guard !unreported.isEmpty else { return }
+    let lines = unreported
+    unreported = UnreportedLines()
+    for stream in [lines.session, lines.errors, lines.output] {
+      if !stream.log.bytes.isEmpty { report(NodeEvent(.logged, bytes: stream.log.bytes)) }
+      report(events: stream.events.bytes, of: session)
+    }
+    guard !lines.messages.bytes.isEmpty else { return }
+    willReportMessages()
+    reportRecentCalls()
+    report(NodeEvent(.printed, bytes: lines.messages.bytes))
+  }
+
+  private func report(events: [UInt8], of session: ExecSession?) {
+    guard !events.isEmpty else { return }
+    let thread = scheduler.current
+    var writer = EventWriter(
+      node: number, process: Int(thread?.process.innerID ?? 0), thread: Int(thread?.id ?? 0))
+    if case .command(let index) = session?.purpose { writer.command = index }
+    reportRecentCalls()
+    report(NodeEvent(.wrote(writer), bytes: events))
+  }
+
+  private func reportRecentCalls() {
+    for call in setup.recordsCalls ? scheduler.current?.recentCalls.list ?? [] : [] {
+      report(NodeEvent(.called(call)))
+    }
+  }
+}
+
+/// The lines that have been read from a node's streams, and not yet reported.
+struct UnreportedLines {
+  enum Stream { case session, errors, output }
+
+  struct Lines {
+    var log = PrintedLines()
+    var events = PrintedLines()
+
+    var isEmpty: Bool { log.bytes.isEmpty && events.bytes.isEmpty }
+  }
+
+  var messages = PrintedLines()
+  var session = Lines()
+  var errors = Lines()
+  var output = Lines()
+
+  var isEmpty: Bool { messages.bytes.isEmpty && session.isEmpty && errors.isEmpty && output.isEmpty }
+
+  subscript(stream: Stream) -> Lines {
+    get { stream == .session ? session : stream == .errors ? errors : output }
+    _modify {
+      switch stream {
+      case .session: yield &session
+      case .errors: yield &errors
+      case .output: yield &output
+      }
+    }
+  }
+}

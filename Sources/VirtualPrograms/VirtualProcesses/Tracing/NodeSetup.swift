@@ -1,0 +1,59 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyVirtualKernel
+
+/// Settings that all nodes of a run share.
+struct NodeSetup {
+  /// What the lines of standard output are.
+  enum StandardOutput {
+    /// Every line is a Maelstrom message.
+    case messages
+    /// A line is a message, an event for the test, or part of the log.
+    case mixed
+    /// A line is an event for the test, or part of the log.
+    case log
+  }
+
+  /// What happens when a node's main program exits.
+  enum ExitPolicy {
+    /// The run fails.
+    case fail
+    /// The starts and exits of all programs are reported to the run's driver.
+    case report
+  }
+
+  let program: ProgramLaunch
+  var hosts: Hosts
+  /// The order in which threads run.
+  let order: RunQueue.Order
+  /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
+  var date: Int?
+  var limits = ResourceLimits()
+  /// Whether printed lines are reported with the last calls of their thread.
+  var recordsCalls = false
+  /// The number of a thread's calls after which its process stops by notifications; 0 for never. The change takes time, and
+  /// cannot be undone.
+  var callsBeforeNotifications: Int32 = 256
+  /// The nodes' simulated disks, and the folder that has their directories by their names; nil if a sync does nothing.
+  var disks: (conditions: DiskConditions, folder: String)?
+  /// The service of each node, and the folder for what they write; nil if all run ``program`` on the machine's files.
+  var services: (all: [ServiceDefinition], folder: String)?
+  /// The host's directory that holds what the nodes write; nil if they have none.
+  var dataDirectory: String?
+  /// Whether the invariants of the models are checked after every step, which is slow.
+  var checksInvariants = false
+  var stdout = StandardOutput.messages
+  var onExit = ExitPolicy.fail
+
+  /// Whether output into the standard streams stops from the start.
+  var stopsAtOutput: Bool { order != .fair || disks != nil }
+
+  /// What a node runs at each start.
+  func program(of node: Int) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
+    if let services { return services.all[node].program }
+    var own = ServiceProgram([program.otherPaths[node] ?? program.path] + (try program.arguments(node)))
+    own.environment = program.environment
+    return own
+  }
+}

@@ -1,0 +1,65 @@
+import CEddyVirtualProcess
+import EddyContainers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+import EddyVirtualDisk
+import EddyVirtualKernel
+import EddyWire
+
+/// All nodes of a run, which run one after the other on one processor.
+final class Tracer {
+  /// The interval at which a running thread is looked at, in milliseconds.
+  private static let tick: Int32 = 10
+
+  private var nodes: [TracedNode] = []
+  private var reports: [NodeReport] = []
+
+  /// - Parameters:
+  ///   - seeds: One for each node.
+  ///   - processor: The processor that this process and the programs share.
+  ///   - sharesNamespaces: Whether all nodes are in one namespace of process ids.
+  init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
+    _ = eddy_use_processor(processor)
+    _ = eddy_tick(Self.tick)
+    let shared = sharesNamespaces ? Namespaces(node: 0, hosts: setup.hosts, isShared: true) : nil
+    let roots =
+      sharesNamespaces ? nil : setup.services.map { ServiceRoots($0, hosts: setup.hosts, folder: $1) }
+    nodes = seeds.enumerated().map { number, seed in
+      let namespaces = sharesNamespaces ? shared : Namespaces(node: number, hosts: setup.hosts, roots: roots)
+      var setup = setup
+      // Other nodes could send it a signal.
+      if sharesNamespaces || namespaces == nil { setup.callsBeforeNotifications = 0 }
+      return TracedNode(number, setup, seed: seed, namespaces) { [unowned self] in
+        reports.append(NodeReport(node: number, event: $0))
+      }
+    }
+  }
+
+  /// Ends all programs.
+  func end() {
+    nodes = []
+    _ = eddy_tick(0)
+    eddy_take_counter()
+    _ = eddy_use_processor(-1)
+  }
+
+  func carryOut(_ step: GroupStep) -> GroupReport {
+    eddy_give_up_counter()
+    for next in step.steps {
+      let node = nodes[next.node]
+      for command in next.commands { node.execute(command, at: step.time) }
+      node.advance(to: step.time)
+    }
+    defer { reports = [] }
+    return GroupReport(reports: reports, states: step.steps.map { state(of: nodes[$0.node]) })
+  }
+
+  private func state(of node: TracedNode) -> NodeState {
+    NodeState(
+      node: node.number, nextDeadline: node.nextDeadline,
+      unreadCount: node.output.streams?.unwrittenCount ?? 0,
+      unfinishedLine: node.output.streams?.unfinishedLine ?? [], disk: node.disk?.activity ?? DiskActivity())
+  }
+}

@@ -1,0 +1,64 @@
+import Foundation
+import Testing
+
+/// The layers of the C tracer: a file may use the functions of its own layer and of lower layers.
+@Suite struct TracerLayerTests {
+  private static let tracer = "Sources/VirtualPrograms/CVirtualProcess"
+
+  /// The folders of the layers, lowest first. The empty name stands for the files at the top.
+  private static let layers = ["base", "ptrace", "stops", "inject", "sandbox", ""]
+
+  /// The sources and private headers. The stubs of `unsupported.c` belong to every layer, so it is left out.
+  private static func files() throws -> [SourceFile] {
+    try SourceTree.files([tracer], extensions: ["c", "h"]).filter {
+      folder(of: $0) != "include" && $0.name != "unsupported"
+    }
+  }
+
+  private static func folder(of file: SourceFile) -> String {
+    let parts = file.path.dropFirst(tracer.count).split(separator: "/")
+    return parts.count > 1 ? String(parts[0]) : ""
+  }
+
+  /// The position of a file's folder in `layers`; -1 for an unknown folder.
+  private static func layer(of file: SourceFile) -> Int {
+    layers.firstIndex(of: folder(of: file)) ?? -1
+  }
+
+  /// The layer that defines each non-static `eddy_` function.
+  private static func definitions() throws -> [String: Int] {
+    let definition = try Pattern(#"(?m)^(?!static\b)\w[\w *]*\b(eddy_\w+)\([^;{]*\)\s*\{"#)
+    var result: [String: Int] = [:]
+    for file in try files() where file.path.hasSuffix(".c") {
+      for name in definition.matches(in: file.code.joined(separator: "\n"), group: 1) {
+        result[name] = layer(of: file)
+      }
+    }
+    return result
+  }
+
+  @Test func everyFileIsInALayer() throws {
+    let strays = try Self.files().filter { Self.layer(of: $0) < 0 }
+    #expect(strays.map(\.path) == [])
+  }
+
+  /// Without this check, a pattern that finds nothing would pass the next test.
+  @Test func theFunctionsOfEveryLayerAreFound() throws {
+    let definitions = try Self.definitions()
+    #expect(definitions.count > 120)
+    #expect(Set(definitions.values).count == Self.layers.count)
+  }
+
+  @Test func noFileUsesAFunctionOfAHigherLayer() throws {
+    let definitions = try Self.definitions()
+    let identifier = try Pattern(#"\beddy_\w+"#)
+    var violations: [String] = []
+    for file in try Self.files() {
+      let layer = Self.layer(of: file)
+      for name in Set(identifier.matches(in: file.code.joined(separator: "\n"))).sorted() {
+        if let other = definitions[name], other > layer { violations.append("\(file.path) uses \(name)") }
+      }
+    }
+    #expect(violations == [])
+  }
+}
