@@ -178,13 +178,13 @@ import Testing
       "uncertain.py",
       """
       #!/usr/bin/env python3
-      import json, sys
+      import json, os, sys
       for line in sys.stdin:
           message = json.loads(line)
           body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
           if "echo" in message["body"]:
               body["echo"] = message["body"]["echo"]
-              body["chance"] = open("/proc/sys/kernel/random/uuid").read()
+              body["chance"] = os.fstat(1).st_ino
           print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
       """)
   }

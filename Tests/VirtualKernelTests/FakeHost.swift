@@ -99,6 +99,10 @@ final class FakeHost: HostKernel, HostSockets {
 
   func send(_ signal: TimerSignal, to process: VirtualProcess) { sent.append(signal) }
 
+  func didBindSocket(at path: String, by thread: VirtualThread, wallTime: Int) {}
+
+  func mayReachSocket(at path: String, by thread: VirtualThread) -> Bool { true }
+
   func signals(of thread: VirtualThread) -> SignalSets { signals[thread.id] ?? SignalSets() }
 }
 

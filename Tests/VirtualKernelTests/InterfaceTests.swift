@@ -37,7 +37,7 @@ struct InterfaceTests {
     try two.listen(7, "0.0.0.0:8080", on: 0)
     try two.listen(8, "10.0.0.1:8081", on: 0)
     fixture.machine.sockets.closed = [8]
-    fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.internet(isStream: true, isV6: false))))
+    fixture.machine.descriptors[3] = .init(file: OpenFile(.procfs("2/net/tcp")))
     var text = ""
     while case .emulate(let count) = fixture.call(.read, 3, 0x9000, 100), count > 0 {
       text += String(
@@ -57,7 +57,7 @@ struct InterfaceTests {
     two.socket(7, on: 0)
     try two.listen(7, "0.0.0.0:8080", on: 0)
     fixture.machine.sockets.isListed = false
-    fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.internet(isStream: true, isV6: false))))
+    fixture.machine.descriptors[3] = .init(file: OpenFile(.procfs("2/net/tcp")))
     #expect(fixture.call(.read, 3, 0x9000, 1000) == .emulate(300), "titles and the socket")
     #expect(two.address(.getsockname, 7, on: 0) == "0.0.0.0:8080")
   }
@@ -67,7 +67,7 @@ struct InterfaceTests {
     let fixture = two.hosts[0]
     two.socket(7, on: 0)
     fixture.machine.descriptors[5] = .init(file: OpenFile(.stream))
-    fixture.machine.descriptors[3] = .init(file: OpenFile(.sockets(.unix)))
+    fixture.machine.descriptors[3] = .init(file: OpenFile(.procfs("2/net/unix")))
     #expect(fixture.call(.read, 3, 0x9000, 100) == .emulate(11), "titles, 3 and 5")
     #expect(fixture.get(UInt8.self, at: 0x9009) == UInt8(ascii: "5"))
   }

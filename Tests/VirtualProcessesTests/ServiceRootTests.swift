@@ -50,7 +50,10 @@ extension ProgramTests {
       #expect(run.run("echo c > /dev/stderr") == "c")
       #expect(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline") == "init|init")
       #expect(run.run("grep -c eddy-clocks /proc/self/maps") == "1")
-      #expect(run.run("grep -cE ' /(proc/sys|sys|dev/null) [a-z0-9]* ro' /proc/mounts") == "3")
+      #expect(
+        run.run(
+          "grep -oE ' /(proc/sys|sys|dev/null) [a-z0-9]* ro' /proc/mounts | cut -d' ' -f2 | sort -u | wc -l")
+          == "3")
     }
 
     @Test func mountedFilesAreCopiesThatServicesShare() throws {

@@ -53,6 +53,12 @@ static void limit_stack(void) {
   setrlimit(RLIMIT_STACK, &limit);
 }
 
+/// Sets the same limit of open files on every host that allows it. Servers size their tables by that limit.
+static void limit_descriptors(void) {
+  const struct rlimit limit = {65536, 65536};
+  setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 /// Prepares the child and executes the program. Returns the step that failed, with errno set.
 static step execute(const eddy_traced_command *command) {
   if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0) return STEP_PRCTL;
@@ -69,6 +75,7 @@ static step execute(const eddy_traced_command *command) {
   if (user != NULL && chdir(user->working_directory) < 0) return STEP_DIRECTORY;
   if (user != NULL && eddy_become_user(user) < 0) return STEP_USER;
   limit_stack();
+  limit_descriptors();
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
   (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;

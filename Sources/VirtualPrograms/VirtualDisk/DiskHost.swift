@@ -29,7 +29,9 @@ extension VirtualThread {
   /// - Parameters:
   ///   - directory: The descriptor from which a relative path is resolved. Nil for the working directory.
   ///   - hasOwnRoot: Whether the thread's root directory differs from the tracer's, so that links must be resolved here.
-  func hostPath(of path: String, from directory: Int32?, hasOwnRoot: Bool, followsLast: Bool) -> String? {
+  package func hostPath(of path: String, from directory: Int32?, hasOwnRoot: Bool, followsLast: Bool)
+    -> String?
+  {
     let start = path.utf8.first == UInt8(ascii: "/") ? "root" : directory.map { "fd/\($0)" } ?? "cwd"
     guard hasOwnRoot else { return "/proc/\(id)/\(start)/\(path)" }
     return RootFolder("/proc/\(id)/root").locate(path, from: "/proc/\(id)/\(start)", followsLast: followsLast)

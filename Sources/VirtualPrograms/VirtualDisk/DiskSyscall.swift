@@ -119,7 +119,8 @@ extension DiskSyscall {
     let room = disk.room(for: start..<start + write.count, in: file)
     if let room, room == 0 || !mayBeShort { return .fail(.ENOSPC) }
     let holder = holder(write.fd)
-    let record = disk.willWrite(start..<start + write.count, of: file, at: holder.path, size: size)
+    let record = disk.willWrite(
+      start..<start + write.count, of: file, at: holder.path, size: size, isDirect: flags.isDirect)
     // Fast path: skip the syscall-exit stop. A short append shows in st_size later. A short overwrite is harmless, because
     // undoing it restores unchanged bytes.
     if room == nil, !flags.syncsData, !write.isCopy, file.mapping == nil, file.place != nil {

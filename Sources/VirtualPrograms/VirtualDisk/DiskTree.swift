@@ -92,11 +92,21 @@ package final class DiskTree {
   /// The disk takes a directory's entry changes up to a number.
   func commitNames(of directory: Inode, upTo number: Int) {
     let count = directory.direntChanges.prefix { $0.number <= number }.count
-    for old in directory.direntChanges.prefix(count).compactMap(\.old) {
+    releaseOldFiles(of: directory.direntChanges.prefix(count))
+    directory.direntChanges.removeFirst(count)
+  }
+
+  /// The disk takes the entry changes with these numbers.
+  func commitNames(of directory: Inode, numbered numbers: Set<Int>) {
+    releaseOldFiles(of: directory.direntChanges.filter { numbers.contains($0.number) }[...])
+    directory.direntChanges.removeAll { numbers.contains($0.number) }
+  }
+
+  private func releaseOldFiles(of changes: ArraySlice<Inode.DirentChange>) {
+    for old in changes.compactMap(\.old) {
       old.formerNames -= 1
       release(old)
     }
-    directory.direntChanges.removeFirst(count)
   }
 
   /// Lets go of a file in the undo store, unless it may get a name back.

@@ -24,6 +24,8 @@ final class Ext4Journal {
   /// The inodes that may have something to lose, and those that a commit may concern.
   private(set) var unsynced = InodeList()
   private var uncommitted = InodeList()
+  /// The files that may have `O_DIRECT` writes which are not durable.
+  var directWriters = InodeList()
 
   init(_ tree: DiskTree, isStrict: Bool) { (self.tree, self.isStrict) = (tree, isStrict) }
 
@@ -76,11 +78,19 @@ final class Ext4Journal {
     guard number > committed, !isStrict else { return }
     for inode in uncommitted {
       inode.data.commit(after: committed, upTo: number)
+      inode.data.takeDirectWrites(upTo: number, isCommitted: true)
       commitEarlyWrites(of: inode, upTo: number, during: time)
       tree.commitNames(of: inode, upTo: number)
     }
     uncommitted.keep { $0.lastChange > number }
     committed = number
+  }
+
+  /// Every fsync flushes the device's write cache, which makes earlier `O_DIRECT` overwrites of any file durable.
+  func flushDeviceCache(upTo number: Int) {
+    guard !isStrict else { return }
+    for inode in directWriters { inode.data.takeDirectWrites(upTo: number, isCommitted: false) }
+    directWriters.keep(where: \.isUnsynced)
   }
 
   private func commitEarlyWrites(of file: Inode, upTo number: Int, during time: ClosedRange<Instant>?) {

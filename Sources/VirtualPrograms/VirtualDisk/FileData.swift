@@ -36,11 +36,14 @@ struct FileData {
     var isTorn = false
     /// Whether the write made the file longer.
     var grows = false
+    /// Whether the write bypassed the page cache (`O_DIRECT`).
+    var isDirect = false
   }
 
   /// In order. A change of which the disk has a part may be here in pieces.
   private(set) var changes: [Change] = []
   private(set) var sizeOnDisk: Int
+  private var hasDirectWrites = false
   /// The pages that the disk has data in, those that fallocate(2) has given blocks, and all that have space on the disk.
   private var allocated: RangeSet<Int>
   private var preallocated = RangeSet<Int>()
@@ -72,6 +75,7 @@ struct FileData {
       reserve(change.range)
     }
     changes.append(change)
+    if change.isDirect { hasDirectWrites = true }
   }
 
   /// Takes a write into the last change, if that has this number, and ends where the write begins. Returns whether it did.
@@ -81,7 +85,7 @@ struct FileData {
     -> Bool
   {
     guard let last = changes.indices.last, changes[last].number == number, changes[last].kind == .write,
-      changes[last].time == time, changes[last].range.upperBound == range.lowerBound
+      !changes[last].isDirect, changes[last].time == time, changes[last].range.upperBound == range.lowerBound
     else { return false }
     changes[last].range = changes[last].range.lowerBound..<range.upperBound
     changes[last].old += old
@@ -154,6 +158,21 @@ extension FileData {
         piece.isTorn = tears && left != change.range
         return piece
       }
+    }
+  }
+
+  /// The disk takes the `O_DIRECT` writes up to a number, whose data is on the device already.
+  ///
+  /// - Parameter isCommitted: Whether the journal has the new blocks and sizes too. If not, only overwrites are durable.
+  mutating func takeDirectWrites(upTo number: Int, isCommitted: Bool) {
+    guard hasDirectWrites else { return }
+    for write in changes.prefix(while: { $0.number <= number && $0.size == nil })
+    where write.isDirect && !write.hasFailed {
+      guard
+        isCommitted || write.range.upperBound <= sizeOnDisk && RangeSet(write.range).isSubset(of: allocated)
+      else { continue }
+      grow(to: write.range.upperBound)
+      take(RangeSet(write.range), upTo: write.number)
     }
   }
 

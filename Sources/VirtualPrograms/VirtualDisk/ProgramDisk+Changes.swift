@@ -25,7 +25,9 @@ extension ProgramDisk {
   /// - Parameters:
   ///   - path: A path to the file.
   ///   - size: The size that the file has.
-  func willWrite(_ range: Range<Int>, of file: Inode, at path: String, size: Int) -> (Int) -> Void {
+  func willWrite(_ range: Range<Int>, of file: Inode, at path: String, size: Int, isDirect: Bool = false) -> (
+    Int
+  ) -> Void {
     let old = keep(range, of: file, at: path, size: size)
     return { [self] count in
       let written = range.prefix(count)
@@ -33,13 +35,16 @@ extension ProgramDisk {
       noticeMappedWrites(of: file, in: written, areKnown: true)
       let grows = written.upperBound > size
       // Programs that write in small pieces make one change of them.
-      if journal.last > lastCovered,
+      if journal.last > lastCovered, !isDirect,
         file.data.extend(journal.last, at: now, by: written, old: old, grows: grows)
       {
         return
       }
       let number = journal.add(.write, of: file, at: now)
-      file.data.add(.init(number: number, start: now, time: now, range: written, old: old, grows: grows))
+      file.data.add(
+        .init(
+          number: number, start: now, time: now, range: written, old: old, grows: grows, isDirect: isDirect))
+      if isDirect { journal.directWriters.add(file) }
     }
   }
 

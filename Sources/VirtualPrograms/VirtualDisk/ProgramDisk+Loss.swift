@@ -101,11 +101,33 @@ extension ProgramDisk {
         let numbers =
           (inode.direntChanges.map(\.number) + inode.data.changes.filter { $0.size != nil }.map(\.number))
         let number = losses.pick([0] + numbers) ?? 0
-        tree.commitNames(of: inode, upTo: number)
+        if inode.direntChanges.count > 1, losses.chance(0.5) {
+          reorderEntries(of: inode)
+        } else {
+          tree.commitNames(of: inode, upTo: number)
+        }
         inode.data.resize(upTo: number)
       }
       tear(&inode.data, reach: reach)
     }
+  }
+
+  /// POSIX promises no order among the entries of a directory, so a random subset of its changes becomes durable. The changes
+  /// of one name keep their order, and a rename stays atomic.
+  private func reorderEntries(of directory: Inode) {
+    var lostNames: Set<String> = []
+    var durable: Set<Int> = []
+    var rest = directory.direntChanges[...]
+    while let number = rest.first?.number {
+      let names = rest.prefix { $0.number == number }.map(\.name)
+      rest = rest.dropFirst(names.count)
+      if lostNames.isDisjoint(with: names), losses.chance(0.5) {
+        durable.insert(number)
+      } else {
+        lostNames.formUnion(names)
+      }
+    }
+    tree.commitNames(of: directory, numbered: durable)
   }
 
   private func tear(_ data: inout FileData, reach: Int) {

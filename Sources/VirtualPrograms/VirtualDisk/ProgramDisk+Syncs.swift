@@ -88,6 +88,7 @@ extension ProgramDisk {
     guard !sync.fails else { return fail(sync, of: inode) }
     inode.data.write(upTo: sync.number, in: sync.pages)
     inode.wasSynced = true
+    journal.flushDeviceCache(upTo: sync.number)
     if sync.commits { journal.commit(upTo: sync.number, during: sync.start...now) }
     tree.commitNames(of: inode, upTo: sync.number)
   }

@@ -50,6 +50,7 @@ package final class ProgramDisk {
   private(set) var now = Instant.zero
   private var nextScan = Instant.zero
   private var callsUntilCount = 0
+  private var firstStart: Instant?
   /// The running syncs, in the order of their ends, and the number of the last change that a sync has covered.
   var syncs: [Sync] = []
   var lastCovered = 0
@@ -121,8 +122,14 @@ package final class ProgramDisk {
     journal.writeOld(at: now)
   }
 
-  /// Keeps what waits for a sync within the limits. Called after each call.
-  package func enforceLimits() {
+  /// To be called after each call that the disk has decided, even if its thread was killed meanwhile.
+  package func endCall() {
+    observer = nil
+    enforceLimits()
+  }
+
+  /// Keeps what waits for a sync within the limits.
+  private func enforceLimits() {
     callsUntilCount -= 1
     let limits = Self.limits
     if callsUntilCount <= 0 {
@@ -173,14 +180,17 @@ package final class ProgramDisk {
 extension ProgramDisk {
   package func programStarts() {
     tree.open()
+    if firstStart == nil { firstStart = now }
     lastError = nil
     faults.isStarting = true
   }
 
-  /// What the node has set up is durable. From now on syncs take time, and may fail.
+  /// The test begins, so what the node has set up becomes durable. From now on, syncs take time and may fail.
+  ///
+  /// If the test has not waited for a service at all, the service's first start is part of the test, and can be lost.
   package func beginFaults() {
     scan()
-    journal.writeAll(upTo: journal.last)
+    if tree.service == nil || firstStart != now { journal.writeAll(upTo: journal.last) }
     faults.begin(at: now)
   }
 

@@ -70,12 +70,8 @@ package struct OpenFile: Equatable, Sendable {
     case timerfd
     /// `/dev/random` or `/dev/urandom`.
     case random
-    /// `/proc/PID/stat` or `/proc/PID/statm`.
-    case statistics
-    /// `/proc/PID/mountinfo`.
-    case mounts
-    /// A list of sockets in `/proc/net`.
-    case sockets(SocketList)
+    /// A file in `/proc`, with its path below that directory.
+    case procfs(String)
   }
 
   /// The type of a stream.
@@ -101,7 +97,7 @@ package struct OpenFile: Equatable, Sendable {
 }
 
 /// The lists of sockets in `/proc/net`.
-package enum SocketList: Equatable, Sendable {
+enum SocketList: Equatable, Sendable {
   case internet(isStream: Bool, isV6: Bool)
   case unix
 }

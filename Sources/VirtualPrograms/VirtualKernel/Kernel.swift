@@ -25,7 +25,8 @@ package final class Kernel {
     case alarm(VirtualProcess)
     case posixTimer(VirtualProcess, Int32)
     case timerfd(VirtualProcess, Int32)
-    case tcp(TCPTimer)
+    /// A power loss cancels the timers of earlier boots.
+    case tcp(TCPTimer, bootCount: Int)
   }
 
   unowned let host: any HostKernel
@@ -50,6 +51,10 @@ package final class Kernel {
   /// The threads whose calls are retried after another thread has run, oldest first. Some may no longer be blocked.
   var retryWaiters: [VirtualThread] = []
   var addressSpaceCount = 0
+  /// Determines `/proc/sys/kernel/random/boot_id`.
+  package var bootID: UInt64 = 0
+  /// The kernels of the nodes that share files with this node, and so may share futexes.
+  package var peers: () -> [Kernel] = { [] }
 
   /// - Parameters:
   ///   - node: The node's number in the cluster.
@@ -80,7 +85,8 @@ package final class Kernel {
       case .timerfd(let process, let fd):
         expireTimerfd(fd, of: process)
         hasChangedDescriptors = true
-      case .tcp(let timer):
+      case .tcp(let timer, let bootCount):
+        guard bootCount == net.bootCount else { continue }
         net.expire(timer)
         hasChangedDescriptors = true
       }
@@ -93,6 +99,8 @@ package final class Kernel {
     let traits = call.number.traits
     if thread.blocked == nil { thread.recentCalls.add(call.number) }
     if traits.readsSockets { net.flush() }
+    thread.currentCall = call.number
+    thread.counterReadCount = 0
     let spinCount = thread.spinCount
     let decision = dispatch(call, thread)
     let hasSpun = thread.spinCount != spinCount
@@ -105,16 +113,27 @@ package final class Kernel {
     return decision
   }
 
+  /// Decides a call that cannot block and is no point at which threads switch. The call leaves no trace in the thread.
+  package func decideFreeCall(_ call: Syscall, by thread: VirtualThread) -> Decision {
+    defer { host.releaseFiles(of: thread) }
+    thread.currentCall = call.number
+    return dispatch(call, thread)
+  }
+
   func dispatch(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     switch call.number {
-    case .read, .readv: read(call, thread)
-    case .write, .writev, .sendto, .sendmsg, .sendmmsg: writeLocally(call, thread) ?? net.write(call, thread)
+    case .read, .readv, .pread64, .preadv, .preadv2: read(call, thread)
+    case .write, .writev: writeLocally(call, thread) ?? net.write(call, thread)
+    case .sendto, .sendmsg, .sendmmsg:
+      net.rejectHostSocket(call, thread) ?? writeLocally(call, thread) ?? net.write(call, thread)
     case .accept, .accept4, .recvfrom, .recvmsg, .recvmmsg:
       receiveLocally(call, thread) ?? receive(call, thread)
     case .splice, .tee, .sendfile: splice(call, thread)
     case .socket: net.socket(call)
-    case .connect: net.control(call, thread) ?? connectLocally(call, thread)
-    case .bind, .listen, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt, .ioctl:
+    case .connect:
+      net.control(call, thread) ?? net.rejectHostSocket(call, thread) ?? connectLocally(call, thread)
+    case .bind: net.control(call, thread) ?? .observe
+    case .listen, .shutdown, .getsockname, .getpeername, .setsockopt, .getsockopt, .ioctl:
       net.control(call, thread) ?? .passThrough
     case .flock, .fcntl, .semop, .semtimedop, .msgsnd, .msgrcv, .mq_timedsend, .mq_timedreceive:
       lockOrIPC(call, thread)
@@ -129,7 +148,7 @@ package final class Kernel {
     case .timer_create: createPosixTimer(call, thread.process)
     case .timer_settime, .timer_gettime, .timer_getoverrun, .timer_delete: posixTimer(call, thread.process)
     case .timerfd_settime, .timerfd_gettime: timerfd(call, thread)
-    case .timerfd_create, .signalfd, .signalfd4, .statfs, .fstatfs, .getdents, .getdents64: .observe
+    case .timerfd_create, .signalfd, .signalfd4, .statfs, .fstatfs, .getdents, .getdents64, .uname: .observe
     case .futex: futex(call, thread)
     case .sched_yield: yield(thread)
     case .clone, .clone3: clone(call, thread)
@@ -144,7 +163,8 @@ package final class Kernel {
     case .open, .openat, .mmap, .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate,
       .ftruncate, .fallocate, .msync, .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink,
       .symlinkat, .rename,
-      .renameat, .renameat2, .unlink, .unlinkat, .rmdir:
+      .renameat, .renameat2, .unlink, .unlinkat, .rmdir, .stat, .fstat, .lstat, .newfstatat, .statx,
+      .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat, .dup2, .dup3:
       .accessFile
     case .getrusage, .sysinfo, .times, .sched_setaffinity, .sched_getaffinity, .getcpu, .getrandom:
       describeMachine(call, thread.process)
@@ -155,7 +175,7 @@ package final class Kernel {
 
   /// Takes the result of a call for which the decision was ``Decision/observe`` or ``Decision/rewrite(_:)``.
   package func returned(_ call: Syscall, _ result: Int, by thread: VirtualThread) {
-    defer { thread.readsStatistics = false }
+
     guard result >= 0 else { return }
     switch call.number {
     case .timerfd_create: createdTimerfd(Int32(result), call, thread.process)
@@ -164,7 +184,8 @@ package final class Kernel {
     case .statfs, .fstatfs: replaceFreeSpace(call, thread.process)
     case .getdents, .getdents64: sortEntries(of: call, length: result, thread.process)
     case .socket, .accept, .accept4: net.created(Int32(result), call, thread)
-    case .read where thread.readsStatistics: hideStatistics(call, count: result, thread.process)
+    case .uname: replaceKernelVersion(call, thread.process)
+    case .bind: net.boundUnixSocket(call, thread)
     default: break
     }
   }
@@ -175,13 +196,18 @@ package final class Kernel {
     return .fail(call.number == .ptrace ? .EPERM : .ENOSYS)
   }
 
+  /// The wall clock of a process, in nanoseconds since 1970.
+  package func wallTime(of process: VirtualProcess) -> Int { monotonicTime(of: process) + clock.wall }
+
   func warn(_ text: String) { didWarn(text) }
 }
 
 extension Kernel: NetStackKernel {
   var wallTime: Int { clock.monotonic.local(now).nanoseconds + clock.wall }
 
-  func schedule(_ timer: TCPTimer, at time: Instant) -> TimerID { events.insert(.tcp(timer), at: time) }
+  func schedule(_ timer: TCPTimer, at time: Instant) -> TimerID {
+    events.insert(.tcp(timer, bootCount: net.bootCount), at: time)
+  }
 
   func cancel(_ timer: TimerID) { events.remove(timer) }
 

@@ -27,8 +27,9 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
 
   package init() {}
 
-  /// The address of the page in every process.
-  package static let address: UInt64 = 0x6FFF_0000_0000
+  /// The address of the page in every process, which is also `EDDY_CLOCK_PAGE` in C. It lies just below the executable,
+  /// where ThreadSanitizer and MemorySanitizer allow mappings.
+  package static let address: UInt64 = 0x5500_0000_0000
 
   /// The nanoseconds that a read takes, so that two readings differ.
   package static let step = 1

@@ -26,8 +26,12 @@ package final class VirtualThread {
   var hasSeenReadiness = false
   /// The number of consecutive times that the tracer found the thread sleeping in Linux.
   package var hostSleepCount = 0
-  /// Whether the current call reads a process's statistics in `/proc`.
-  var readsStatistics = false
+  /// The number of times that the thread has executed `rdtsc` since its last system call.
+  var counterReadCount = 0
+  /// The number of calls since the scheduler last compared the node's CPU budget with the clock.
+  package var unbilledCallCount = 0
+  /// The call that was decided last.
+  package internal(set) var currentCall: SyscallNumber?
   package internal(set) var recentCalls = RecentCalls()
 
   init(id: Int32, process: VirtualProcess) {

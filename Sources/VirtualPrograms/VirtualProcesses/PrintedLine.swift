@@ -18,12 +18,14 @@ package struct PrintedLine: Sendable {
   private func description(_ nodes: [String], around difference: Int) -> String {
     let start = difference < 160 ? 0 : difference - 80
     let part = (start > 0 ? "…" : "") + String(decoding: text.dropFirst(start).prefix(200), as: UTF8.self)
-    let calls = calls.map { "\($0)" }.joined(separator: ", ")
-    return "\(time.nanoseconds.grouped) ns, \(nodes[node]) after \(calls): \(part)"
+    let calls = calls.isEmpty ? "" : " after " + calls.map { "\($0)" }.joined(separator: ", ")
+    return "\(time.nanoseconds.grouped) ns, \(nodes[node])\(calls): \(part)"
   }
 
   /// Says where two runs part; nil if they print the same.
-  package static func firstDifference(_ a: [PrintedLine], _ b: [PrintedLine], nodes: [String]) -> String? {
+  package static func firstDifference(
+    _ a: [PrintedLine], _ b: [PrintedLine], nodes: [String], in source: String = "output"
+  ) -> String? {
     let isLonger = a.count != b.count
     guard
       let index = (0..<min(a.count, b.count)).first(where: { !a[$0].isSame(as: b[$0]) })
@@ -42,7 +44,7 @@ package struct PrintedLine: Sendable {
       index < lines.count ? lines[index].description(nodes, around: difference) : "nothing"
     }
     return """
-      a second run with the same seed printed \(what), at line \(index + 1) of the combined output:
+      a second run with the same seed printed \(what), at line \(index + 1) of the combined \(source):
         first run:  \(text(a))
         second run: \(text(b))
       """

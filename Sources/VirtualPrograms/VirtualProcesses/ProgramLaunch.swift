@@ -85,6 +85,13 @@ extension ProgramLaunch {
   /// The variable that has the names of those that are given.
   private static let givenNames = "EDDY_ENV"
 
+  /// LeakSanitizer needs ptrace, so under Eddy it would fail every program that is built with AddressSanitizer.
+  static func disablingLeakSanitizer(in environment: [String]) -> [String] {
+    let name = "LSAN_OPTIONS="
+    let options = environment.last { $0.hasPrefix(name) }.map { $0 + ":" } ?? name
+    return environment.filter { !$0.hasPrefix(name) } + [options + "detect_leaks=0"]
+  }
+
   /// The environment of the nodes: what is kept of this process's, a locale that is the same everywhere, and what is given,
   /// sorted by name.
   ///

@@ -54,6 +54,8 @@ package final class TracedNodes: ServiceHosts {
 
   /// Everything that the nodes have printed, if ``recordsLines`` is set.
   package private(set) var lines: [PrintedLine] = []
+  /// Everything that the nodes have logged, if ``recordsLines`` is set.
+  package private(set) var logLines: [PrintedLine] = []
   /// The calls before the next of these lines.
   private var calls: [SyscallNumber] = []
 
@@ -76,6 +78,16 @@ package final class TracedNodes: ServiceHosts {
   package func end() {
     group?.end()
     group = nil
+  }
+
+  /// Which nodes keep the run slow, and with what. Nil if no node is busy.
+  package var busyNodes: String? {
+    let busy = nodes.compactMap { node in
+      node.state.busyCall.map {
+        "\(setup.hosts.names[node.state.node]) is busy with system calls such as \($0)"
+      }
+    }
+    return busy.isEmpty ? nil : busy.joined(separator: ", ")
   }
 
   package func reasonForLostLines(of node: Int) -> String? { lostLines[node] }
@@ -251,6 +263,7 @@ extension TracedNodes {
     case .logged:
       event.forEachLine { line in
         logged?(line, node)
+        if recordsLines { logLines.append(PrintedLine(time: time, node: node, text: Array(line), calls: [])) }
         let line = LogLine(time: time, node: node, text: String(decoding: line, as: UTF8.self))
         logs.append(line, limit: limits.logsInMemory)
       }

@@ -179,6 +179,12 @@ public struct Network {
     returnToSender(envelope, at: now)
   }
 
+  /// A segment is for the node's host, which stays up when the node is only killed.
+  private func isReceiverDown(_ envelope: Envelope) -> Bool {
+    admission.isDown(envelope.destination)
+      && (!envelope.isSegment || admission.isUnpowered(envelope.destination))
+  }
+
   private func isCut(_ envelope: Envelope) -> Bool {
     guard case .node(let sender) = envelope.source, case .node(let receiver) = envelope.destination else {
       return false
@@ -228,7 +234,7 @@ public struct Network {
         drop(envelope, at: now, because: .partition)
         continue
       }
-      if admission.isDown(envelope.destination), !envelope.isSegment {
+      if isReceiverDown(envelope) {
         drop(envelope, at: now, because: .down)
         continue
       }
@@ -289,7 +295,7 @@ extension Network {
     while let envelope = delayed.popDue(at: now)?.element {
       if isCut(envelope) {
         drop(envelope, at: now, because: .partition)
-      } else if admission.isDown(envelope.destination), !envelope.isSegment {
+      } else if isReceiverDown(envelope) {
         drop(envelope, at: now, because: .down)
       } else {
         return envelope
@@ -344,6 +350,9 @@ extension Network {
     }
     dropDelayed(for: .node(node), at: now)
   }
+
+  /// Drops the segments for a node's host until the node is started.
+  package mutating func cutPower(of node: Int) { admission.cutPower(of: node) }
 
   /// Marks a node as starting. Until it is admitted it receives only its `init` and the replies to its own
   /// requests; other messages are held.

@@ -18,6 +18,7 @@ struct NodeAdmission {
   }
 
   private var down: Set<Int> = []
+  private var unpowered: Set<Int> = []
   private var startups: [Int: Startup] = [:]
   /// Held messages of nodes that have been admitted, in reverse order.
   private var released: [Network.Envelope] = []
@@ -36,6 +37,7 @@ struct NodeAdmission {
   }
 
   package mutating func start(_ node: Int) {
+    unpowered.remove(node)
     down.remove(node)
     startups[node] = Startup()
   }
@@ -69,4 +71,12 @@ struct NodeAdmission {
 
   /// Removes and returns the next held message of an admitted node.
   mutating func takeReleased() -> Network.Envelope? { released.popLast() }
+}
+
+extension NodeAdmission {
+  mutating func cutPower(of node: Int) { unpowered.insert(node) }
+
+  func isUnpowered(_ receiver: Network.Endpoint) -> Bool {
+    if case .node(let node) = receiver { unpowered.contains(node) } else { false }
+  }
 }

@@ -34,7 +34,8 @@ struct ProgramRunner {
     var outcome = first
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
     if programs.verifies, let (_, others) = try run(plan, test, in: directory, settings.progress),
-      let difference = PrintedLine.firstDifference(lines, others, nodes: plan.options.nodes)
+      let difference = PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
+        ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
     {
       outcome.reproducibility?.add(reason: difference)
     }
@@ -64,7 +65,9 @@ struct ProgramRunner {
 
   private func run(
     _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ progress: ((String) -> Void)?
-  ) throws(Runner.Problem) -> (outcome: SimulationOutcome, lines: [PrintedLine])? {
+  ) throws(Runner.Problem) -> (
+    outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine])
+  )? {
     System.raiseDescriptorLimit()
     // A node that ends while it is written to must not end this process.
     System.ignoreBrokenPipes()
@@ -77,7 +80,9 @@ struct ProgramRunner {
     nodes.recordsLines = programs.verifies
     nodes.date = programs.date
     nodes.dataDirectory = directory.exists ? directory.path : nil
-    nodes.advanced = progress.map(Self.reportProgress)
+    nodes.advanced = progress.map { report in
+      Self.reportProgress { [unowned nodes] in report($0 + (nodes.busyNodes.map { "; " + $0 } ?? "")) }
+    }
     if let test {
       if target.kind == .compose { nodes.giveServices(test.composition.services, folder: directory.path) }
       nodes.reportExits()
@@ -90,7 +95,7 @@ struct ProgramRunner {
           "The host's /tmp is full, so the run has no verdict. Eddy keeps the nodes' files and volumes in "
           + "\(directory.path). Free some space there and run again.")
     }
-    return outcome.map { ($0, nodes.lines) }
+    return outcome.map { ($0, (nodes.lines, nodes.logLines)) }
   }
 
   /// The callback for each instant of a slow run. It prints the progress now and then.

@@ -147,11 +147,14 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
-        if case .order(let order, let node) = command, order == .cutPower || order == .kill {
+        if case .order(let order, let node) = command,
+          order == .kill || order == .cutPower && !nodes.diskActivity(of: node).hasExposedConnections
+        {
           noteUnusedDisk(of: node)
         }
         switch command {
-        case .order(.cutPower, let node) where disks?.keepsPower == true:
+        // The host of a program still loses power, so that only the disk differs from the original run.
+        case .order(.cutPower, let node) where disks?.keepsPower == true && !(nodes is any ServiceHosts):
           nodes.carryOut(.kill, on: node, at: now)
         case .order(let order, let node): nodes.carryOut(order, on: node, at: now)
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)

@@ -123,14 +123,18 @@ import Testing
   }
 
   @Test func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
-    let project = try project("[sh, -c, 'grep Cpus_allowed_list /proc/self/status; false']")
+    // Eddy hides the real CPU from system calls and from /proc, but not from the instruction lsl.
+    let source =
+      #"int main() { int n; asm("lsl %1, %0" : "=r"(n) : "r"(0x7B)); printf("CPU=%d\n", n & 0xFFF); return 1; }"#
+    let project = try project("['${PWD}/cpu']")
+    try project.shell("printf '%s' '\(source)' | cc -include stdio.h -x c -o cpu -")
     let allowed = try project.shell("grep Cpus_allowed_list /proc/self/status").text
     guard let last = allowed.firstMatch(of: /[-,](\d+)\n/)?.1 else {
       return try skip("only one CPU is allowed")
     }
     for jobs in [1, 2] {
       try project.shell("rm -f f; taskset -c \(last) eddy simulate --seeds 1..2 --jobs \(jobs) --findings f")
-      let found = try project.text(of: "f").matches(of: /Cpus_allowed_list:\\t(\d+)/).map(\.1)
+      let found = try project.text(of: "f").matches(of: /CPU=(\d+)/).map(\.1)
       #expect(found == [last, last])
     }
   }

@@ -139,8 +139,8 @@ struct CoverageFlags: ParsableArguments {
   @Flag(
     help:
       """
-      Fail if an assertion or a test command passed in none of the seeds. With --require-seen, each \
-      'always', 'sometimes' and 'reachable' assertion must pass in at least one of the tested seeds.
+      Fail if an assertion or a test command passed in none of the seeds. This catches an 'always' or \
+      'reachable' assertion that no seed reached, and a 'sometimes' assertion that was never true.
       """
   )
   var requireSeen = false

@@ -31,28 +31,17 @@ static void path_of(int32_t descriptor, char *path, size_t capacity) {
   path[length < 0 ? 0 : length] = '\0';
 }
 
-/// The kind of a file of length 0. A process's statistics and socket lists in /proc have kinds of their own.
+/// The kind of a file that may be in /proc.
 static eddy_descriptor_kind kind_of_empty_file(int32_t descriptor) {
-  static const struct { const char *name; eddy_descriptor_kind kind; } special[] = {
-      {"/stat", EDDY_KIND_STATISTICS}, {"/statm", EDDY_KIND_STATISTICS}, {"/net/tcp", EDDY_KIND_TCP},
-      {"/net/tcp6", EDDY_KIND_TCP6},   {"/net/udp", EDDY_KIND_UDP},      {"/net/udp6", EDDY_KIND_UDP6},
-      {"/net/unix", EDDY_KIND_UNIX},   {"/mountinfo", EDDY_KIND_MOUNTS},
-  };
-  char path[64];
+  char path[16];
   path_of(descriptor, path, sizeof path);
-  if (strncmp(path, "/proc/", 6) != 0 || path[6] < '0' || path[6] > '9') return EDDY_KIND_FILE;
-  // The files of a thread are in a folder of the process.
-  const char *name = strstr(path, "/net/");
-  if (name == NULL) name = strrchr(path, '/');
-  for (size_t i = 0; i < sizeof special / sizeof *special; i++) {
-    if (strcmp(name, special[i].name) == 0) return special[i].kind;
-  }
-  return EDDY_KIND_FILE;
+  return strncmp(path, "/proc/", 6) == 0 ? EDDY_KIND_PROCFS : EDDY_KIND_FILE;
 }
 
 static eddy_descriptor_kind kind_of(int32_t descriptor, const struct stat *file) {
   if (S_ISFIFO(file->st_mode) || S_ISSOCK(file->st_mode)) return EDDY_KIND_STREAM;
-  if (S_ISREG(file->st_mode) && file->st_size == 0) return kind_of_empty_file(descriptor);
+  // The block size of procfs is 1024.
+  if (S_ISREG(file->st_mode) && (file->st_size == 0 || file->st_blksize == 1024)) return kind_of_empty_file(descriptor);
   if (S_ISREG(file->st_mode) || S_ISDIR(file->st_mode) || S_ISBLK(file->st_mode)) return EDDY_KIND_FILE;
   if (S_ISCHR(file->st_mode)) {
     // The numbers of /dev/random and /dev/urandom; the terminal is a stream, and the null device never waits.

@@ -245,7 +245,7 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
 // MARK: The clock page
 
 /// `EDDY_CLOCK_PAGE` as a literal, for assembly and constant expressions.
-#define EDDY_CLOCK_PAGE_ADDRESS 0x6FFF00000000
+#define EDDY_CLOCK_PAGE_ADDRESS 0x550000000000
 
 /// Address of the clock page in every traced process. The code of the clock functions is in the next page.
 __attribute__((unused)) static const uint64_t EDDY_CLOCK_PAGE = EDDY_CLOCK_PAGE_ADDRESS;
@@ -324,10 +324,8 @@ typedef enum : int32_t {
   EDDY_KIND_TIMER,
   /// /dev/random or /dev/urandom.
   EDDY_KIND_RANDOM,
-  /// /proc/PID/stat or statm, and mountinfo.
-  EDDY_KIND_STATISTICS, EDDY_KIND_MOUNTS,
-  /// /proc/PID/net/tcp and its like.
-  EDDY_KIND_TCP, EDDY_KIND_TCP6, EDDY_KIND_UDP, EDDY_KIND_UDP6, EDDY_KIND_UNIX,
+  /// A file in /proc.
+  EDDY_KIND_PROCFS,
 } eddy_descriptor_kind;
 
 /// A pipe, or the type of a socket that waits.

@@ -14,6 +14,9 @@ int32_t eddy_trace_add_rules(int32_t thread, const eddy_rule *rules, int32_t rul
   const eddy_filter filter = {.rules = rules, .rule_count = rule_count};
   int32_t result = eddy_filter_write(&filter, thread, place, EDDY_SCRATCH_SIZE(filter));
   if (result < 0) return result;
+  // All threads get the filter, unless the program has given them different filters of its own.
+  const uint64_t for_all_threads[6] = {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, place};
+  if (eddy_call_unseen(thread, SYS_seccomp, for_all_threads) == 0) return 0;
   const uint64_t arguments[6] = {PR_SET_SECCOMP, SECCOMP_MODE_FILTER, place};
   return (int32_t)eddy_call_unseen(thread, SYS_prctl, arguments);
 }

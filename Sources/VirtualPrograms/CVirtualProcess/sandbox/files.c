@@ -61,6 +61,8 @@ void eddy_make_own_files(const char *hosts) {
   replace_directory(WORKING_DIRECTORY, "mode=1777");
   replace_directory(EDDY_OUTPUT_FOLDER, "mode=1777");
   eddy_make_own_shared_memory();
+  (void)mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY, NULL);
+  eddy_replace_sysfs();
 }
 
 int32_t eddy_enter_working_directory(void) {

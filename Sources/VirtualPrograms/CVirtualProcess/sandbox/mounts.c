@@ -111,6 +111,7 @@ int32_t eddy_enter_root(const eddy_root *root) {
     eddy_mount_protect("sys");
   }
   if (syscall(SYS_pivot_root, ".", ".") < 0 || umount2(".", MNT_DETACH) < 0 || chdir("/") < 0) return -errno;
+  eddy_replace_sysfs();
   (void)unshare(CLONE_NEWIPC);
   become_init();
   return 0;

@@ -44,6 +44,11 @@ int32_t eddy_enter_working_directory(void);
 /// Moves this process, the first of its namespace, to the root of a service, and mounts /proc and /sys there.
 int32_t eddy_enter_root(const eddy_root *root);
 
+// MARK: sysfs.c
+
+/// Covers /sys with the files of the simulated machine. This process must have its own mount namespace.
+void eddy_replace_sysfs(void);
+
 // MARK: users.c
 
 /// Gives this process, a child before its exec, the user and the rights of a service's program. Returns -1 with errno set if

@@ -22,6 +22,7 @@ package enum FileCall {
     /// `O_SYNC` includes `O_DSYNC`.
     package var syncsData: Bool { has(O_DSYNC) }
     package var syncsMetadata: Bool { has(O_SYNC) }
+    package var isDirect: Bool { has(O_DIRECT) }
     package var isTemporary: Bool { has(O_TMPFILE) }
   }
 

@@ -12,9 +12,19 @@ let O_CREAT: Int32 = 0o100
 let O_TRUNC: Int32 = 0o1000
 let O_APPEND: Int32 = 0o2000
 let O_DSYNC: Int32 = 0o10000
+let O_DIRECT: Int32 = 0o40000
 let O_DIRECTORY: Int32 = 0o200000
 let O_SYNC: Int32 = 0o4010000
 let O_TMPFILE: Int32 = 0o20200000
+
+// stat(2) and utimensat(2)
+let S_IFMT: UInt32 = 0o170000
+let S_IFDIR: UInt32 = 0o040000
+let S_IFREG: UInt32 = 0o100000
+let S_IFLNK: UInt32 = 0o120000
+let AT_SYMLINK_NOFOLLOW: Int32 = 0x100
+let UTIME_NOW: Int = 0x3FFF_FFFF
+let UTIME_OMIT: Int = 0x3FFF_FFFE
 
 // pwritev2(2)
 let RWF_DSYNC: Int32 = 0x2

@@ -26,8 +26,8 @@ struct IOArguments {
     address = call.arguments[1]
     count = call.arguments[2]
     switch call.number {
-    case .read, .write: layout = .buffer
-    case .readv, .writev: layout = .iovec
+    case .read, .write, .pread64: layout = .buffer
+    case .readv, .writev, .preadv, .preadv2: layout = .iovec
     case .sendto, .recvfrom:
       layout = .buffer
       flags = call.arguments[3]
@@ -65,6 +65,18 @@ extension Syscall {
       number == .sendmmsg ? .sendmsg : .recvmsg, io.address &+ MessageHeader.batchStride * UInt64(index),
       io.flags)
   }
+
+  /// Whether the call is pread(2) or one of its variants.
+  var isPositionalRead: Bool { number == .pread64 || number == .preadv || number == .preadv2 }
+
+  /// The offset of a positional read. Nil if the call uses the file position.
+  var readOffset: Int? {
+    isPositionalRead && (number != .preadv2 || arguments[3] != .max)
+      ? Int(truncatingIfNeeded: arguments[3]) : nil
+  }
+
+  /// `newfd` of dup2(2) and dup3(2). Nil for other calls.
+  package var duplicationTarget: Int32? { number == .dup2 || number == .dup3 ? int(1) : nil }
 
   /// The same write(2) or pwrite(2) call with fewer bytes.
   package func shortened(to count: Int) -> Syscall {

@@ -27,6 +27,13 @@ enum MachineArguments {
 extension Syscall {
   /// The address of the result of statfs(2), fstatfs(2) or getdents(2).
   var resultBuffer: UInt64 { arguments[1] }
+
+  static let utsnameFieldLength: UInt64 = 65
+
+  /// The addresses of two fields in the result of uname(2).
+  var utsname: (release: UInt64, version: UInt64) {
+    (arguments[0] &+ 2 * Self.utsnameFieldLength, arguments[0] &+ 3 * Self.utsnameFieldLength)
+  }
 }
 
 /// `struct sysinfo`.

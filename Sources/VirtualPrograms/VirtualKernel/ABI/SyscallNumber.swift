@@ -16,10 +16,15 @@ package enum SyscallNumber: Int32, CaseIterable, Sendable {
   case sendfile = 40
   case splice = 275
   case tee = 276
+  case pread64 = 17
+  case preadv = 295
+  case preadv2 = 327
 
   // Writing.
   case write = 1
   case writev = 20
+  case dup2 = 33
+  case dup3 = 292
 
   // Sockets.
   case socket = 41
@@ -144,7 +149,21 @@ package enum SyscallNumber: Int32, CaseIterable, Sendable {
   case unlinkat = 263
   case rmdir = 84
 
+  // File timestamps.
+  case stat = 4
+  case fstat = 5
+  case lstat = 6
+  case newfstatat = 262
+  case statx = 332
+  case utimensat = 280
+  case utimes = 235
+  case utime = 132
+  case chmod = 90
+  case fchmod = 91
+  case fchmodat = 268
+
   // Properties of the machine.
+  case uname = 63
   case getrusage = 98
   case sysinfo = 99
   case statfs = 137

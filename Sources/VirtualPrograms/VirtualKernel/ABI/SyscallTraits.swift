@@ -1,9 +1,13 @@
 /// A row in the table of system calls. The seccomp filters are generated from this table.
 package struct SyscallTraits: Sendable {
-  /// The runs in which a call stops.
+  /// When a call stops, and whether the stop is a point at which threads can switch.
   enum Scope {
+    /// The call always stops, and counts against the time slice.
     case everyRun
-    case withDisk
+    /// The call always stops, but counts only in a run with disks.
+    case fileChange
+    /// The call stops only so that the model can hide the host. It does not count.
+    case query
     /// The call always stops on descriptors above 2. On the standard streams, the call stops only if the run asks for it.
     case output
   }
@@ -33,6 +37,8 @@ package struct SyscallTraits: Sendable {
   /// Whether the call may change a file or wait for the disk.
   package var usesDisk = false
   var interruption = Interruption.transparent
+  /// About how many nanoseconds the call takes on Linux. See ``CPUBudget``.
+  package var cost = 1_000
 }
 
 extension SyscallNumber {
@@ -56,15 +62,16 @@ extension SyscallNumber {
     case .write, .writev:
       return Row(
         scope: .output, notification: [.isNoStandardStream], consumesReadiness: true, usesDisk: true,
-        interruption: .restartable)
-    case .sendto, .sendmsg: return Row(notification: [], consumesReadiness: true, interruption: .restartable)
-    case .sendmmsg: return Row(interruption: .restartable)
+        interruption: .restartable, cost: 3_000)
+    case .sendto, .sendmsg:
+      return Row(notification: [], consumesReadiness: true, interruption: .restartable, cost: 10_000)
+    case .sendmmsg: return Row(interruption: .restartable, cost: 10_000)
     case .sendfile, .splice: return Row(consumesReadiness: true, usesDisk: true, interruption: .restartable)
     case .tee: return Row(consumesReadiness: true, interruption: .restartable)
 
     // Sockets.
-    case .socket, .bind, .listen, .shutdown: return Row()
-    case .connect: return Row(readsSockets: true, interruption: .restartable)
+    case .socket, .bind, .listen, .shutdown: return Row(cost: 5_000)
+    case .connect: return Row(readsSockets: true, interruption: .restartable, cost: 20_000)
     case .getsockname, .getpeername, .setsockopt: return Row(notification: [])
     case .getsockopt: return Row(notification: [], readsSockets: true)
     case .ioctl: return Row(conditions: [[.argument(1, isIn: SIOCGIFADDR...SIOCGIFNETMASK)]])
@@ -113,20 +120,26 @@ extension SyscallNumber {
     case .open, .openat:
       let changesFile = O_CREAT | O_TRUNC | O_TMPFILE & ~O_DIRECTORY
       return Row(
-        scope: .withDisk, conditions: [[.argument(self == .open ? 1 : 2, hasAnyOf: changesFile)]],
+        scope: .fileChange, conditions: [[.argument(self == .open ? 1 : 2, hasAnyOf: changesFile)]],
         usesDisk: true)
     case .mmap:
       let isFile = ArgumentTest.argument(3, masked: MAP_SHARED | MAP_ANONYMOUS, is: MAP_SHARED)
       return Row(
-        scope: .withDisk, conditions: [[isFile, .argument(2, hasAnyOf: PROT_WRITE)]], usesDisk: true)
+        scope: .fileChange, conditions: [[isFile, .argument(2, hasAnyOf: PROT_WRITE)]], usesDisk: true)
     case .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate, .ftruncate,
       .fallocate, .msync,
       .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink, .symlinkat, .rename, .renameat,
       .renameat2, .unlink,
       .unlinkat, .rmdir:
-      return Row(scope: .withDisk, usesDisk: true)
+      return Row(scope: .fileChange, usesDisk: true)
+
+    case .stat, .fstat, .lstat, .newfstatat, .statx, .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat:
+      return Row(scope: .query, cost: 2_000)
+    case .pread64, .preadv, .preadv2: return Row(scope: .query)
+    case .dup2, .dup3: return Row(scope: .query, conditions: [[.argument(1, isIn: 1...STDERR_FILENO)]])
 
     // Properties of the machine.
+    case .uname: return Row(scope: .query)
     case .getrusage, .getrandom: return Row(notification: [])
     case .sysinfo, .statfs, .fstatfs, .times, .sched_setaffinity, .sched_getaffinity, .getcpu: return Row()
 
@@ -135,6 +148,14 @@ extension SyscallNumber {
       return Row()
     }
   }
+
+  /// Whether a stop at the call leaves the thread's time slice as it is.
+  package func isFree(hasDisk: Bool) -> Bool {
+    traits.scope == .query || traits.scope == .fileChange && !hasDisk
+  }
+
+  /// Whether the call may read or change the timestamps of a file.
+  package var usesFileTimes: Bool { traits.usesDisk || traits.scope == .query }
 
   /// Whether the call can write to standard output or standard error without stopping.
   package var isOutput: Bool { traits.scope == .output }

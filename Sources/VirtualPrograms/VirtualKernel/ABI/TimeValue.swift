@@ -28,6 +28,15 @@ struct TimeValue {
     fraction = nanoseconds % 1_000_000_000
   }
 
+  /// A `timespec` for a time that may be before 1970.
+  init(since1970 nanoseconds: Int) {
+    self.init(nanoseconds: nanoseconds)
+    if fraction < 0 {
+      seconds -= 1
+      fraction += 1_000_000_000
+    }
+  }
+
   /// A `timeval`.
   init(timevalOf nanoseconds: Int) {
     seconds = nanoseconds / 1_000_000_000

@@ -148,11 +148,19 @@ extension Kernel {
     }
   }
 
-  /// The result of `rdtsc`. The time stamp counter counts the nanoseconds of the monotonic clock.
-  package func readTimeStampCounter(of process: VirtualProcess) -> Int {
-    let reading = monotonicTime(of: process) + ClockPage.loopStep
-    setLastReading(reading, process)
-    return reading
+  /// The result of `rdtsc`, and how long the thread must sleep first. The counter counts the nanoseconds of the monotonic clock.
+  ///
+  /// Each read costs a signal in real time. So in a thread that spins on the counter, a read takes longer and longer, up to
+  /// about that real cost.
+  package func readTimeStampCounter(by thread: VirtualThread) -> (value: Int, delay: Duration?) {
+    let spinThreshold = 1_000
+    let longestStep = 20_000
+    thread.counterReadCount += 1
+    let excess = max(0, thread.counterReadCount - spinThreshold)
+    let reading = monotonicTime(of: thread.process) + min(longestStep, ClockPage.loopStep * (1 + excess))
+    setLastReading(reading, thread.process)
+    let isFarAhead = excess > 0 && reading - nodeTime >= Self.shortestSleep
+    return (reading, isFarAhead ? deadline(at: reading, isWallClock: false) - now : nil)
   }
 }
 

@@ -59,13 +59,20 @@ extension Kernel {
   /// Returns the number of threads that were woken.
   @discardableResult
   func wake(_ key: FutexKey, count: Int32, bitset: UInt32 = FUTEX_BITSET_MATCH_ANY) -> Int {
-    let woken = futexes.wake(key, count: Int(count), bitset: bitset)
+    var total = wakeInThisNode(key, count: Int(count), bitset: bitset)
+    guard case .shared = key else { return total }
+    for peer in peers() { total += peer.wakeInThisNode(key, count: Int(count) - total, bitset: bitset) }
+    return total
+  }
+
+  private func wakeInThisNode(_ key: FutexKey, count: Int, bitset: UInt32) -> Int {
+    let woken = futexes.wake(key, count: count, bitset: bitset)
     for thread in woken { resume(thread, .emulate(0)) }
     return woken.count
   }
 
   /// Wakes one waiter of each robust futex whose owner has exited. Linux has already marked the word (set_robust_list(2)).
-  func wakeAbandonedFutexes() {
+  package func wakeAbandonedFutexes() {
     for (key, waiter) in futexes.firstWaiters {
       let word = host.load(UInt32.self, at: waiter.address, of: waiter.thread.process) ?? 0
       if word & ~FUTEX_WAITERS == FUTEX_OWNER_DIED { wake(key, count: 1) }

@@ -123,6 +123,12 @@ extension Kernel {
   /// sendfile(2), splice(2) and tee(2), which wait for room in the output and then for data in the input.
   func splice(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     let arguments = SpliceArguments(call)
+    host.releaseFiles(of: thread)
+    // The model simulates these files only for read(2), to which programs fall back after EINVAL.
+    switch host.inspect(arguments.input, forWriting: false, by: thread)?.kind {
+    case .procfs, .random: return .fail(.EINVAL)
+    default: break
+    }
     // The host keeps one file for each call, which must be the file that the call waits for.
     host.releaseFiles(of: thread)
     if call.number == .sendfile, let socket = net.socket(of: call, thread), socket.isStream {

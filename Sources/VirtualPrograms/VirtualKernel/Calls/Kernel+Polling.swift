@@ -10,7 +10,7 @@ extension Kernel {
     guard let arguments = PollArguments(call), (0...Self.maximumPollCount).contains(arguments.count),
       let words = host.words(arguments.count, at: arguments.lists[0], of: process)
     else { return .passThrough }
-    var requests = words.map { unsafeBitCast($0, to: PollRequest.self) }
+    var requests = words.map { unsafeBitCast($0, to: PollRequest.self) }.map { PollRequest($0.fd, $0.events) }
     host.poll(&requests, by: thread)
     net.hideSpareConnections(in: &requests, process)
     let readyCount = requests.count { $0.revents != 0 }

@@ -1,34 +1,23 @@
 // Reads, which block until the descriptor is readable.
 
 extension Kernel {
-  /// read(2) and readv(2).
+  /// read(2), readv(2) and pread(2).
   func read(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     guard let file = host.inspect(call.fd, forWriting: false, by: thread) else { return .passThrough }
     switch file.kind {
     case .file: return .accessFile
-    case .statistics:
-      thread.readsStatistics = true
-      return .observe
-    case .sockets(let list):
-      return call.number == .read ? read(text: net.list(list, thread.process), call, thread) : .passThrough
-    case .mounts:
-      let isFictitious = hasDisk || net.table.hosts.areServices
-      return isFictitious && call.number == .read ? read(text: Self.mounts, call, thread) : .accessFile
+    case .procfs(let path): return readProcFile(path, call, thread)
     case .random:
-      guard call.number == .read else { return .passThrough }
-      return fillRandomly(call.io.address, count: call.io.count, thread.process)
+      // Like any read, this read may return fewer bytes than requested.
+      guard let buffer = host.buffers(of: call, thread.process).first(where: { $0.count > 0 }) else {
+        return .passThrough
+      }
+      return fillRandomly(buffer.address, count: UInt64(buffer.count), thread.process)
+    // Linux fails pread(2) on a stream with ESPIPE.
+    case _ where call.isPositionalRead: return .passThrough
     case .timerfd: return readTimerfd(call, thread.process) ?? readStream(call.fd, file, call, thread)
     case .stream: return readStream(call.fd, file, call, thread)
     }
-  }
-
-  /// Answers a read of a file in `/proc` from a text of the model.
-  private func read(text: [UInt8], _ call: Syscall, _ thread: VirtualThread) -> Decision {
-    let position = host.seek(call.fd, by: 0, thread)
-    let part = text.dropFirst(position).prefix(Int(min(call.io.count, 1 << 20)))
-    guard host.store(bytes: part, at: call.io.address, of: thread.process) else { return .fail(.EFAULT) }
-    _ = host.seek(call.fd, by: part.count, thread)
-    return .emulate(part.count)
   }
 
   /// accept(2), recv(2) and their variants.

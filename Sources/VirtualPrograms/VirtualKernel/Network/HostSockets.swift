@@ -37,6 +37,12 @@ package protocol HostSockets: AnyObject {
   /// Whether the UDP socket with this name is still open.
   func hasDatagramSocket(_ name: Int) -> Bool
 
+  /// Records that a program has bound a Unix socket to a path.
+  func didBindSocket(at path: String, by thread: VirtualThread, wallTime: Int)
+
+  /// False if a path leads to a socket that no program of the run has bound.
+  func mayReachSocket(at path: String, by thread: VirtualThread) -> Bool
+
   // MARK: The tracer's ends
 
   /// Connects a program's socket to the tracer, unless it still is connected. The socket is not writable until ``confirm(_:)``.

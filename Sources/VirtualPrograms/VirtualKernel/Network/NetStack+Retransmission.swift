@@ -45,7 +45,9 @@ extension NetStack {
       return abort(connection, with: .ETIMEDOUT)
     }
     transmit(
-      Segment(from: connection.local, to: connection.remote, content: .syn, retransmission: count),
+      Segment(
+        from: connection.local, to: connection.remote, content: .syn, retransmission: count,
+        bootCount: bootCount),
       to: connection.node)
     connection.nextNumber = 1
     connection.timers.probeCount += 1

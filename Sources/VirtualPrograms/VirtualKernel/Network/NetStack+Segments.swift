@@ -21,7 +21,9 @@ extension NetStack {
 
   /// Takes a message from another host, or a lost message of this host. Call ``Kernel/recheck(_:besides:)`` afterwards.
   package func receive(_ line: [UInt8]) {
-    guard let segment = Segment(line), let node = table.hosts.node(at: segment.from.host) else { return }
+    guard hasPower, let segment = Segment(line), let node = table.hosts.node(at: segment.from.host) else {
+      return
+    }
     guard node != table.node else { return scheduleRetransmission(of: segment) }
     receive(segment, from: node)
     flush()
@@ -50,9 +52,13 @@ extension NetStack {
   }
 
   private func receiveSYN(_ segment: Segment, from node: Int) {
-    // A SYN can arrive twice.
-    guard table.connection(segment.to, segment.from) == nil else { return }
+    if let old = table.connection(segment.to, segment.from) {
+      // The SYN is a duplicate, unless the peer has lost power and the old connection is half-open.
+      guard segment.bootCount > old.peerBootCount else { return }
+      abort(old, with: .ECONNRESET)
+    }
     let connection = table.addConnection(to: node, local: segment.to, remote: segment.from, .established)
+    connection.peerBootCount = segment.bootCount
     _ = connection.reassembly.take(segment)
     let listener = table.receivers(at: segment.to, from: segment.from, isStream: true).first {
       unix.open(connection.number, to: $0.number)

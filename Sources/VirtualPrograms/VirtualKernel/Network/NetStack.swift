@@ -27,6 +27,10 @@ package final class NetStack {
   /// Called with a message for another node. If the message is lost and is not lossy, ``receive(_:)`` gets it back.
   package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
+  /// The number of power losses so far, and whether the host has power.
+  private(set) var bootCount = 0
+  package private(set) var hasPower = true
+
   /// The most addresses that a node's warnings list. A program may scan a whole network.
   private static let maximumExternalAddresses = 8
 
@@ -107,6 +111,22 @@ package final class NetStack {
       }
     }
   }
+
+  /// Forgets all connections without telling the peers, and ignores the network until ``restorePower()``.
+  package func losePower() {
+    hasPower = false
+    bootCount += 1
+    for number in table.spareConnections.union(table.connections.keys).sorted() { unix.close(number) }
+    for number in table.connections.keys.sorted() { table.connections[number].map(finish) }
+    table.removeAll()
+  }
+
+  /// Whether the host has an established connection to another host.
+  package var hasRemoteConnections: Bool {
+    table.connections.values.contains { $0.state == .established && $0.node != table.node }
+  }
+
+  package func restorePower() { hasPower = true }
 
   /// Warns that a program has tried to reach an address outside the cluster.
   func warnAboutExternal(_ address: SocketAddress) {

@@ -21,6 +21,8 @@ struct Segment: Equatable {
   var content: Content
   /// The number of times that the segment was sent before.
   var retransmission = 0
+  /// In a SYN, the number of the sender's power losses. It stands in for TCP's initial sequence number.
+  var bootCount = 0
   /// The header fields of a datagram.
   var marks = PacketMarks()
 }
@@ -75,6 +77,7 @@ extension Segment {
           body.field("to", to.description)
           body.field("number", number)
           if retransmission > 0 { body.field("repetition", retransmission) }
+          if bootCount > 0 { body.field("boot", bootCount) }
           switch content {
           case .data(let bytes), .datagram(let bytes):
             if let text = Self.text(bytes) {
@@ -123,6 +126,7 @@ extension Segment {
     }
     self.init(from: from, to: to, number: number, content: content)
     retransmission = (try? message.integer("repetition")) ?? 0
+    if kind == .syn { bootCount = (try? message.integer("boot")) ?? 0 }
     if kind == .datagram, let hopLimit = try? message.integer("ttl"),
       let trafficClass = try? message.integer("tos")
     {

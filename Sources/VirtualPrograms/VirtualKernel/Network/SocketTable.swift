@@ -75,6 +75,15 @@ struct SocketTable {
     pruningCount = max(1000, 2 * sockets.count)
   }
 
+  /// Forgets all sockets and connections. The counters continue, because the real sockets are named by them.
+  mutating func removeAll() {
+    var empty = SocketTable(node: node, hosts: hosts)
+    empty.socketCount = socketCount
+    empty.connectionCount = connectionCount
+    empty.nextPort = nextPort
+    self = empty
+  }
+
   /// The node that has an address; nil if none has it.
   func node(at address: InternetAddress) -> Int? {
     address.isAny || address.isLoopback ? node : hosts.node(at: address)

@@ -24,6 +24,8 @@ final class TCPConnection {
   var isFinished = false
   var isReset = false
   var timers = Timers()
+  /// The ``Segment/bootCount`` of the SYN that opened the connection.
+  var peerBootCount = 0
 
   // Sending.
   var nextNumber = 0

@@ -3,6 +3,8 @@ import EddyEventLoop
 import EddyVirtualDisk
 import EddyVirtualKernel
 
+import enum EddyProcess.FileSystem
+
 /// Gives the models access to the memory, the descriptors and the signals of traced processes.
 final class TracedHost: DiskHost {
   /// Descriptors of the processes, by their ids.
@@ -92,7 +94,7 @@ final class TracedHost: DiskHost {
     guard duplicate >= 0 else { return nil }
     var file = eddy_open_file()
     guard eddy_descriptor_inspect(duplicate, forWriting, &file) == 0 else { return nil }
-    call.file = OpenFile(file)
+    call.file = OpenFile(file, at: duplicate)
     call.socket = SocketID(exactly: file.socket)
     files[thread.id] = call
     return call.file
@@ -224,19 +226,17 @@ final class TracedHost: DiskHost {
 }
 
 extension OpenFile {
-  fileprivate init(_ file: eddy_open_file) {
+  fileprivate init(_ file: eddy_open_file, at descriptor: Int32) {
     let kind: OpenFile.Kind =
       switch file.kind {
       case EDDY_KIND_STREAM: .stream
       case EDDY_KIND_TIMER: .timerfd
       case EDDY_KIND_RANDOM: .random
-      case EDDY_KIND_STATISTICS: .statistics
-      case EDDY_KIND_MOUNTS: .mounts
-      case EDDY_KIND_TCP: .sockets(.internet(isStream: true, isV6: false))
-      case EDDY_KIND_TCP6: .sockets(.internet(isStream: true, isV6: true))
-      case EDDY_KIND_UDP: .sockets(.internet(isStream: false, isV6: false))
-      case EDDY_KIND_UDP6: .sockets(.internet(isStream: false, isV6: true))
-      case EDDY_KIND_UNIX: .sockets(.unix)
+      case EDDY_KIND_PROCFS:
+        .procfs(
+          String(
+            ((try? FileSystem.targetOfLink("/proc/thread-self/fd/\(descriptor)")) ?? "").dropFirst(
+              "/proc/".count)))
       default: .file
       }
     self.init(kind, isNonBlocking: file.is_nonblocking, timeout: file.timeout == 0 ? nil : Int(file.timeout))

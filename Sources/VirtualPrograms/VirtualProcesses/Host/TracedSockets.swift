@@ -14,6 +14,8 @@ final class TracedSockets: HostSockets {
   }
 
   private let host: TracedHost
+  private let shared: SharedHost
+  private let node: Int
   private let namespaces: Namespaces?
   private var ends: [Int: End] = [:]
   /// The epoll descriptor that ``takeReadyConnections()`` asks; -1 before the first connection.
@@ -26,7 +28,9 @@ final class TracedSockets: HostSockets {
   private let prefix: String
   private var hasListener: Bool { listener >= 0 }
 
-  init(_ host: TracedHost, _ namespaces: Namespaces?) {
+  init(_ host: TracedHost, _ namespaces: Namespaces?, _ shared: SharedHost, node: Int) {
+    self.shared = shared
+    self.node = node
     self.host = host
     self.namespaces = namespaces
     prefix = "eddy-\(System.processID)-\(namespaces?.number ?? 0)-"
@@ -205,6 +209,14 @@ extension TracedSockets {
       let fields = line.split(separator: " ", maxSplits: 7)
       return (line, fields.count > 6 ? SocketID(fields[6]) : nil)
     }
+  }
+
+  func didBindSocket(at path: String, by thread: VirtualThread, wallTime: Int) {
+    shared.didBindSocket(at: path, by: thread, of: node, wallTime: wallTime)
+  }
+
+  func mayReachSocket(at path: String, by thread: VirtualThread) -> Bool {
+    shared.mayReachSocket(at: path, by: thread, of: node)
   }
 
   func clearError(of fd: Int32, of process: VirtualProcess) {

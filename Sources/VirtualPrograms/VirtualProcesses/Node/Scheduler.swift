@@ -20,26 +20,34 @@ final class Scheduler {
   /// The number of file accesses in a turn that do not count against the time slice.
   private static let freeFileAccessLimit = 1_000
 
+  /// The number of calls that a thread can make between two delays. A thread that makes few calls is rarely delayed.
+  private static let callsPerBill = 64
+
   unowned var handler: (any SyscallHandler)!
   private(set) var now = Instant.zero
   private var queue: RunQueue
   /// The runnable threads of a paused node. Nil while the node is not paused.
   private var paused: [VirtualThread]?
   private var wakeUps = TimerQueue<VirtualThread>()
-  private var sleepers: [Int32: (thread: VirtualThread, timer: TimerID)] = [:]
+  private var sleepers: [Int32: VirtualThread] = [:]
   /// The thread that runs, or that ran last.
   private(set) var current: VirtualThread?
   private var freeFileAccesses = 0
-  var strain = Strain()
+  var backoff = PreemptionBackoff()
+  private var budget = CPUBudget()
+  /// The call at which a thread last had to sleep because the node is busy.
+  private var lastDelayedCall: SyscallNumber?
 
   init(_ order: RunQueue.Order, seed: UInt64) { queue = RunQueue(order, seed: seed) }
+
+  var hasRunnableThreads: Bool { !queue.isEmpty }
 
   var isPaused: Bool { paused != nil }
 
   /// The time at which a thread can run next.
   var nextDeadline: Instant? { queue.isEmpty ? wakeUps.nextDeadline : now }
 
-  func isSleeping(_ thread: VirtualThread) -> Bool { sleepers[thread.id]?.thread === thread }
+  func isSleeping(_ thread: VirtualThread) -> Bool { sleepers[thread.id] === thread }
 
   /// The number of times that a thread is listed as runnable.
   func queueCount(of thread: VirtualThread) -> Int {
@@ -51,6 +59,7 @@ final class Scheduler {
   /// Makes the threads runnable whose sleep has ended.
   func wakeSleepers() {
     while let thread = wakeUps.popDue(at: now)?.element {
+      guard isSleeping(thread) else { continue }
       sleepers[thread.id] = nil
       enqueue(thread)
     }
@@ -80,7 +89,8 @@ final class Scheduler {
   @discardableResult
   func sleep(_ thread: VirtualThread, _ resumption: Resumption?, for duration: Duration) -> Step {
     thread.resumption = resumption
-    sleepers[thread.id] = (thread, wakeUps.insert(thread, at: now + duration))
+    sleepers[thread.id] = thread
+    wakeUps.insert(thread, at: now + duration)
     return .waits
   }
 
@@ -88,11 +98,8 @@ final class Scheduler {
   func remove(_ process: VirtualProcess) {
     queue.remove(process)
     paused?.removeAll { $0.process === process }
-    // Any order: each sleeper has a separate timer.
-    for (id, sleeper) in sleepers where sleeper.thread.process === process {
-      wakeUps.remove(sleeper.timer)
-      sleepers[id] = nil
-    }
+    // The timers stay. A thread that was killed in fsync still wakes the node when the disk finishes that fsync.
+    sleepers = sleepers.filter { $0.value.process !== process }
   }
 
   func pause() { paused = (paused ?? []) + queue.removeAll() }
@@ -106,7 +113,28 @@ final class Scheduler {
   func reset() {
     current = nil
     paused = nil
-    strain = Strain()
+    backoff = PreemptionBackoff()
+    budget = CPUBudget()
+  }
+
+  // MARK: CPU time
+
+  /// A system call that the node makes all the time. Nil if the node is not busy.
+  var busyCall: SyscallNumber? { budget.isBusy(at: now) ? lastDelayedCall : nil }
+
+  var slowdown: Int { budget.slowdown(at: now) }
+
+  func charge(_ nanoseconds: Int) { budget.charge(nanoseconds, at: now) }
+
+  /// Charges a call. Returns how long the thread must sleep before the call, if the node is busy.
+  func charge(_ call: SyscallNumber, to thread: VirtualThread) -> Duration? {
+    charge(call.traits.cost)
+    thread.unbilledCallCount += 1
+    guard thread.unbilledCallCount >= Self.callsPerBill else { return nil }
+    thread.unbilledCallCount = 0
+    guard let delay = budget.takeDelay(at: now) else { return nil }
+    lastDelayedCall = call
+    return delay
   }
 
   // MARK: Turns
@@ -128,6 +156,7 @@ final class Scheduler {
     thread.isQueued = false
     current = thread
     freeFileAccesses = 0
+    charge(CPUBudget.threadSwitchCost)
     var quantum: Int?
     var stopsAlone = 0
     var step = handler.beginTurn(of: thread)

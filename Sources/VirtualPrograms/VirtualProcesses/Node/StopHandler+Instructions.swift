@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyProcess
+import EddyTiming
 import EddyVirtualKernel
 
 // The instructions rdtsc, rdtscp and cpuid would show the host. In a traced program they raise SIGSEGV, and are emulated.
@@ -10,9 +11,12 @@ extension StopHandler {
     guard signal == Ptrace.segmentationFault else { return run(thread, signal: signal) }
     var registers = Ptrace.registers(of: thread.id)
     let instruction = eddy_instruction_at(thread.process.id, registers.rip)
+    var delay: Duration?
     switch instruction {
     case EDDY_INSTRUCTION_RDTSC, EDDY_INSTRUCTION_RDTSCP:
-      let counter = UInt64(kernel.readTimeStampCounter(of: thread.process))
+      let reading = kernel.readTimeStampCounter(by: thread)
+      let counter = UInt64(reading.value)
+      delay = reading.delay
       registers.rax = counter & 0xFFFF_FFFF
       registers.rdx = counter >> 32
       if instruction == EDDY_INSTRUCTION_RDTSCP { registers.rcx = 0 }
@@ -22,7 +26,7 @@ extension StopHandler {
     registers.rip += instruction == EDDY_INSTRUCTION_RDTSCP ? 3 : 2
     _ = eddy_trace_set_registers(thread.id, &registers)
     restoreSegvHandler(of: thread)
-    return run(thread)
+    return delay.map { scheduler.sleep(thread, nil, for: $0) } ?? run(thread)
   }
 
   /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.

@@ -9,6 +9,7 @@ import EddyVirtualKernel
 
 extension StopHandler {
   func forked(_ id: Int32, by thread: VirtualThread, isVFork: Bool) -> Step {
+    scheduler.charge(CPUBudget.forkCost)
     table.addChild(id: id, createdBy: thread, isVFork: isVFork)
     guard !table.isOverLimit else {
       node.fail(.processes(count: ProcessTable.processLimit), exit: nil)
@@ -18,6 +19,7 @@ extension StopHandler {
   }
 
   func executed(_ thread: VirtualThread) -> Step {
+    scheduler.charge(CPUBudget.execCost)
     let leader = table.executed(by: thread)
     if !table.redirected.contains(leader.process.id) {
       _ = stopAtOutput(1, of: leader) || stopAtOutput(2, of: leader)
@@ -25,7 +27,7 @@ extension StopHandler {
     return leader === thread ? run(thread) : scheduler.requeue(leader, nil)
   }
 
-  /// Makes a thread stop at writes to the standard streams, if a stream leads to another process. Returns whether it did.
+  /// Makes a thread stop at writes to the standard streams, if a stream leads to a file or to another process. Returns whether it did.
   func stopAtOutput(_ fd: Int32, of thread: VirtualThread) -> Bool {
     let process = thread.process
     guard !setup.stopsAtOutput, process.hasClockPage, let streams = output.streams,

@@ -41,7 +41,7 @@ extension StopHandler {
         }
         let cpuTime = eddy_processor_time(thread.process.id)
         if firstCPUTime == nil { firstCPUTime = cpuTime }
-        let limit = scheduler.strain.computationLimit(at: scheduler.now)
+        let limit = scheduler.backoff.computationLimit(at: scheduler.now)
         if cpuTime - (firstCPUTime ?? cpuTime) > Int64(limit.nanoseconds) { return preempt(thread) }
       case UInt8(ascii: "Z"):
         // A signal has terminated the process. Linux reports the leader only after the other threads.
@@ -83,7 +83,7 @@ extension StopHandler {
   private func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
     if let other = Ptrace.stop(thread.id) { return other }
     kernel.didFindNondeterminism("a thread was preempted because it ran for too long without a system call")
-    scheduler.sleep(thread, nil, for: scheduler.strain.countComputation(at: scheduler.now))
+    scheduler.sleep(thread, nil, for: scheduler.backoff.countComputation(at: scheduler.now))
     return nil
   }
 
@@ -95,7 +95,7 @@ extension StopHandler {
     if ![.write, .writev, .sendfile, .splice, .tee].contains(SyscallNumber(rawValue: call)) {
       kernel.didFindNondeterminism("system call \(call) of thread \(thread.id) blocked in the real kernel")
     }
-    scheduler.sleep(thread, nil, for: Strain.pause(afterWaits: thread.hostSleepCount))
+    scheduler.sleep(thread, nil, for: PreemptionBackoff.pause(afterWaits: thread.hostSleepCount))
     thread.hostSleepCount += 1
     return nil
   }

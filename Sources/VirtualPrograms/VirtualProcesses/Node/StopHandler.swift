@@ -10,8 +10,8 @@ import EddyVirtualKernel
 final class StopHandler: SyscallHandler {
   typealias Step = Scheduler.Step
 
-  /// The number of writes to redirected standard streams in a turn that do not count against the time slice.
-  private static let freeWriteLimit = 10_000
+  /// The number of free calls in a turn. Further calls count against the time slice, so that other threads get to run.
+  private static let freeCallLimit = 10_000
 
   unowned var node: (any NodeLifecycle)!
   let setup: NodeSetup
@@ -22,12 +22,15 @@ final class StopHandler: SyscallHandler {
   let output: OutputCollector
   let wakeUps: WakeUps
   private let disk: ProgramDisk?
-  private var freeWrites = 0
+  private let fileTimes: FileTimes
+  private var freeCallCount = 0
+  private var hasWarnedOfSlowdown = false
 
   init(
     _ setup: NodeSetup, _ kernel: Kernel, _ host: TracedHost, _ scheduler: Scheduler, _ table: ProcessTable,
-    _ output: OutputCollector, _ wakeUps: WakeUps, _ disk: ProgramDisk?
+    _ output: OutputCollector, _ wakeUps: WakeUps, _ disk: ProgramDisk?, _ fileTimes: FileTimes
   ) {
+    self.fileTimes = fileTimes
     self.setup = setup
     self.kernel = kernel
     self.host = host
@@ -42,7 +45,7 @@ final class StopHandler: SyscallHandler {
   var mayRun: Bool { node.mayRun }
 
   func beginTurn(of thread: VirtualThread) -> Step {
-    freeWrites = 0
+    freeCallCount = 0
     kernel.updateClock(of: thread.process)
     switch thread.resumption.take() {
     case nil: return run(thread)
@@ -63,21 +66,46 @@ final class StopHandler: SyscallHandler {
 
   func nextStop(of thread: VirtualThread) -> Ptrace.Stop? {
     while true {
-      wakeUps.hasRun = true
+      wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
-      guard isFreeWrite(stop, of: thread) else { return stop }
-      freeWrites += 1
-      _ = run(thread)
-      guard mayRun else { return nil }
+      guard case .call = stop, freeCallCount < Self.freeCallLimit, let call = Ptrace.call(of: thread.id),
+        let step = handleFreeCall(call, of: thread)
+      else { return stop }
+      freeCallCount += 1
+      guard step == .runs, mayRun else { return nil }
     }
   }
 
-  /// Whether a thread has stopped at a write to a redirected standard stream that cannot block.
-  private func isFreeWrite(_ stop: Ptrace.Stop, of thread: VirtualThread) -> Bool {
-    guard case .call = stop, table.redirected.contains(thread.process.id), freeWrites < Self.freeWriteLimit,
-      let call = Ptrace.call(of: thread.id)
-    else { return false }
-    return call.number.isOutput && (0...2).contains(call.fd) && kernel.writesAtOnce(call, by: thread)
+  /// Handles a call at which threads do not switch, so that an added log line or stat(2) does not change the schedule. Nil for
+  /// other calls.
+  private func handleFreeCall(_ call: Syscall, of thread: VirtualThread) -> Step? {
+    if call.number.isFree(hasDisk: disk != nil) {
+      return delayIfBusy(call, thread)
+        ?? applyToFreeCall(kernel.decideFreeCall(call, by: thread), call, thread)
+    }
+    guard call.number.isOutput, (0...2).contains(call.fd) else { return nil }
+    let process = thread.process
+    let isLog = host.withDuplicate(of: call.fd, in: process) {
+      output.streams?.isLog($0, includesOutput: setup.stdout == .log, session: table.sessions[process.id])
+        == true
+    }
+    if isLog == true { return run(thread) }
+    guard table.redirected.contains(process.id), kernel.writesAtOnce(call, by: thread) else { return nil }
+    return delayIfBusy(call, thread) ?? passThrough(call, of: thread)
+  }
+
+  /// Charges a call to the node's CPU. If the node is busy, the thread sleeps and then makes the call again.
+  private func delayIfBusy(_ call: Syscall, _ thread: VirtualThread) -> Step? {
+    guard let delay = scheduler.charge(call.number, to: thread) else { return nil }
+    if scheduler.slowdown > 1, !hasWarnedOfSlowdown {
+      hasWarnedOfSlowdown = true
+      kernel.didWarn(
+        """
+        \(node.name) made system calls such as \(call.number) for 2 s without a pause. Eddy slowed it down, by up to \
+        \(CPUBudget.maximumSlowdown) times, so that the run can finish
+        """)
+    }
+    return scheduler.sleep(thread, .restart, for: delay)
   }
 
   func handle(_ stop: Ptrace.Stop, of thread: VirtualThread, isPreempted: Bool) -> Step {
@@ -85,9 +113,7 @@ final class StopHandler: SyscallHandler {
     case .call:
       guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
       thread.hostSleepCount = 0
-      if let pause = scheduler.strain.countStop(at: scheduler.now) {
-        return scheduler.sleep(thread, .restart, for: pause)
-      }
+      if let step = delayIfBusy(call, thread) { return step }
       let decision = kernel.decide(call, by: thread)
       if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
       return apply(decision, to: thread, isPreempted: isPreempted)
@@ -149,23 +175,47 @@ extension StopHandler {
     }
   }
 
-  /// Lets Linux run a thread's call, unless the disk decides otherwise.
+  private func applyToFreeCall(_ decision: Decision, _ call: Syscall, _ thread: VirtualThread) -> Step {
+    decision == .accessFile ? passThrough(call, of: thread) : apply(decision, to: thread, isPreempted: false)
+  }
+
   private func passThrough(_ thread: VirtualThread) -> Step {
-    guard let disk, thread.recentCalls.last?.traits.usesDisk == true, let call = Ptrace.call(of: thread.id)
-    else {
+    guard thread.currentCall?.usesFileTimes == true, let call = Ptrace.call(of: thread.id) else {
       return run(thread)
     }
-    defer { disk.enforceLimits() }
-    func finish(_ result: Int) -> Step {
-      guard case .delay(let time, let finalResult) = disk.returned(result) else { return run(thread) }
+    return passThrough(call, of: thread)
+  }
+
+  /// Lets Linux run a call that may concern files, unless the disk decides otherwise.
+  private func passThrough(_ call: Syscall, of thread: VirtualThread) -> Step {
+    if let fd = call.duplicationTarget { return redirect(fd, by: call, thread) }
+    let disk = call.number.traits.usesDisk ? disk : nil
+    defer { disk?.endCall() }
+    let decision = disk?.decide(call, by: thread, on: host) ?? .passThrough
+    var replacement: Syscall?
+    switch decision {
+    case .passThrough, .observe: break
+    case .rewrite(let shorter): replacement = shorter
+    default: return apply(decision, to: thread, isPreempted: false)
+    }
+    let updateTimes = fileTimes.willRun(call, by: thread, on: host, now: kernel.wallTime(of: thread.process))
+    guard updateTimes != nil || decision != .passThrough else { return run(thread) }
+    return step(thread, through: call, as: replacement) { result in
+      updateTimes?(result)
+      guard decision != .passThrough, case .delay(let time, let finalResult) = disk?.returned(result) else {
+        return run(thread)
+      }
       if finalResult != result { Ptrace.setResult(finalResult, of: thread.id) }
       return time > .zero ? scheduler.sleep(thread, nil, for: time) : run(thread)
     }
-    switch disk.decide(call, by: thread, on: host) {
-    case .passThrough: return run(thread)
-    case .observe: return step(thread, through: call, as: nil, then: finish)
-    case .rewrite(let shorter): return step(thread, through: call, as: shorter, then: finish)
-    case let decision: return apply(decision, to: thread, isPreempted: false)
+  }
+
+  /// Runs a dup2(2) onto a standard stream. If the stream then leads to a file or to another process, its writes must stop.
+  private func redirect(_ fd: Int32, by call: Syscall, _ thread: VirtualThread) -> Step {
+    guard !setup.stopsAtOutput, !table.redirected.contains(thread.process.id) else { return run(thread) }
+    return step(thread, through: call, as: nil) { result in
+      if result >= 0 { _ = stopAtOutput(fd, of: thread) }
+      return run(thread)
     }
   }
 
@@ -205,7 +255,7 @@ extension StopHandler {
     guard let stop = waitForStop(of: thread) else { return .waits }
     guard case .callReturned = stop else { return handle(stop, of: thread, isPreempted: false) }
     let result = Ptrace.result(of: thread.id)
-    if result > 0 { wakeUps.hasRun = true }
+    if result > 0 { wakeUps.noteProgress() }
     let decision = kernel.attempted(result, by: thread)
     if case .emulate(let result) = decision {
       Ptrace.restoreArguments(of: thread.id, original)

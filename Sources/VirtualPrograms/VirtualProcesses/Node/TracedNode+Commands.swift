@@ -14,7 +14,14 @@ extension TracedNode {
     switch command.kind {
     case .order(.start): start()
     case .order(.kill): stop(losingPower: table.main != nil && setup.disks?.conditions.killsLosePower == true)
-    case .order(.cutPower): stop(losingPower: true)
+    case .order(.cutPower):
+      if diskActivity.hasExposedConnections {
+        kernel.didWarn(
+          "\(name) lost power before it had written to a simulated disk, so only its connections were affected"
+        )
+      }
+      kernel.net.losePower()
+      stop(losingPower: setup.disks?.conditions.keepsPower != true)
     case .order(.pause): pause()
     case .order(.resume): resume()
     case .line: deliver(line: command.bytes)

@@ -13,6 +13,7 @@ import EddyWire
 
 extension TracedNode {
   func start() {
+    kernel.net.restorePower()
     guard state != .completed, state != .failed else { return }
     incarnation += 1
     state = .running
@@ -57,6 +58,7 @@ extension TracedNode {
   /// The main program, with the environment variables that lead to the SDK's file.
   private func mainProgram() throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     var program = try setup.program(of: number)
+    program.environment = ProgramLaunch.disablingLeakSanitizer(in: program.environment)
     if let eventFile = output.eventFile {
       program.environment = eventFile.environment(added: program.environment)
     }
@@ -81,7 +83,7 @@ extension TracedNode {
     for session in table.runningSessions { output.finish(session, .killed) }
     table.kill(table.processes)
     table.main = nil
-    // The host stays up, so the peers learn that the sockets are closed.
+    // Unless the host has lost power, the peers learn that the sockets are closed.
     kernel.net.flush()
     output.reset()
     scheduler.reset()
@@ -150,6 +152,18 @@ extension TracedNode {
   private static let crashSignals: [Int32] = [7, 8, 11]
 
   var hasRecentDiskError: Bool { disk?.lastError.map { now <= $0 + Self.reactionTime } ?? false }
+
+  var diskActivity: DiskActivity {
+    guard var activity = disk?.activity else { return DiskActivity() }
+    // A service without a volume probably keeps its data where no power loss reaches it, so its connections do not count.
+    let hasVolume =
+      activity.isUnused
+      && setup.services?.all[number].files.mounts.contains { mount in
+        if case .volume = mount.source { !mount.isReadOnly } else { false }
+      } == true
+    activity.hasExposedConnections = hasVolume && kernel.net.hasRemoteConnections
+    return activity
+  }
 
   private func isReactionToDiskError(_ exit: ChildProcess.Exit?) -> Bool {
     if case .signal(let signal) = exit, Self.crashSignals.contains(signal.rawValue) { return false }

@@ -70,7 +70,7 @@ final class TracedNode {
 
   /// - Parameter namespaces: Nil to run the programs in the tracer's namespaces.
   init(
-    _ number: Int, _ setup: NodeSetup, seed: UInt64, _ namespaces: Namespaces?,
+    _ number: Int, _ setup: NodeSetup, seed: UInt64, _ namespaces: Namespaces?, _ shared: SharedHost,
     report: @escaping (NodeEvent) -> Void
   ) {
     self.number = number
@@ -81,14 +81,14 @@ final class TracedNode {
     let eventFile = namespaces?.outputDirectory.flatMap {
       try? EventFile(in: $0, seenAs: setup.services == nil ? EDDY_OUTPUT_FOLDER : EDDY_SERVICE_OUTPUT)
     }
-    sockets = TracedSockets(host, namespaces)
+    sockets = TracedSockets(host, namespaces, shared, node: number)
     kernel = Kernel(host: host, sockets: sockets, node: number, hosts: setup.hosts)
     scheduler = Scheduler(setup.order, seed: random.next())
     table = ProcessTable(node: number, setup, namespaces, kernel, host, scheduler, report: report)
     output = OutputCollector(node: number, setup, scheduler, table, eventFile, report: report)
     wakeUps = WakeUps(kernel, scheduler, table, output)
     disk = Self.makeDisk(of: number, setup, seed: seed ^ 0xD15C, table, report: report)
-    handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk)
+    handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared.fileTimes)
     handler.node = self
     output.node = self
     // A Maelstrom node has started once it has answered `init`.
@@ -105,6 +105,7 @@ final class TracedNode {
     kernel.didWarn = { [report] in report(NodeEvent(.warning, $0)) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
     kernel.hasDisk = disk != nil
+    kernel.bootID = seed ^ 0xB007
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.sendLine = { [report] in report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
     if let date = setup.date { kernel.clock.wall = date * 1_000_000_000 }
@@ -162,6 +163,16 @@ final class TracedNode {
     if setup.checksInvariants, mayRun { checkInvariants() }
   }
 
+  /// Lets the threads continue that wait for something that a node with shared files may have done. Returns whether any thread
+  /// is runnable now.
+  func wakeAfterPeer(at now: Instant) -> Bool {
+    guard mayRun else { return false }
+    wakeUps.checkAfterPeer()
+    guard scheduler.hasRunnableThreads else { return false }
+    move(to: now)
+    return true
+  }
+
   func move(to now: Instant) {
     if now > self.now { output.beginInstant() }
     scheduler.setTime(now)
@@ -187,6 +198,8 @@ final class TracedNode {
 
 /// What the parts of a node need of its life cycle.
 protocol NodeLifecycle: AnyObject {
+  var name: String { get }
+
   /// False once the node has failed or its main program has exited.
   var mayRun: Bool { get }
 

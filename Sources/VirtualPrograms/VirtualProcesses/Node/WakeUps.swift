@@ -19,8 +19,10 @@ final class WakeUps {
 
   /// The number of turns since the last check.
   private(set) var turnCount = 0
+  /// Whether the node has done something that nodes with shared files may wait for.
+  var hasNewsForPeers = false
   /// Whether a thread has made progress, or has sent a signal, since the last check.
-  var hasRun = false
+  private var hasRun = false
   var hasSignalled = false
   /// The threads that sleep in Linux until the other end of a FIFO is opened.
   var fifoOpeners: [VirtualThread] = []
@@ -37,6 +39,7 @@ final class WakeUps {
     turnCount = 0
     hasRun = false
     hasSignalled = false
+    hasNewsForPeers = true
     fifoOpeners = []
     nextRetry = nil
   }
@@ -49,7 +52,20 @@ final class WakeUps {
   /// Requests a check because processes were killed, which releases their locks and closes their descriptors.
   func noteKill() {
     turnCount += 1
+    noteProgress()
+  }
+
+  func noteProgress() {
     hasRun = true
+    hasNewsForPeers = true
+  }
+
+  /// Resumes the threads that wait for something that another node may have done through a shared file.
+  func checkAfterPeer() {
+    checkDescriptors()
+    kernel.retryBlockedCalls(isUnprompted: false)
+    kernel.wakeAbandonedFutexes()
+    _ = wakeFIFOOpeners()
   }
 
   /// Resumes the threads that wait for something that the threads of the last turns may have done.

@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyProcess
 
 /// The pipes to and from a node's program.
 final class NodeStreams {
@@ -53,11 +54,22 @@ final class NodeStreams {
     return streams
   }
 
-  /// Whether a descriptor is open on a pipe or a socket that is not the node's output or log, nor the output of `session`.
+  /// Whether a descriptor is open on a regular file, or on a pipe or a socket that is not the node's output or log, nor the output of `session`.
   func isOtherChannel(_ descriptor: Int32, session: ExecSession?) -> Bool {
     let id = eddy_channel_id(descriptor)
     let own = [output.number, errors.number] + (session.map { [$0.output.number] } ?? [])
-    return id >= 0 && !own.contains { eddy_channel_id($0) == id }
+    return id >= 0
+      ? !own.contains { eddy_channel_id($0) == id } : FileStatus(of: descriptor)?.isRegular == true
+  }
+
+  /// Whether a descriptor leads to the node's log.
+  ///
+  /// - Parameter includesOutput: Whether standard output is part of the log.
+  func isLog(_ descriptor: Int32, includesOutput: Bool, session: ExecSession?) -> Bool {
+    let id = eddy_channel_id(descriptor)
+    let logs =
+      [errors.number] + (includesOutput ? [output.number] : []) + (session.map { [$0.output.number] } ?? [])
+    return id >= 0 && logs.contains { eddy_channel_id($0) == id }
   }
 
   /// The number of bytes that the program's pipe has no room for.

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import EddyVirtualKernel
 
 /// Values as bytes, for a process that was forked from this one. Both have the same code and the same machine, so a value
 /// without references travels as it lies in memory.
@@ -74,6 +75,7 @@ extension IPCMessage {
       message.put(state.nextDeadline)
       message.put(state.unreadCount, state.unfinishedLine)
       message.put(state.disk)
+      message.put(state.busyCall)
     }
   }
 
@@ -83,7 +85,7 @@ extension IPCMessage {
       states: takeList {
         NodeState(
           node: $0.take(), nextDeadline: $0.take(Instant?.self), unreadCount: $0.take(),
-          unfinishedLine: $0.takeBytes(), disk: $0.take())
+          unfinishedLine: $0.takeBytes(), disk: $0.take(), busyCall: $0.take(SyscallNumber?.self))
       })
   }
 

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import EddyVirtualKernel
 
 /// The next steps of several nodes, all at one instant.
 struct GroupStep {
@@ -62,4 +63,6 @@ struct NodeState {
   /// The beginning of its last output line, if the line has no newline; otherwise empty.
   var unfinishedLine: [UInt8] = []
   var disk = DiskActivity()
+  /// A system call that the node makes all the time. Nil if the node is not busy.
+  var busyCall: SyscallNumber?
 }

@@ -15,12 +15,14 @@ final class Tracer {
 
   private var nodes: [TracedNode] = []
   private var reports: [NodeReport] = []
+  private let sharedHost: SharedHost
 
   /// - Parameters:
   ///   - seeds: One for each node.
   ///   - processor: The processor that this process and the programs share.
   ///   - sharesNamespaces: Whether all nodes are in one namespace of process ids.
   init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
+    sharedHost = SharedHost(setup)
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
     let shared = sharesNamespaces ? Namespaces(node: 0, hosts: setup.hosts, isShared: true) : nil
@@ -31,8 +33,14 @@ final class Tracer {
       var setup = setup
       // Other nodes could send it a signal.
       if sharesNamespaces || namespaces == nil { setup.callsBeforeNotifications = 0 }
-      return TracedNode(number, setup, seed: seed, namespaces) { [unowned self] in
+      return TracedNode(number, setup, seed: seed, namespaces, sharedHost) { [unowned self] in
         reports.append(NodeReport(node: number, event: $0))
+      }
+    }
+    for node in nodes {
+      node.kernel.peers = { [unowned self, number = node.number] in
+        // The nodes are gone when the last processes are killed.
+        nodes.isEmpty ? [] : sharedHost.peers[number].map { nodes[$0].kernel }
       }
     }
   }
@@ -47,19 +55,25 @@ final class Tracer {
 
   func carryOut(_ step: GroupStep) -> GroupReport {
     eddy_give_up_counter()
+    var changed = step.steps.map(\.node)
     for next in step.steps {
       let node = nodes[next.node]
       for command in next.commands { node.execute(command, at: step.time) }
       node.advance(to: step.time)
+      guard node.wakeUps.hasNewsForPeers else { continue }
+      node.wakeUps.hasNewsForPeers = false
+      // A woken peer runs in the next step, at the same instant.
+      changed += sharedHost.peers[next.node].filter { nodes[$0].wakeAfterPeer(at: step.time) }
     }
     defer { reports = [] }
-    return GroupReport(reports: reports, states: step.steps.map { state(of: nodes[$0.node]) })
+    return GroupReport(reports: reports, states: changed.map { state(of: nodes[$0]) })
   }
 
   private func state(of node: TracedNode) -> NodeState {
     NodeState(
       node: node.number, nextDeadline: node.nextDeadline,
       unreadCount: node.output.streams?.unwrittenCount ?? 0,
-      unfinishedLine: node.output.streams?.unfinishedLine ?? [], disk: node.disk?.activity ?? DiskActivity())
+      unfinishedLine: node.output.streams?.unfinishedLine ?? [], disk: node.diskActivity,
+      busyCall: node.scheduler.busyCall)
   }
 }

@@ -86,6 +86,8 @@ package struct DiskActivity: Equatable, Sendable {
   package var syncEnd: Instant?
   /// Whether the node's programs have never changed a file on the disk.
   package var isUnused: Bool
+  /// Whether a power loss would test something even with an unused disk, because it would leave connections half-open.
+  package var hasExposedConnections = false
 
   package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil, isUnused: Bool = false) {
     self.hasUnsynced = hasUnsynced

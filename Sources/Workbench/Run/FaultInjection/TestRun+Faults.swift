@@ -22,7 +22,10 @@ extension TestRun {
   private func give(_ order: NodeOrder, to node: Int) {
     context.perform(.order(order, node: node))
     switch order {
-    case .kill, .cutPower: noteEnd(of: node)
+    case .kill: noteEnd(of: node)
+    case .cutPower:
+      noteEnd(of: node)
+      context.network.cutPower(of: node)
     case .start:
       context.network.start(node)
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }

@@ -19,16 +19,6 @@ extension Kernel {
 // MARK: - File systems
 
 extension Kernel {
-  /// `/proc/PID/mountinfo` of a service, or of a node with a simulated disk. Runtimes read the file to find their control
-  /// groups, and the numbers in the real file depend on what else runs on the host.
-  static let mounts = Array(
-    """
-    1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw
-    2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw
-    3 1 0:3 / /dev/shm rw,nosuid,nodev - tmpfs tmpfs rw
-
-    """.utf8)
-
   /// fsync(2) and its variants. Without a simulated disk they do nothing, because written data survives a kill anyway.
   func sync(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     if hasDisk { return .passThrough }
@@ -62,15 +52,13 @@ extension Kernel {
 // MARK: - CPU and memory
 
 extension Kernel {
-  /// The nanoseconds of a clock tick in times(2): `USER_HZ` is 100.
-  private static let clockTick = 10_000_000
-
   func describeMachine(_ call: Syscall, _ process: VirtualProcess) -> Decision {
     switch MachineArguments(call) {
     case .getrandom(let buffer, let length): return fillRandomly(buffer, count: length, process)
     case .sysinfo(let address):
       let information = SystemInformation(
-        uptime: monotonicTime(of: process) / 1_000_000_000, totalRAM: 8 << 30, freeRAM: 4 << 30,
+        uptime: monotonicTime(of: process) / 1_000_000_000, totalRAM: SimulatedMachine.totalMemory,
+        freeRAM: SimulatedMachine.freeMemory,
         processCount: 100)
       return host.returning(information, at: address, of: process)
     case .getAffinity(let size, let mask):
@@ -83,29 +71,13 @@ extension Kernel {
       for address in [cpu, node] where address != 0 { host.store(UInt32(0), at: address, of: process) }
       return .emulate(0)
     case .times(let address):
-      let tms = (process.queryCPUTime() / Self.clockTick, 0, 0, 0)
+      let tms = (process.queryCPUTime() / SimulatedMachine.clockTick, 0, 0, 0)
       guard address == 0 || host.store(tms, at: address, of: process) else { return .fail(.EFAULT) }
-      return .emulate(monotonicTime(of: process) / Self.clockTick)
+      return .emulate(monotonicTime(of: process) / SimulatedMachine.clockTick)
     case .getrusage(let address):
       return host.returning(ResourceUsage(cpuTime: process.queryCPUTime()), at: address, of: process)
     case nil: return .passThrough
     }
-  }
-
-  /// Replaces the memory and CPU usage that a program has read from `/proc/PID/stat` or `statm` with zeros.
-  func hideStatistics(_ call: Syscall, count: Int, _ process: VirtualProcess) {
-    guard var text = host.bytes(count, at: call.io.address, of: process) else { return }
-    // The program's name is in parentheses, and may contain spaces. statm has no name.
-    let start = text.lastIndex(of: UInt8(ascii: ")")).map { $0 + 1 }
-    var field = start == nil ? 0 : 2
-    for index in (start ?? 0)..<text.count {
-      if text[index] == UInt8(ascii: " ") { field += 1 }
-      let isHidden = start == nil || (10...17).contains(field) || (22...24).contains(field)
-      if isHidden, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(text[index]) {
-        text[index] = UInt8(ascii: "0")
-      }
-    }
-    host.store(bytes: text[...], at: call.io.address, of: process)
   }
 }
 

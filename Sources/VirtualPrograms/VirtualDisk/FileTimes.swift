@@ -1,0 +1,144 @@
+import EddyEventLoop
+import EddyProcess
+package import EddyVirtualKernel
+
+/// The timestamps that programs see on files, which follow the virtual clock.
+///
+/// **Design.** Linux stamps the real files with real time. This table records the virtual time of every change, by inode,
+/// and replaces the timestamps in the results of stat(2). The real files are never touched, because a program of `--bin`
+/// can see the user's files. All nodes of a run share one table, as they can share files. Access times behave as with the
+/// mount option `noatime`.
+///
+/// A file that the run has not changed keeps its modification time, because Python and Java validate caches by it. Its
+/// other timestamps depend on when the file was unpacked, so they are replaced with the modification time.
+package final class FileTimes {
+  private var table: [FileID: StatusResult.Times] = [:]
+  /// The virtual date at which the run starts, in nanoseconds since 1970.
+  private let startTime: Int
+  /// The real time at which the run starts. A newer file without an entry was created by Eddy or by Linux.
+  private let realStartTime: Int
+  /// Whether programs have their own root directories.
+  private let hasOwnRoots: Bool
+
+  package init(startTime: Int, hasOwnRoots: Bool) {
+    self.startTime = startTime
+    self.hasOwnRoots = hasOwnRoots
+    // Files are stamped by a coarse clock, which only a new file shows.
+    let probe = try? FileSystem.memoryFile(with: "")
+    realStartTime =
+      switch probe {
+      case .some(let file): FileStatus(of: file.number)?.modificationTime ?? .max
+      case .none: .max
+      }
+  }
+
+  /// Handles a call that Linux is about to run. Returns a function that takes the call's result, if the result is needed.
+  ///
+  /// - Parameter now: The caller's wall time in nanoseconds since 1970.
+  package func willRun(_ call: Syscall, by thread: VirtualThread, on host: any DiskHost, now: Int) -> (
+    (Int) -> Void
+  )? {
+    let process = thread.process
+    func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
+      host.pathBytes(at: path.address, of: process).flatMap { String(validating: $0, as: UTF8.self) }.flatMap
+      {
+        thread.hostPath(of: $0, from: path.directory, hasOwnRoot: hasOwnRoots, followsLast: followsLast)
+      }
+    }
+    func status(of fd: Int32) -> FileStatus? {
+      host.withDuplicate(of: fd, in: process, FileStatus.init(of:)) ?? nil
+    }
+    func onSuccess(_ body: @escaping (Int) -> Void) -> (Int) -> Void { { if $0 >= 0 { body($0) } } }
+
+    if StatusResult.address(in: call) != nil {
+      return onSuccess { [self] _ in replaceTimes(in: call, host, process) }
+    }
+    if let change = AttributeCall(call, now: now, host, process) {
+      let file: FileStatus? =
+        switch change.target {
+        case .descriptor(let fd): status(of: fd)
+        case .path(let name, let follows):
+          path(name, followsLast: follows).flatMap { FileStatus($0, followsLink: follows) }
+        }
+      return onSuccess { [self] _ in
+        update(file, at: now, access: change.access, modification: change.modification)
+      }
+    }
+    switch FileCall(call, host, process) {
+    case .write(let write) where write.count > 0:
+      if let file = status(of: write.fd), file.isRegular { modified(file, at: now) }
+    case .mmap(let fd): if let file = status(of: fd), file.isRegular { modified(file, at: now) }
+    case .ftruncate(let fd, _), .fallocate(let fd, _, _):
+      let file = status(of: fd)
+      return onSuccess { [self] _ in modified(file, at: now) }
+    case .truncate(let name, _):
+      let file = path(name, followsLast: true).flatMap { FileStatus($0, followsLink: true) }
+      return onSuccess { [self] _ in modified(file, at: now) }
+    case .open(let name, let flags):
+      guard let path = path(name, followsLast: true) else { return nil }
+      let existing = flags.isTemporary ? nil : FileStatus(path, followsLink: true)
+      guard existing == nil || flags.truncates && existing?.isRegular == true else { return nil }
+      return onSuccess { [self] result in
+        guard let file = status(of: Int32(result)), file.isRegular else { return }
+        if existing != nil || !flags.creates && !flags.isTemporary { return modified(file, at: now) }
+        table[file.id] = StatusResult.Times(now)
+        if !flags.isTemporary { modified(directory(of: path), at: now) }
+      }
+    case .mkdir(let name):
+      return path(name).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
+    case .changeEntries(let names, .create):
+      return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
+    case .changeEntries(let names, _):
+      let paths = names.compactMap { path($0) }
+      // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
+      return onSuccess { [self] _ in
+        for path in paths {
+          update(FileStatus(path), at: now)
+          modified(directory(of: path), at: now)
+        }
+      }
+    default: break
+    }
+    return nil
+  }
+
+  /// Records a new file, and the change of its directory.
+  package func created(at path: String, now: Int) {
+    if let file = FileStatus(path) { table[file.id] = StatusResult.Times(now) }
+    modified(directory(of: path), at: now)
+  }
+
+  private func directory(of path: String) -> FileStatus? {
+    FileStatus("/" + path.pathNames.dropLast().joined(separator: "/"), followsLink: true)
+  }
+
+  private func modified(_ file: FileStatus?, at now: Int) { update(file, at: now, modification: now) }
+
+  /// Sets the change time, and the other timestamps that are given.
+  private func update(_ file: FileStatus?, at now: Int, access: Int? = nil, modification: Int? = nil) {
+    guard let file else { return }
+    var times = table[file.id] ?? initialTimes(modified: file.modificationTime)
+    times.access = access ?? times.access
+    times.modification = modification ?? times.modification
+    times.change = now
+    table[file.id] = times
+  }
+
+  private func initialTimes(modified real: Int) -> StatusResult.Times {
+    StatusResult.Times(real < realStartTime ? real : startTime)
+  }
+
+  private func replaceTimes(in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess) {
+    guard var result = StatusResult(call, host, process) else { return }
+    let recorded = table[FileID(device: result.device, number: result.inode)]
+    result.store(
+      recorded ?? initialTimes(modified: result.isSpecial ? .max : result.modificationTime), host, process)
+  }
+}
+
+extension FileStatus {
+  /// In nanoseconds since 1970.
+  fileprivate var modificationTime: Int {
+    Int(min(max(modified.seconds, -1 << 32), 1 << 32) * 1_000_000_000 + modified.nanoseconds)
+  }
+}

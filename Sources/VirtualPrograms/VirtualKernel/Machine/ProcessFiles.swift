@@ -1,0 +1,100 @@
+/// Removes what depends on the host from the files in `/proc/PID`: memory and CPU usage, scheduling, and mounts.
+enum ProcessFiles {
+  /// The files whose real content is the same in every run on one machine.
+  static let reproducibleFiles: Set<Substring> = [
+    "cmdline", "comm", "environ", "auxv", "maps", "mem", "limits", "mounts", "children", "fdinfo", "net",
+    "attr", "uid_map",
+    "gid_map", "setgroups", "oom_score_adj", "oom_adj", "coredump_filter", "loginuid", "sessionid",
+    "personality",
+  ]
+
+  /// Runtimes read the mounts to find their control groups. The real numbers depend on what else runs on the host.
+  static let mountInfo = """
+    1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw
+    2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw
+    3 1 0:3 / /dev/shm rw,nosuid,nodev - tmpfs tmpfs rw
+
+    """
+
+  /// The content of a file. Nil if the model does not have the file.
+  ///
+  /// - Parameters:
+  ///   - isReader: Whether the file describes the process that reads it, which is the only running process.
+  ///   - real: Reads the real file.
+  static func content(of name: Substring, isReader: Bool, real: () -> String) -> String? {
+    switch name {
+    case "stat": stat(real(), isReader: isReader)
+    case "status": status(real(), isReader: isReader)
+    case "statm": "0 0 0 0 0 0 0\n"
+    case "schedstat": "0 0 0\n"
+    case "oom_score", "wchan": "0\n"
+    case "cgroup": "0::/\n"
+    case "cpuset": "/\n"
+    case "mountinfo": mountInfo
+    case "io": mapLines(of: real()) { "\($0.prefix { $0 != ":" }): 0" }
+    case "smaps", "smaps_rollup":
+      mapLines(of: real()) { line in
+        let key = line.prefix { $0 != ":" }
+        return line.hasSuffix(" kB") && !key.hasSuffix("Size") ? "\(key): 0 kB" : String(line)
+      }
+    // Each line of counters follows a line of their names.
+    case "net/snmp", "net/netstat":
+      mapLines(of: real()) {
+        $0.split(separator: " ").map { Int($0) == nil ? $0 : "0" }.joined(separator: " ")
+      }
+    case "net/snmp6": mapLines(of: real()) { "\($0.prefix { !$0.isWhitespace })\t0" }
+    // The counters of the interfaces follow two header lines.
+    case "net/dev":
+      mapLines(of: real()) {
+        $0.contains("|") ? String($0) : "\($0.prefix { $0 != ":" }):" + String(repeating: " 0", count: 16)
+      }
+    default: nil
+    }
+  }
+
+  private static func mapLines(of text: String, _ transform: (Substring) -> String?) -> String {
+    text.split(separator: "\n").compactMap(transform).map { $0 + "\n" }.joined()
+  }
+
+  /// A traced thread that is not running is stopped. To programs, it is sleeping.
+  private static func state(real: Substring, isReader: Bool) -> String {
+    real.hasPrefix("Z") ? "Z (zombie)" : isReader ? "R (running)" : "S (sleeping)"
+  }
+
+  private static func stat(_ text: String, isReader: Bool) -> String {
+    // The program's name is in parentheses, and may contain spaces.
+    guard let nameEnd = text.lastIndex(of: ")") else { return text }
+    let fields = text[text.index(after: nameEnd)...].split { $0 == " " || $0 == "\n" }.enumerated().map {
+      index, real -> Substring in
+      // The numbers of proc_pid_stat(5).
+      switch index + 3 {
+      case 3: state(real: real, isReader: isReader).prefix(1)
+      case 18: "20"
+      // Flags, page faults, CPU times, nice, start time, memory, wchan, processor and delays.
+      case 9...17, 19, 22...24, 35, 39, 42...44: "0"
+      default: real
+      }
+    }
+    return text[...nameEnd] + " " + fields.joined(separator: " ") + "\n"
+  }
+
+  private static func status(_ text: String, isReader: Bool) -> String {
+    mapLines(of: text) { line in
+      let key = line.prefix { $0 != ":" }
+      switch key {
+      case "Name", "Umask", "Tgid", "Pid", "PPid", "Uid", "Gid", "FDSize", "Groups", "NStgid", "NSpid",
+        "NSpgid", "NSsid",
+        "Threads", "SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt", "CapInh", "CapPrm", "CapEff", "CapBnd",
+        "CapAmb",
+        "NoNewPrivs", "Seccomp", "Seccomp_filters":
+        return String(line)
+      case "State": return "State:\t" + state(real: line.dropFirst("State:\t".count), isReader: isReader)
+      case "Cpus_allowed", "Mems_allowed": return "\(key):\t1"
+      case "TracerPid", "Cpus_allowed_list", "Mems_allowed_list", "voluntary_ctxt_switches",
+        "nonvoluntary_ctxt_switches":
+        return "\(key):\t0"
+      default: return key.hasPrefix("Vm") || key.hasPrefix("Rss") ? "\(key):\t       0 kB" : nil
+      }
+    }
+  }
+}

@@ -1,0 +1,29 @@
+import EddyTiming
+
+/// Delays the threads that compute without system calls, so that virtual time advances and the run ends.
+///
+/// A node that is preempted again and again sleeps longer, and computes less in between.
+struct PreemptionBackoff {
+  /// The number of consecutive preemptions, and the end of the last sleep.
+  private var count = 0
+  private var sleepEnd = Instant.zero
+
+  /// The CPU time without a stop after which a thread is preempted.
+  func computationLimit(at now: Instant) -> Duration {
+    let before = isComputing(now) ? count : 0
+    return .milliseconds(before < 4 ? 500 : max(20, 500 >> (before - 3)))
+  }
+
+  /// Counts a preemption. Returns how long the thread sleeps.
+  mutating func countComputation(at now: Instant) -> Duration {
+    count = isComputing(now) ? min(count + 1, 32) : 1
+    let pause = Duration.milliseconds(500 * min(4, 1 + count / 8))
+    sleepEnd = max(sleepEnd, now + pause)
+    return pause
+  }
+
+  private func isComputing(_ now: Instant) -> Bool { count > 0 && now <= sleepEnd + .seconds(1) }
+
+  /// The delay of a thread that has slept in Linux `count` times in a row: 1 ms to 256 ms.
+  static func pause(afterWaits count: Int) -> Duration { .milliseconds(1 << min(count, 8)) }
+}

@@ -1,0 +1,66 @@
+import EddyProcess
+import EddyServices
+import EddyVirtualDisk
+import EddyVirtualKernel
+
+/// What the nodes of a run have in common through the host's file system.
+final class SharedHost {
+  let fileTimes: FileTimes
+  /// For each node, the other nodes that can wake its threads through a socket, a FIFO, a lock or inotify.
+  private(set) var peers: [[Int]]
+  /// The node that has bound each Unix socket with a path.
+  private var socketOwners: [FileID: Int] = [:]
+
+  init(_ setup: NodeSetup) {
+    let hasOwnRoots = setup.services != nil
+    fileTimes = FileTimes(
+      startTime: setup.date.map { $0 * 1_000_000_000 } ?? NodeClock.defaultDate, hasOwnRoots: hasOwnRoots)
+    let services = setup.services?.all ?? []
+    peers = setup.hosts.names.indices.map { node in
+      services.indices.filter { $0 != node && Self.shareWritableFiles(services[node], services[$0]) }
+    }
+  }
+
+  private static func shareWritableFiles(_ a: ServiceDefinition, _ b: ServiceDefinition) -> Bool {
+    a.files.mounts.contains { first in
+      b.files.mounts.contains { second in
+        guard !first.isReadOnly || !second.isReadOnly else { return false }
+        switch (first.source, second.source) {
+        case (.volume(let x), .volume(let y)): return x == y
+        case (.path(let x), .path(let y)):
+          guard let x = try? FileSystem.realPath(x), let y = try? FileSystem.realPath(y) else { return false }
+          return x.path(below: y) != nil || y.path(below: x) != nil
+        default: return false
+        }
+      }
+    }
+  }
+
+  func didBindSocket(at path: String, by thread: VirtualThread, of node: Int, wallTime: Int) {
+    guard let file = locate(path, thread), let status = FileStatus(file) else { return }
+    socketOwners[status.id] = node
+    fileTimes.created(at: file, now: wallTime)
+  }
+
+  /// False if a path leads to a socket of the host. A socket of another node makes the two nodes peers.
+  func mayReachSocket(at path: String, by thread: VirtualThread, of node: Int) -> Bool {
+    // If the path leads to no socket, Linux reports the error.
+    guard let status = locate(path, thread).flatMap({ FileStatus($0, followsLink: true) }),
+      status.isSocket
+    else { return true }
+    guard let owner = socketOwners[status.id] else { return false }
+    if owner != node, !peers[node].contains(owner) {
+      peers[node].append(owner)
+      peers[owner].append(node)
+    }
+    return true
+  }
+
+  private func locate(_ path: String, _ thread: VirtualThread) -> String? {
+    // Programs use these directories to shorten a long path.
+    for directory in ["/proc/self/fd/", "/dev/fd/"] where path.hasPrefix(directory) {
+      return "/proc/\(thread.id)/fd/\(path.dropFirst(directory.count))"
+    }
+    return thread.hostPath(of: path, from: nil, hasOwnRoot: true, followsLast: true)
+  }
+}

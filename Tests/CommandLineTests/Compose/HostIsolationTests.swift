@@ -1,0 +1,235 @@
+import Testing
+
+/// Nothing of the host shows through unnoticed: programs see only the seed and the virtual clock.
+@Suite struct HostIsolationTests {
+  /// A project whose service `app` runs a script that stops at the first failing command.
+  private func makeProject(_ script: String) throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: "app: {command: [bash, -e, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
+    try project.write("script", script)
+    return project
+  }
+
+  /// Runs the project, expects a valid and reproducible run, and returns the log of `app`.
+  private func run(_ project: ProjectFolder, _ flags: String = "") throws -> [String] {
+    let (code, text) = try project.eddy("simulate . --until app \(flags)")
+    #expect(code == 0 && text.contains("reproducible: yes"), "\(text)")
+    return try project.lines("node-logs/app.log")
+  }
+
+  /// The values of the log lines that end with `key=value`.
+  private func values(_ key: String, in log: [String]) -> [String] {
+    var found: [String] = []
+    for line in log {
+      let word = String(line.split(separator: " ").last ?? "")
+      if word.hasPrefix(key + "=") { found.append(String(word.dropFirst(key.count + 1))) }
+    }
+    return found
+  }
+
+  // MARK: - /proc and /sys
+
+  @Test func `random UUIDs and the boot ID follow the seed`() throws {
+    let script = #"""
+      for name in uuid boot_id uuid boot_id; do
+        value=$(cat /proc/sys/kernel/random/$name)
+        echo "$name=$value"
+        [[ $value =~ ^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$ ]]
+      done
+      """#
+    let project = try makeProject(script)
+    let first = try run(project, "--seed 1")
+    let again = try run(project, "--seed 1")
+    let other = try run(project, "--seed 2")
+    #expect(first == again)
+    let uuids = values("uuid", in: first)
+    let bootIDs = values("boot_id", in: first)
+    #expect(Set(uuids).count == 2)
+    #expect(bootIDs.count == 2 && Set(bootIDs).count == 1)
+    #expect(Set(uuids).isDisjoint(with: values("uuid", in: other)))
+    #expect(Set(bootIDs).isDisjoint(with: values("boot_id", in: other)))
+  }
+
+  @Test func `the uptime follows the virtual clock`() throws {
+    let script = #"""
+      read before idle < /proc/uptime
+      sleep 10
+      read after idle < /proc/uptime
+      echo "elapsed=$(((10#${after/./} - 10#${before/./} + 50) / 100))"
+      """#
+    let log = try run(makeProject(script))
+    #expect(values("elapsed", in: log) == ["10"], "\(log)")
+  }
+
+  @Test(arguments: ["uptime", "loadavg", "stat", "meminfo", "cpuinfo", "self/status", "self/stat"])
+  func `a file in proc is identical in two runs`(name: String) throws {
+    let project = try makeProject("sleep 1; grep . /proc/\(name)")
+    let first = try run(project)
+    let again = try run(project)
+    #expect(first == again)
+  }
+
+  @Test func `the machine has one CPU, 8 GiB of memory and a fixed kernel release`() throws {
+    let script = #"""
+      echo "online=$(getconf _NPROCESSORS_ONLN)"
+      echo "configured=$(getconf _NPROCESSORS_CONF)"
+      echo "processors=$(grep -c ^processor /proc/cpuinfo)"
+      while read key size unit; do
+        if test "$key" = MemTotal:; then echo "memory=$size$unit"; fi
+      done < /proc/meminfo
+      echo "release=$(uname -r)"
+      """#
+    let log = try run(makeProject(script))
+    #expect(values("online", in: log) == ["1"])
+    #expect(values("configured", in: log) == ["1"])
+    #expect(values("processors", in: log) == ["1"])
+    #expect(values("memory", in: log) == ["8388608kB"])
+    #expect(values("release", in: log) == ["5.15.0"])
+  }
+
+  @Test func `reading a host file that is not modeled is reported`() throws {
+    let project = try makeProject("cat /proc/interrupts > /dev/null")
+    let (_, text) = try project.eddy("simulate . --until app")
+    #expect(text.contains("reproducible: no") && text.contains("/proc/interrupts"), "\(text)")
+  }
+
+  // MARK: - File timestamps
+
+  @Test(arguments: ["/data", "/tmp"])
+  func `file timestamps follow the virtual clock`(directory: String) throws {
+    // Prints each timestamp in whole minutes since the start, or "none" if the file system does not record it.
+    let script = #"""
+      start=$(date -u -d 2026-01-01 +%s)
+      show() {
+        local minutes=()
+        for time in $(stat -c "$2" "$3"); do
+          if test $time = 0; then minutes+=(none); else minutes+=($(((time - start + 30) / 60))); fi
+        done
+        (IFS=,; echo "$1=${minutes[*]}")
+      }
+      mkdir work
+      sleep 60; echo one > work/file; show created '%Y %Z' work/file
+      sleep 60; echo two >> work/file; show appended '%Y %Z' work/file
+      sleep 60; touch work/file; show touched '%Y %Z' work/file
+      sleep 60; mv work/file work/renamed; show directory '%Y %Z' work; show renamed %Y work/renamed
+      sleep 60; touch -d '2025-12-31 23:58:30 UTC' work/renamed; show explicit '%Y %Z' work/renamed
+      show birth %W work/renamed
+      """#
+    let project = try makeProject("cd \(directory)\n" + script)
+    let log = try run(project, "--time-limit 600")
+    #expect(values("created", in: log) == ["1,1"])
+    #expect(values("appended", in: log) == ["2,2"])
+    #expect(values("touched", in: log) == ["3,3"])
+    #expect(values("directory", in: log) == ["4,4"])
+    #expect(values("renamed", in: log) == ["3"])
+    #expect(values("explicit", in: log) == ["-1,5"])
+    let birth = values("birth", in: log)
+    #expect(birth == ["1"] || birth == ["none"])
+  }
+
+  @Test(arguments: ["/data", "/tmp"]) func `find selects files by their virtual age`(directory: String) throws
+  {
+    let script = #"""
+      mkdir work
+      touch work/old
+      sleep 240
+      touch work/new
+      find work -type f -mmin +2 -printf 'stale=%f\n'
+      find work -type f -mmin -2 -printf 'fresh=%f\n'
+      """#
+    let project = try makeProject("cd \(directory)\n" + script)
+    let log = try run(project, "--time-limit 600")
+    #expect(values("stale", in: log) == ["old"])
+    #expect(values("fresh", in: log) == ["new"])
+  }
+
+  // MARK: - Reproducibility
+
+  @Test func `a run does not depend on the CPU affinity, time zone, locale or working directory`() throws {
+    let script = #"""
+      # A service without an image inherits TZ, like the rest of the host's installation.
+      date -u
+      pwd
+      echo "$LANG"
+      nproc
+      getconf _NPROCESSORS_ONLN
+      grep Cpus_allowed /proc/self/status
+      cat /proc/sys/kernel/random/uuid
+      printf '%s\n' b A a B | sort
+      touch /data/file
+      TZ=UTC ls -l /data/file
+      """#
+    let project = try makeProject(script)
+    let simulate = "eddy simulate $root/compose.yaml --until app --seed 3 --store $root/store"
+    let first = try project.shell("root=$PWD; TZ=UTC LANG=C \(simulate)")
+    let firstLog = try project.lines("node-logs/app.log")
+    // The last CPU that this process may use.
+    let cpu = "$(taskset -pc $$ | grep -o '[0-9]*$')"
+    let second = try project.shell(
+      "root=$PWD; mkdir other; cd other; TZ=JST-9 LANG=C.UTF-8 taskset -c \(cpu) \(simulate)")
+    let secondLog = try project.lines("node-logs/app.log")
+    #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
+    #expect(firstLog == secondLog)
+    let firstDigest = first.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
+    let secondDigest = second.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
+    #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
+  }
+
+  @Test func `verify compares logs`() throws {
+    // The host's kernel gives each pipe a new inode number.
+    let project = try makeProject("stat -L -c %i /proc/self/fd/1")
+    let (_, text) = try project.eddy("simulate . --until app --verify")
+    #expect(text.contains("reproducible: no"), "\(text)")
+  }
+
+  // MARK: - Unix sockets
+
+  @Test(arguments: ["SOCK_STREAM", "SOCK_DGRAM"])
+  func `a program reaches its own Unix socket but not one outside the simulation`(type: String) throws {
+    let node = #"""
+      #!/usr/bin/env python3
+      import errno, socket, sys
+      kind, directory = getattr(socket, sys.argv[1]), sys.argv[2]
+      def send(name):
+          with socket.socket(socket.AF_UNIX, kind) as sender:
+              try:
+                  if kind == socket.SOCK_STREAM:
+                      sender.connect(f"{directory}/{name}.sock")
+                      sender.send(b"hello")
+                  else:
+                      sender.sendto(b"hello", f"{directory}/{name}.sock")
+                  print(f"{name}=sent", file=sys.stderr)
+              except OSError as error:
+                  print(f"{name}={errno.errorcode[error.errno]}", file=sys.stderr)
+      send("outside")
+      with socket.socket(socket.AF_UNIX, kind) as own:
+          own.bind(f"{directory}/inside.sock")
+          if kind == socket.SOCK_STREAM:
+              own.listen()
+          send("inside")
+          with own.accept()[0] if kind == socket.SOCK_STREAM else own as receiver:
+              print("received=" + receiver.recv(5).decode(), file=sys.stderr)
+      """#
+    let driver = #"""
+      import os, select, socket, subprocess, sys
+      kind = getattr(socket, sys.argv[1])
+      with socket.socket(socket.AF_UNIX, kind) as outside:
+          outside.bind(os.getcwd() + "/outside.sock")
+          if kind == socket.SOCK_STREAM:
+              outside.listen()
+          simulate = "eddy simulate --bin ./node.py --check none --node-count 1 --".split()
+          code = subprocess.call(simulate + [sys.argv[1], os.getcwd()])
+          print("pending:", len(select.select([outside], [], [], 0)[0]))
+      sys.exit(code)
+      """#
+    let project = try ProjectFolder(services: "")
+    try project.write("node.py", node)
+    try project.write("driver.py", driver)
+    let (code, text) = try project.shell("rm compose.yaml; python3 -S driver.py \(type)")
+    #expect(code == 0 && text.contains("pending: 0") && text.contains("/outside.sock"), "\(text)")
+    let log = try project.lines("node-logs/n0.log")
+    #expect(values("outside", in: log) == ["ECONNREFUSED"])
+    #expect(values("inside", in: log) == ["sent"])
+    #expect(values("received", in: log) == ["hello"])
+  }
+}
