@@ -55,7 +55,11 @@ static void limit_stack(void) {
 
 /// Sets the same limit of open files on every host that allows it. Servers size their tables by that limit.
 static void limit_descriptors(void) {
-  const struct rlimit limit = {65536, 65536};
+  struct rlimit limit = {0, 0};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = 65536;
+  // A higher hard limit stays, so that an entrypoint can still raise its limit.
+  if (limit.rlim_max < limit.rlim_cur) limit.rlim_max = limit.rlim_cur;
   setrlimit(RLIMIT_NOFILE, &limit);
 }
 

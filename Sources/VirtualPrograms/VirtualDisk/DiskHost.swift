@@ -32,8 +32,26 @@ extension VirtualThread {
   package func hostPath(of path: String, from directory: Int32?, hasOwnRoot: Bool, followsLast: Bool)
     -> String?
   {
-    let start = path.utf8.first == UInt8(ascii: "/") ? "root" : directory.map { "fd/\($0)" } ?? "cwd"
+    var path = path
+    var start = path.utf8.first == UInt8(ascii: "/") ? "root" : directory.map { "fd/\($0)" } ?? "cwd"
+    while start == "root", let (link, rest) = Self.splitOwnLink(path) {
+      if rest.isEmpty { return "/proc/\(id)/\(link)" }
+      (start, path) = (link, link == "root" ? "/" + rest : rest)
+    }
     guard hasOwnRoot else { return "/proc/\(id)/\(start)/\(path)" }
     return RootFolder("/proc/\(id)/root").locate(path, from: "/proc/\(id)/\(start)", followsLast: followsLast)
+  }
+
+  /// Splits `/proc/self/fd/3/name` into `fd/3` and `name`. Nil for a path that does not begin with a link in `/proc/self`.
+  /// The tracer cannot follow such a link, because `self` would be the tracer.
+  private static func splitOwnLink(_ path: String) -> (link: String, rest: String)? {
+    guard path.hasPrefix("/proc/") || path.hasPrefix("/dev/fd/") else { return nil }
+    var names = path.split(separator: "/").dropFirst()
+    if path.hasPrefix("/proc/") {
+      guard let process = names.popFirst(), process == "self" || process == "thread-self" else { return nil }
+    }
+    guard let first = names.first, first == "fd" || first == "cwd" || first == "root" else { return nil }
+    let count = first == "fd" ? 2 : 1
+    return (names.prefix(count).joined(separator: "/"), names.dropFirst(count).joined(separator: "/"))
   }
 }

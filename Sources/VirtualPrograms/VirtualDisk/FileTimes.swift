@@ -67,7 +67,6 @@ package final class FileTimes {
     switch FileCall(call, host, process) {
     case .write(let write) where write.count > 0:
       if let file = status(of: write.fd), file.isRegular { modified(file, at: now) }
-    case .mmap(let fd): if let file = status(of: fd), file.isRegular { modified(file, at: now) }
     case .ftruncate(let fd, _), .fallocate(let fd, _, _):
       let file = status(of: fd)
       return onSuccess { [self] _ in modified(file, at: now) }

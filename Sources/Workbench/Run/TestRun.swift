@@ -40,6 +40,8 @@ public final class TestRun {
   var leaderCount = 0
   /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
   package var disksUnusedUntil: [String: Instant] = [:]
+  /// For each node, the times of the power losses that found its disk unused but left connections half-open.
+  package var lossesWithConnections: [String: [Instant]] = [:]
   /// The nemesis's view of the nodes' simulated disks; nil if they have none. To be set before the run begins.
   package var diskProbe: DiskProbe?
   /// Storage of the last message parsed, reused for the next one unless a message still refers to it.

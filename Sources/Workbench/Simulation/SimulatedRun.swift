@@ -147,10 +147,11 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
-        if case .order(let order, let node) = command,
-          order == .kill || order == .cutPower && !nodes.diskActivity(of: node).hasExposedConnections
-        {
+        if case .order(let order, let node) = command, order == .kill || order == .cutPower {
           noteUnusedDisk(of: node)
+          if order == .cutPower, nodes.diskActivity(of: node).hasExposedConnections {
+            run.lossesWithConnections[run.options.nodes[node], default: []].append(run.now)
+          }
         }
         switch command {
         // The host of a program still loses power, so that only the disk differs from the original run.

@@ -24,6 +24,21 @@ import Testing
     try expectDone(script, in: makeProject())
   }
 
+  @Test func `a loop that only logs lets virtual time pass`() throws {
+    let project = try ProjectFolder(
+      services: """
+        loop: {command: [bash, /p/script], volumes: ['.:/p:ro', 'data:/data']}
+        app: {command: sleep 0.03}
+        """)
+    try project.write("script", "while :; do echo $((++count)); done")
+    let (code, text) = try project.shell("timeout 120 eddy simulate . --until app --disk")
+    #expect(code == 0, "\(text)")
+    let counts = try project.lines("node-logs/loop.log").compactMap {
+      Int($0.split(separator: " ").last ?? "")
+    }
+    #expect((1_000..<150_000).contains(counts.max() ?? 0))
+  }
+
   @Test func `a retry loop on loopback reaches its deadline`() throws {
     let script = #"""
       python3 -S - <<'END'

@@ -29,6 +29,49 @@ import Testing
 
   // MARK: - /proc and /sys
 
+  @Test func `a socket that is bound through a link in proc belongs to the run`() throws {
+    let script = #"""
+      cd /data
+      python3 -S - <<'END'
+      import os, socket
+      fd = os.open(".", os.O_RDONLY)
+      for number, directory in enumerate(["/proc/self/cwd", f"/proc/thread-self/fd/{fd}", "/proc/self/root/data"]):
+          listener = socket.socket(socket.AF_UNIX)
+          listener.bind(f"{directory}/s{number}")
+          listener.listen()
+          socket.socket(socket.AF_UNIX).connect(f"/data/s{number}")
+          print(f"connected={number}")
+      END
+      """#
+    #expect(values("connected", in: try run(makeProject(script))) == ["0", "1", "2"])
+  }
+
+  @Test func `timestamps follow unusual ways to change a file`() throws {
+    let script = #"""
+      cd /data
+      python3 -S - <<'END'
+      import ctypes, mmap, os, sys, time
+      def report(name):
+          print(f"{name}={int(os.stat(name).st_mtime)}", file=sys.stderr)
+      fd = os.open("link", os.O_CREAT | os.O_RDWR)
+      os.write(fd, b"x")
+      os.utime(f"/proc/self/fd/{fd}", (1000, 1000))
+      mmap.mmap(fd, 1)
+      report("link")
+      open("late", "w").close()
+      ctypes.CDLL(None).syscall(132, b"late", (ctypes.c_long * 2)(2200000000, 2200000000))
+      report("late")
+      os.close(1)
+      os.open("output", os.O_CREAT | os.O_WRONLY)
+      time.sleep(5)
+      os.write(1, b"x")
+      print(f"age={int(time.time() - os.stat('output').st_mtime)}", file=sys.stderr)
+      END
+      """#
+    let log = try run(makeProject(script))
+    #expect(["link", "late", "age"].flatMap { values($0, in: log) } == ["1000", "2200000000", "0"])
+  }
+
   @Test func `random UUIDs and the boot ID follow the seed`() throws {
     let script = #"""
       for name in uuid boot_id uuid boot_id; do
@@ -184,12 +227,18 @@ import Testing
 
   // MARK: - Unix sockets
 
-  @Test(arguments: ["SOCK_STREAM", "SOCK_DGRAM"])
-  func `a program reaches its own Unix socket but not one outside the simulation`(type: String) throws {
+  @Test(arguments: ["SOCK_STREAM", "SOCK_DGRAM"], ["plain", "through proc", "not UTF-8"])
+  func `a program reaches its own Unix socket but not one outside the simulation`(type: String, path: String)
+    throws
+  {
     let node = #"""
       #!/usr/bin/env python3
       import errno, socket, sys
       kind, directory = getattr(socket, sys.argv[1]), sys.argv[2]
+      if sys.argv[3] == "through proc":
+          directory = "/proc/self/root" + directory
+      if sys.argv[3] == "not UTF-8":
+          directory += "/\udce9"
       def send(name):
           with socket.socket(socket.AF_UNIX, kind) as sender:
               try:
@@ -213,19 +262,21 @@ import Testing
     let driver = #"""
       import os, select, socket, subprocess, sys
       kind = getattr(socket, sys.argv[1])
+      directory = "\udce9" if sys.argv[2] == "not UTF-8" else "."
+      os.makedirs(directory, exist_ok=True)
       with socket.socket(socket.AF_UNIX, kind) as outside:
-          outside.bind(os.getcwd() + "/outside.sock")
+          outside.bind(directory + "/outside.sock")
           if kind == socket.SOCK_STREAM:
               outside.listen()
           simulate = "eddy simulate --bin ./node.py --check none --node-count 1 --".split()
-          code = subprocess.call(simulate + [sys.argv[1], os.getcwd()])
+          code = subprocess.call(simulate + [sys.argv[1], os.getcwd(), sys.argv[2]])
           print("pending:", len(select.select([outside], [], [], 0)[0]))
       sys.exit(code)
       """#
     let project = try ProjectFolder(services: "")
     try project.write("node.py", node)
     try project.write("driver.py", driver)
-    let (code, text) = try project.shell("rm compose.yaml; python3 -S driver.py \(type)")
+    let (code, text) = try project.shell("rm compose.yaml; python3 -S driver.py \(type) '\(path)'")
     #expect(code == 0 && text.contains("pending: 0") && text.contains("/outside.sock"), "\(text)")
     let log = try project.lines("node-logs/n0.log")
     #expect(values("outside", in: log) == ["ECONNREFUSED"])

@@ -11,7 +11,7 @@ private let hasDirectIO: Bool = {
 @Suite struct HostPowerLossTests {
   // MARK: - The network
 
-  /// Holds its connections open. It writes a file, because a power loss that affects no file has no effect.
+  /// Holds its connections open. It writes a file, so that a power loss affects its disk too.
   private static let server = #"""
     import socket
     listener = socket.create_server(("", 9000))
@@ -64,6 +64,21 @@ private let hasDirectIO: Bool = {
       """#
     let seen = try results(of: client, fault: "power-loss")
     #expect(seen == ["timeout", "ConnectionResetError"])
+  }
+
+  @Test(arguments: [true, false])
+  func `a power loss of an unused disk has an effect only on open connections`(connects: Bool) throws {
+    let project = try ProjectFolder(
+      services: """
+        server: {command: python3 -S /p/server.py, volumes: ['.:/p:ro', 'data:/data']}
+        client: {command: bash /p/client, volumes: ['.:/p:ro']}
+        """)
+    try project.write(
+      "server.py", "import socket, time\nlistener = socket.create_server(('', 9000))\ntime.sleep(99)\n")
+    try project.write("client", "sleep 1\n\(connects ? "exec 3<>/dev/tcp/server/9000" : "")\nsleep 3\n")
+    let (_, text) = try project.eddy("simulate . --until client --fault 'power-loss server 2..3'")
+    #expect(text.contains(connects ? "Valid: all checks passed" : "it affected no files"), "\(text)")
+    #expect(text.contains("only its connections were affected") == connects, "\(text)")
   }
 
   @Test func `a host without power does not refuse a connection`() throws {

@@ -54,8 +54,8 @@ struct ProgramFlags: ParsableArguments {
     help: """
       Run the seed twice to detect nondeterminism, and show the first line that differs. Use --verify on a \
       flaky test, or when the same seed gives different results. --verify compares the messages that nodes \
-      print on standard output, the events from the Antithesis SDK, and the results of test commands. \
-      --verify does not compare logs (standard error) or the data on sockets.
+      print on standard output, their logs, the events from the Antithesis SDK, and the results of test \
+      commands. --verify does not compare the data on sockets.
       """
   )
   var verify = false

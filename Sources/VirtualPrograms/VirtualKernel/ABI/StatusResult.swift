@@ -123,13 +123,15 @@ package struct AttributeCall {
     let address = call.arguments[call.number == .utimensat ? 2 : 1]
     func time(_ index: UInt64) -> Int? {
       guard address != 0 else { return now }
+      let limit = TimeValue.latest / 1_000_000_000
       guard call.number != .utime else {
-        return host.load(Int32.self, at: address &+ 8 * index, of: process).map { Int($0) * 1_000_000_000 }
+        return host.load(Int.self, at: address &+ 8 * index, of: process).map {
+          min(max($0, -limit), limit) * 1_000_000_000
+        }
       }
       guard let value = host.load(TimeValue.self, at: address &+ 16 * index, of: process) else { return nil }
       if value.fraction == UTIME_OMIT { return nil }
       if value.fraction == UTIME_NOW { return now }
-      let limit = TimeValue.latest / 1_000_000_000
       return min(max(value.seconds, -limit), limit) * 1_000_000_000 &+ value.fraction
         &* (call.number == .utimes ? 1000 : 1)
     }

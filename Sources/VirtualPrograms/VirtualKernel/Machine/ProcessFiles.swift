@@ -1,6 +1,6 @@
 /// Removes what depends on the host from the files in `/proc/PID`: memory and CPU usage, scheduling, and mounts.
 enum ProcessFiles {
-  /// The files whose real content is the same in every run on one machine.
+  /// The files whose real content is the same in every run on one machine, apart from device and inode numbers.
   static let reproducibleFiles: Set<Substring> = [
     "cmdline", "comm", "environ", "auxv", "maps", "mem", "limits", "mounts", "children", "fdinfo", "net",
     "attr", "uid_map",

@@ -89,7 +89,8 @@ final class StopHandler: SyscallHandler {
       output.streams?.isLog($0, includesOutput: setup.stdout == .log, session: table.sessions[process.id])
         == true
     }
-    if isLog == true { return run(thread) }
+    // Log lines cost nothing, so that they leave the schedule as it is, unless the node is busy already.
+    if isLog == true { return (scheduler.busyCall == nil ? nil : delayIfBusy(call, thread)) ?? run(thread) }
     guard table.redirected.contains(process.id), kernel.writesAtOnce(call, by: thread) else { return nil }
     return delayIfBusy(call, thread) ?? passThrough(call, of: thread)
   }
@@ -202,6 +203,12 @@ extension StopHandler {
     guard updateTimes != nil || decision != .passThrough else { return run(thread) }
     return step(thread, through: call, as: replacement) { result in
       updateTimes?(result)
+      // A file that is opened after close(1) takes the place of standard output.
+      if [.open, .openat, .creat].contains(call.number), (1...2).contains(result),
+        !table.redirected.contains(thread.process.id)
+      {
+        _ = stopAtOutput(Int32(result), of: thread)
+      }
       guard decision != .passThrough, case .delay(let time, let finalResult) = disk?.returned(result) else {
         return run(thread)
       }

@@ -10,6 +10,8 @@ final class SharedHost {
   private(set) var peers: [[Int]]
   /// The node that has bound each Unix socket with a path.
   private var socketOwners: [FileID: Int] = [:]
+  /// The same for paths that are not UTF-8, by file name.
+  private var socketOwnersByName: [Substring: Int] = [:]
 
   init(_ setup: NodeSetup) {
     let hasOwnRoots = setup.services != nil
@@ -37,6 +39,7 @@ final class SharedHost {
   }
 
   func didBindSocket(at path: String, by thread: VirtualThread, of node: Int, wallTime: Int) {
+    if let name = undecodableName(path) { socketOwnersByName[name] = node }
     guard let file = locate(path, thread), let status = FileStatus(file) else { return }
     socketOwners[status.id] = node
     fileTimes.created(at: file, now: wallTime)
@@ -44,11 +47,16 @@ final class SharedHost {
 
   /// False if a path leads to a socket of the host. A socket of another node makes the two nodes peers.
   func mayReachSocket(at path: String, by thread: VirtualThread, of node: Int) -> Bool {
-    // If the path leads to no socket, Linux reports the error.
-    guard let status = locate(path, thread).flatMap({ FileStatus($0, followsLink: true) }),
-      status.isSocket
-    else { return true }
-    guard let owner = socketOwners[status.id] else { return false }
+    let owner: Int?
+    if let status = locate(path, thread).flatMap({ FileStatus($0, followsLink: true) }), status.isSocket {
+      owner = socketOwners[status.id]
+    } else if let name = undecodableName(path) {
+      owner = socketOwnersByName[name]
+    } else {
+      // The path leads to no socket, and Linux reports the error.
+      return true
+    }
+    guard let owner else { return false }
     if owner != node, !peers[node].contains(owner) {
       peers[node].append(owner)
       peers[owner].append(node)
@@ -57,10 +65,11 @@ final class SharedHost {
   }
 
   private func locate(_ path: String, _ thread: VirtualThread) -> String? {
-    // Programs use these directories to shorten a long path.
-    for directory in ["/proc/self/fd/", "/dev/fd/"] where path.hasPrefix(directory) {
-      return "/proc/\(thread.id)/fd/\(path.dropFirst(directory.count))"
-    }
-    return thread.hostPath(of: path, from: nil, hasOwnRoot: true, followsLast: true)
+    thread.hostPath(of: path, from: nil, hasOwnRoot: true, followsLast: true)
+  }
+
+  /// The file name, if a path is not UTF-8 and so cannot be looked up.
+  private func undecodableName(_ path: String) -> Substring? {
+    path.unicodeScalars.contains("\u{FFFD}") ? path.split(separator: "/").last : nil
   }
 }

@@ -61,6 +61,8 @@ extension TestRun {
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
       guard interval.fault == .powerLoss, haveUnusedDisks(running, at: interval.start) else { return nil }
+      let times = running.flatMap { lossesWithConnections[$0] ?? [] }
+      if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
       return
         """
         it affected no files, because \(running.enumerated(limit: 4)) had written nothing to a simulated \
