@@ -198,6 +198,7 @@ def document(table: list[Comparison], random: list[str]) -> str:
         "uses the next letter of the alphabet, so `A100 _50` means 100 bytes from the first write, followed by 50 zeros.\n"
         "Files stay open until `close`.\n\n"
         "- `empty` opens a file with `O_TRUNC`.\n"
+        "- `direct` writes with `O_DIRECT`.\n"
         "- `store` writes to a shared memory mapping.\n"
         "- `reserve` allocates space beyond the end of a file.\n"
         "- `commit` calls fsync on a changed directory, which commits the journal.\n"

@@ -131,6 +131,12 @@ class Calls:
     def write(self, name: str, offset: int, count: int, flag: str = "O_RDWR") -> None:
         os.pwrite(self._open(name, os.O_RDWR | getattr(os, flag)), self._data(count), offset)
 
+    def direct(self, name: str, offset: int, count: int) -> None:
+        """A write with O_DIRECT, which needs aligned memory."""
+        with mmap.mmap(-1, count) as aligned:
+            aligned.write(self._data(count))
+            os.pwrite(self._open(name, os.O_RDWR | os.O_DIRECT), aligned, offset)
+
     def store(self, name: str, offset: int, count: int) -> None:
         self._map(name, offset + count)[offset:offset + count] = self._data(count)
 

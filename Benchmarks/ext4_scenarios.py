@@ -61,6 +61,18 @@ TABLE = {
         ("append a 4096; write a 12288 10 O_DSYNC", "a: A4096 B4096 _4096 D10"),
         ("append a 4096; write a 0 10 O_DSYNC", "a: D10 A4086 B4096"),
     ),
+    "Direct I/O": after(
+        BLOCKS + "; create b; append b 100",
+        ("direct a 0 4096", "a: A4096 B4096, b: C100"),
+        ("direct a 0 4096; fdatasync a", "a: D4096 B4096, b: C100"),
+        ("direct a 0 4096; fdatasync b", "a: D4096 B4096, b: C100", "a: A4096 B4096, b: C100"),
+        ("direct a 0 4096; commit", "a: D4096 B4096, b: C100"),
+        ("direct a 8192 4096", "a: A4096 B4096, b: C100"),
+        ("direct a 8192 4096; fdatasync a", "a: A4096 B4096 D4096, b: C100"),
+        ("direct a 8192 4096; fdatasync b", "a: A4096 B4096, b: C100"),
+        ("direct a 8192 4096; commit", "a: A4096 B4096 D4096, b: C100"),
+        ("write a 0 10; direct a 4096 4096; commit", "a: A4096 E4096, b: C100"),
+    ),
     "Background commits and writeback": after(
         SMALL,
         ("create b; wait 4500", "a: A100"),

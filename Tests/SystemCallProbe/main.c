@@ -13,7 +13,7 @@ int main(int count, char **arguments) {
       {"machine", probe_machine},     {"servers", probe_servers},   {"clients", probe_clients},
       {"streams", probe_streams},     {"closing", probe_closing},   {"options", probe_options},
       {"datagrams", probe_datagrams}, {"hosts", probe_hosts},       {"readiness", probe_readiness},
-      {"batches", probe_batches},     {"local", probe_local},
+      {"batches", probe_batches},     {"local", probe_local},       {"files", probe_files},
   };
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();
   if (count == 2 && strcmp(arguments[1], "flood") == 0) flood_output();

@@ -45,6 +45,7 @@ void probe_timers(void);
 void probe_signals(void);
 void probe_children(void);
 void probe_machine(void);
+void probe_files(void);
 void probe_local(void);
 void probe_batches(void);
 void probe_servers(void);

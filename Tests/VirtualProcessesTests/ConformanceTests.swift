@@ -12,7 +12,7 @@ extension ProgramTests {
   ///
   /// `SystemCallProbe` makes the calls in every way and prints the results.
   @Suite struct ConformanceTests {
-    static let probes = ["clocks", "waiting", "threads", "timers", "signals", "children", "machine"]
+    static let probes = ["clocks", "waiting", "threads", "timers", "signals", "children", "machine", "files"]
     /// Those of the internet's sockets. With the real kernel they are in a network of their own.
     static let socketProbes = [
       "servers", "clients", "streams", "readiness", "closing", "options", "datagrams", "hosts",

@@ -27,6 +27,11 @@ int32_t eddy_fs_stat(const char *path, bool follows_link, eddy_file_status *stat
   return describe(follows_link ? stat(path, &file) : lstat(path, &file), &file, status);
 }
 
+int32_t eddy_fs_stat_entry(int32_t directory, const char *name, eddy_file_status *status) {
+  struct stat file;
+  return describe(fstatat(directory, name, &file, AT_SYMLINK_NOFOLLOW), &file, status);
+}
+
 int32_t eddy_fs_fstat(int32_t descriptor, eddy_file_status *status) {
   struct stat file;
   return describe(fstat(descriptor, &file), &file, status);

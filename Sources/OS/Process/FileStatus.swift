@@ -30,6 +30,11 @@ package struct FileStatus {
     try Errno.check(eddy_fs_stat(path + [0], followsLink, &raw))
   }
 
+  /// For an entry of an open directory, which is faster to look up than a long path. A symbolic link is not followed.
+  package init?(_ name: String, in directory: borrowing Descriptor) {
+    guard eddy_fs_stat_entry(directory.number, name, &raw) == 0 else { return nil }
+  }
+
   package init?(of descriptor: Int32) { guard eddy_fs_fstat(descriptor, &raw) == 0 else { return nil } }
 
   package var kind: FileKind { FileKind(mode: raw.attributes.mode) }

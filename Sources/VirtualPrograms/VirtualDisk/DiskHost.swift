@@ -1,3 +1,4 @@
+import CEddyVirtualProcess
 import EddyProcess
 package import EddyVirtualKernel
 
@@ -8,6 +9,19 @@ package protocol DiskHost: HostKernel {
 }
 
 extension DiskHost {
+  func status(of fd: Int32, in process: VirtualProcess) -> FileStatus? {
+    withDuplicate(of: fd, in: process, FileStatus.init(of:)) ?? nil
+  }
+
+  /// Nil unless the descriptor is a regular file that is open for writing.
+  func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
+    withDuplicate(of: fd, in: process) { duplicate in
+      guard let status = FileStatus(of: duplicate), status.isRegular else { return nil }
+      var position: Int64 = 0
+      return FileCall.OpenFlags(eddy_disk_position(duplicate, &position)).isWritable ? status : nil
+    } ?? nil
+  }
+
   /// Reads a null-terminated path from a process's memory. Nil if the path is not mapped or too long.
   func pathBytes(at address: UInt64, of process: VirtualProcess) -> [UInt8]? {
     var bytes: [UInt8] = []

@@ -13,6 +13,8 @@ package import EddyVirtualKernel
 /// other timestamps depend on when the file was unpacked, so they are replaced with the modification time.
 package final class FileTimes {
   private var table: [FileID: StatusResult.Times] = [:]
+  /// Replaced in the same results as the timestamps.
+  package let numbers = FileNumbers()
   /// The virtual date at which the run starts, in nanoseconds since 1970.
   private let startTime: Int
   /// The real time at which the run starts. A newer file without an entry was created by Eddy or by Linux.
@@ -45,13 +47,11 @@ package final class FileTimes {
         thread.hostPath(of: $0, from: path.directory, hasOwnRoot: hasOwnRoots, followsLast: followsLast)
       }
     }
-    func status(of fd: Int32) -> FileStatus? {
-      host.withDuplicate(of: fd, in: process, FileStatus.init(of:)) ?? nil
-    }
+    func status(of fd: Int32) -> FileStatus? { host.status(of: fd, in: process) }
     func onSuccess(_ body: @escaping (Int) -> Void) -> (Int) -> Void { { if $0 >= 0 { body($0) } } }
 
     if StatusResult.address(in: call) != nil {
-      return onSuccess { [self] _ in replaceTimes(in: call, host, process) }
+      return onSuccess { [self] _ in replaceStatus(in: call, host, process) }
     }
     if let change = AttributeCall(call, now: now, host, process) {
       let file: FileStatus? =
@@ -66,7 +66,8 @@ package final class FileTimes {
     }
     switch FileCall(call, host, process) {
     case .write(let write) where write.count > 0:
-      if let file = status(of: write.fd), file.isRegular { modified(file, at: now) }
+      // Waiting for the result would double the stops of a write, so only the usual cause of a failure is checked.
+      modified(host.writableFile(write.fd, in: process), at: now)
     case .ftruncate(let fd, _), .fallocate(let fd, _, _):
       let file = status(of: fd)
       return onSuccess { [self] _ in modified(file, at: now) }
@@ -80,7 +81,7 @@ package final class FileTimes {
       return onSuccess { [self] result in
         guard let file = status(of: Int32(result)), file.isRegular else { return }
         if existing != nil || !flags.creates && !flags.isTemporary { return modified(file, at: now) }
-        table[file.id] = StatusResult.Times(now)
+        add(file, at: now)
         if !flags.isTemporary { modified(directory(of: path), at: now) }
       }
     case .mkdir(let name):
@@ -103,8 +104,13 @@ package final class FileTimes {
 
   /// Records a new file, and the change of its directory.
   package func created(at path: String, now: Int) {
-    if let file = FileStatus(path) { table[file.id] = StatusResult.Times(now) }
+    if let file = FileStatus(path) { add(file, at: now) }
     modified(directory(of: path), at: now)
+  }
+
+  private func add(_ file: FileStatus, at now: Int) {
+    table[file.id] = StatusResult.Times(now)
+    numbers.forget(file.id)
   }
 
   private func directory(of path: String) -> FileStatus? {
@@ -127,11 +133,16 @@ package final class FileTimes {
     StatusResult.Times(real < realStartTime ? real : startTime)
   }
 
-  private func replaceTimes(in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess) {
+  private func replaceStatus(in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess) {
     guard var result = StatusResult(call, host, process) else { return }
-    let recorded = table[FileID(device: result.device, number: result.inode)]
-    result.store(
-      recorded ?? initialTimes(modified: result.isSpecial ? .max : result.modificationTime), host, process)
+    let file = FileID(device: result.device, number: result.inode)
+    result.setTimes(table[file] ?? initialTimes(modified: result.isSpecial ? .max : result.modificationTime))
+    result.hideFileSystem()
+    if !result.isSpecial {
+      result.device = numbers.device(file.device)
+      result.inode = numbers.inode(of: file)
+    }
+    result.store(host, process)
   }
 }
 

@@ -175,7 +175,6 @@ package final class Kernel {
 
   /// Takes the result of a call for which the decision was ``Decision/observe`` or ``Decision/rewrite(_:)``.
   package func returned(_ call: Syscall, _ result: Int, by thread: VirtualThread) {
-
     guard result >= 0 else { return }
     switch call.number {
     case .timerfd_create: createdTimerfd(Int32(result), call, thread.process)

@@ -104,7 +104,7 @@ import Testing
     #expect(values("elapsed", in: log) == ["10"], "\(log)")
   }
 
-  @Test(arguments: ["uptime", "loadavg", "stat", "meminfo", "cpuinfo", "self/status", "self/stat"])
+  @Test(arguments: ["uptime", "loadavg", "stat", "meminfo", "cpuinfo", "mounts", "self/status", "self/stat"])
   func `a file in proc is identical in two runs`(name: String) throws {
     let project = try makeProject("sleep 1; grep . /proc/\(name)")
     let first = try run(project)
@@ -216,6 +216,75 @@ import Testing
     let firstDigest = first.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     let secondDigest = second.text.split(separator: "\n").first { $0.hasPrefix("digest:") }
     #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
+  }
+
+  @Test func `inode and device numbers are the same in every run`() throws {
+    let script = #"""
+      cd /data
+      for name in a b c; do touch $name /tmp/$name; done
+      rm b
+      mkdir d
+      ln a link
+      stat -c '%n=%d:%i' . a link c d /tmp/a /proc /etc/passwd
+      find . -printf 'found=%p:%i\n'
+      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in os.scandir())))'
+      """#
+    let project = try makeProject(script)
+    let first = try run(project)
+    // These files take the inodes that the first run has freed.
+    try project.shell("mkdir filler; cd filler; touch {1..200}")
+    #expect(try run(project) == first)
+    #expect(
+      values("a", in: first) == values("link", in: first) && values("a", in: first) != values("c", in: first))
+    #expect(values("listed", in: first) == ["True"])
+    let devices = [".", "/proc"].flatMap { values($0, in: first) }.map { $0.prefix { $0 != ":" } }
+    #expect(Set(devices).count == 2, "\(first)")
+  }
+
+  /// Builds an image from the host's programs and their libraries.
+  private static let makeImage = #"""
+    mkdir -p root/tmp
+    for name in bash cat date ls nproc sleep stat uname; do
+      program=$(type -P $name)
+      install -D $program root/bin/$name
+      for library in $(ldd $program | grep -o '/[^ ]*'); do install -D $library root$library; done
+    done
+    tar -cf small.tar --owner=0 --group=0 -C root .
+    """#
+
+  @Test func `a seed of an image gives the same run whatever the host's settings and the user are`() throws {
+    let script = #"""
+      echo "$RANDOM $TZ $LANG $PWD $HOSTNAME $UID"
+      date; nproc; uname -a
+      cat /proc/sys/kernel/random/uuid /proc/uptime /proc/mounts
+      sleep 0.$RANDOM
+      echo data > /data/file
+      stat -c '%n %i %h %u %y' /data/file /proc
+      ls -ln /bin /data
+      """#
+    let project = try ProjectFolder(
+      services: "app: {image: small, command: [bash, -e, /p/script], volumes: ['./p:/p:ro', 'data:/data']}")
+    try project.write("p/script", script)
+    let flags = "simulate $root/compose.yaml --until app --seed 3"
+    let first = try project.shell("set -e; \(Self.makeImage)\nroot=$PWD; TZ=UTC LANG=C eddy \(flags)")
+    let firstLog = try project.lines("node-logs/app.log")
+    // The second run starts at another real time, in another directory, on one CPU. Root also changes the user and host name.
+    let second = try project.shell(
+      #"""
+      set -e; root=$PWD; rm -rf store; mkdir -m 777 other store; cp "$(type -P eddy)" other; chmod 755 .; cd other
+      export TZ=JST-9 LANG=C.UTF-8 HOME=$PWD EDDY_IMAGES=$PWD/images
+      run="taskset -c $(taskset -pc $$ | grep -o '[0-9]*$') ./eddy \#(flags) --store $root/store"
+      if [ $UID = 0 ] && unshare --uts true; then
+        unshare --uts sh -c "hostname elsewhere && setpriv --reuid 4321 --regid 4321 --clear-groups $run"
+      else
+        $run
+      fi
+      """#)
+    #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
+    #expect(firstLog.count > 10)
+    #expect(try project.lines("node-logs/app.log") == firstLog)
+    let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
+    #expect(digests.count == 2 && digests[0] == digests[1], "\(digests)")
   }
 
   @Test func `verify compares logs`() throws {

@@ -81,6 +81,29 @@ private let hasDirectIO: Bool = {
     #expect(text.contains("only its connections were affected") == connects, "\(text)")
   }
 
+  @Test(arguments: [
+    ("open('/tmp/state', 'w').write('1')", true), ("os.mkdir('/var/tmp/state')", true),
+    ("open('/dev/shm/cache', 'w').write('1')", false),
+    ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a').write('{\"ready\": 1}')", false),
+  ])
+  func `open connections do not make up for state outside the disk`(write: String, isState: Bool) throws {
+    let project = try ProjectFolder(
+      services: """
+        server: {command: python3 -S /p/server.py, volumes: ['.:/p:ro', 'data:/data']}
+        client: {command: [bash, -c, 'sleep 1; exec 3<>/dev/tcp/server/9000; sleep 3']}
+        """)
+    try project.write(
+      "server.py",
+      """
+      import os, socket, time
+      if not os.path.exists('/var/tmp/state'): \(write)
+      listener = socket.create_server(('', 9000))
+      time.sleep(99)
+      """)
+    let (code, text) = try project.eddy("simulate . --until client --fault 'power-loss server 2..3'")
+    #expect(code == (isState ? 2 : 0) && text.contains("it affected no files") == isState, "\(text)")
+  }
+
   @Test func `a host without power does not refuse a connection`() throws {
     let client = #"""
       time.sleep(2)

@@ -27,6 +27,7 @@ typedef struct {
 // MARK: Reading
 
 int32_t eddy_fs_stat(const char *path, bool follows_link, eddy_file_status *status);
+int32_t eddy_fs_stat_entry(int32_t directory, const char *name, eddy_file_status *status);
 int32_t eddy_fs_fstat(int32_t descriptor, eddy_file_status *status);
 int64_t eddy_fs_read_at(int32_t file, void *buffer, size_t count, int64_t offset);
 

@@ -1,13 +1,14 @@
 /// The result of getdents(2) or getdents64(2): a sequence of `struct linux_dirent` or `struct linux_dirent64`.
 ///
 /// The order of the entries depends on the file system and its hash seed, so it differs between machines.
-struct DirectoryEntries {
+package struct DirectoryEntries {
   private struct Entry {
     var bytes: ArraySlice<UInt8>
     var name: ArraySlice<UInt8>
   }
 
-  /// The fields `d_off` and `d_reclen`.
+  /// The fields `d_ino`, `d_off` and `d_reclen`.
+  private static let inodeField = 0..<8
   private static let offsetField = 8..<16
   private static let lengthField = 16..<18
 
@@ -39,5 +40,28 @@ struct DirectoryEntries {
       result += entry.bytes.prefix(field.lowerBound) + offset + entry.bytes.dropFirst(field.upperBound)
     }
     return result
+  }
+}
+
+extension DirectoryEntries {
+  /// Reads what a call has returned. Nil if the memory is not mapped.
+  init?(_ call: Syscall, length: Int, _ host: any HostKernel, _ process: VirtualProcess) {
+    guard let bytes = host.bytes(length, at: call.resultBuffer, of: process) else { return nil }
+    self.init(bytes, hasType: call.number == .getdents64)
+  }
+
+  /// Maps each `d_ino` in the result of a call, in the order of the entries.
+  package static func replaceInodes(
+    in call: Syscall, length: Int, _ host: any HostKernel, _ process: VirtualProcess,
+    with transform: (UInt64) -> UInt64
+  ) {
+    guard let listing = DirectoryEntries(call, length: length, host, process) else { return }
+    var result: [UInt8] = []
+    for entry in listing.entries {
+      let real = entry.bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
+      withUnsafeBytes(of: transform(real)) { result += $0 }
+      result += entry.bytes.dropFirst(inodeField.upperBound)
+    }
+    host.store(bytes: result[...], at: call.resultBuffer, of: process)
   }
 }

@@ -11,7 +11,6 @@ package struct FilterRule: Equatable, Sendable {
   package static func stops(hasDisk: Bool, stopsAtOutput: Bool) -> [FilterRule] {
     let rules = SyscallNumber.allCases.flatMap { number -> [FilterRule] in
       let traits = number.traits
-
       let extra: [ArgumentTest] = traits.scope == .output && !stopsAtOutput ? [.isNoStandardStream] : []
       return traits.conditions.map { FilterRule(number: number, tests: $0 + extra) }
     }

@@ -14,14 +14,15 @@ package struct StatusResult {
 
   /// The offsets of fields.
   private struct Layout {
-    var length, mode, inode, size, blockSize, access, modification, change: Int
+    var length, mode, links, user, inode, size, blockSize, blocks, access, modification, change: Int
     var birth: Int?
 
     static let stat = Layout(
-      length: 120, mode: 24, inode: 8, size: 48, blockSize: 56, access: 72, modification: 88, change: 104)
+      length: 120, mode: 24, links: 16, user: 28, inode: 8, size: 48, blockSize: 56, blocks: 64, access: 72,
+      modification: 88, change: 104)
     static let statx = Layout(
-      length: 144, mode: 28, inode: 32, size: 40, blockSize: 4, access: 64, modification: 112, change: 96,
-      birth: 80)
+      length: 144, mode: 28, links: 16, user: 20, inode: 32, size: 40, blockSize: 4, blocks: 48, access: 64,
+      modification: 112, change: 96, birth: 80)
     /// `stx_dev_major` and `stx_dev_minor`.
     static let statxDevice = 136
   }
@@ -55,14 +56,29 @@ package struct StatusResult {
     set { bytes.withUnsafeMutableBytes { $0.storeBytes(of: newValue, toByteOffset: offset, as: Value.self) } }
   }
 
-  package var inode: UInt64 { self[layout.inode, as: UInt64.self] }
+  package var inode: UInt64 {
+    get { self[layout.inode, as: UInt64.self] }
+    set { self[layout.inode, as: UInt64.self] = newValue }
+  }
 
   /// In the encoding of makedev(3).
   package var device: UInt64 {
-    guard isStatx else { return self[0, as: UInt64.self] }
-    let major = UInt64(self[Layout.statxDevice, as: UInt32.self])
-    let minor = UInt64(self[Layout.statxDevice + 4, as: UInt32.self])
-    return (major & 0xFFF) << 8 | (major & ~0xFFF) << 32 | minor & 0xFF | (minor & ~0xFF) << 12
+    get {
+      guard isStatx else { return self[0, as: UInt64.self] }
+      let major = UInt64(self[Layout.statxDevice, as: UInt32.self])
+      let minor = UInt64(self[Layout.statxDevice + 4, as: UInt32.self])
+      return (major & 0xFFF) << 8 | (major & ~0xFFF) << 32 | minor & 0xFF | (minor & ~0xFF) << 12
+    }
+    set {
+      guard isStatx else {
+        self[0, as: UInt64.self] = newValue
+        return
+      }
+      let major = newValue >> 8 & 0xFFF | newValue >> 32 & ~0xFFF
+      let minor = newValue & 0xFF | newValue >> 12 & 0xFFFF_FF00
+      self[Layout.statxDevice, as: UInt32.self] = UInt32(major)
+      self[Layout.statxDevice + 4, as: UInt32.self] = UInt32(minor)
+    }
   }
 
   private var type: UInt32 { UInt32(self[layout.mode, as: UInt16.self]) & S_IFMT }
@@ -76,20 +92,35 @@ package struct StatusResult {
       * 1_000_000_000 + time.fraction
   }
 
-  /// Writes the struct back with other timestamps. The block size and the size of a directory become those of ext4, because
-  /// programs choose their buffer sizes by them.
-  package mutating func store(_ times: Times, _ host: any HostKernel, _ process: VirtualProcess) {
-    let fields = [
-      (layout.access, times.access), (layout.modification, times.modification), (layout.change, times.change),
-    ]
-    for (offset, time) in fields + (layout.birth.map { [($0, times.birth)] } ?? []) {
-      self[offset, as: TimeValue.self] = TimeValue(since1970: time)
-    }
+  package mutating func setTimes(_ times: Times) {
+    self[layout.access, as: TimeValue.self] = TimeValue(since1970: times.access)
+    self[layout.modification, as: TimeValue.self] = TimeValue(since1970: times.modification)
+    self[layout.change, as: TimeValue.self] = TimeValue(since1970: times.change)
+    if let birth = layout.birth { self[birth, as: TimeValue.self] = TimeValue(since1970: times.birth) }
+  }
+
+  /// Replaces the fields that depend on the type of the host's file system, or on the host's processes. Call it before the
+  /// inode number is replaced.
+  package mutating func hideFileSystem() {
     let procfsBlockSize: UInt32 = 1024
-    if !isSpecial, self[layout.blockSize, as: UInt32.self] != procfsBlockSize {
+    guard !isSpecial else { return }
+    guard self[layout.blockSize, as: UInt32.self] == procfsBlockSize else {
+      // As on ext4. Programs choose their buffer sizes by the block size.
       self[layout.blockSize, as: UInt32.self] = 4096
-      if type == S_IFDIR { self[layout.size, as: Int.self] = 4096 }
+      if type == S_IFDIR {
+        self[layout.size, as: Int.self] = 4096
+        self[layout.blocks, as: Int.self] = 8
+      }
+      return
     }
+    guard inode == 1 else { return }
+    // The link count of /proc includes the host's processes. Its owner and group are not mapped in a user namespace.
+    self[layout.links, as: UInt32.self] = 1
+    self[layout.user, as: UInt64.self] = 0
+  }
+
+  /// Writes the struct back into the program's memory.
+  package func store(_ host: any HostKernel, _ process: VirtualProcess) {
     host.store(bytes: bytes[...], at: address, of: process)
   }
 }

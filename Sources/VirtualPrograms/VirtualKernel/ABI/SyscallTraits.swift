@@ -116,7 +116,9 @@ extension SyscallNumber {
 
     // Files.
     case .getdents, .getdents64: return Row()
-    case .fsync, .fdatasync, .sync, .syncfs: return Row(usesDisk: true)
+    case .fsync, .fdatasync: return Row(notification: [], usesDisk: true)
+    case .sync, .syncfs: return Row(usesDisk: true)
+    case .pwrite64: return Row(scope: .fileChange, notification: [], usesDisk: true)
     case .open, .openat:
       let changesFile = O_CREAT | O_TRUNC | O_TMPFILE & ~O_DIRECTORY
       return Row(
@@ -126,7 +128,7 @@ extension SyscallNumber {
       let isFile = ArgumentTest.argument(3, masked: MAP_SHARED | MAP_ANONYMOUS, is: MAP_SHARED)
       return Row(
         scope: .fileChange, conditions: [[isFile, .argument(2, hasAnyOf: PROT_WRITE)]], usesDisk: true)
-    case .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate, .ftruncate,
+    case .openat2, .creat, .pwritev, .pwritev2, .copy_file_range, .truncate, .ftruncate,
       .fallocate, .msync,
       .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink, .symlinkat, .rename, .renameat,
       .renameat2, .unlink,

@@ -42,9 +42,7 @@ extension Kernel {
 
   /// Sorts the result of getdents(2).
   func sortEntries(of call: Syscall, length: Int, _ process: VirtualProcess) {
-    guard let bytes = host.bytes(length, at: call.resultBuffer, of: process),
-      let entries = DirectoryEntries(bytes, hasType: call.number == .getdents64)
-    else { return }
+    guard let entries = DirectoryEntries(call, length: length, host, process) else { return }
     host.store(bytes: entries.sorted[...], at: call.resultBuffer, of: process)
   }
 }

@@ -2,7 +2,7 @@
 enum ProcessFiles {
   /// The files whose real content is the same in every run on one machine, apart from device and inode numbers.
   static let reproducibleFiles: Set<Substring> = [
-    "cmdline", "comm", "environ", "auxv", "maps", "mem", "limits", "mounts", "children", "fdinfo", "net",
+    "cmdline", "comm", "environ", "auxv", "maps", "mem", "limits", "children", "fdinfo", "net",
     "attr", "uid_map",
     "gid_map", "setgroups", "oom_score_adj", "oom_adj", "coredump_filter", "loginuid", "sessionid",
     "personality",
@@ -13,6 +13,14 @@ enum ProcessFiles {
     1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw
     2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw
     3 1 0:3 / /dev/shm rw,nosuid,nodev - tmpfs tmpfs rw
+
+    """
+
+  /// The same mounts in the format of fstab(5).
+  static let mounts = """
+    /dev/sda1 / ext4 rw,relatime 0 0
+    proc /proc proc rw,nosuid,nodev,noexec,relatime 0 0
+    tmpfs /dev/shm tmpfs rw,nosuid,nodev 0 0
 
     """
 
@@ -31,6 +39,7 @@ enum ProcessFiles {
     case "cgroup": "0::/\n"
     case "cpuset": "/\n"
     case "mountinfo": mountInfo
+    case "mounts": mounts
     case "io": mapLines(of: real()) { "\($0.prefix { $0 != ":" }): 0" }
     case "smaps", "smaps_rollup":
       mapLines(of: real()) { line in

@@ -25,6 +25,10 @@ final class StopHandler: SyscallHandler {
   private let fileTimes: FileTimes
   private var freeCallCount = 0
   private var hasWarnedOfSlowdown = false
+  /// Whether a program has written a file, on the simulated disk or elsewhere. Only a node with a disk tracks that.
+  private(set) var hasWrittenState = false
+  /// Whether a call may have used up space on the host since the node last reset this flag.
+  var mayHaveUsedSpace = false
 
   init(
     _ setup: NodeSetup, _ kernel: Kernel, _ host: TracedHost, _ scheduler: Scheduler, _ table: ProcessTable,
@@ -192,6 +196,8 @@ extension StopHandler {
     if let fd = call.duplicationTarget { return redirect(fd, by: call, thread) }
     let disk = call.number.traits.usesDisk ? disk : nil
     defer { disk?.endCall() }
+    if call.number.traits.usesDisk { mayHaveUsedSpace = true }
+    if disk != nil, !hasWrittenState { hasWrittenState = host.writesState(call, by: thread) }
     let decision = disk?.decide(call, by: thread, on: host) ?? .passThrough
     var replacement: Syscall?
     switch decision {
@@ -232,7 +238,10 @@ extension StopHandler {
     return step(thread, through: call, as: replacement) { result in
       kernel.returned(call, result, by: thread)
       if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
-      if call.number == .getdents64 || call.number == .getdents { scheduler.exemptListing() }
+      if call.number == .getdents64 || call.number == .getdents {
+        if result > 0 { fileTimes.numbers.replace(in: call, length: result, on: host, thread.process) }
+        scheduler.exemptListing()
+      }
       return run(thread)
     }
   }

@@ -155,9 +155,10 @@ extension TracedNode {
 
   var diskActivity: DiskActivity {
     guard var activity = disk?.activity else { return DiskActivity() }
-    // A service without a volume probably keeps its data where no power loss reaches it, so its connections do not count.
+    // A service that has no volume, or that writes elsewhere, keeps its data where no power loss reaches it. Its connections
+    // must not make that loss count as a test.
     let hasVolume =
-      activity.isUnused
+      activity.isUnused && !handler.hasWrittenState
       && setup.services?.all[number].files.mounts.contains { mount in
         if case .volume = mount.source { !mount.isReadOnly } else { false }
       } == true

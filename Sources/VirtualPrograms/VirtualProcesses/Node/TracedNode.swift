@@ -53,7 +53,7 @@ final class TracedNode {
   let wakeUps: WakeUps
   /// The kernel model and the scheduler refer to these objects without keeping them alive.
   private let sockets: TracedSockets
-  private let handler: StopHandler
+  let handler: StopHandler
   let report: (NodeEvent) -> Void
 
   var state = State.down
@@ -156,7 +156,8 @@ final class TracedNode {
         break
       }
     }
-    checkHostSpace()
+    if handler.mayHaveUsedSpace { checkHostSpace() }
+    handler.mayHaveUsedSpace = false
     if case let error = eddy_trace_take_error(), error != 0 {
       kernel.didFindNondeterminism("a ptrace request failed, which is a bug in Eddy: \(Errno(code: error))")
     }

@@ -15,6 +15,7 @@ final class EventFile {
 
   /// The directory as this process reaches it, and as the programs see it.
   private let directory: (outer: String, inner: String)
+  private let openDirectory: Descriptor
   private let path: String
   private var current: (file: RealFile, id: FileID?)
   /// Earlier files of that name that programs may still have open.
@@ -34,6 +35,7 @@ final class EventFile {
     directory = (outer, inner)
     path = "\(outer)/sdk.jsonl"
     current = try Self.open(path, in: directory)
+    openDirectory = try FileSystem.open(outer, for: .read)
   }
 
   /// Entries `NAME=VALUE` with the variables by which programs find the file, instead of others with these names.
@@ -92,7 +94,7 @@ final class EventFile {
   /// Empties the files, and returns what they held.
   private func takeWritten() -> [UInt8] {
     var bytes = replaced.flatMap { empty($0.file, size: $0.file.size) }
-    let status = FileStatus(path)
+    let status = FileStatus("sdk.jsonl", in: openDirectory)
     if let status, status.id == current.id {
       // The C++ SDK sets the mode to 644, which would lock out the other users of the service.
       if status.permissions & 0o777 != Self.permissions { _ = eddy_file_set_mode(path, Self.permissions) }

@@ -1,0 +1,43 @@
+import EddyProcess
+package import EddyVirtualKernel
+
+/// The device and inode numbers that programs see.
+///
+/// **Design.** The real numbers depend on the host's file systems and on what other programs have created there. Each device
+/// and each file gets the next free number when a program of the run first sees it. So equal numbers still mean the same
+/// file, and a mount point still has another device than its parent. Pipes, sockets and devices keep their real numbers,
+/// because tools such as lsof match those against the files in `/proc`.
+package final class FileNumbers {
+  private var inodes: [FileID: UInt64] = [:]
+  private var devices: [UInt64: UInt64] = [:]
+  /// Lower numbers are reserved in ext4.
+  private var nextInode: UInt64 = 11
+  /// 8:1, the root device in `/proc/PID/mountinfo`.
+  private static let firstDevice: UInt64 = 0x801
+
+  func inode(of file: FileID) -> UInt64 {
+    if let known = inodes[file] { return known }
+    nextInode += 1
+    inodes[file] = nextInode
+    return nextInode
+  }
+
+  func device(_ real: UInt64) -> UInt64 {
+    if let known = devices[real] { return known }
+    // A minor number has only 8 bits in this place, so later devices get the following major numbers.
+    let next = Self.firstDevice + UInt64(devices.count)
+    devices[real] = next
+    return next
+  }
+
+  /// Gives a new file a new number, whether or not the host has reused the inode of a deleted file.
+  func forget(_ file: FileID) { inodes[file] = nil }
+
+  /// Replaces the inode numbers in the result of getdents(2).
+  package func replace(in call: Syscall, length: Int, on host: any DiskHost, _ process: VirtualProcess) {
+    guard let directory = host.status(of: call.fd, in: process) else { return }
+    DirectoryEntries.replaceInodes(in: call, length: length, host, process) {
+      inode(of: FileID(device: directory.device, number: $0))
+    }
+  }
+}
