@@ -178,8 +178,7 @@ let package = Package(
       "Runner", in: "Workbench/", simulator, system,
       [
         "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport", "EddyServices",
-        "EddyStore",
-        "EddyVirtualKernel", "EddyVirtualProcesses",
+        "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
       ]),
     // For the tests of other packages: a diagram of each failure.
     library(

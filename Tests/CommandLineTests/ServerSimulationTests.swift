@@ -247,8 +247,8 @@ import Testing
     defer { remove() }
     let run = try simulateMortal([])
     #expect(run.code == 255 && run.text.contains("has ended with status 7"), "\(run.text)")
-    #expect(run.text.contains("\ndata: /tmp/eddy-data-failed"), "\(run.text)")
-    #expect(FileManager.default.fileExists(atPath: "/tmp/eddy-data-failed/n0/server"))
+    let data = try #require(run.text.firstMatch(of: /\ndata: (\S+\/node-data)\s/)?.1, "\(run.text)")
+    #expect(FileManager.default.fileExists(atPath: "\(data)/n0/server"))
   }
 
   /// A run of docs/explanation/real-server-bugs.md: the leader was paused, and answers a read as if nobody had written meanwhile.

@@ -110,7 +110,7 @@ function compareLinks(run, { history, messages }, html) {
       assert.ok(run.stories[number] !== undefined && html.includes(`id="account-${number}"`), `story ${number}`);
       continue;
     }
-    assert.match(text, new RegExp(`\\b${number}$`));
+    assert.match(text.split(":")[0], new RegExp(`\\b${number}$`));
     const { index } = page.selectionOfFragment(run, `${kind}-${number}`) ?? assert.fail(`#${kind}-${number} leads nowhere`);
     if (kind === "op") assert.ok([run.operations[index].entry, run.operations[index].end].includes(number));
     if (kind === "m") assert.equal(run.time[run.send[index]], microseconds(messages.find(({ id }) => id === number).sent));

@@ -138,7 +138,7 @@ test("scrubbing shows the states that the run has recorded", { skip }, async () 
     await page.value(`${explorer}.lookAt(${instant * 1e6})`);
     const shown = await page.value(`${explorer}.run.nodes.map((_, node) => ${explorer}.statePanel.states.at(node, ${instant * 1e6}).members)`);
     assert.deepEqual(shown, states.map((state) => JSON.parse(state.toString())));
-    const table = await page.value("document.querySelector('.states').innerText");
+    const table = await page.value("document.querySelector('.states').textContent");
     for (const name of ["n0", "n4"]) assert.ok(table.includes(name));
   }
   await page.close("states");

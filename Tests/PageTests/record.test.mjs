@@ -63,3 +63,11 @@ test("a stored run has its record, and gives the same account and picture", { sk
   assert.ok(printed("check", run).includes([...explanation.split("\n"), circumstances[0]].join("\n  ")));
   assert.match(printed("diagram", run, "-o", "-"), />false: few requests</);
 });
+
+test("faults between two events of a story have room of their own", () => {
+  const run = commands([0, 9000]);
+  run.stories[0].marks.add(0);
+  run.faults = [{ start: 1000, end: 2000 }, { start: 3000, end: 4000 }];
+  const layout = new Layout(run, true, new Filter(run, run.stories[0]));
+  for (const { start, end } of run.faults) assert.ok(layout.positionOf(end) - layout.positionOf(start) >= 1);
+});

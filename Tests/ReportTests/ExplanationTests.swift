@@ -186,7 +186,7 @@ struct ExplanationTests {
     #expect(faultsNamed { _ in nil } == named(partition, loss), "what took the message")
     #expect(faultsNamed { !$0.contains(0) } == named(partition, loss))
     #expect(faultsNamed { !$0.contains(1) } == named(pause, loss))
-    #expect(faultsNamed { $0.count < 2 } == named(partition, loss), "each suffices")
+    #expect(faultsNamed { $0.count < 2 } == named(loss, "but no single fault is needed."), "each suffices")
     #expect(faultsNamed { _ in true } == named("This failure also occurs without faults."))
   }
 
@@ -196,7 +196,7 @@ struct ExplanationTests {
       .nemesis("pause", 130, #"["n2"]"#), .nemesis("resume", 140, #"["n2"]"#),
     ]
     let named = faultsNamed(more: other) { !$0.contains(1) && !$0.contains(2) }
-    let sentences = [", n1 was paused (fault 1).", ", n2 was paused (fault 2)."]
+    let sentences = [", n2 was paused (fault 2).", ", n1 was paused (fault 1)."]
     #expect(Array(named.prefix(2)) == sentences.map { String($0.suffix(24)) })
   }
 

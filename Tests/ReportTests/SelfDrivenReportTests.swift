@@ -137,7 +137,7 @@ import Testing
     var recording = Recording(nodes: Self.nodes, [])
     recording.testRecord.commands = (0..<4000).map { command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0) }
     let page = try #require(files(recording)["index.html"]).utf8
-    #expect(page.count < 1_500_000)
+    #expect(page.count < 1_700_000)
     #expect(
       page.firstRange(of: "\"command-3899\"".utf8) != nil && page.firstRange(of: "\"command-10\"".utf8) == nil
     )

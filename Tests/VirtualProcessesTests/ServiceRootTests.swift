@@ -52,7 +52,7 @@ extension ProgramTests {
       #expect(run.run("grep -c eddy-clocks /proc/self/maps") == "1")
       #expect(
         run.run(
-          "grep -oE ' /(proc/sys|sys|dev/null) [a-z0-9]* ro' /proc/mounts | cut -d' ' -f2 | sort -u | wc -l")
+          "touch -c /proc/sys /sys /dev/null 2>&1 | grep -c Read-only")
           == "3")
     }
 
@@ -166,7 +166,7 @@ extension ProgramTests {
         ServiceRun([.shell("a", .init(.volume("v"), at: "/data"))]).run(
           "cat /proc/mounts /proc/self/mountinfo")
       }
-      #expect(seen[0] == seen[1] && seen[0].contains("overlay"))
+      #expect(seen[0] == seen[1] && seen[0].contains("/dev/sda1 / ext4"))
     }
 
     @Test(

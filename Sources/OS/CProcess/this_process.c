@@ -19,6 +19,8 @@ int32_t eddy_set_variable(const char *name, const char *value) {
   return (int32_t)eddy_result_of(setenv(name, value, true));
 }
 
+int32_t eddy_change_directory(const char *path) { return (int32_t)eddy_result_of(chdir(path)); }
+
 int32_t eddy_processor_count(void) {
   cpu_set_t processors;
   return sched_getaffinity(0, sizeof processors, &processors) < 0 ? 1 : CPU_COUNT(&processors);

@@ -22,6 +22,12 @@ extension System {
     try Errno.check(eddy_set_variable(name, value))
   }
 
+  /// Changes the working directory, and `PWD` with it.
+  package static func changeDirectory(to path: String) throws(Errno) {
+    try Errno.check(eddy_change_directory(path))
+    try setVariable("PWD", to: path)
+  }
+
   /// Replaces this process by a program, with these arguments behind its name. Returns only by throwing why it cannot.
   public static func execute(_ path: String, _ arguments: [String]) throws(Errno) {
     var words: [UnsafeMutablePointer<CChar>?] = ([path] + arguments).map { word in

@@ -91,7 +91,7 @@ struct OwnWorkloadCommand: ParsableCommand {
       discussion: "Without a command, the program runs 'simulate'.",
       subcommands: [
         SimulateCommand.self, TestCommand.self, CheckCommand.self, OpenCommand.self, DiagramCommand.self,
-        CompareCommand.self,
+        CompareCommand.self, LogsCommand.self, ReplayCommand.self, DebugCommand.self,
       ])
   }
 }
@@ -123,7 +123,8 @@ struct EddyCommand: ParsableCommand {
     version: EddyVersion.text(isOptimized: !_isDebugAssertConfiguration()),
     subcommands: [
       TestCommand.self, SimulateCommand.self, CheckCommand.self, OpenCommand.self, DiagramCommand.self,
-      CompareCommand.self, SummaryCommand.self, NewCommand.self, ChallengeCommand.self,
+      CompareCommand.self, LogsCommand.self, ReplayCommand.self, DebugCommand.self, SummaryCommand.self,
+      NewCommand.self, ChallengeCommand.self,
       ChallengesCommand.self,
       GradeCommand.self, ImageCommand.self, DoctorCommand.self,
       // Commands that Maelstrom has and Eddy does not.

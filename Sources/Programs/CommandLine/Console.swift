@@ -19,9 +19,12 @@ final class Console {
   /// The progress line; nil if there is none.
   private var liveLine: String?
 
-  init() {
-    output = try? Descriptor(duplicating: 1)
-    errors = try? Descriptor(duplicating: 2)
+  /// A console that prints nothing.
+  static var silent: Console { Console(output: -1, errors: -1) }
+
+  init(output: Int32 = 1, errors: Int32 = 2) {
+    self.output = try? Descriptor(duplicating: output)
+    self.errors = try? Descriptor(duplicating: errors)
     isTerminal = System.terminalWidth(of: 2) != nil && System.environment["TERM"] != "dumb"
   }
 

@@ -23,7 +23,7 @@ enum LineStyle: String {
     ("unknown ", .warning), ("not reproducible", .warning), ("never seen ", .warning), ("warning:", .warning),
     ("warning ", .warning), ("note:", .note), ("note ", .note), ("Likely cause:", .heading),
     ("replay:", .heading), ("Page:", .heading),
-    ("shrunk:", .heading),
+    ("shrunk:", .heading), ("differs:", .warning),
   ]
 
   /// The lines of a text, each with its label in color.

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyProcessCluster
 import EddyRun
 import EddyRunner
+import EddyVirtualProcesses
 
 struct SimulateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -50,6 +51,16 @@ struct SimulateCommand: ParsableCommand {
     transform: FlagValue.positive)
   var stepTimeout: Int?
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      """
+      The most MiB of the nodes' files to store with a run that is not valid. Eddy copies volumes and data directories to \
+      node-data in the run's directory. 0 keeps no files. (default: 256)
+      """, valueName: "size"),
+    transform: FlagValue.mebibytes)
+  var keepData = 256 << 20
+
   @OptionGroup var reports: ReportFlags
 
   @OptionGroup var coverage: CoverageFlags
@@ -95,13 +106,30 @@ struct SimulateCommand: ParsableCommand {
     {
       throw ValidationError("--bin: \(problem)")
     }
+    if !flags.simulation.isDrawn || planner.target.kind == .compose,
+      let exec = planner.target.settings?.execs.first(where: { !nodes.contains($0.node) })
+    {
+      throw ValidationError(
+        "--exec: \(exec.node) is not one of \(nodes.enumerated(limit: 30, conjunction: "or"))")
+    }
     return planner
   }
 
   func run() throws {
+    let console = Console()
+    do {
+      let session = try prepare(console)
+      if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
+    } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
+      console.pass(SeedSweep.abortion(because: "\(problem)"))
+      throw ExitCode.notCarriedOut
+    }
+  }
+
+  /// Does what precedes the first run, and prints what is tested.
+  func prepare(_ console: Console) throws -> SimulationSession {
     let planner = try resolved.value?.get() ?? resolve()
     let plan = try planner.plan()
-    let console = Console()
     // The sweep or grade that has started a batch has made this check.
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
@@ -110,17 +138,10 @@ struct SimulateCommand: ParsableCommand {
     var runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
-    do {
-      if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
-      defer { console.clear() }
-      try runner.prepare(for: plan, awaitsSetup: awaitsSetup)
-      console.clear()
-      let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
-      if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
-    } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
-      console.pass(SeedSweep.abortion(because: "\(problem)"))
-      throw ExitCode.notCarriedOut
-    }
+    if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
+    defer { console.clear() }
+    try runner.prepare(for: plan, awaitsSetup: awaitsSetup)
+    return SimulationSession(command: self, planner: planner, runner: runner, console: console)
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.

@@ -1,3 +1,4 @@
+import EddyEventLoop
 import EddyProcess
 package import EddyVirtualKernel
 
@@ -35,9 +36,17 @@ package final class FileNumbers {
 
   /// Replaces the inode numbers in the result of getdents(2).
   package func replace(in call: Syscall, length: Int, on host: any DiskHost, _ process: VirtualProcess) {
-    guard let directory = host.status(of: call.fd, in: process) else { return }
-    DirectoryEntries.replaceInodes(in: call, length: length, host, process) {
-      inode(of: FileID(device: directory.device, number: $0))
+    _ = host.withDuplicate(of: call.fd, in: process) { duplicate in
+      guard let directory = try? Descriptor(duplicating: duplicate),
+        let device = FileStatus(of: duplicate)?.device
+      else { return }
+      DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name in
+        // On overlayfs, a file can have another device than its directory.
+        guard let file = FileStatus(String(decoding: name, as: UTF8.self), in: directory) else {
+          return inode(of: FileID(device: device, number: real))
+        }
+        return file.kind == .fifo || file.kind == .device ? real : inode(of: file.id)
+      }
     }
   }
 }

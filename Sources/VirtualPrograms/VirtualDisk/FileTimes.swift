@@ -80,7 +80,9 @@ package final class FileTimes {
       guard existing == nil || flags.truncates && existing?.isRegular == true else { return nil }
       return onSuccess { [self] result in
         guard let file = status(of: Int32(result)), file.isRegular else { return }
-        if existing != nil || !flags.creates && !flags.isTemporary { return modified(file, at: now) }
+        // A path that only the program can follow, such as /dev/stdout, leads to an existing file.
+        let isNew = flags.isTemporary || existing == nil && FileStatus(path, followsLink: true)?.id == file.id
+        guard isNew else { return flags.truncates ? modified(file, at: now) : () }
         add(file, at: now)
         if !flags.isTemporary { modified(directory(of: path), at: now) }
       }

@@ -58,6 +58,8 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var logLines: [PrintedLine] = []
   /// The calls before the next of these lines.
   private var calls: [SyscallNumber] = []
+  private var execs = ExecSchedule()
+  private var debugSession: DebugSession?
 
   /// - Parameters:
   ///   - names: The nodes' names.
@@ -188,6 +190,58 @@ extension TracedNodes {
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
 
+// MARK: - Debugging
+
+extension TracedNodes {
+  /// To be called before the first node starts.
+  package func schedule(_ commands: [ScheduledCommand]) { execs = ExecSchedule(commands) }
+
+  /// Sentences on the scheduled commands that have not run to their end.
+  package var warningsOnExecs: [String] { execs.warnings(nodes: setup.hosts.names) }
+
+  package func testDidStart(origin: Instant) { execs.origin = origin }
+
+  private func startDueExecs() {
+    while let (index, exec) = execs.takeDue(at: now) {
+      guard let node = setup.hosts.names.firstIndex(of: exec.node) else { continue }
+      start(SideProgram(.exec(index), ["/bin/sh", "-c", exec.command]), on: node)
+    }
+  }
+
+  /// To be called before the first node starts.
+  package func debug(_ session: DebugSession) {
+    debugSession = session
+    setup.breakpoint = session.breakpoint
+    setup.breakpoint?.inspection.takesTerminal =
+      session.breakpoint.inspection.command == [] && eddy_debug_has_terminal()
+  }
+
+  /// To be called after the run. Stops at a breakpoint in the run's last millisecond, which no later instant has passed.
+  package func finishDebugging() {
+    guard let time = setup.breakpoint?.time, time <= now + .milliseconds(1) else { return }
+    hasFailed = false
+    checkBreakpoint(before: Instant(nanoseconds: .max))
+  }
+
+  private func checkBreakpoint(before next: Instant) {
+    guard let session = debugSession, session.result == nil else { return }
+    let breakpoint = session.breakpoint
+    let isPassed = next > breakpoint.time
+    if isPassed || next == breakpoint.time && breakpoint.trigger != .time { session.willStop.take()?(log) }
+    guard isPassed else { return }
+    if breakpoint.trigger == .time {
+      tell(breakpoint.inspection.node, .inspect)
+      for report in run() { take(report) }
+    }
+    endAtBreakpoint()
+  }
+
+  private func endAtBreakpoint() {
+    if setup.breakpoint?.inspection.takesTerminal == true { eddy_debug_reclaim_terminal() }
+    fail(.notStarted(reason: "the replay stopped at its breakpoint"), 0)
+  }
+}
+
 // MARK: - Disks
 
 extension TracedNodes {
@@ -209,13 +263,15 @@ extension TracedNodes {
 extension TracedNodes {
   package var nextDeadline: Instant? {
     if nodes.contains(where: { !$0.commands.isEmpty || !$0.segments.isEmpty }) { return now }
-    return nodes.reduce(nil) { Instant.earliest($0, $1.state.nextDeadline) }
+    return nodes.reduce(execs.nextDeadline) { Instant.earliest($0, $1.state.nextDeadline) }
   }
 
   package func advance(to now: Instant) {
     advanced?(now)
+    checkBreakpoint(before: now)
     self.now = now
     guard !hasFailed else { return }
+    startDueExecs()
     for report in run() { take(report) }
   }
 
@@ -252,13 +308,18 @@ extension TracedNodes {
 extension TracedNodes {
   /// Passes a node's report on.
   private func take(_ report: NodeReport) {
-    guard !hasFailed else { return }
     let (time, node, event) = (now, report.node, report.event)
+    if case .inspected(let code) = event.kind {
+      debugSession?.result = DebugSession.Result(
+        exitCode: code, problem: event.bytes.isEmpty ? nil : event.text)
+    }
+    guard !hasFailed else { return }
     switch event.kind {
     case .called(let call): calls.append(call)
     case .printed: pass(linesOf: report) { printed($0, node) }
     case .wrote(let writer): pass(linesOf: report) { wrote($0, writer) }
     case .started: hostReported(.started, node)
+    case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:
       event.forEachLine { line in
@@ -305,7 +366,11 @@ extension TracedNodes {
       let text = (["a program's end, \(ending)"] + output).joined(separator: ": ")
       lines.append(PrintedLine(time: now, node: report.node, text: Array(text.utf8), calls: []))
     }
-    hostReported(.ended(purpose, ending, output: output), report.node)
+    guard case .exec(let index) = purpose else {
+      return hostReported(.ended(purpose, ending, output: output), report.node)
+    }
+    let line = LogLine(time: now, node: report.node, text: execs.noteEnd(of: index, ending))
+    logs.append(line, limit: limits.logsInMemory)
   }
 
   private func fail(_ cause: RunFailure.Cause, _ node: Int) {

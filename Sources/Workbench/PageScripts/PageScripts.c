@@ -31,6 +31,7 @@ static const unsigned char run_script[] = {
 #embed "run/toolbar.js" suffix(, )
 #embed "run/input.js" suffix(, )
 #embed "run/explorer.js" suffix(, )
+#embed "run/log.js" suffix(, )
 #embed "run/figures.js" suffix(, )
 #embed "run/main.js" suffix(, )
 #embed "wrapper/close.js"

@@ -21,6 +21,8 @@ package struct ComposeProject {
   let inputs: [String]
   /// The images with their digests, in words.
   let images: [String]
+  /// The digest of each image, by its name.
+  private(set) var imageDigests: [String: String] = [:]
 
   /// - Parameter environment: The values of `--env`.
   package init(_ file: ComposeFile, environment: [String]) throws(ComposeFile.Problem) {
@@ -32,12 +34,14 @@ package struct ComposeProject {
       .filter { entry in !["HOME=", "USER=", "EDDY_"].contains(where: entry.hasPrefix) }
     let store = ImageStore(variables: file.variables)
     var (digests, hints) = ([String](), [String]())
+    var imageDigests: [String: String] = [:]
     var composition: Composition
     do {
       composition = try file.read { request in
         do throws(ImageStore.Problem) {
           let image = try store.find(request)
           digests.append("the image \(request.name)" + (image.digest.map { " (\($0.prefix(19)))" } ?? ""))
+          imageDigests[request.name] = image.digest ?? ""
           return image
         } catch {
           guard let found = error.hints else { throw error }
@@ -59,6 +63,7 @@ package struct ComposeProject {
     dependencies = composition.variables.map { "the environment variable \($0)" } + images
     test = ServiceTest(composition)
     test.workingDirectory = (try? FileSystem.workingDirectory()) ?? "."
+    self.imageDigests = imageDigests
     guard let until = file.until else { return }
     let names = composition.services.map(\.name)
     guard let service = names.firstIndex(of: until) else {

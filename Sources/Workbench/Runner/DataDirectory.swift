@@ -28,14 +28,6 @@ final class DataDirectory {
     removal = nil
   }
 
-  /// Moves the data to where they stay until this is called again. Returns that place; nil if there are no data.
-  func keep() -> String? {
-    let place = "/tmp/eddy-data-failed"
-    guard removal != nil, (try? FileSystem.entries(of: path)) != nil else { return nil }
-    try? FileSystem.removeTree(place)
-    return (try? FileSystem.rename(path, to: place)) == nil ? nil : place
-  }
-
   /// Removes the data of the run before.
   func empty() {
     if removal != nil { try? FileSystem.removeTree(path) }

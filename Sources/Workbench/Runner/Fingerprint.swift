@@ -13,12 +13,12 @@ package struct Fingerprint: Equatable {
   /// The name of the input that stands for the services as Eddy has read them. It differs between machines.
   package static let configuration = "the configuration or the environment of the services"
 
+  static let images = "the images"
+
   /// The number of directory entries of an input that count.
   package static let entryLimit = 200_000
   /// A directory with more entries has one digest for all of them, so a change cannot be narrowed down.
   private static let namedEntryLimit = 100
-  /// The bytes that are read in all. Further files count by their size and their modification time.
-  private static let byteLimit = 256 << 20
 
   /// By the name of the input, such as `./test`.
   package private(set) var digests: [String: String]
@@ -27,8 +27,13 @@ package struct Fingerprint: Equatable {
 
   package init(_ digests: [String: String]) { self.digests = digests }
 
-  /// - Parameter outputs: Files and directories that Eddy writes. They may be inside a mounted directory.
-  package init(of target: Target, ignoring outputs: [String]) {
+  /// - Parameters:
+  ///   - outputs: Files and directories that Eddy writes. They may be inside a mounted directory.
+  ///   - namedFileLimit: Each file of an input with at most this many files has a separate digest.
+  ///   - byteLimit: The bytes that are read in all. Further files count by their size and their modification time.
+  package init(
+    of target: Target, ignoring outputs: [String], namedFileLimit: Int = 0, byteLimit: Int = 256 << 20
+  ) {
     let directory = (try? FileSystem.workingDirectory()) ?? "/"
     func name(_ path: String) -> String {
       (path + "/").hasPrefix(directory + "/") ? "." + path.dropFirst(directory.count) : path
@@ -36,7 +41,7 @@ package struct Fingerprint: Equatable {
     let ignored = (outputs + ["/proc/self/fd/1", "/proc/self/fd/2"]).compactMap {
       try? FileSystem.realPath($0)
     }
-    var budget = Self.byteLimit
+    var budget = byteLimit
     digests = [:]
     for root in target.inputPaths.compactMap({ try? FileSystem.realPath($0) }).uniqued() {
       let (files, isComplete) = Self.files(below: root, ignoring: ignored)
@@ -44,7 +49,10 @@ package struct Fingerprint: Equatable {
       let entries = Dictionary(grouping: files) { file in
         root + (file.path.dropFirst(root.count).split(separator: "/").first.map { "/" + $0 } ?? "")
       }
-      let groups = entries.count > Self.namedEntryLimit ? [root: files] : entries
+      let groups =
+        files.count <= namedFileLimit
+        ? Dictionary(grouping: files, by: \.path)
+        : entries.count > Self.namedEntryLimit ? [root: files] : entries
       for (path, files) in groups.sorted(by: { $0.key < $1.key }) {
         digests[name(path)] = Self.digest(of: files, below: path, budget: &budget)
       }
@@ -53,7 +61,7 @@ package struct Fingerprint: Equatable {
     let composition = project.test.composition
     let text = "\(composition.services) \(composition.templates) \(project.inputs)"
     digests[Self.configuration] = Self.digest(of: text.replacing(directory, with: "."))
-    if !project.images.isEmpty { digests["the images"] = Self.digest(of: "\(project.images)") }
+    if !project.images.isEmpty { digests[Self.images] = Self.digest(of: "\(project.images)") }
   }
 
   /// The names of the inputs that differ, sorted.
@@ -101,7 +109,7 @@ package struct Fingerprint: Equatable {
     return hash.map { String($0.hexadecimal.prefix(16)) }
   }
 
-  private static func digest(of text: String) -> String {
+  static func digest(of text: String) -> String {
     String(SHA256(Array(text.utf8)).hexadecimal.prefix(16))
   }
 }

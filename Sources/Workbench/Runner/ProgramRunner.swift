@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -30,16 +31,16 @@ struct ProgramRunner {
     // Both runs use one directory, whose path is among the programs' arguments.
     let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true)
     let test = test(of: plan)
-    guard let (first, lines) = try run(plan, test, in: directory, settings.progress) else { return nil }
+    guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
-    if programs.verifies, let (_, others) = try run(plan, test, in: directory, settings.progress),
+    if programs.verifies, let (_, others) = try run(plan, test, in: directory, settings),
       let difference = PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
         ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
     {
       outcome.reproducibility?.add(reason: difference)
     }
-    if settings.keepsData, outcome.symptom != nil { outcome.dataDirectory = directory.keep() }
+    if outcome.symptom != nil || outcome.results.validity != .valid { settings.keptData?.take(directory) }
     return outcome
   }
 
@@ -54,7 +55,10 @@ struct ProgramRunner {
   func runAlone(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> SimulationOutcome? {
     var plan = plan.withoutSeed
     plan.options.nodes = test.composition.services.map(\.name)
-    return try run(plan, test, in: DataDirectory(isNeeded: true), nil)?.outcome
+    var programs = programs
+    programs.execs = []
+    return try ProgramRunner(target, programs).run(
+      plan, test, in: DataDirectory(isNeeded: true), RunSettings())?.outcome
   }
 
   /// The services and test commands; nil if Eddy's clients generate the load.
@@ -64,7 +68,7 @@ struct ProgramRunner {
   }
 
   private func run(
-    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ progress: ((String) -> Void)?
+    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings
   ) throws(Runner.Problem) -> (
     outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine])
   )? {
@@ -80,7 +84,9 @@ struct ProgramRunner {
     nodes.recordsLines = programs.verifies
     nodes.date = programs.date
     nodes.dataDirectory = directory.exists ? directory.path : nil
-    nodes.advanced = progress.map { report in
+    nodes.schedule(programs.execs)
+    if let session = settings.debugSession { nodes.debug(session) }
+    nodes.advanced = settings.progress.map { report in
       Self.reportProgress { [unowned nodes] in report($0 + (nodes.busyNodes.map { "; " + $0 } ?? "")) }
     }
     if let test {
@@ -88,7 +94,9 @@ struct ProgramRunner {
       nodes.reportExits()
     }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
-    let outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
+    var outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
+    nodes.finishDebugging()
+    outcome?.warn(nodes.warningsOnExecs)
     guard !nodes.isHostFull else {
       throw Runner.Problem(
         description:

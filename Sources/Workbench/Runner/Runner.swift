@@ -4,14 +4,16 @@ import EddyNode
 package import EddyRun
 import EddyServices
 package import EddySimulation
-import EddyVirtualProcesses
+package import EddyVirtualProcesses
 
 /// What a single run records and reports, in addition to its outcome.
 package struct RunSettings {
   /// Whether to record what built-in nodes know after each step, for the HTML report.
   package var recordsStates = false
-  /// Whether to keep the files of the nodes if the run fails.
-  package var keepsData = false
+  /// Takes the files of the nodes if the run is not valid.
+  package var keptData: KeptData?
+  /// Where the run stops to be inspected.
+  package var debugSession: DebugSession?
   /// Receives a line from time to time while a slow run lasts.
   package var progress: ((String) -> Void)?
   /// The call into a built-in node that is known to trap.

@@ -2,6 +2,7 @@ package import EddyNode
 package import EddyProcessCluster
 package import EddyRun
 package import EddyVirtualKernel
+package import EddyVirtualProcesses
 
 /// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.
 package enum Target {
@@ -27,6 +28,14 @@ package enum Target {
     }
   }
 
+  /// Nil for the built-in nodes.
+  package var settings: ProgramSettings? {
+    switch self {
+    case .program(_, let settings), .selfDrivenProgram(_, let settings), .compose(_, let settings): settings
+    case .builtIn: nil
+    }
+  }
+
   package var project: ComposeProject? { if case .compose(let project, _) = self { project } else { nil } }
 
   /// Whether the nodes are programs with directories that simulated disks can hold.
@@ -39,6 +48,7 @@ package struct ProgramSettings {
   package var environment: [String] = []
   /// The wall clocks at the start, in seconds since 1970; nil for the default.
   package var date: Int?
+  package var execs: [ScheduledCommand] = []
   package var threadOrder = RunQueue.Order.fair
   /// Whether each plan runs twice, and the output of both runs is compared.
   package var verifies = false

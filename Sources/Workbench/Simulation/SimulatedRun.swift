@@ -18,6 +18,7 @@ public final class SimulatedRun {
   private let serviceHosts: (any ServiceHosts)?
   /// The nodes' disks; nil if they have none.
   private let disks: DiskConditions?
+  private var hasTestStarted = false
 
   /// - Parameters:
   ///   - run: A run that has not begun.
@@ -189,6 +190,9 @@ extension SimulatedRun: MessageCarrier {
   func advance(to now: Instant) {
     run.advance(to: now)
     carryOut(at: now)
+    guard !hasTestStarted, run.phase != .initializing, run.phase != .setup else { return }
+    hasTestStarted = true
+    serviceHosts?.testDidStart(origin: run.origin)
   }
 }
 

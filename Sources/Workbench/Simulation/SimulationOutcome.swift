@@ -27,9 +27,6 @@ public struct SimulationOutcome {
   /// Whether one of its programs has said that the set-up is complete.
   package var isSetupSaid = false
 
-  /// Where the files of a failing run's nodes are kept; nil if they are not.
-  package var dataDirectory: String?
-
   init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
     self.plan = plan
     self.run = run
@@ -56,7 +53,11 @@ public struct SimulationOutcome {
     for command in record.commands + record.endedServices {
       add("\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending)".utf8)
     }
-    for observation in record.observations { add("\(observation.node) \(observation.time.nanoseconds)".utf8) }
+    for observation in record.observations {
+      add("\(observation.node) \(observation.time.nanoseconds)".utf8)
+      // A fix may change nothing but the result of an assertion.
+      if case .assertion(let assertion) = observation.kind, assertion.fails { add(assertion.id.utf8) }
+    }
     add("\(run.network.transmissionCount) \(run.now.nanoseconds)".utf8)
     return digest
   }

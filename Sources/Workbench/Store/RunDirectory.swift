@@ -16,8 +16,10 @@ public import EddyWire
 ///     states.jsonl     what the nodes know after each step, as `StateRecord` describes; of simulated runs only
 ///     disks.jsonl      syncs and losses of power, as `DiskFile` describes; only if the disks had any
 ///     events.jsonl     commands, assertions and events, as `RecordFile` describes; only if there were any
+///     logs.jsonl       the log lines with their times, as `LogFile` describes; of simulated runs only
+///     replay.json      what a replay must find unchanged; of simulated runs only
 ///     node-logs/       the standard error of each node
-///     node-data/       a directory for each node whose arguments ask for one
+///     node-data/       the files that the nodes have written
 ///     index.html       the report; its pictures are `.svg` files beside it
 ///
 /// Each file is written beside its name and then renamed, so that none is ever half written. Only the history and the
@@ -123,6 +125,12 @@ public struct RunDirectory: Sendable {
     try Self.perform(on: "\(nodeLogs)/\(node).log") { (path) throws(Errno) in
       try FileSystem.replace(path, with: lines.map { $0 + "\n" }.joined(), isSynchronized: false)
     }
+  }
+
+  /// Writes `logs.jsonl`, unless the nodes have logged nothing.
+  func write(timedLog lines: [LogLine], of nodes: [String]) throws(StoreError) {
+    guard !lines.isEmpty else { return }
+    try write(lines: lines.lazy.map { LogFile.Line(line: $0, node: nodes[$0.node]) }, to: LogFile.name)
   }
 
   /// Reads the log of a node, line by line. Empty if there is none. The middle of a long log is replaced by a

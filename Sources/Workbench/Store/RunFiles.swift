@@ -64,6 +64,7 @@ public struct RunFiles {
         write { (directory) throws(StoreError) in try directory.write(log: lines, of: name) }
       }
       recording = Recording(run, log: log, states: states)
+      write { (directory) throws(StoreError) in try directory.write(timedLog: recording.marks, of: names) }
       if !recording.states.isEmpty {
         write { (directory) throws(StoreError) in try directory.write(recording.states) }
       }

@@ -1,6 +1,6 @@
 import EddyHistory
 import EddyProcess
-import EddyWire
+package import EddyWire
 
 /// A file of a stored run. It may have been compressed since, by `gzip`, and then has `.gz` behind its name.
 package struct StoredFile {
@@ -34,7 +34,7 @@ package struct StoredFile {
   }
 
   /// The value that `parse` makes of the text; by default it reads JSON. An error names the file.
-  func json(
+  package func json(
     _ parse: ([UInt8]) throws -> JSONValue = { try JSONValue(parsing: String(decoding: $0, as: UTF8.self)) }
   ) throws(StoredRunError) -> JSONValue {
     let bytes = try contents()

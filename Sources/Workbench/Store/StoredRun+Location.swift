@@ -91,6 +91,11 @@ extension StoredRun {
       return try StateReader(path: path, nodes: nodes)
     }
 
+    /// The log lines with their times; nil for a run in real time, or of an earlier version.
+    func timedLog(nodes: [String]) -> LogFile? {
+      file(LogFile.name).map { LogFile(path: $0.path, nodes: nodes) }
+    }
+
     /// The file of the disks' events; nil if there is none.
     func disks(nodes: Int) throws(StoredRunError) -> DiskFile? {
       guard let path = file(DiskFile.name)?.path else { return nil }

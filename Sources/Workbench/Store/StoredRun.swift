@@ -142,6 +142,15 @@ public struct StoredRun: Sendable {
       recording.states = file.states.records
       recording.notes += file.notes
     }
+    if let file = location.timedLog(nodes: nodes) {
+      recording.marks = file.lines
+      if file.isCut {
+        recording.notes.append(
+          "\(LogFile.name) is truncated or damaged. Later log lines are only in node-logs.")
+      } else {
+        recording.logs = file.lines.byNode(of: nodes.count)
+      }
+    }
     if let file = try location.disks(nodes: nodes.count) {
       recording.disks = file.record
       if file.isCut {

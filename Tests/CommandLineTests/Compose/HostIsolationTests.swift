@@ -227,7 +227,9 @@ import Testing
       ln a link
       stat -c '%n=%d:%i' . a link c d /tmp/a /proc /etc/passwd
       find . -printf 'found=%p:%i\n'
-      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in os.scandir())))'
+      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in [*os.scandir(), *os.scandir("/etc")] if e.is_file(follow_symlinks=False))))'
+      (echo x >> /dev/stdout) >> a
+      stat -c again=%d:%i a
       """#
     let project = try makeProject(script)
     let first = try run(project)
@@ -236,8 +238,8 @@ import Testing
     #expect(try run(project) == first)
     #expect(
       values("a", in: first) == values("link", in: first) && values("a", in: first) != values("c", in: first))
-    #expect(values("listed", in: first) == ["True"])
-    let devices = [".", "/proc"].flatMap { values($0, in: first) }.map { $0.prefix { $0 != ":" } }
+    #expect(values("listed", in: first) == ["True"] && values("again", in: first) == values("a", in: first))
+    let devices = (values(".", in: first) + values("/proc", in: first)).map { $0.prefix { $0 != ":" } }
     #expect(Set(devices).count == 2, "\(first)")
   }
 

@@ -22,6 +22,8 @@ char *_Nullable const *_Nonnull eddy_environment(void);
 /// Sets a variable of this process's environment, which its children inherit. Only while it has one thread.
 int32_t eddy_set_variable(const char *name, const char *value);
 
+int32_t eddy_change_directory(const char *path);
+
 /// The number of processors that this process may run on.
 int32_t eddy_processor_count(void);
 

@@ -10,6 +10,14 @@ enum FlagValue {
     return number
   }
 
+  /// A whole number of MiB. Returns the bytes.
+  static func mebibytes(_ text: String) throws -> Int {
+    guard let number = Int(text), (0..<1 << 40).contains(number) else {
+      throw ValidationError("must be a whole number of MiB, such as 256")
+    }
+    return number << 20
+  }
+
   /// A time in a run, in seconds.
   static func seconds(_ text: String) throws -> Double {
     guard let seconds = Double(text), seconds.magnitude < 1e9 else {

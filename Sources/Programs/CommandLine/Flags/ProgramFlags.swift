@@ -2,7 +2,9 @@ import ArgumentParser
 import EddyEventLoop
 import EddyProcess
 import EddyRunner
+import EddyTiming
 import EddyVirtualKernel
+import EddyVirtualProcesses
 
 /// The flags of runs of any program in virtual time.
 struct ProgramFlags: ParsableArguments {
@@ -60,6 +62,15 @@ struct ProgramFlags: ParsableArguments {
   )
   var verify = false
 
+  @Option(help: execHelp) var exec: [String] = []
+
+  static let execHelp = ArgumentHelp(
+    """
+    Run a shell command in a node or service at a virtual time. The command is part of the simulation, so it can use \
+    the network, as in --exec '3.2:db:redis-cli info replication'. Its output goes to the console and to the log. The \
+    command changes the run from that time on, and its exit code does not affect the verdict. Can be repeated.
+    """, valueName: "time:node:command")
+
   /// The processor that this process and the programs share.
   @Option(help: .hidden) var processor: Int32?
 
@@ -70,20 +81,36 @@ struct ProgramFlags: ParsableArguments {
     settings.threadOrder = threadPriorities ? .priorities : randomSchedule ? .random : .fair
     settings.verifies = verify
     settings.processor = processor
+    settings.execs = exec.compactMap(Self.scheduledCommand)
     return settings
+  }
+
+  /// Nil unless the text has the form `TIME:NODE:COMMAND`.
+  private static func scheduledCommand(_ text: String) -> ScheduledCommand? {
+    let parts = text.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
+    guard parts.count == 3, let time = try? RunTime(parts[0]).range.lowerBound, time >= .zero,
+      !parts[1].isEmpty,
+      !parts[2].allSatisfy(\.isWhitespace)
+    else { return nil }
+    return ScheduledCommand(at: time - .zero, node: parts[1], command: parts[2])
   }
 
   /// The given flags that only programs can follow.
   var givenFlags: [String] {
     [
       ("--env", !env.isEmpty), ("--date", date != nil), ("--random-schedule", randomSchedule),
-      ("--thread-priorities", threadPriorities), ("--verify", verify),
+      ("--thread-priorities", threadPriorities), ("--verify", verify), ("--exec", !exec.isEmpty),
     ].filter(\.1).map(\.0)
   }
 
   func validate() throws {
     if randomSchedule, threadPriorities {
       throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
+    }
+    if let wrong = exec.first(where: { Self.scheduledCommand($0) == nil }) {
+      throw ValidationError(
+        "--exec \(wrong): must have the form TIME:NODE:COMMAND with a time of at least 0, as in '1.5:db:ls /data'"
+      )
     }
     for entry in env {
       if entry.isEmpty || entry.hasPrefix("=") {
@@ -106,6 +133,7 @@ struct ProgramFlags: ParsableArguments {
   var words: [String] {
     var words = bins.flatMap { ["--bin", $0] }
     for entry in env { words += ["--env", entry] }
+    for command in exec { words += ["--exec", command] }
     if let date { words += ["--date", "\(date)"] }
     if randomSchedule { words.append("--random-schedule") }
     if threadPriorities { words.append("--thread-priorities") }

@@ -25,6 +25,7 @@ struct HelpTopic {
   static let ofSubcommands = [
     HelpTopic("Run tests", common: "simulate test check"),
     HelpTopic("Inspect results", common: "open diagram compare summary"),
+    HelpTopic("Debug a failure", common: "logs replay debug"),
     HelpTopic("Learn and teach", common: "new challenge grade"),
     HelpTopic("Set up", common: "doctor image"),
   ]
@@ -61,11 +62,12 @@ struct HelpTopic {
       others: "--consistency-models --availability --liveness --require-seen \(checkerParameters)"),
     HelpTopic(
       "Replay", common: "--shrink",
-      others: "--verify --without-faults --faults --without --operations --drop --deliver --delay"),
+      others: "--verify --exec --without-faults --faults --without --operations --drop --deliver --delay"),
     HelpTopic(
       "Output", common: "--junit",
       others:
-        "--sarif --store --edn --quiet --log-ops --log-stderr --log-net-send --log-net-recv --transcript"),
+        "--sarif --store --keep-data --edn --quiet --log-ops --log-stderr --log-net-send --log-net-recv --transcript"
+    ),
     HelpTopic(
       "Maelstrom workloads",
       others: """

@@ -39,6 +39,8 @@ struct RunConclusion {
   var results: Results?
   /// Finds out which faults matter; nil if the run cannot be repeated.
   var trials: FaultTrials?
+  /// The stored run that this run has replayed exactly. Its explanations replace those that would need reruns.
+  var original: StoredRun?
   /// The files for other tools; nil if they are written elsewhere.
   var reports: ReportFlags?
   /// The lines between the verdict and the path of the report, such as the replay command.
@@ -61,6 +63,7 @@ struct RunConclusion {
       trials: Trials(
         withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) }),
       mistakes: mistakes)
+    results = original?.recalling(in: results) ?? results
     results.reproducibility = reproducibility?.json
     let notes =
       notes + run.remarks.filter { !run.mistakes.contains($0) }
@@ -152,14 +155,15 @@ struct RunConclusion {
 
 extension RunConclusion {
   init(
-    simulated outcome: SimulationOutcome, directory: RunDirectory, store: String, console: Console,
+    simulated outcome: SimulationOutcome, digest: String, directory: RunDirectory, store: String,
+    console: Console,
     project: String?, notes: [String], isQuiet: Bool,
-    isCheckedForDefault: Bool, writesEDN: Bool, trials: FaultTrials
+    isCheckedForDefault: Bool, writesEDN: Bool, dataDirectory: String?
   ) {
     let command = outcome.plan.command
     var facts: JSONObject = ["replay": .string(command)]
     facts["project"] = project.map { .string($0) }
-    facts["data"] = outcome.dataDirectory.map { .string($0) }
+    facts["data"] = dataDirectory.map { .string($0) }
     for (key, value) in outcome.plan.json where outcome.plan.options.json[key] == nil { facts[key] = value }
     self.init(
       run: outcome.run, checker: outcome.checker, directory: directory, console: console, store: store,
@@ -167,7 +171,7 @@ extension RunConclusion {
       command: command + Self.comment(outcome.reproducibility), notes: notes,
       isCheckedForDefault: isCheckedForDefault, writesEDN: writesEDN,
       records: .inMemory(log: outcome.log, states: outcome.states), reproducibility: outcome.reproducibility,
-      results: outcome.results, trials: trials, nextSteps: outcome.nextSteps, isQuiet: isQuiet)
+      results: outcome.results, nextSteps: outcome.nextSteps(digest: digest), isQuiet: isQuiet)
   }
 
   /// The page's addition to the command: whether it repeats the run, as a comment of the shell.
@@ -182,8 +186,10 @@ extension RunConclusion {
     guard case .failed(let failure) = run.phase else { return judge() }
     // A node may end because of what another one has lost.
     let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
+    let output = OutputHints(failure: "", logs: outcome.log.byNode(of: run.options.nodes.count))
     let disk =
-      run.disks.since(run.origin).troubles(of: suspects, among: run.options.nodes).map { "\n\($0)" } ?? ""
+      run.disks.since(run.origin).troubles(of: suspects, among: run.options.nodes, output).map { "\n\($0)" }
+      ?? ""
     guard outcome.reproducibility != nil else { return explain("\(failure)\(disk)", code: .notCarriedOut) }
     let node = run.options.nodes.firstIndex(of: failure.node)
     let report = FailureReport(
@@ -219,13 +225,12 @@ extension RunFailure {
 }
 
 extension SimulationOutcome {
-  /// The console lines that say how to replay the run, and where its data is.
-  var nextSteps: [String] {
+  /// The console lines that say how to replay the run.
+  ///
+  /// - Parameter digest: The run's digest. Computing it encodes the whole history, so callers do that once.
+  func nextSteps(digest: String) -> [String] {
     // Equal digests mean equal histories.
-    let replay = run.hasNotStarted ? [] : ["replay: \(plan.command)", "digest: \(digest)"]
-    return replay
-      + [dataDirectory.map { "data: \($0) (the volumes and data directories, kept until another run fails)" }]
-      .compactMap(\.self)
+    run.hasNotStarted ? [] : ["replay: \(plan.command)", "digest: \(digest)"]
   }
 }
 

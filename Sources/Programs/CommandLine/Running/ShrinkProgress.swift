@@ -11,9 +11,12 @@ final class ShrinkProgress {
   private var runCount = 0
   private var smallest: String
   private var progress: ProgressLine
+  private let printsFinds: Bool
 
-  init(of outcome: SimulationOutcome, _ console: Console, isQuiet: Bool) {
+  /// - Parameter printsFinds: Whether to print the command of each smaller run, so that no interruption can lose it.
+  init(of outcome: SimulationOutcome, _ console: Console, isQuiet: Bool, printsFinds: Bool) {
     self.console = console
+    self.printsFinds = printsFinds
     progress = ProgressLine(console, isQuiet: isQuiet)
     smallest = outcome.size
     signals = try? SignalQueue([.interrupt, .terminate, .hangUp])
@@ -28,11 +31,14 @@ final class ShrinkProgress {
     runCount += 1
     let outcome = reproduce()
     smallest = outcome?.size ?? smallest
+    if let outcome, printsFinds { console.print("smaller: \(outcome.plan.command)") }
     return outcome
   }
 
   /// Gives signals their default effect again. Returns the one that ended the shrinking, if any.
   func end() -> Signal? {
+    // A second signal that is still pending would end the process before it has printed the result.
+    while let pending = signals?.next() { interruption = interruption ?? pending }
     signals = nil
     console.clear()
     return interruption

@@ -10,6 +10,7 @@ import EddyServices
 import EddySimulation
 import EddyStore
 import EddyTiming
+import EddyWire
 
 /// The runs of one `eddy simulate`, with their console output and their files.
 struct SimulationSession {
@@ -19,6 +20,18 @@ struct SimulationSession {
   let console: Console
   /// The plan that the flags describe, while a smaller plan is run instead.
   private(set) var unshrunkPlan: SimulationPlan?
+  /// The stored run that this session runs again.
+  var replay: Replay?
+  /// Called with the directory of each run that is stored.
+  var didStore: (RunDirectory) -> Void = { _ in }
+  private let keptData = KeptData()
+
+  init(command: SimulateCommand, planner: Planner, runner: Runner, console: Console) {
+    self.command = command
+    self.planner = planner
+    self.runner = runner
+    self.console = console
+  }
 
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
@@ -93,8 +106,8 @@ struct SimulationSession {
   /// Runs a plan whose outcome is shown and stored.
   private func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
     var settings = RunSettings(recordsStates: true, trap: trap)
-    // The submissions of a grade would replace each other's data.
-    settings.keepsData = !logs.batch
+    // A grade stores many failing runs, and needs none of their files.
+    settings.keptData = logs.batch ? nil : keptData
     if !logs.quiet { settings.progress = console.print }
     if !logs.quiet { console.show("simulating seed \(plan.options.seed)") }
     defer { console.clear() }
@@ -112,14 +125,16 @@ struct SimulationSession {
     }
     logs.show(outcome, on: console)
     if flags.simulation.seeds == nil { command.reports.write(outcome, notes: allNotes(on: outcome), console) }
-    if flags.simulation.transcript {
-      console.report(outcome.run.network.journal.transcript(log: outcome.log))
-    }
-    let project = runner.target.project?.test.composition.name
+    printTranscriptAndExecs(of: outcome)
     let directory: RunDirectory
     do throws(StoreError) {
-      directory = try RunDirectory(
-        store: command.store, workload: project ?? plan.options.workload, time: System.wallClockNow)
+      let (name, time) = (name(of: plan), System.wallClockNow)
+      // Otherwise the next replay would run the added commands again.
+      if replay?.addsCommands(to: plan) == true {
+        directory = try RunDirectory(unlinkedIn: command.store, workload: name, time: time)
+      } else {
+        directory = try RunDirectory(store: command.store, workload: name, time: time)
+      }
     } catch {
       return concludeWithoutFiles(outcome, error)
     }
@@ -127,13 +142,63 @@ struct SimulationSession {
       if logs.batch {
         console.pass(RunReceipt(directory: directory.path, command: outcome.plan.command).json)
       }
+      for line in replay?.conclusion(of: outcome, runner.target) ?? [] { console.report(line) }
     }
-    return RunConclusion(
-      simulated: outcome, directory: directory, store: command.store, console: console, project: project,
-      notes: notes(on: outcome), isQuiet: logs.quiet,
-      isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil,
-      writesEDN: flags.run.edn, trials: reruns(of: outcome)
-    ).conclude(outcome)
+    var conclusion = conclusion(of: outcome, in: directory, console)
+    conclusion.trials = replay == nil ? reruns(of: outcome) : nil
+    conclusion.original = replay?.matches(outcome) == true ? replay?.stored : nil
+    return conclusion.conclude(outcome)
+  }
+
+  /// Runs a plan and stores it, without output and without reruns. `latest` stays as it is.
+  func storeQuietly(_ plan: SimulationPlan) throws {
+    var settings = RunSettings()
+    settings.keptData = keptData
+    let outcome = try run(plan, settings)
+    let directory = try RunDirectory(
+      unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
+    _ = conclusion(of: outcome, in: directory, .silent).conclude(outcome)
+  }
+
+  /// The name under which a plan's runs are stored.
+  private func name(of plan: SimulationPlan) -> String {
+    runner.target.project?.test.composition.name ?? plan.options.workload
+  }
+
+  /// Writes the files that only a simulation has, and returns what writes the others.
+  private func conclusion(of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console)
+    -> RunConclusion
+  {
+    didStore(directory)
+    let outputs = [command.store, flags.simulation.findings, command.reports.junit, command.reports.sarif]
+    let inputs = RunInputs(
+      of: runner.target, outcome, storedAt: directory.path, ignoring: outputs.compactMap(\.self))
+    // If the directory cannot be written, the conclusion reports that.
+    try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
+    let data = keptData.copy(to: directory.nodeData, limit: command.keepData)
+    var conclusion = RunConclusion(
+      simulated: outcome, digest: inputs.digest, directory: directory, store: command.store, console: console,
+      project: runner.target.project?.test.composition.name, notes: notes(on: outcome), isQuiet: logs.quiet,
+      isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
+      dataDirectory: data.fileCount > 0 ? directory.nodeData : nil)
+    conclusion.nextSteps += data.lines(directory: directory.nodeData)
+    return conclusion
+  }
+
+  private func printTranscriptAndExecs(of outcome: SimulationOutcome) {
+    let nodes = outcome.plan.options.nodes
+    if flags.simulation.transcript {
+      // A built-in node puts its name into its lines.
+      let named = outcome.log.map {
+        LogLine(time: $0.time, node: $0.node, text: "\(nodes[$0.node]): \($0.text)")
+      }
+      console.report(outcome.run.network.journal.transcript(log: hasPrograms ? named : outcome.log))
+    }
+    guard !flags.programs.exec.isEmpty else { return }
+    for line in outcome.log where line.text.hasPrefix(SideProgram.execLabel) {
+      let time = Instant.zero + (line.time - outcome.run.origin)
+      console.report("\(time.seconds)  \(nodes[line.node]) | \(line.text)")
+    }
   }
 
   /// Reruns without some of the faults. With programs each takes as long as the run, so they are announced.
@@ -157,12 +222,12 @@ struct SimulationSession {
     let complaint = "error: this run was not stored: \(error)"
     if let failure = outcome.failure {
       console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
-      for line in outcome.nextSteps { console.report(line) }
+      for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
       console.print(complaint)
       return .notCarriedOut
     }
     console.report(String(outcome.results.consoleText(notes: notes(on: outcome)).dropLast()))
-    for line in outcome.nextSteps + [complaint] { console.report(line) }
+    for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
     return ExitCode(outcome.results.validity)
   }
 
@@ -173,7 +238,8 @@ struct SimulationSession {
       return outcome
     }
     let shrinker = FailureShrinker(outcome, runner)
-    let progress = ShrinkProgress(of: outcome, console, isQuiet: logs.quiet)
+    let progress = ShrinkProgress(
+      of: outcome, console, isQuiet: logs.quiet, printsFinds: hasPrograms || !logs.quiet)
     let plan = shrinker.shrink(attempt: progress.attempt)
     let interruption = progress.end()
     let smallest = try runForReport(plan, trap: runner.trap(of: plan))
@@ -201,6 +267,19 @@ extension FailureShrinker.PowerLossFinding {
     case .sameFailure: "\(kills) fails in the same way."
     case .otherFailure(let symptom): "\(kills) fails in another way" + (symptom.map { ": \($0)" } ?? ".")
     }
+  }
+}
+
+extension KeptData.Summary {
+  /// The console lines that say where the files are, and which files are missing.
+  fileprivate func lines(directory: String) -> [String] {
+    func warning(_ names: [String], _ reason: String) -> [String] {
+      guard !names.isEmpty else { return [] }
+      return ["warning: \(names.count.counted("data file")) \(reason): \(names.enumerated(limit: 3))"]
+    }
+    return (fileCount > 0 ? ["data: \(directory) (the files that the run wrote)"] : [])
+      + warning(oversized, "did not fit into the limit of --keep-data")
+      + warning(failed, "could not be copied")
   }
 }
 

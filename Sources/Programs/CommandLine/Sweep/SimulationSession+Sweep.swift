@@ -59,8 +59,22 @@ extension SimulationSession {
       throw ExitCode.notCarriedOut
     }
     if conclusion.verdict != .valid, let seed = sweep.first {
+      func plan(of seed: UInt64) throws -> SimulationPlan {
+        try self.plan(of: seed, among: sweep.guide?.plans(for: seed) ?? [])
+      }
+      var session = self
+      var reports: [UInt64: String] = [:]
+      defer { conclusion.table.reports = reports }
       console.report("\nReplaying seed \(seed):\n")
-      try repeatRun(plan(of: seed, among: sweep.guide?.plans(for: seed) ?? []))
+      session.didStore = { reports[seed] = Self.address(ofReportIn: $0) }
+      try session.repeatRun(plan(of: seed))
+      for other in seedsToStore(for: conclusion.table, besides: seed) {
+        if !logs.quiet { console.print("Storing seed \(other) for the sweep report.") }
+        session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
+        do { try session.storeQuietly(plan(of: other)) } catch {
+          console.print("warning: seed \(other) was not stored: \(error)")
+        }
+      }
     } else if let note = noteOnFailingRun {
       console.report(note)
     }
@@ -75,6 +89,34 @@ extension SimulationSession {
     var plan = try planner.plan(seed: SweepGuide.planSeed(of: seed, among: plans))
     plan.options.seed = seed
     return plan
+  }
+
+  /// The most runs that are stored so that the sweep's report can link to them.
+  private static let storedRunLimit = 20
+
+  /// The first seed of each failure in a table.
+  private func seedsToStore(for table: CheckTable, besides first: UInt64) -> [UInt64] {
+    guard table.hasChecks else { return [] }
+    let seeds = table.rows.filter { $0.outcome == .failed && $0.seed != first }.map(\.seed).uniqued()
+    if seeds.count > Self.storedRunLimit {
+      console.print(
+        "note: Eddy stores only \(Self.storedRunLimit) more runs. Replay the other failures with their commands."
+      )
+    }
+    return Array(seeds.prefix(Self.storedRunLimit))
+  }
+
+  /// The address of a run's report, relative to the reports of sweeps.
+  private static func address(ofReportIn directory: RunDirectory) -> String {
+    let names = directory.path.pathNames.suffix(2).map { name in
+      name.utf8.map { byte in
+        let character = Character(Unicode.Scalar(byte))
+        let isPlain =
+          character.isASCII && (character.isLetter || character.isNumber || "+-._".contains(character))
+        return isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
+      }.joined()
+    }
+    return "../\(names.joined(separator: "/"))/index.html"
   }
 
   /// Prints the table and writes its page, if the sweep has assertions, commands or services.

@@ -53,13 +53,13 @@ extension DirectoryEntries {
   /// Maps each `d_ino` in the result of a call, in the order of the entries.
   package static func replaceInodes(
     in call: Syscall, length: Int, _ host: any HostKernel, _ process: VirtualProcess,
-    with transform: (UInt64) -> UInt64
+    with transform: (_ inode: UInt64, _ name: ArraySlice<UInt8>) -> UInt64
   ) {
     guard let listing = DirectoryEntries(call, length: length, host, process) else { return }
     var result: [UInt8] = []
     for entry in listing.entries {
       let real = entry.bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
-      withUnsafeBytes(of: transform(real)) { result += $0 }
+      withUnsafeBytes(of: transform(real, entry.name)) { result += $0 }
       result += entry.bytes.dropFirst(inodeField.upperBound)
     }
     host.store(bytes: result[...], at: call.resultBuffer, of: process)

@@ -47,7 +47,7 @@ extension Ptrace {
     throw ProgramLaunch.CannotStart(reason: error.explanation(ofStarting: path))
   }
 
-  private static func withUser(
+  static func withUser(
     of service: ServiceLaunch?, _ body: (UnsafePointer<eddy_service_user>?) -> Int32
   ) -> Int32 {
     guard let service else { return body(nil) }

@@ -31,6 +31,8 @@ struct NodeEvent {
     case started
     /// There too: that program or another has ended. The bytes are a message with its ending and its last output.
     case ended(SideProgram.Purpose?)
+    /// The inspection at a breakpoint is over. The text says why it has failed, if it has.
+    case inspected(exitCode: Int32)
     case failed(Failure, amount: Int = 0, limit: Int = 0)
   }
 

@@ -8,7 +8,7 @@ import EddyVirtualKernel
 extension StopHandler {
   /// Passes a signal on to a thread, unless an emulated instruction has raised it.
   func deliver(_ signal: Int32, to thread: VirtualThread) -> Step {
-    guard signal == Ptrace.segmentationFault else { return run(thread, signal: signal) }
+    guard signal == Ptrace.segmentationFault else { return pass(signal, to: thread) }
     var registers = Ptrace.registers(of: thread.id)
     let instruction = eddy_instruction_at(thread.process.id, registers.rip)
     var delay: Duration?
@@ -21,12 +21,16 @@ extension StopHandler {
       registers.rdx = counter >> 32
       if instruction == EDDY_INSTRUCTION_RDTSCP { registers.rcx = 0 }
     case EDDY_INSTRUCTION_CPUID: eddy_answer_cpuid(&registers)
-    default: return run(thread, signal: signal)
+    default: return pass(signal, to: thread)
     }
     registers.rip += instruction == EDDY_INSTRUCTION_RDTSCP ? 3 : 2
     _ = eddy_trace_set_registers(thread.id, &registers)
     restoreSegvHandler(of: thread)
     return delay.map { scheduler.sleep(thread, nil, for: $0) } ?? run(thread)
+  }
+
+  private func pass(_ signal: Int32, to thread: VirtualThread) -> Step {
+    breaks(atSignal: signal, to: thread) ? .waits : run(thread, signal: signal)
   }
 
   /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.

@@ -47,6 +47,7 @@ extension StopHandler {
   func exit(_ thread: VirtualThread) -> Step {
     let process = thread.process
     if Ptrace.call(of: thread.id)?.number == .exit_group || process.threads.count == 1 {
+      if breaks(atExitOf: thread) { return .waits }
       eddy_notifications_expect_signal(thread.id)
       Ptrace.resume(thread.id)
       return exited(process, table.reap(process))

@@ -29,6 +29,8 @@ final class StopHandler: SyscallHandler {
   private(set) var hasWrittenState = false
   /// Whether a call may have used up space on the host since the node last reset this flag.
   var mayHaveUsedSpace = false
+  /// Set on the node whose failure is the run's breakpoint. Called with the thread, and with its signal or 0.
+  var didHitBreakpoint: ((VirtualThread, Int32) -> Void)?
 
   init(
     _ setup: NodeSetup, _ kernel: Kernel, _ host: TracedHost, _ scheduler: Scheduler, _ table: ProcessTable,
@@ -194,6 +196,7 @@ extension StopHandler {
   /// Lets Linux run a call that may concern files, unless the disk decides otherwise.
   private func passThrough(_ call: Syscall, of thread: VirtualThread) -> Step {
     if let fd = call.duplicationTarget { return redirect(fd, by: call, thread) }
+    if breaks(at: call, of: thread) { return .waits }
     let disk = call.number.traits.usesDisk ? disk : nil
     defer { disk?.endCall() }
     if call.number.traits.usesDisk { mayHaveUsedSpace = true }

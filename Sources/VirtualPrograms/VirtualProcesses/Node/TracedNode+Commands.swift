@@ -36,7 +36,18 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
+    case .inspect: inspect(after: nil)
     }
+  }
+
+  /// Carries out the inspection of the run's breakpoint.
+  ///
+  /// - Parameter cause: The thread of any node that has hit the breakpoint, and its signal.
+  func inspect(after cause: (thread: VirtualThread, signal: Int32)?) {
+    guard let inspection = setup.breakpoint?.inspection else { return }
+    let result = Inspector(node: self, inspection: inspection, cause: cause).run()
+    halt()
+    report(NodeEvent(.inspected(exitCode: result.exitCode), result.problem ?? ""))
   }
 
   func handle(_ event: Event) {

@@ -45,6 +45,11 @@ extension TracedNode {
     do {
       var program = try mainProgram()
       program.arguments = command.arguments
+      if case .exec = command.purpose, namespaces?.root != nil, namespaces?.files.status(of: "/bin/sh") == nil
+      {
+        // An image without a shell can still run a plain command.
+        program.arguments = command.arguments.last?.split(separator: " ").map(String.init) ?? []
+      }
       let null = try Descriptor.null()
       let session = try ExecSession(command) { pipe in
         addProgram(id: try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation))

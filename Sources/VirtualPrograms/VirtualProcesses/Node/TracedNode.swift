@@ -45,6 +45,8 @@ final class TracedNode {
   /// The node's number in the cluster.
   let number: Int
   let setup: NodeSetup
+  /// Nil if the programs run in the tracer's namespaces.
+  let namespaces: Namespaces?
   let kernel: Kernel
   let disk: ProgramDisk?
   let scheduler: Scheduler
@@ -68,13 +70,13 @@ final class TracedNode {
   /// Whether a pause has interrupted the program's time to react to a disk error.
   var wasPausedAfterDiskError = false
 
-  /// - Parameter namespaces: Nil to run the programs in the tracer's namespaces.
   init(
     _ number: Int, _ setup: NodeSetup, seed: UInt64, _ namespaces: Namespaces?, _ shared: SharedHost,
     report: @escaping (NodeEvent) -> Void
   ) {
     self.number = number
     self.setup = setup
+    self.namespaces = namespaces
     self.report = report
     random = SeededGenerator(seed: seed)
     let host = TracedHost()

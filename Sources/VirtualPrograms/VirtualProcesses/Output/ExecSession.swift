@@ -1,12 +1,12 @@
 import EddyEventLoop
 import EddyRun
+import EddyTiming
 import EddyVirtualKernel
 
 /// A test command or a health check that runs in a node, and the pipe of its output.
 ///
 /// It ends with its first process. Its children may run on, and their output is still read.
 final class ExecSession {
-  private static let lastLineCount = 10
   private static let longestLine = 1 << 20
   /// The beginning of what the SDK for Python prints in each process. It says nothing of the command.
   private static let greeting = "Assertion output will be sent to"
@@ -18,7 +18,7 @@ final class ExecSession {
   /// Nil once it has ended.
   var process: VirtualProcess?
   private var lines = LineSplitter(maximumLength: longestLine)
-  private(set) var lastLines: [String] = []
+  private(set) var excerpt = OutputExcerpt()
 
   /// Calls `start` with the descriptor for the program's output, which is closed afterwards.
   init(_ program: SideProgram, start: (Int32) throws -> VirtualProcess) throws {
@@ -29,18 +29,22 @@ final class ExecSession {
     self.output = output
     purpose = program.purpose
     let name = program.arguments.first?.split(separator: "/").last ?? ""
-    label = if case .command = purpose { "[\(name)] " } else { nil }
+    label =
+      switch purpose {
+      case .command: "[\(name)] "
+      case .exec: SideProgram.execLabel
+      case .healthCheck: nil
+      }
   }
 
   /// Reads what it has written. Returns whether there was anything.
   ///
   /// - Parameter isLast: Whether a line without newline counts too.
-  func drain(isLast: Bool, line: (UnsafeRawBufferPointer) -> Void) -> Bool {
+  func drain(isLast: Bool, at time: Instant, line: (UnsafeRawBufferPointer) -> Void) -> Bool {
     func take(_ bytes: UnsafeRawBufferPointer) {
       line(bytes)
       guard !EventFile.isEvent(bytes), !bytes.isEmpty, !bytes.starts(with: Self.greeting.utf8) else { return }
-      if lastLines.count == Self.lastLineCount { lastLines.removeFirst() }
-      lastLines.append(String(decoding: bytes.prefix(2_000), as: UTF8.self))
+      excerpt.take(String(decoding: bytes.prefix(2_000), as: UTF8.self), at: time)
     }
     func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }
     let count = NodeStreams.read(output, 0, &lines, take, leaveOut, awaitsEnd: true).count

@@ -111,12 +111,13 @@ final class OutputCollector {
     drain(session, isLast: true)
     reportLines(of: session)
     session.process = nil
-    reportExit(of: session.purpose, ending, output: session.lastLines)
+    reportExit(of: session.purpose, ending, output: session.excerpt.lines(after: ending, at: scheduler.now))
   }
 
   /// - Parameter purpose: Nil for the node's main program.
   func reportExit(of purpose: SideProgram.Purpose?, _ ending: CommandRun.Ending, output: [String] = []) {
-    guard setup.onExit == .report else { return }
+    let isExec = if case .exec = purpose { true } else { false }
+    guard setup.onExit == .report || isExec else { return }
     report(NodeEvent(.ended(purpose), bytes: IPCMessage(ending, output: output).bytes))
   }
 
@@ -126,7 +127,7 @@ final class OutputCollector {
 
   @discardableResult
   private func drain(_ session: ExecSession, isLast: Bool) -> Bool {
-    session.drain(isLast: isLast) { line in
+    session.drain(isLast: isLast, at: scheduler.now) { line in
       if session.label != nil || EventFile.isEvent(line) { log(line, after: session.label, from: .session) }
     }
   }

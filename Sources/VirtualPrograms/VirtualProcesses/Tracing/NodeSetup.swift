@@ -43,6 +43,7 @@ struct NodeSetup {
   var dataDirectory: String?
   /// Whether the invariants of the models are checked after every step, which is slow.
   var checksInvariants = false
+  var breakpoint: Breakpoint?
   var stdout = StandardOutput.messages
   var onExit = ExitPolicy.fail
 

@@ -34,6 +34,8 @@ struct NodeCommand {
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)
+    /// The run has come to the time of its breakpoint.
+    case inspect
   }
 
   var kind: Kind

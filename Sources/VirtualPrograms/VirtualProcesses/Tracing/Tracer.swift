@@ -43,6 +43,19 @@ final class Tracer {
         nodes.isEmpty ? [] : sharedHost.peers[number].map { nodes[$0].kernel }
       }
     }
+    if let breakpoint = setup.breakpoint { watch(for: breakpoint) }
+  }
+
+  /// The node that fails need not be the node to inspect.
+  private func watch(for breakpoint: Breakpoint) {
+    switch breakpoint.trigger {
+    case .time: break
+    case .exit(let failing, _), .assertion(let failing, _):
+      nodes[failing].handler.didHitBreakpoint = { [unowned self] thread, signal in
+        nodes[breakpoint.inspection.node].inspect(after: (thread, signal))
+        for node in nodes { node.halt() }
+      }
+    }
   }
 
   /// Ends all programs.

@@ -16,7 +16,7 @@ struct EventCauses {
   private let numbers: [Int]
   private let marks: [RecordMark]
 
-  /// The maximum number of faults, and of pairs of nodes, in sentences.
+  /// The maximum number of untested faults, and of pairs of nodes, in sentences.
   private static let limit = (faults: 3, pairs: 2)
 
   init(_ recording: Recording, _ trials: Trials) {
@@ -31,62 +31,61 @@ struct EventCauses {
     let prelude = example.sighting.flatMap { Prelude($0, marks, recording) }
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
-    let clues = prelude?.events.map { $0.time...$0.time } ?? [span].compactMap(\.self)
     let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: anomaly.name)
-    let (named, finding) = examine(suspects(until: time, clues), attribution)
+    let (named, findings) = examine(suspects(until: time), attribution)
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
-    var told: [Sentence] = named.compactMap { index in
-      faults[index].sentence(concerning: recording.nodes, number: numbers[index]).map {
-        (faults[index].start, $0)
-      }
-    }
-    told += losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time)
-    told += prelude?.eventSentences ?? []
+    let output = OutputHints(failure: example.explanation, logs: recording.logs)
+    let effects =
+      losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)
+      + (prelude?.eventSentences ?? [])
     anomaly.examples[0].circumstances =
-      told.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? [])
-      + [finding].compactMap(\.self)
+      named.compactMap { faults[$0].sentence(concerning: recording.nodes, number: numbers[$0]) }
+      + effects.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? []) + findings
     anomaly.examples[0].messages = losses.flatMap(\.messages)
     return anomaly
   }
 
-  /// The faults that had begun by a time: those first during which something was noticed, and of these the latest.
-  private func suspects(until time: Instant, _ clues: [ClosedRange<Instant>]) -> [Int] {
-    let earlier = faults.indices.reversed().filter {
-      faults[$0].start <= time && faults[$0].record.isEffective
-    }
-    return (earlier.filter { clues.contains(where: faults[$0].overlaps) } + earlier).uniqued()
+  /// The faults that had begun by a time, latest first. Leaving out an early fault changes everything after it, so that is
+  /// the weakest evidence.
+  private func suspects(until time: Instant) -> [Int] {
+    faults.indices.reversed().filter { faults[$0].start <= time && faults[$0].record.isEffective }
   }
 
-  /// The faults to name, and a sentence on what reruns have shown.
-  private func examine(_ suspects: [Int], _ attribution: FaultAttribution) -> (named: [Int], finding: String?)
-  {
+  /// The faults to list, latest first, and sentences on what reruns have shown.
+  private func examine(_ suspects: [Int], _ attribution: FaultAttribution) -> (
+    named: [Int], findings: [String]
+  ) {
     guard !suspects.isEmpty else {
-      return ([], faults.isEmpty ? nil : "No fault had started before the failure.")
+      return ([], faults.isEmpty ? [] : ["No fault had started before the failure."])
     }
     let isNeeded = attribution.needsAnyFault
-    if isNeeded == false { return ([], "This failure also occurs without faults.") }
-    var findings = FaultAttribution.Findings(untested: suspects)
+    if isNeeded == false { return ([], ["This failure also occurs without faults."]) }
+    let withoutAll = "The failure disappears in a rerun without faults."
     if isNeeded == true, suspects.count == 1, faults[suspects[0]].fault != .givingUp {
-      findings = FaultAttribution.Findings(needed: suspects)
-    } else if isNeeded == true {
-      // Each rerun takes as long as the run.
-      findings = attribution.examine(suspects, stopsAtFirst: true)
+      return (suspects, [withoutAll])
     }
-    if let fault = findings.needed.first {
-      let without = suspects.count == 1 ? "faults" : "fault \(numbers[fault])"
-      return ([fault], "The failure disappears in a rerun without \(without).")
+    let findings =
+      isNeeded == true ? attribution.examine(suspects) : FaultAttribution.Findings(untested: suspects)
+    if !findings.needed.isEmpty {
+      let reruns = findings.needed.map { "without fault \(numbers[$0])" }.joined(separator: ", and also ")
+      let untested = findings.untested.count
+      let rest =
+        "\(untested.counted("other fault")) before the failure \(untested == 1 ? "was" : "were") not tested."
+      return (
+        findings.needed, ["The failure disappears in a rerun \(reruns)."] + (untested > 0 ? [rest] : [])
+      )
     }
-    let named = Array(suspects.prefix(Self.limit.faults))
+    let named = Array(findings.untested.prefix(Self.limit.faults))
     let rest =
-      suspects.count > named.count
+      findings.untested.count > named.count
       ? " \(suspects.count.counted("fault")) had started before the failure." : ""
     let finding =
       isNeeded == nil
       ? "It is unknown whether the failure depends on a fault."
-      : "The failure disappears in a rerun without faults. "
+      : withoutAll
         + (findings.untested.isEmpty
-          ? "Removing any single fault does not prevent it." : "It is unknown which faults it depends on.")
-    return (named, finding + rest)
+          ? " Removing any single fault does not prevent it." : " It is unknown which faults it depends on.")
+    return (named, [finding + rest])
   }
 
   /// What some faults have lost, and what had to wait at a paused node. O(messages).
@@ -125,18 +124,32 @@ struct EventCauses {
     }
   }
 
-  /// What each disk lost at the one of some faults that took most.
-  private func diskLosses(to faults: [FaultInterval], until time: Instant) -> [Sentence] {
+  /// For each disk, the power loss of a file that the output mentions, or else the loss of the most changes.
+  private func diskLosses(to faults: [FaultInterval], until time: Instant, _ output: OutputHints)
+    -> [Sentence]
+  {
     NodeDisk.all(in: recording.disks, of: recording.nodes).compactMap { disk in
       let losses = disk.losses.filter { loss in
         loss.time <= time && loss.count > 0 && faults.contains { $0.overlaps(loss.time...loss.time) }
       }
-      guard let loss = losses.max(by: { $0.count < $1.count }) else { return nil }
+      let ranked = losses.map { (loss: $0, file: FileLoss.all(of: $0, output).first) }
+      func weight(_ loss: NodeDisk.Loss, _ file: FileLoss?) -> (Int, Int) {
+        (file.map { output.weight(of: $0.file) } ?? 0, loss.count)
+      }
+      guard let (loss, first) = ranked.max(by: { weight($0.loss, $0.file) < weight($1.loss, $1.file) }) else {
+        return nil
+      }
       let link = loss.count == 1 ? "in" : "including changes to"
-      let file = FileLoss.all(of: loss).first.map { ", \(link) \($0.line)" } ?? ""
+      let file = first.map { ", \(link) \($0.line)" } ?? ""
+      // A program that buffers its output may call fsync before the data reaches the file.
+      let early = first?.changes.first { $0.kind == .write && $0.cause == .unsynced }.flatMap { write in
+        disk.syncs.last { $0.outcome == .done && $0.end == write.start && !$0.file.hasSuffix("/") }
+      }
+      let hint =
+        early.map { " The first lost write came right after an fsync of \($0.quotedObject) had ended." } ?? ""
       return (
         loss.time,
-        "On \(disk.name), \(loss.phrase), and its disk lost \(loss.count.counted("change"))\(file)."
+        "On \(disk.name), \(loss.phrase), and its disk lost \(loss.count.counted("change"))\(file).\(hint)"
       )
     }
   }

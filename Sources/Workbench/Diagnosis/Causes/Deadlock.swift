@@ -60,8 +60,22 @@ struct Deadlock {
           ?? false
       }.map(\.request.type)
     ).subtracting(answered)
+    // Nor does a type that is never answered, if its receiver keeps serving the clients that ask later.
+    var lastServed: [String: Instant] = [:]
+    for call in calls.all where !nodes.contains(call.request.source) && call.reply != nil && call.code == nil
+    {
+      lastServed[call.request.destination] = call.arrival
+    }
+    func isOneWay(_ call: Call, arrival: Instant) -> Bool {
+      !answered.contains(call.request.type)
+        && lastServed[call.request.destination].map { $0 > arrival + Self.patience } ?? false
+    }
+    let oneWay = Set(
+      between.lazy.filter { call in call.arrival.map { isOneWay(call, arrival: $0) } ?? false }.map(
+        \.request.type))
     return between.compactMap { call -> (call: Call, arrival: Instant)? in
       guard let arrival = call.arrival, !ignored.contains(call.request.type),
+        !oneWay.contains(call.request.type),
         (call.reply?.sent ?? end) - arrival >= Self.patience,
         !faults.stop(call.request.destination, during: arrival...(call.reply?.sent ?? end))
       else { return nil }

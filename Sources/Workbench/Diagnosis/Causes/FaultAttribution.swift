@@ -28,13 +28,11 @@ struct FaultAttribution {
   }
 
   /// Reruns the seed without each candidate in turn.
-  ///
-  /// - Parameter stopsAtFirst: Whether to leave the remaining candidates untested once one is needed.
-  func examine(_ candidates: [Int], stopsAtFirst: Bool = false) -> Findings {
+  func examine(_ candidates: [Int]) -> Findings {
     var findings = Findings()
     for fault in candidates {
       // A node's exit after a disk error cannot be left out of a run.
-      let isSkipped = faults[fault].fault == .givingUp || stopsAtFirst && !findings.needed.isEmpty
+      let isSkipped = faults[fault].fault == .givingUp
       switch isSkipped ? nil : needs([fault]) {
       case true?: findings.needed.append(fault)
       case false?: break

@@ -25,7 +25,12 @@ struct FaultCauses {
   }
 
   /// The maximum number of faults in sentences.
-  private static let limit = 3
+  private static let limit = 4
+  /// Up to this number of faults, each fault is tested, even if a later fault is known to be needed.
+  private static let fewFaults = 4
+
+  /// Whether a rerun has shown that an anomaly occurs without faults.
+  func needsNoFault(_ name: String) -> Bool { told.contains(name) }
 
   /// Adds the causes among the faults to an account, and before them what the disks tell, unless the anomaly occurs also
   /// when no node ends.
@@ -64,18 +69,24 @@ struct FaultCauses {
     let meanwhile = earlier.filter { faults[$0].overlaps(scope.span) }
     let inForce = meanwhile.filter { sentence($0, concerning: scope.nodes) != nil }
     let suspects = inForce.filter { canHaveCaused($0, account, isOfValue: example.value != nil) }
-    var causes = suspects
+    var causes = Array(suspects.reversed())
     if isNeeded == true {
-      func findCauses(among candidates: [Int]) -> [Int] {
-        let findings = attribution.examine(candidates)
-        return (findings.needed + findings.untested.filter(suspects.contains)).sorted()
-      }
       // A fault of another node matters too, such as that of the leader. The latest come first, as trials may end before all
       // are examined.
-      causes = findCauses(among: meanwhile.reversed())
-      if causes.isEmpty { causes = findCauses(among: earlier.filter { !meanwhile.contains($0) }) }
-      // Of several faults each may do what the others do not.
-      if causes.isEmpty { causes = suspects.isEmpty ? inForce : suspects }
+      var findings = attribution.examine(meanwhile.reversed())
+      if earlier.count <= Self.fewFaults
+        || findings.needed.isEmpty && !findings.untested.contains(where: suspects.contains)
+      {
+        let others = attribution.examine(earlier.reversed().filter { !meanwhile.contains($0) })
+        findings.needed += others.needed
+        findings.untested += others.untested
+      }
+      causes = (findings.needed + findings.untested.filter(suspects.contains)).sorted(by: >)
+      if causes.isEmpty { causes = findings.untested.filter(inForce.contains) }
+      if causes.isEmpty, findings.untested.isEmpty {
+        account.sentences.append(
+          "The failure disappears in a rerun without faults, but no single fault is needed.")
+      }
     }
     if isNeeded == true { examineLosses(of: &account, example, name) }
     account.sentences = sentences(on: causes, scope) + account.sentences
@@ -103,7 +114,7 @@ struct FaultCauses {
       sentence($0, concerning: scope.nodes) ?? sentence($0, concerning: [])
     }
     let rest = causes.count - Self.limit
-    return sentences + (rest > 0 ? ["\(rest.counted("more fault")) followed."] : [])
+    return sentences + (rest > 0 ? ["\(rest.counted("earlier fault")) may matter too."] : [])
   }
 
   private func sentence(_ index: Int, concerning nodes: [String]) -> String? {

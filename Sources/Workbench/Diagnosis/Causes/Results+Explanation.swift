@@ -53,7 +53,8 @@ extension Results {
       return anomaly
     }
     results.likelyCauses = likelyCauses(
-      in: recording, mistakes: mistakes, headline: anomalies.first.flatMap { headlines[$0.name] }
+      in: recording, mistakes: mistakes, headline: anomalies.first.flatMap { headlines[$0.name] },
+      needsNoFault: anomalies.first.map { faults.needsNoFault($0.name) } ?? false
     ) { explainer.calls }
     return results
   }

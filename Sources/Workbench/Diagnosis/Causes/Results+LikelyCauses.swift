@@ -11,9 +11,11 @@ extension Results {
   /// - Parameters:
   ///   - mistakes: Sentences on breaches of the protocol that kept replies from their clients.
   ///   - headline: What the account of the first anomaly shows.
+  ///   - needsNoFault: Whether the first anomaly also occurs in a rerun without faults.
   ///   - calls: Makes the calls of the run, which takes time.
   func likelyCauses(
-    in recording: Recording, mistakes: [String], headline: String?, calls: () -> RemoteCalls
+    in recording: Recording, mistakes: [String], headline: String?, needsNoFault: Bool,
+    calls: () -> RemoteCalls
   ) -> [Anomaly.Example] {
     func plain(_ sentence: String?) -> Anomaly.Example? {
       sentence.map { Anomaly.Example($0, operations: []) }
@@ -31,7 +33,7 @@ extension Results {
       let calls = calls()
       causes += [Deadlock(recording, calls)?.cause].compactMap(\.self)
       if causes.isEmpty, isStuck, validity != .valid {
-        let standstill = Standstill(recording, calls)
+        let standstill = Standstill(recording, calls, ignoresFaults: needsNoFault)
         causes += [standstill.passedError ?? standstill.unanswered ?? standstill.idleRefusal].compactMap(
           \.self)
       }

@@ -17,8 +17,10 @@ struct Standstill {
   /// The number of times that a message must be passed on to be taken for one without end.
   private static let shortestCircle = 6
 
+  /// - Parameter ignoresFaults: Whether to leave out the operations that a fault may have touched, because no fault is the
+  ///   cause.
   /// - Complexity: O(length of the history).
-  init(_ recording: Recording, _ calls: RemoteCalls) {
+  init(_ recording: Recording, _ calls: RemoteCalls, ignoresFaults: Bool) {
     self.recording = recording
     self.calls = calls
     let (history, faults) = (recording.history, recording.history.faults)
@@ -29,6 +31,7 @@ struct Standstill {
       history.spans.lazy.filter { $0.outcome != .ok && $0.invocation > lastSuccess[kinds[$0.label]] ?? -1 }
         .compactMap { $0.completion.map { history[$0] } }
         .filter { end in end.node.map { !faults.stop($0, during: history.time(of: end.index)) } ?? false }
+        .filter { end in !ignoresFaults || !faults.contains { $0.overlaps(history.time(of: end.index)) } }
         .prefix(Self.limit))
   }
 
@@ -89,6 +92,17 @@ struct Standstill {
     }
     if let call = made.first(where: { call in call.end.map { $0 > end.time } ?? true }) {
       return cause("\(head) \(fate(of: call, among: made))", end, [asked.request, call.request])
+    }
+    if asked.reply == nil,
+      let call = made.first(where: { $0.request.id > asked.request.id && $0.request.sent >= arrival }),
+      call.request.sent - arrival <= .milliseconds(5), let reply = call.reply, let time = call.end,
+      isEverAnswered(asked.request.type),
+      !messages.contains(where: { $0.id > reply.id && $0.source == node && $0.destination == end.client })
+    {
+      let sentence =
+        "The node then sent \(call.words), and the reply arrived at \(time.seconds) (message \(reply.id)). "
+        + "After that reply, the node sent nothing to the client."
+      return cause("\(head) \(sentence)", end, [asked.request, call.request, reply])
     }
     return cause("\(head) \(activity(after: asked.request, made, messages))", end, [asked.request])
   }

@@ -7,14 +7,22 @@ package struct FileLoss {
   package let file: String
   package let changes: [LostChange]
 
-  /// The files of a loss: those that may be damaged first, text logs last, else those that lost most.
-  package static func all(of loss: NodeDisk.Loss) -> [FileLoss] {
+  /// The files of a loss: first those that the output mentions, then those that may be damaged or that lost most. Text logs
+  /// and lock files come last.
+  package static func all(of loss: NodeDisk.Loss, _ output: OutputHints = OutputHints()) -> [FileLoss] {
     let byFile = Dictionary(grouping: loss.changes, by: \.file)
     let files = loss.changes.map(\.file).uniqued().map { FileLoss(file: $0, changes: byFile[$0] ?? []) }
-    let ranks = files.map { ($0.isTextLog ? 2 : $0.isDamaged ? 0 : 1, -$0.changes.count) }
-    return files.indices.sorted { (ranks[$0].0, ranks[$0].1, $0) < (ranks[$1].0, ranks[$1].1, $1) }.map {
-      files[$0]
+    let ranks = files.enumerated().map { index, file in
+      let kind = file.isTextLog || file.isLock ? 2 : file.isDamaged ? 0 : 1
+      return (-output.weight(of: file.file), kind, -file.changes.count, index)
     }
+    return ranks.sorted(by: <).map { files[$0.3] }
+  }
+
+  /// Whether the name suggests a file that programs create again at each start.
+  private var isLock: Bool {
+    let words = (file.split(separator: "/").last ?? "").lowercased().split { !$0.isLetter }
+    return words.contains { ["lock", "pid", "shm"].contains($0) }
   }
 
   /// Whether it may now have bytes that the program never wrote in this order.
@@ -80,12 +88,12 @@ package struct FileLoss {
 
 extension NodeDisk {
   /// Lines on what may keep the node from working: its last losses of changes, a failed sync, a full disk.
-  var troubles: [String] {
+  func troubles(_ output: OutputHints) -> [String] {
     var found: [(time: Instant, lines: [String])] = []
     let taking = losses.filter { $0.count > 0 }
     // A file may have been damaged by an earlier loss than the last.
     for loss in taking.suffix(2) {
-      let files = FileLoss.all(of: loss)
+      let files = FileLoss.all(of: loss, output)
       let limit = loss.time == taking.last?.time ? 4 : 2
       let rest = files.count > limit ? ["and changes to \((files.count - limit).counted("more file"))"] : []
       let lines = (files.prefix(limit).map(\.line) + rest).map { "  \($0)" }
@@ -113,9 +121,11 @@ extension NodeDisk {
 
 extension DiskRecord {
   /// Lines on what has happened to the disk of the first of some nodes that had trouble with it; nil if none had.
-  package func troubles(of suspects: [String], among nodes: [String]) -> String? {
+  package func troubles(of suspects: [String], among nodes: [String], _ output: OutputHints = OutputHints())
+    -> String?
+  {
     let disks = NodeDisk.all(in: self, of: nodes)
-    return suspects.lazy.compactMap { name in disks.first { $0.name == name }?.troubles }
+    return suspects.lazy.compactMap { name in disks.first { $0.name == name }?.troubles(output) }
       .first { !$0.isEmpty }?.joined(separator: "\n")
   }
 }

@@ -17,6 +17,8 @@ package struct OperationMessages {
   fileprivate static let reaction = Duration.milliseconds(5)
   /// The number of messages after which a flood is not followed: no picture could show it.
   private static let floodLimit = 2000
+  /// The same for sockets. Real servers talk all the time, so that after a few hops every segment follows from a receipt.
+  private static let segmentLimit = 8
   /// The largest number of messages received at one instant whose values are compared.
   private static let batchLimit = 32
 
@@ -39,6 +41,9 @@ package struct OperationMessages {
     for request in trace.requests[trace.events[span.invocation].subject] { add(Int(request)) }
     followEffects(until: span.completion ?? .max)
     followWaits()
+    let segments = indices.filter { trace.recording.messages[$0].isSegment }.sorted()
+    let telling = segments.filter { !Recording.isRoutine(trace.recording.messages[$0].type) }
+    indices.subtract(Set(segments).subtracting(telling.prefix(Self.segmentLimit)))
   }
 
   private mutating func add(_ message: Int) {

@@ -48,7 +48,7 @@ public struct Recording: Sendable {
     self.nodes = nodes
     self.concurrency = concurrency
     self.history = history
-    self.messages = messages
+    self.messages = messages.labellingHTTPBodies()
     self.logs = logs
     self.marks = marks
   }

@@ -207,6 +207,13 @@ class Explorer {
       this.lookAt(Number(instant[1]) * 1e6);
       return this.#comeIntoView();
     }
+    // A line of the log. A story hides most messages, so the whole run is shown around the line.
+    const line = /^at-(-?\d+)$/.exec(fragment);
+    if (line) {
+      this.show(null, Number(line[1]) < 0 || undefined);
+      this.lookAt(Number(line[1]));
+      return this.#comeIntoView();
+    }
     const story = this.run.stories[/^story-(\d+)$/.exec(fragment)?.[1]];
     if (story) {
       this.show(story);
@@ -281,6 +288,7 @@ class Explorer {
     clearTimeout(this.panelTimer);
     this.panelTimer = undefined;
     this.statePanel.update(this.instant);
+    this.log?.follow(this.instant);
     this.slider.value = Math.round(this.instant / 1000);
     this.slider.setAttribute("aria-valuetext", seconds(this.instant));
   }

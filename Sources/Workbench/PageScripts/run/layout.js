@@ -15,6 +15,15 @@ function stepsBetween(run, before, event) {
   return (first === INVOKE && second === SEND) || (first === RECEIVE && second === COMPLETE) ? 0.3 : 1;
 }
 
+// In a story, each start and end of a fault between two events takes this many steps, unless the run has many faults.
+const FAULT_STEPS = 1.5, MOST_SPREAD_FAULTS = 8;
+
+// The times at which a story makes room for faults, in order.
+function faultEdges(run, filter) {
+  if (filter.story === null || run.faults.length > MOST_SPREAD_FAULTS) return [];
+  return [...new Set(run.faults.flatMap(({ start, end }) => [start, end]))].filter(Number.isFinite).sort((a, b) => a - b);
+}
+
 class Layout {
   // `compact` keeps the order and shortens what is idle; otherwise positions are milliseconds. Only the events that
   // `filter` shows take room. O(events).
@@ -22,8 +31,8 @@ class Layout {
     Object.assign(this, { run, compact });
     this.position = new Float64Array(run.eventCount);
     // By event shown: its time, and the greatest position until then.
-    this.times = new Float64Array(run.eventCount + 1);
-    this.reach = new Float64Array(run.eventCount + 1);
+    this.times = new Float64Array(run.eventCount + 2 * MOST_SPREAD_FAULTS + 1);
+    this.reach = new Float64Array(this.times.length);
     this.#place(filter);
     this.#boundMessages(filter);
     this.#boundOperations(filter);
@@ -36,9 +45,17 @@ class Layout {
     const last = new Float64Array(filter.columns.length).fill(-Infinity);
     const before = new Int32Array(filter.columns.length).fill(-1);
     let [row, furthest, time, count] = [0, 0, NaN, 0];
+    const edges = compact ? faultEdges(run, filter) : [];
     for (let event = 0; event < run.eventCount; event += 1) {
       position[event] = furthest;
       if (!filter.showsEvent(event)) continue;
+      while (edges[0] < run.time[event]) {
+        const edge = edges.shift();
+        if (!(edge > time)) continue;
+        furthest += FAULT_STEPS;
+        [this.times[count], this.reach[count]] = [edge, furthest];
+        count += 1;
+      }
       if (run.time[event] !== time) {
         row = compact ? furthest + (count > 0 ? compactGap(run.time[event] - time) : 0)
           : Math.max(count > 0 ? furthest : -Infinity, run.time[event] / 1000);

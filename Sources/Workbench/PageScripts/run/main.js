@@ -6,5 +6,7 @@ if (walkRoot && walkData) {
   const run = new Run(JSON.parse(walkData.textContent));
   // Tests drive the walk by this handle.
   window.eddyExplorer = new Explorer(run, walkRoot);
+  const logRoot = document.getElementById("merged-log");
+  if (logRoot) window.eddyExplorer.log = new MergedLog(logRoot);
 }
 scrollFiguresToWhatIsWrong();

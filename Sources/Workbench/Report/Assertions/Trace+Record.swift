@@ -51,5 +51,11 @@ struct FailureScene {
         .map(\.subject).filter { !Recording.isRoutine(trace.recording.messages[$0].type) }
       messages.formUnion(own.prefix(event == failure ? Self.share.failure : Self.share.other))
     }
+    guard messages.isEmpty else { return }
+    // The failing service was quiet, so the last messages of the run show what happened.
+    let sends = trace.events[..<failure].reversed().lazy.filter { $0.kind == .send }.map(\.subject)
+    let telling = sends.filter { !Recording.isRoutine(trace.recording.messages[$0].type) }
+    messages = Set(telling.prefix(Self.share.failure))
+    if messages.isEmpty { messages = Set(sends.prefix(Self.share.failure)) }
   }
 }

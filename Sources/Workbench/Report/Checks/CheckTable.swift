@@ -74,6 +74,8 @@ package struct CheckTable {
   package var requiresSeen = false
   /// The file that SARIF blames for a failure without a place, if the command names no file.
   package var fallbackFile: String?
+  /// The relative addresses of the reports of stored runs, by seed.
+  package var reports: [UInt64: String] = [:]
   private var byKey: [CheckTally.Key: Row] = [:]
 
   package init() {}
@@ -175,6 +177,9 @@ extension CheckTable {
       page.element("p") { $0.element("b", text: row.tally.name(restarts: row.restarts)) }
       for text in [row.tally.place, row.account] where !text.isEmpty {
         page.paragraphs(text, ["class": "note"])
+      }
+      if row.outcome == .failed, let report = reports[row.seed] {
+        page.element("p") { $0.element("a", ["href": report], text: "Report of seed \(row.seed)") }
       }
       if row.outcome == .failed || row.tally.record != nil { page.element("code", text: row.command) }
     }

@@ -25,6 +25,16 @@ struct TextBlock: Equatable {
     }
     return blocks
   }
+
+  /// The panic or exception in a quote, if it ends the quote or if a stack trace follows it.
+  var crashReason: [String]? {
+    let lines = text.split(separator: "\n").map(String.init)
+    var reason = CrashLogLines()
+    for line in lines { reason.take(line) }
+    guard let number = reason.number else { return nil }
+    let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
+    return 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count ? reason.lines : nil
+  }
 }
 
 extension String {
@@ -33,10 +43,12 @@ extension String {
     TextBlock.all(in: self).filter { !$0.isQuote }.map(\.text).joined(separator: "\n")
   }
 
-  /// The last line of the first quote, which usually says why a program failed; nil if there is no quote.
+  /// The panic or exception in the first quote, or else its last line; nil if there is no quote.
   private var quotedReason: String? {
     let quote = TextBlock.all(in: self).first(where: \.isQuote)
-    return quote?.text.split(separator: "\n").last.map { "Output: \($0.drop(while: \.isWhitespace))" }
+    let lines = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(1).map(String.init) ?? []
+    return lines.isEmpty
+      ? nil : "Output: " + lines.map { $0.drop(while: \.isWhitespace) }.joined(separator: " ")
   }
 
   /// ``firstUnquotedLine`` with the reason that the quoted output gives, for the summary of a CI system.

@@ -99,6 +99,9 @@ public struct Report {
       + causes.filter { !$0.operations.isEmpty }.map { ("likely cause", $0) }
   }
 
+  /// The first example of the first anomaly.
+  var firstExample: Anomaly.Example? { results?.anomalies.first?.examples.first }
+
   /// Whether the diagram can show an example.
   func hasStory(_ example: Anomaly.Example) -> Bool {
     !example.operations.isEmpty || example.sighting.map(failures.contains) == true

@@ -7,9 +7,9 @@ extension ReportPage {
     *{box-sizing:border-box}html{-webkit-text-size-adjust:100%}\
     body{margin:0;font:16px/1.55 \(Theme.sans)}main{max-width:1040px;margin:0 auto;padding:0 24px 80px}\
     h1,h2,h3,p,dl,dd,dt,figure,pre{margin:0}\
-    header{padding:40px 0 8px}h1{font-size:34px;line-height:1.2;letter-spacing:-.02em;font-weight:650;margin:14px 0 6px}\
+    header{padding:24px 0 8px}h1{font-size:34px;line-height:1.2;letter-spacing:-.02em;font-weight:650;margin:14px 0 6px}\
     .verdict{display:inline-block;padding:3px 14px;border-radius:99px;font-size:14px;font-weight:600;letter-spacing:.01em}\
-    .cause{margin:14px 0;padding:12px 20px;border-radius:10px;border-left:4px solid;white-space:pre-line;overflow-wrap:anywhere}\
+    .cause,.first-failure{margin:12px 0;padding:12px 20px;border-radius:10px;border-left:4px solid;white-space:pre-line;overflow-wrap:anywhere}\
     .lead{font-size:18px}nav{display:flex;flex-wrap:wrap;gap:4px 18px;margin-top:24px;font-size:14px}section{margin-top:48px}\
     h2{font-size:20px;letter-spacing:-.01em;font-weight:650;margin-bottom:16px}h3{font-size:15px;font-weight:650;margin:24px 0 8px}\
     .figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(150px,1fr));gap:12px;margin-top:28px}\
@@ -42,9 +42,9 @@ extension ReportPage {
     """
     body{background:\(theme.paper);color:\(theme.ink)}a{color:\(theme.kinds[0])}\
     .lead,.figures dt,th,.options dt,summary,.note{color:\(theme.muted)}summary b{color:\(theme.ink)}\
-    .cause{border-color:\(theme.info)}pre,.figures div,.anomaly,.cause{background:\(theme.panel)}th,td,.options div,.diagram,details,.quote{border-color:\(theme.line)}\
+    .cause{border-color:\(theme.info)}pre,.figures div,.anomaly,.cause,.first-failure{background:\(theme.panel)}th,td,.options div,.diagram,details,.quote{border-color:\(theme.line)}\
     .verdict{color:\(theme.paper);background:\(theme.info)}.valid .verdict{background:\(theme.ok)}\
-    .invalid .verdict{background:\(theme.fail)}.anomaly{border-color:\(theme.fail)}.anomaly h3,.error{color:\(theme.fail)}\
+    .invalid .verdict{background:\(theme.fail)}.anomaly,.first-failure{border-color:\(theme.fail)}.anomaly h3,.error{color:\(theme.fail)}\
     .anomaly figure{background:\(theme.paper)}.warning{color:\(theme.info)}
     """
   }

@@ -13,6 +13,7 @@ struct ReportPage {
   let messagePlots: [Picture]
   let latencies: Latencies
   let rows: (assertions: [RecordRow], commands: [RecordRow])
+  let failurePoint: FailurePoint?
   var history: History { report.recording.history }
 
   init(
@@ -27,11 +28,14 @@ struct ReportPage {
     self.messagePlots = messagePlots
     latencies = Latencies(report.recording.history)
     rows = RecordRow.all(report, trace.recordMarks)
+    failurePoint = report.recording.failurePoint(operations: report.firstExample?.operations ?? [])
   }
 
   /// The page, in UTF-8.
   var html: [UInt8] {
-    let style = Self.stylesheet + Self.walkStylesheet + LamportDiagram.stylesheet + Picture.stylesheet
+    let style =
+      Self.stylesheet + Self.walkStylesheet + Self.mergedLogStylesheet + Timeline.stylesheet
+      + LamportDiagram.stylesheet + Picture.stylesheet
     let shell = PageShell(
       title: "\(verdict.word): \(title)", stylesheet: style, script: hasMessages ? PageScript.run : nil)
     return shell.html { main in
@@ -48,7 +52,8 @@ struct ReportPage {
   /// The sections in order: what happened, then statistics.
   private var sections: [(inout Markup) -> Void] {
     [
-      writeAnomalies, writeAssertions, writeCommands, writeValues, writeWalk, writeRerun, writeOverTime,
+      writeAnomalies, writeMergedLog, writeAssertions, writeCommands, writeValues, writeWalk, writeRerun,
+      writeOverTime,
       writeMessages, writeTables,
       writeFaults, writeDisks,
       writeOptions,
@@ -103,14 +108,42 @@ extension ReportPage {
       header.element("p", ["class": "verdict"], text: verdict.word)
       header.element("h1", text: title)
       header.paragraphs(lead, ["class": "lead"])
+      writeFirstFailure(&header)
       writeCauses(&header)
-      for warning in report.results?.warnings ?? [] { header.paragraphs("warning: \(warning)") }
-      let said = report.results?.allWarnings ?? []
-      for note in report.notes where !said.contains(note) { header.paragraphs("note: \(note)") }
-      if let missing = report.missingFaults { header.element("p", text: missing) }
-      if let malformed = report.results?.remarkOnMalformedReplies { header.paragraphs(malformed) }
-      if let silent = report.results?.silentNodes { header.paragraphs(silent) }
+      let operations = report.firstExample?.operations ?? []
+      Timeline(report.recording, failure: failurePoint, operations: operations)?.write(&header)
+      writeRemarks(&header)
       writeFigures(&header)
+    }
+  }
+
+  /// Writes the start of the first failure's text, so that the first screen shows it.
+  private func writeFirstFailure(_ page: inout Markup) {
+    guard let text = report.failure ?? report.firstExample?.parts.claim else { return }
+    let blocks = TextBlock.all(in: text)
+    let sentences = blocks.first?.text.factLines.prefix(2).joined(separator: "\n") ?? ""
+    let quote = blocks.first(where: \.isQuote)
+    let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
+    page.element("div", ["class": "first-failure"]) {
+      $0.paragraphs(sentences.quoting(reason), hasLinks: hasMessages)
+    }
+  }
+
+  /// Writes the warnings and notes. Several of them are folded if the run has failed, because the failure matters more.
+  private func writeRemarks(_ page: inout Markup) {
+    let said = report.results?.allWarnings ?? []
+    let remarks =
+      (report.results?.warnings ?? []).map { "warning: \($0)" }
+      + report.notes.filter { !said.contains($0) }.map { "note: \($0)" }
+      + [report.missingFaults, report.results?.remarkOnMalformedReplies, report.results?.silentNodes]
+      .compactMap(\.self)
+    guard remarks.count > 1, verdict.style == "invalid" else {
+      for remark in remarks { page.paragraphs(remark) }
+      return
+    }
+    page.element("details") { details in
+      details.element("summary", text: "\(remarks.count) warnings and notes")
+      for remark in remarks { details.paragraphs(remark) }
     }
   }
 
@@ -192,7 +225,15 @@ extension ReportPage {
   }
 
   private func writeRerun(_ page: inout Markup) {
-    section("Reproduce this run", &page) { $0.element("pre", ["class": "command"], text: report.command) }
+    section("Reproduce this run", &page) { section in
+      section.element("pre", ["class": "command"], text: report.command)
+      guard report.recording.project != nil, failurePoint != nil else { return }
+      let advice = """
+        To open a shell just before the failure, run `eddy debug` with this run's directory. To see where a service \
+        crashes or hangs, add `--node SERVICE --stacks`.
+        """
+      section.paragraphs(advice, ["class": "note"], hasLinks: true)
+    }
   }
 }
 

@@ -6,7 +6,12 @@ package struct SideProgram: Sendable {
     /// By its index among the commands of the run.
     case command(Int)
     case healthCheck
+    /// By its index among the commands of `--exec`.
+    case exec(Int)
   }
+
+  /// What precedes each line of the output of `--exec` in a node's log.
+  package static let execLabel = "[exec] "
 
   package var purpose: Purpose
   package var arguments: [String]

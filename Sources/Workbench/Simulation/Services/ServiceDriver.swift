@@ -116,12 +116,17 @@ final class ServiceDriver {
     (record.end, record.ending) = (run.now, ending)
     // A service in a crash loop prints the same lines after every restart.
     let start = restarts.count(of: node) > 0 ? record.start : .zero
-    let lines = hosts.log.reversed().lazy.prefix { $0.time >= start }.filter { $0.node == node }
-    record.output = Array(lines.prefix(Self.outputLength)).map(\.text).reversed()
+    let lines = hosts.log.reversed().lazy.prefix { $0.time >= start }.filter {
+      $0.node == node && !$0.text.hasPrefix(SideProgram.execLabel)
+    }
+    var excerpt = OutputExcerpt()
+    let recent = lines.enumerated().prefix {
+      $0.offset < OutputExcerpt.lastLineCount || run.now - $0.element.time <= OutputExcerpt.crashTime
+    }
+    for (_, line) in Array(recent).reversed() { excerpt.take(line.text, at: line.time) }
+    record.output = excerpt.lines(after: ending, at: run.now)
     return record
   }
-
-  private static let outputLength = 10
 }
 
 // MARK: - Reports of nodes
@@ -137,6 +142,7 @@ extension ServiceDriver {
       run.testRecord.commands[index].end = run.now
       run.testRecord.commands[index].output = output
       run.abandonOperations { $0.command == index }
+    case .ended(.exec?, _, _): break
     case .ended(.healthCheck?, let ending, let output):
       lastChecks[node] = HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))
       if ending == .exited(code: 0) { onceHealthy.insert(node) }

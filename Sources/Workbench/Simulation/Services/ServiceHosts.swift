@@ -12,4 +12,10 @@ package protocol ServiceHosts: VirtualNodes {
   func kill(_ purpose: SideProgram.Purpose, on node: Int)
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
+  /// The setup is over. `origin` is time 0 of the test.
+  func testDidStart(origin: Instant)
+}
+
+extension ServiceHosts {
+  package func testDidStart(origin: Instant) {}
 }

@@ -39,7 +39,10 @@ public struct LivenessChecker {
 
   private func check(_ history: History, _ demand: Demand) -> CheckResult {
     let attempts = attempts(in: history, demand)
-    let unanswered = demand.questions.filter { attempts[$0]?.isAnswered != true }
+    let open = demand.questions.filter { attempts[$0]?.isAnswered != true }
+    // A client that waits for one reply sends no other request, so a node that fails one request may never get the others.
+    let failingNodes = Set(open.filter { attempts[$0] != nil }.map(\.node))
+    let unanswered = open.filter { attempts[$0] != nil || !failingNodes.contains($0.node) }
     let slowest = attempts.values.compactMap(\.answered).max()
     var details: JSONObject = [
       "bound": JSONValue(demand.bound.milliseconds / 1000), "unanswered": JSONValue(unanswered.count),

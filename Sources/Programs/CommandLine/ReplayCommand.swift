@@ -1,0 +1,30 @@
+import ArgumentParser
+
+/// Runs a stored simulation again.
+struct ReplayCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "replay",
+    abstract: "Run a stored simulation again, and check that it is the same run.",
+    discussion: """
+      The replay uses the project's current files, so you can add logging or try a fix. Eddy compares the digest \
+      with that of the stored run, and lists the files, images, environment variables and versions that differ. The \
+      replay is stored as a new run, and its verdict sets the exit code.
+
+        eddy replay
+        eddy replay ~/Downloads/store/latest --directory ~/src/shop
+        eddy replay --exec '3.2:db:redis-cli info replication'
+      """)
+
+  @OptionGroup var flags: ReplayFlags
+
+  @Option(help: ProgramFlags.execHelp) var exec: [String] = []
+
+  func run() throws {
+    let replay = try Replay(flags)
+    let console = Console()
+    let command = try replay.enterProject(console, extra: exec.map { "--exec=\($0)" })
+    var session = try command.prepare(console)
+    session.replay = replay
+    try session.runInTurn()
+  }
+}

@@ -1,0 +1,243 @@
+import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyReport
+import EddyRun
+import EddyRunner
+import EddySimulation
+import EddyStore
+import EddyTiming
+import EddyWire
+
+/// The flags of the commands that run a stored run again.
+struct ReplayFlags: ParsableArguments {
+  @OptionGroup var source: StoredRunFlags
+
+  @Option(
+    name: [.customShort("C"), .long],
+    help: ArgumentHelp(
+      """
+      The project's directory, in which the run was started. By default, Eddy tries the directories above the run, the \
+      run's original working directory, and the current directory.
+      """, valueName: "directory"),
+    transform: FlagValue.path)
+  var directory: String?
+
+  @Flag(name: [.short, .long], help: "Do not show progress.")
+  var quiet = false
+}
+
+/// A stored simulation that is about to run again.
+struct Replay {
+  let stored: StoredRun
+  /// Nil for a run of an earlier version.
+  let inputs: RunInputs?
+  private let flags: ReplayFlags
+  private let plan: SimulationPlan
+  /// The absolute paths of the stored run, and of the results directory.
+  let path: String
+  private let store: String
+
+  /// The most differences that are listed.
+  private static let differenceLimit = 12
+
+  init(_ flags: ReplayFlags) throws {
+    self.flags = flags
+    let (directory, stored) = try flags.source.load()
+    self.stored = stored
+    guard stored.options["replay"] != nil else {
+      throw FileProblem("\(directory) cannot be replayed, because it is not a run of 'eddy simulate'")
+    }
+    do throws(OptionError) { plan = try SimulationPlan(json: stored.options) } catch {
+      throw FileProblem("\(directory)/options.json: \(error)")
+    }
+    if let word = Self.unexpectedWord(in: plan.programFlags) {
+      throw FileProblem(
+        "\(directory)/options.json: unexpected \(word.visible(limit: 80)) in the field \"program\"")
+    }
+    path = try FileSystem.realPath(directory)
+    store = Paths.join(try FileSystem.workingDirectory(), flags.source.store)
+    guard let file = StoredFile("\(directory)/\(RunInputs.fileName)") else {
+      inputs = nil
+      return
+    }
+    inputs = (try? file.json()).flatMap(RunInputs.init)
+    guard inputs != nil else {
+      throw FileProblem("\(file.path) is damaged. To replay without its checks, remove the file")
+    }
+  }
+
+  /// The first word that no run stores as part of its target. A run may come from someone else, and must not choose where
+  /// Eddy writes.
+  private static func unexpectedWord(in words: [String]) -> String? {
+    let options = [
+      "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--test", "--template", "--until",
+    ]
+    var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
+    while let word = rest.popFirst() {
+      if options.contains(word), rest.popFirst()?.hasPrefix("-") == false { continue }
+      guard word == "--random-schedule" || word == "--thread-priorities" else { return word }
+    }
+    return nil
+  }
+
+  /// Changes to the project's directory, and returns the command that runs the stored plan there.
+  ///
+  /// - Parameter extra: Further flags of `eddy simulate`.
+  func enterProject(_ console: Console, extra: [String] = []) throws -> SimulateCommand {
+    let directory = try projectDirectory()
+    let isElsewhere = directory != (try? FileSystem.workingDirectory())
+    if isElsewhere {
+      do throws(Errno) { try System.changeDirectory(to: directory) } catch {
+        throw FileProblem("cannot enter \(directory): \(error)")
+      }
+      console.print("Replaying in \(directory).")
+    }
+    let arguments = plan.neededArguments.map { relocated($0, to: directory) }
+    console.print("Stored command: \(ThisProgram.command(["simulate"] + arguments))")
+    do {
+      return try SimulateCommand.parse(
+        ["--store", isElsewhere ? store : flags.source.store] + (flags.quiet ? ["--quiet"] : []) + extra
+          + arguments)
+    } catch {
+      throw FileProblem("cannot replay the run in \(directory): \(SimulateCommand.message(for: error))")
+    }
+  }
+
+  /// The Compose file or the programs, as the command has named them.
+  private var targetPaths: [String] {
+    let bins = zip(plan.programFlags, plan.programFlags.dropFirst()).filter { $0.0 == "--bin" }.map(\.1)
+    return plan.composePath.map { [$0] } ?? bins.map { String($0.split(separator: "=").last ?? "") }
+  }
+
+  /// An argument with an absolute path into the original directory, for a project that has moved.
+  private func relocated(_ argument: String, to directory: String) -> String {
+    guard let original = inputs?.directory, original != "/" else { return argument }
+    if argument == original { return directory }
+    guard let range = argument.firstRange(of: original + "/"),
+      argument[..<range.lowerBound].last.map(":=".contains) ?? true
+    else { return argument }
+    return argument.replacingCharacters(range, with: directory + "/")
+  }
+
+  private func projectDirectory() throws -> String {
+    if let given = flags.directory {
+      guard Paths.isFolder(given), let real = Paths.real(given) else {
+        throw FileProblem("--directory: \(given) is not a directory")
+      }
+      return real
+    }
+    let current = try FileSystem.workingDirectory()
+    let ancestors = path.pathNames.indices.reversed().map {
+      "/" + path.pathNames[..<$0].joined(separator: "/")
+    }
+    let original = [inputs?.directory].compactMap(\.self)
+    // A run that has moved may have moved together with its project.
+    let candidates = (inputs?.storedAt == path ? original + ancestors : ancestors + original) + [current]
+    if let found = candidates.first(where: hasTarget) { return found }
+    // A program may be in PATH.
+    guard let missing = targetPaths.first(where: { plan.composePath != nil || $0.contains("/") }) else {
+      return current
+    }
+    throw FileProblem(
+      "cannot find the run's \(missing == "." ? "Compose file" : missing). A stored run does not contain the project. "
+        + "Pass the project's directory with --directory")
+  }
+
+  private func hasTarget(in directory: String) -> Bool {
+    let names = ["compose", "docker-compose"].flatMap { [$0 + ".yaml", $0 + ".yml"] }
+    return Paths.isFolder(directory) && !targetPaths.isEmpty
+      && targetPaths.allSatisfy { target in
+        let path = Paths.join(directory, relocated(target, to: directory))
+        return Paths.isFolder(path)
+          ? names.contains { Paths.real("\(path)/\($0)") != nil } : Paths.real(path) != nil
+      }
+  }
+
+  /// Warnings on what differs from the stored run.
+  ///
+  /// - Parameter outcome: Nil before the replay has run.
+  func differences(in target: Target, _ outcome: SimulationOutcome?) -> [String] {
+    guard let inputs else { return [] }
+    let found = RunInputs(of: target, outcome, storedAt: path, ignoring: [store, path]).differences(
+      from: inputs)
+    let rest = found.count - Self.differenceLimit
+    return found.prefix(Self.differenceLimit).map { "differs: \($0)" }
+      + (rest > 0 ? ["differs: … and \(rest.counted("more input"))"] : [])
+  }
+
+  /// Whether a replay has the history of the stored run.
+  func matches(_ outcome: SimulationOutcome) -> Bool {
+    if let inputs { return inputs.digest == String(outcome.digest) }
+    // Earlier versions did not store the digest.
+    func outline(_ history: History, _ record: TestRecord) -> [String] {
+      history.map { "\($0.time) \(OperationLog.line($0))" }
+        + (record.commands + record.endedServices).map { "\($0.name) \($0.end) \($0.ending)" }
+        + record.observations.map { observation in
+          let fails = if case .assertion(let assertion) = observation.kind { assertion.fails } else { false }
+          return "\(observation.node) \(observation.time) \(fails)"
+        }
+    }
+    return outline(stored.recording.history, stored.recording.testRecord)
+      == outline(outcome.run.history, outcome.run.testRecord.since(outcome.run.origin))
+  }
+
+  /// Whether a plan has more commands of `--exec` than the stored run.
+  func addsCommands(to other: SimulationPlan) -> Bool { other.programFlags.count > plan.programFlags.count }
+
+  /// When a replay's log first differs from the stored log. Nil if it does not, or if the stored log has no times.
+  ///
+  /// - Parameter isWhole: False for the log of a replay that has stopped early.
+  func firstDifference(in log: [LogLine], of nodes: [String], origin: Instant, isWhole: Bool) -> Instant? {
+    let recording = stored.recording
+    guard inputs != nil, recording.untimedLineCount == 0 else { return nil }
+    for index in 0..<(isWhole ? max(log.count, recording.marks.count) : log.count) {
+      let before = recording.marks.dropFirst(index).first
+      guard index < log.count else { return before?.time }
+      let (line, time) = (log[index], Instant.zero + (log[index].time - origin))
+      // Eddy leaves out the middle of a very long log, and how much depends on the length.
+      if !isWhole, before?.text.hasPrefix("…") == true { return nil }
+      guard let before,
+        (before.time, recording.nodes[before.node], before.text) == (time, nodes[line.node], line.text)
+      else {
+        return min(time, before?.time ?? time)
+      }
+    }
+    return nil
+  }
+
+  /// The last lines of a replay.
+  func conclusion(of outcome: SimulationOutcome, _ target: Target) -> [String] {
+    let differences = differences(in: target, outcome)
+    if addsCommands(to: outcome.plan) {
+      return differences + [
+        "note: --exec changes a run, so this replay is not compared with the stored run and is not 'latest'."
+      ]
+    }
+    if matches(outcome) {
+      let time = firstDifference(
+        in: outcome.log, of: outcome.plan.options.nodes, origin: outcome.run.origin, isWhole: true)
+      let line = time.map {
+        "The replay has the digest of the stored run, but its log differs from \($0.seconds) on."
+      }
+      return differences + [line ?? "The replay matches the stored run."]
+    }
+    let reason =
+      inputs == nil
+      ? " An earlier version of Eddy stored the run, and seeds can change between versions."
+      : " Its digest was \(inputs?.digest ?? "")."
+        + (differences.isEmpty ? " No input is known to differ. Look for nondeterminism with --verify." : "")
+    let isFixed = stored.verdict == false && outcome.failure == nil && outcome.results.validity == .valid
+    let fixed =
+      isFixed ? ["The stored failure did not occur. A change can also hide a bug, so run more seeds."] : []
+    return differences + fixed + ["warning: the replay does NOT match the stored run.\(reason)"]
+  }
+}
+
+extension String {
+  fileprivate func replacingCharacters(_ range: Range<Index>, with text: String) -> String {
+    self[..<range.lowerBound] + text + self[range.upperBound...]
+  }
+}

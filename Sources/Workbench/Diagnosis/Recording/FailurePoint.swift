@@ -1,0 +1,59 @@
+import EddyHistory
+package import EddyTiming
+import EddyVerdicts
+
+/// Where and when a run first went wrong.
+package struct FailurePoint {
+  package enum Kind: Equatable {
+    /// A service, a node or a test command exited.
+    case exit
+    case assertion(id: String)
+    /// A client got a wrong answer, or no answer.
+    case operation(index: Int)
+    /// A timeout, or another failure that no single step of a program caused.
+    case other
+  }
+
+  package let time: Instant
+  /// Nil if the failure concerns no particular node.
+  package let node: Int?
+  package let kind: Kind
+  package let label: String
+}
+
+extension Recording {
+  /// The first failure of an assertion, a test command or a service. Otherwise, the wrong answer or the end of an aborted run.
+  ///
+  /// - Parameter operations: The history entries that show the first anomaly, with the wrong answer first.
+  package func failurePoint(operations: [Int]) -> FailurePoint? {
+    if let mark = recordMarks.first(where: { $0.style == .failed }) {
+      return FailurePoint(time: mark.time, node: mark.node, kind: kind(of: mark.entry), label: mark.label)
+    }
+    if let index = operations.first, history.indices.contains(index) {
+      let entry = history[index]
+      let end = entry.kind == .invoke ? history.completion(of: entry) ?? entry : entry
+      let node = (entry.node ?? history.invocation(of: entry)?.node).flatMap(nodes.firstIndex)
+      let label = "\(entry.function.visible(limit: 40)) (operation \(index))"
+      return FailurePoint(time: end.time, node: node, kind: .operation(index: index), label: label)
+    }
+    guard let abortTime else { return nil }
+    let reason = (abortReason ?? "the run was aborted").firstUnquotedLine
+    let node = reason.split { " ,:".contains($0) }.lazy.compactMap { nodes.firstIndex(of: String($0)) }.first
+    return FailurePoint(time: abortTime, node: node, kind: .exit, label: reason.visible(limit: 200))
+  }
+
+  private func kind(of sighting: Anomaly.Sighting) -> FailurePoint.Kind {
+    let ending: CommandRun.Ending
+    switch sighting {
+    case .observation(let index):
+      guard case .assertion(let assertion) = testRecord.observations[index].kind else { return .other }
+      return .assertion(id: assertion.id)
+    case .command(let index): ending = testRecord.commands[index].ending
+    case .endedService(let index): ending = testRecord.endedServices[index].ending
+    }
+    switch ending {
+    case .exited, .broken: return .exit
+    default: return .other
+    }
+  }
+}

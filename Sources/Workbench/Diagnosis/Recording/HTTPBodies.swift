@@ -1,0 +1,40 @@
+import EddyNetwork
+import EddyWire
+
+extension [MessageRecord] {
+  /// The same messages, but a segment that continues an HTTP request or response has the label of its first segment.
+  ///
+  /// Many libraries send the headers and the body separately, and a body alone has only the label `tcp`.
+  ///
+  /// - Complexity: O(messages), and O(their length) in a run with HTTP.
+  func labellingHTTPBodies() -> [MessageRecord] {
+    guard contains(where: { $0.type == "tcp" }), contains(where: \.startsHTTPMessage) else { return self }
+    var messages = self
+    // By the addresses of the sender and the receiver.
+    var openLabels: [[String]: String] = [:]
+    for (index, record) in enumerated() where record.isSegment {
+      let message = Message(accepted: record.line)
+      guard let from = try? message.string("from"), let to = try? message.string("to"),
+        (try? message.string("tcp")) == "data"
+      else { continue }
+      if record.type == "tcp" {
+        if let label = openLabels[[from, to]] { messages[index].type = label + " body" }
+      } else if !record.type.hasSuffix(" body") {
+        // After status 101, the connection has another protocol.
+        openLabels[[from, to]] = record.startsHTTPMessage && record.type != "HTTP 101" ? record.type : nil
+        openLabels[[to, from]] = nil
+      }
+    }
+    return messages
+  }
+}
+
+extension MessageRecord {
+  /// Whether the label is like `HTTP 200` or `POST /orders`.
+  fileprivate var startsHTTPMessage: Bool {
+    type.hasPrefix("HTTP ") || type.utf8.contains(UInt8(ascii: "/")) && type.contains(" /")
+  }
+
+  /// Whether the message is a TCP segment or a UDP datagram, and not a Maelstrom message.
+  var isSegment: Bool { line.prefix(600).firstRange(of: #"","tcp":""#.utf8) != nil }
+}

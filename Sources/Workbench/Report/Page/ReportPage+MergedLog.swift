@@ -1,0 +1,66 @@
+import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+/// The log of all nodes in the order of time. Each time is a link to the diagram.
+extension ReportPage {
+  /// The most entries before and after the failure, and the longest text of an entry.
+  private static let mergedLimit = (before: 600, after: 100, length: 400)
+
+  func writeMergedLog(_ page: inout Markup) {
+    let recording = report.recording
+    // The built-in nodes show their state in the diagram, and log almost nothing.
+    guard hasMessages, recording.untimedLineCount == 0, !recording.marks.isEmpty || !trace.recordMarks.isEmpty
+    else { return }
+    let entries = recording.mergedLog(failure: failurePoint)
+    let focus = entries.firstIndex(where: \.isFailure).map { $0 + 1 } ?? entries.count
+    let window = max(0, focus - Self.mergedLimit.before)..<min(entries.count, focus + Self.mergedLimit.after)
+    section("Log", &page) { section in
+      if window.count < entries.count {
+        let text = """
+          Showing \(window.count.grouped) of \(entries.count.grouped) lines, from \
+          \(entries[window.lowerBound].time.seconds) to \(entries[window.upperBound - 1].time.seconds). \
+          Run eddy logs for all lines.
+          """
+        section.element("p", ["class": "note"], text: text)
+      }
+      section.element(
+        "div", ["id": "merged-log", "tabindex": "0", "role": "region", "aria-label": "Merged log"]
+      ) { log in
+        for entry in entries[window] { write(entry, &log) }
+      }
+    }
+  }
+
+  private func write(_ entry: LogEntry, _ log: inout Markup) {
+    let style =
+      entry.isFailure ? "failed" : entry.kind == .log ? "line" : entry.kind == .fault ? "fault" : "mark"
+    log.element("div", ["class": style]) { row in
+      // The first microsecond that is not before the entry.
+      let microseconds = (entry.time + .nanoseconds(999)).microseconds
+      row.element("a", ["href": "#at-\(microseconds)", "tabindex": "-1"], text: entry.time.seconds)
+      row.element("b", text: entry.node.map { report.recording.nodes[$0] } ?? "")
+      row.element("span", text: entry.text.shortened(to: Self.mergedLimit.length))
+    }
+  }
+
+  static let mergedLogStylesheet =
+    """
+    .log-tools{display:flex;gap:8px;font-size:14px;margin-bottom:8px}.log-tools input{min-width:0}\
+    #merged-log{position:relative;max-height:420px;overflow:auto;padding:8px 0;border-radius:10px;font:12.5px/1.5 \(Theme.mono)}\
+    #merged-log>div{display:grid;grid-template-columns:10ch 12ch minmax(0,1fr);gap:12px;padding:0 12px}\
+    #merged-log>div[hidden]{display:none}#merged-log a{text-align:right;white-space:nowrap}\
+    #merged-log b{overflow:hidden;text-overflow:ellipsis;white-space:nowrap}\
+    #merged-log span{white-space:pre-wrap;overflow-wrap:anywhere}#merged-log .failed{font-weight:700}\
+    #merged-log .mark span{font-style:italic}#merged-log .current{outline:1px solid;outline-offset:-1px}\
+    @media print{#merged-log{max-height:none}.log-tools{display:none}}
+
+    """
+    + Theme.stylesheet { theme in
+      """
+      #merged-log{background:\(theme.panel)}#merged-log .fault{background:\(theme.fault)30}\
+      #merged-log .failed span{color:\(theme.fail)}#merged-log .mark span{color:\(theme.muted)}\
+      #merged-log .current{outline-color:\(theme.focus)}
+      """
+    }
+}

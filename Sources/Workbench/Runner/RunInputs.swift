@@ -1,0 +1,132 @@
+import EddyEventLoop
+import EddyHistory
+import EddyNode
+import EddyProcess
+import EddyRun
+import EddyServices
+package import EddySimulation
+import EddyTiming
+import EddyVirtualProcesses
+package import EddyWire
+
+/// What a simulated run depends on in addition to its command: the content of its `replay.json`.
+package struct RunInputs {
+  package static let fileName = "replay.json"
+  private static let namedFileLimit = 2_000
+  /// Every stored run reads this much of its project.
+  private static let byteLimit = 64 << 20
+
+  /// The working directory of the run, and the directory in which the run was stored.
+  package let directory: String
+  package let storedAt: String
+  /// The digest of the run's history.
+  package let digest: String
+  /// The time at which the run ended, in nanoseconds since time 0 of the test.
+  package let end: Int
+  private let version: String
+  private let isRoot: Bool
+  /// Digests by path, by the name of an environment variable, and by the name of an image.
+  private let files, variables, images: [String: String]
+  /// The sizes of the executables that ran.
+  private let executables: [String: String]
+
+  /// - Parameters:
+  ///   - outcome: Nil before the run, when only files, variables and images can be compared.
+  ///   - outputs: Files and directories that Eddy writes.
+  package init(of target: Target, _ outcome: SimulationOutcome?, storedAt: String, ignoring outputs: [String])
+  {
+    directory = (try? FileSystem.workingDirectory()) ?? "/"
+    self.storedAt = Paths.real(storedAt) ?? storedAt
+    digest = outcome.map { String($0.digest) } ?? ""
+    end = outcome.map { ($0.run.now - $0.run.origin).nanoseconds } ?? 0
+    version = EddyVersion.current
+    isRoot = target.kind != .builtIn && FileSystem.info(of: "/proc/self")?.owner == 0
+    let fingerprint = Fingerprint(
+      of: target, ignoring: outputs, namedFileLimit: Self.namedFileLimit, byteLimit: Self.byteLimit)
+    files = fingerprint.digests.filter {
+      $0.key != Fingerprint.configuration && $0.key != Fingerprint.images
+    }
+    // A value may be a secret. Four digits of its hash show a change, and do not give the value away.
+    variables = Self.variables(of: target).mapValues { String(Fingerprint.digest(of: $0).prefix(4)) }
+    images = target.project?.imageDigests ?? [:]
+    executables = Dictionary(
+      (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },
+      uniquingKeysWith: { $1 })
+  }
+
+  /// The variables of this process that reach the programs or the Compose file.
+  private static func variables(of target: Target) -> [String: String] {
+    guard let settings = target.settings else { return [:] }
+    let environment = System.environment
+    var names =
+      settings.environment.filter { !$0.contains("=") } + (target.project?.test.composition.variables ?? [])
+    if target.project?.test.composition.services.allSatisfy({ $0.files.image != nil }) != true {
+      let inherited = ProgramLaunch.environment(inherited: environment, given: []).map {
+        String($0.prefix { $0 != "=" })
+      }
+      names += inherited.filter { $0 != "LANG" && (target.project == nil || $0 != "HOME" && $0 != "USER") }
+    }
+    return environment.filter { names.contains($0.key) }
+  }
+
+  /// What differs from the inputs of an earlier run, in words.
+  package func differences(from earlier: RunInputs) -> [String] {
+    var found: [String] = []
+    if version != earlier.version { found.append("Eddy's version is \(version), and was \(earlier.version)") }
+    if isRoot != earlier.isRoot { found.append("Eddy runs \(isRoot ? "as" : "without") root, unlike before") }
+    func compare(
+      _ noun: String, _ path: KeyPath<RunInputs, [String: String]>, added: String?, removed: String?
+    ) {
+      let (now, before) = (self[keyPath: path], earlier[keyPath: path])
+      for name in Set(now.keys).union(before.keys).sorted() where now[name] != before[name] {
+        guard let change = now[name] == nil ? removed : before[name] == nil ? added : "has changed" else {
+          continue
+        }
+        found.append("the \(noun) \(name) \(change)")
+      }
+    }
+    compare("image", \.images, added: "is new", removed: "is no longer used")
+    compare("file", \.files, added: nil, removed: "is missing")
+    compare("environment variable", \.variables, added: "is set now", removed: "is not set")
+    compare("program", \.executables, added: nil, removed: nil)
+    found += Set(files.keys).subtracting(earlier.files.keys).sorted().map { "the file \($0) is new" }
+    return found
+  }
+}
+
+// MARK: - The file
+
+extension RunInputs {
+  package var json: JSONValue {
+    func object(_ table: [String: String]) -> JSONValue {
+      .object(JSONObject(table.sorted(by: <).map { ($0.key, .string($0.value)) }))
+    }
+    return [
+      "version": .string(version), "digest": .string(digest), "end": .integer(end),
+      "directory": .string(directory), "stored-at": .string(storedAt), "root": .bool(isRoot),
+      "files": object(files), "variables": object(variables), "images": object(images),
+      "executables": object(executables),
+    ]
+  }
+
+  /// Nil if a field is missing.
+  package init?(_ json: JSONValue) {
+    func table(_ key: String) -> [String: String] {
+      guard case .object(let fields)? = json[key] else { return [:] }
+      return Dictionary(fields.map { ($0.key, $0.value.text ?? "") }, uniquingKeysWith: { $1 })
+    }
+    guard let version = json["version"]?.text, let digest = json["digest"]?.text,
+      let end = json["end"]?.integer,
+      let directory = json["directory"]?.text, let storedAt = json["stored-at"]?.text
+    else { return nil }
+    self.version = version
+    self.digest = digest
+    self.end = end
+    self.directory = directory
+    self.storedAt = storedAt
+    isRoot = json["root"] == true
+    (files, variables, images, executables) = (
+      table("files"), table("variables"), table("images"), table("executables")
+    )
+  }
+}

@@ -1,0 +1,183 @@
+import Testing
+
+private func isInstalled(_ program: String) -> Bool {
+  (try? ProjectFolder(services: "").shell("type -P \(program)"))?.code == 0
+}
+
+@Suite struct DebugCommandTests {
+  /// Counts in a volume once a second, and then crashes in `withdraw`, while a second thread sleeps in `idle`.
+  private static let program = #"""
+    #include <pthread.h>
+    #include <stdio.h>
+    #include <unistd.h>
+    static void *idle(void *unused) { for (;;) sleep(100); }
+    static int withdraw(int *account, int amount) { return *account -= amount; }
+    int main(void) {
+      pthread_t thread;
+      pthread_create(&thread, NULL, idle, NULL);
+      for (int count = 0; count < 4; count++, sleep(1)) {
+        FILE *file = fopen("/data/count", "w");
+        fprintf(file, "count=%d\n", count);
+        fclose(file);
+      }
+      return withdraw(NULL, 4242);
+    }
+    """#
+
+  /// A failed run of an image that contains nothing but the program.
+  private func makeRun(eddy: String = "eddy") throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: """
+        bank: {image: small, command: [/bank], hostname: vault, volumes: ['data:/data']}
+        idle: {command: sleep infinity}
+        """)
+    try project.write("bank.c", Self.program)
+    let (code, text) = try project.shell(
+      "mkdir root; cc -g -static -pthread -o root/bank bank.c; tar -cf small.tar -C root .; \(eddy) simulate compose.yaml"
+    )
+    try #require(code == 1, "\(text)")
+    return project
+  }
+
+  @Test func `a command sees the files of its time, in an image without a shell`() throws {
+    let project = try makeRun()
+    try project.shell("cp -a store before")
+    for (time, count) in [("0.5", 0), ("2", 2), ("1999ms", 1), ("failure", 3)] {
+      let (code, text) = try project.eddy(
+        "debug --at \(time) --node bank -- sh -c 'cat /data/count; uname -n; exit 7'")
+      #expect(
+        code == 7 && text.contains("count=\(count)\nvault\n") && text.contains("the host's programs"),
+        "\(text)")
+    }
+    let shell = try project.shell("echo 'rm /data/count; touch /lib64/x || echo protected' | eddy debug")
+    #expect(shell.code == 0 && shell.text.contains("protected"), "\(shell.text)")
+    #expect(try project.shell("diff -r before store").code == 0)
+  }
+
+  @Test func `a shell on a terminal has job control and a prompt`() throws {
+    let project = try makeRun()
+    try project.write(
+      "terminal.py",
+      """
+      import os, pty
+      child, terminal = pty.fork()
+      if child == 0:
+          os.execlp("sh", "sh", "-c", "eddy debug --at 1 --node idle; echo code=$?; read line; echo after=$line")
+      seen = b""
+      for awaited, typed in [(b"[idle at 1.000 s] $ ", b"echo flags=$-; exit 5\\n"), (b"code=5", b"back\\n"), (b"after=back", b"")]:
+          while awaited not in seen:
+              seen += os.read(terminal, 4096)
+          os.write(terminal, typed)
+      print(seen.decode())
+      """)
+    let (code, text) = try project.shell("timeout 60 python3 -S terminal.py")
+    #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
+  }
+
+  @Test(.enabled(if: isInstalled("gdb"), "gdb is not installed"))
+  func `stacks and a core file show the crash`() throws {
+    let project = try makeRun()
+    let stacks = try project.eddy("debug --stacks")
+    #expect(stacks.code == 0 && stacks.text.contains("withdraw (account=0x0, amount=4242)"), "\(stacks.text)")
+    #expect(
+      stacks.text.contains("in idle (") && stacks.text.contains("blocked in clock_nanosleep"),
+      "\(stacks.text)")
+    let core = try project.shell(
+      #"eval "$(eddy debug --core bank.core 2>&1 | grep '^  gdb') -batch -ex 'print amount'""#)
+    #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
+  }
+
+  @Test(.enabled(if: isInstalled("gdb"), "gdb is not installed"))
+  func `debugging works without root`() throws {
+    let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
+    let project = try makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
+    let (code, text) = try project.shell("\(user) ./eddy debug --stacks --core core -- cat /data/count")
+    #expect(code == 0 && text.contains("amount=4242") && text.contains("count=3"), "\(text)")
+  }
+
+  @Test func `a failed assertion stops its program before the next step`() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}",
+      commands: [
+        "singleton_driver_check":
+          "always sum true; echo before > /tmp/step; always sum false; echo after > /tmp/step"
+      ])
+    try #require(try project.simulate().code == 1)
+    let (code, text) = try project.eddy("debug -- cat /tmp/step")
+    #expect(code == 0 && text.hasSuffix("before\n"), "\(text)")
+  }
+
+  @Test func `a handled signal is not the crash`() throws {
+    let project = try ProjectFolder(services: "app: {command: [bash, /p/script], volumes: ['./p:/p:ro']}")
+    try project.write(
+      "p/script",
+      "sleep 1; trap 'echo handled > /tmp/step' SEGV; kill -SEGV $$; trap - SEGV; kill -SEGV $$; sleep 9")
+    try #require(try project.eddy("simulate compose.yaml").code == 1)
+    let (code, text) = try project.eddy("debug -- cat /tmp/step")
+    #expect(code == 0 && text.hasSuffix("handled\n"), "\(text)")
+  }
+
+  @Test func `a changed project is reported before the command runs`() throws {
+    let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['./p:/p:ro']}")
+    try project.write("p/script", "echo one; sleep 2; exit 1")
+    try #require(try project.eddy("simulate compose.yaml").code == 1)
+    try project.write("p/script", "echo two; sleep 1; exit 1")
+    let early = try project.eddy("debug --at 0.5 -- true").text
+    #expect(
+      early.contains("differs: the file ./p/script") && early.contains("differs from the stored log"),
+      "\(early)")
+    let late = try project.eddy("debug --at 1.5 -- true")
+    #expect(late.code == 254 && late.text.contains("ended before that time"), "\(late.text)")
+  }
+
+  @Test func `a service is found by its name after the project has changed`() throws {
+    let project = try makeRun()
+    try project.write(
+      "compose.yaml",
+      "services:\n  aaa: {command: sleep 9}\n  zzz: {command: sleep 9}\n  idle: {command: sleep 9}\n")
+    #expect(try project.eddy("debug --at 1 --node idle -- uname -n").text.hasSuffix("\nidle\n"))
+    let gone = try project.eddy("debug")
+    #expect(gone.code == 254 && gone.text.contains("no longer has the service bank"), "\(gone.text)")
+  }
+
+  @Test func `a command in a node of --bin cannot change the stored run`() throws {
+    let project = try ProjectFolder(services: "", commands: ["node": "sleep 2; exit 1"])
+    try #require(try project.eddy("simulate --bin test/node --check none --node-count 1").code == 1)
+    let (code, text) = try project.shell("eddy debug --at 1 -- touch $PWD/store/latest/made")
+    #expect(code == 1 && text.contains("Read-only file system"), "\(text)")
+  }
+
+  @Test func `a wrong time, node, process or path is a usage error`() throws {
+    let project = try makeRun()
+    let errors = [
+      ("--at 99 --node bank", "the run lasts from 0.000 s to 4.000 s"),
+      ("--at -1 --node bank", "has no time -1"),
+      ("--at soon", "or 'failure'"), ("--at 1 --node db", "no service db"),
+      ("--at 1", "--node: bank or idle"),
+      ("--core bank.c", "is not a core file"), ("--core none/core", "does not exist"),
+      ("--stacks --process none", "has no process none"), ("-- no-such-program", "cannot find the program"),
+    ]
+    for (flags, message) in errors {
+      let (code, text) = try project.eddy("debug \(flags)")
+      #expect(code == 254 && text.contains(message), "\(flags): \(text)")
+    }
+  }
+
+  @Test func `exec runs inside the simulation, with the network`() throws {
+    let project = try ProjectFolder(
+      services: """
+        server: {command: [python3, -Sc, 'import socket; socket.create_server(("", 9000)).accept()[0].send(b"pong")']}
+        client: {command: sleep 5}
+        """)
+    let exec = "--exec '2:client:bash -c \"cat < /dev/tcp/server/9000\"; exit 3' --exec '99:client:true'"
+    let (code, text) = try project.eddy("simulate compose.yaml --until client \(exec)")
+    #expect(
+      code == 0 && text.contains(/2\.\d+ s  client \| \[exec\] pong/) && text.contains("exited with code 3"),
+      "\(text)")
+    #expect(text.contains("did not run: the run ended before its time"), "\(text)")
+    #expect(try project.eddy("replay").text.contains("The replay matches"))
+    for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
+      #expect(try project.eddy("simulate compose.yaml --exec '\(wrong)'").code == 254)
+    }
+  }
+}

@@ -1,0 +1,169 @@
+import Testing
+
+/// Explanations blame only what the failure needs, and quote what says why.
+@Suite struct ExplanationTests {
+  /// `app` adds up its restarts, and fails at 8 s if there were at least so many.
+  private func explain(restartsNeeded: Int, _ faults: String) throws -> String {
+    let project = try ProjectFolder(
+      services: """
+        app: {command: [sh, /p/script], volumes: ['.:/p:ro']}
+        other: {command: sleep infinity}
+        """)
+    try project.write(
+      "script",
+      """
+      echo >> /starts
+      until [ $(date +%S) -ge 8 ]; do sleep 1; done
+      [ $(wc -l < /starts) -le \(restartsNeeded) ] || exit 1
+      sleep infinity
+      """)
+    let (code, text) = try project.eddy("simulate compose.yaml --time-limit 10 --fault '\(faults)'")
+    try #require(code == 1, "\(text)")
+    return text
+  }
+
+  private func blamed(in text: String) -> [Substring] { text.matches(of: /fault (\d)\)/).map(\.1) }
+
+  @Test func `every needed fault is listed, latest first`() throws {
+    let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
+    #expect(blamed(in: text) == ["2", "0"], "\(text)")
+  }
+
+  @Test func `no fault is blamed that a rerun has cleared`() throws {
+    let text = try explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
+    #expect(
+      blamed(in: text).isEmpty && text.contains("Removing any single fault does not prevent it"), "\(text)")
+  }
+
+  @Test(arguments: [true, false]) func `a panic is quoted before a long stack trace`(isService: Bool) throws {
+    let crash =
+      "sleep 1; echo 'panic: the index is damaged'; for i in $(seq 500); do echo \"  frame $i\"; done; exit 2"
+    let project = try ProjectFolder(
+      services: "client: {command: \(isService ? "/p/crash" : "sleep infinity"), volumes: ['.:/p:ro']}",
+      commands: ["singleton_driver_crash": isService ? "sleep 5" : crash])
+    try project.writeScript("crash", crash)
+    let text = try project.simulate("--junit junit.xml").text
+    #expect(
+      text.contains("it started.\n  | panic: the index is damaged\n") && text.contains("frame 500"), "\(text)"
+    )
+    #expect(try project.text(of: "junit.xml").contains("Output: panic: the index is damaged"))
+  }
+
+  @Test(arguments: [
+    ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
+    ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
+    (
+      "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
+      "thread 'main' panicked at a.rs:4:5: empty"
+    ),
+    (
+      #"printf 'KeyError: 1\nTraceback (most recent call last):\n  File a\ndb.Violation: twice\n'; exit 1"#,
+      "db.Violation: twice"
+    ),
+  ])
+  func `a handled exception is not the reason of a failure`(script: String, reason: String) throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
+    let text = try project.simulate("--junit junit.xml").text
+    #expect(!text.contains("OSError") && text.contains("| FAIL") == script.contains("FAIL"), "\(text)")
+    let junit = try project.text(of: "junit.xml").replacing("&apos;", with: "'").replacing("&#39;", with: "'")
+    #expect(junit.contains("Output: \(reason)"), "\(junit)")
+  }
+
+  @Test(arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])
+  func `the lost file is the one that the output mentions`(message: String) throws {
+    let project = try ProjectFolder(
+      services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
+    try project.write(
+      "script",
+      """
+      cd /data
+      if [ -e /started ]; then [ -s db/object ] || { echo "\(message)"; exit 1; }; exit; fi
+      touch /started; mkdir db; printf 12 > counter; sync counter; sleep 1
+      echo content > db/object; printf '\\1' >> counter; echo x > other; sync other; sleep 100
+      """)
+    let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
+    #expect(text.contains("changes to /data/db/object:"), "\(text)")
+  }
+
+  @Test func `a write that follows its fsync is pointed out`() throws {
+    let project = try ProjectFolder(
+      services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
+    try project.write(
+      "script",
+      "cd /data; [ -e new ] && exit 1; sleep 1; : > tmp; sync tmp; echo late >> tmp; mv tmp new; sync .; sleep 9"
+    )
+    let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
+    #expect(text.contains("came right after an fsync of `/data/tmp` had ended"), "\(text)")
+  }
+
+  @Test func `the body of an HTTP request has the request's label`() throws {
+    let project = try ProjectFolder(
+      services: """
+        server: {command: python3 -S -m http.server 8000}
+        client: {command: [bash, /p/script], volumes: ['.:/p:ro']}
+        """)
+    try project.write(
+      "script",
+      #"sleep 1; exec 3<>/dev/tcp/server/8000; /bin/printf 'POST /pay HTTP/1.1\r\n' >&3; sleep 1; echo 1 >&3; sleep 1"#
+    )
+    _ = try project.eddy("simulate compose.yaml --until client")
+    #expect(try project.lines("messages.jsonl").count { $0.contains(#""type":"POST /pay body""#) } == 1)
+  }
+
+  /// A lin-kv node in which n0 has the data. `forward` is what another node does with a message.
+  private func simulate(forward: String, _ flags: String) throws -> String {
+    let project = try ProjectFolder(services: "")
+    try project.write(
+      "node.py",
+      """
+      #!/usr/bin/env python3
+      import itertools, json, sys, time
+      ids, data, start = itertools.count(1), {}, time.monotonic()
+      def send(dest, **body):
+          print(json.dumps({"src": me, "dest": dest, "body": {**body, "msg_id": next(ids)}}), flush=True)
+      def execute(op):
+          reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"]}
+          if op["type"] == "write":
+              data[op["key"]] = op["value"]
+          elif op["type"] != "init" and not data.get(op["key"]):
+              reply.update(type="error", code=20)
+          elif op["type"] == "read":
+              reply["value"] = data[op["key"]]
+          elif op["type"] == "cas":
+              reply.update(type="error", code=22)
+          return reply
+      for line in sys.stdin:
+          message = json.loads(line)
+          me, src, body = message["dest"], message["src"], message["body"]
+          if body["type"] == "init": send(src, **execute(body))
+      \(forward)
+      """)
+    return try project.shell(
+      "rm compose.yaml; eddy simulate -w lin-kv --bin node.py --node-count 2 --concurrency 2n --seed 1 \(flags)"
+    ).text
+  }
+
+  @Test func `a partition is not the cause of what also happens without it`() throws {
+    let forward = """
+          elif me == "n0": send(src, **execute(body))
+          elif "in_reply_to" not in body: send("n0", **body)
+      """
+    let text = try simulate(
+      forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
+    #expect(text.contains("After that reply, the node sent nothing to the client"), "\(text)")
+    #expect(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
+  }
+
+  @Test func `one-way messages between working nodes are no deadlock`() throws {
+    let forward = """
+          elif time.monotonic() < start + 0.5: pass
+          elif body["type"] == "forward": send(src, type="result", client=body["client"], result=execute(body["op"]))
+          elif body["type"] == "result": send(body["client"], **body["result"])
+          elif me == "n0": send(src, **execute(body))
+          else: send("n0", type="forward", client=src, op=body)
+      """
+    let text = try simulate(forward: forward, "--rate 40 --time-limit 5")
+    #expect(text.contains("Invalid:") && !text.contains("deadlock"), "\(text)")
+  }
+}
