@@ -192,11 +192,12 @@ extension DebugCommand {
   /// The signal in words such as `killed by signal 11`, or in the code with which a shell reports it, such as `code 139`.
   private static func signal(in label: String) -> Int32? {
     let words = label.split { !$0.isLetter && !$0.isNumber }
-    return zip(words, words.dropFirst()).lazy.compactMap { word, next -> Int32? in
-      guard let number = Int32(next) else { return nil }
-      return word == "signal"
-        ? number : ["code", "status"].contains(word) && number > 128 ? number - 128 : nil
-    }.first
+    // The label begins with the name of a service or command, which may contain the same words.
+    let ending = Array(zip(words, words.dropFirst())).last { word, next in
+      ["signal", "code", "status"].contains(word) && Int32(next) != nil
+    }
+    guard let (word, digits) = ending, let number = Int32(digits) else { return nil }
+    return word == "signal" ? number : number > 128 ? number - 128 : nil
   }
 
   private func inspection(in stored: StoredRun, defaultNode: Int?) throws -> Inspection {

@@ -117,6 +117,20 @@ private func isInstalled(_ program: String) -> Bool {
     #expect(code == 0 && text.hasSuffix("handled\n"), "\(text)")
   }
 
+  @Test(arguments: [
+    ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
+    (
+      "singleton_driver_check",
+      "sleep 1; trap '' TERM; echo early > /tmp/step; kill $$; echo late > /tmp/step; trap - TERM; kill $$; sleep 9"
+    ),
+  ])
+  func `a test command stops at the signal that ends it`(name: String, script: String) throws {
+    let project = try ProjectFolder(services: "client: {command: sleep infinity}", commands: [name: script])
+    try #require(try project.simulate("").code == 1)
+    let (code, text) = try project.eddy("debug -- cat /tmp/step")
+    #expect(code == 0 && text.hasSuffix("late\n"), "\(text)")
+  }
+
   @Test func `a changed project is reported before the command runs`() throws {
     let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['./p:/p:ro']}")
     try project.write("p/script", "echo one; sleep 2; exit 1")

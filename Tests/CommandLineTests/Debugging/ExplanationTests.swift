@@ -53,6 +53,10 @@ import Testing
     ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
     ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
     (
+      #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
+      "panic: nil"
+    ),
+    (
       "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
       "thread 'main' panicked at a.rs:4:5: empty"
     ),
@@ -68,6 +72,14 @@ import Testing
     #expect(!text.contains("OSError") && text.contains("| FAIL") == script.contains("FAIL"), "\(text)")
     let junit = try project.text(of: "junit.xml").replacing("&apos;", with: "'").replacing("&#39;", with: "'")
     #expect(junit.contains("Output: \(reason)"), "\(junit)")
+  }
+
+  @Test func `a later exception does not hide the fatal error of a killed program`() throws {
+    let script = "echo 'Fatal Python error: Segmentation fault'; echo 'OSError: x'; seq 12; kill -SEGV $$"
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
+    let text = try project.simulate("").text
+    #expect(text.contains("| Fatal Python error"), "\(text)")
   }
 
   @Test(arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])

@@ -15,11 +15,10 @@ extension StopHandler {
 
   /// Each of these functions returns whether the breakpoint was hit. The thread must then stay stopped.
   func breaks(atSignal signal: Int32, to thread: VirtualThread) -> Bool {
+    guard case .exit(_, signal?) = trigger else { return false }
     // Runtimes such as the JVM handle SIGSEGV all the time.
-    guard case .exit(_, signal?) = trigger, host.signals(of: thread).caught & SignalSets.bit(signal) == 0
-    else {
-      return false
-    }
+    let signals = host.signals(of: thread)
+    guard (signals.caught | signals.ignored) & SignalSets.bit(signal) == 0 else { return false }
     didHitBreakpoint?(thread, signal)
     return true
   }

@@ -26,12 +26,16 @@ struct TextBlock: Equatable {
     return blocks
   }
 
-  /// The panic or exception in a quote, if it ends the quote or if a stack trace follows it.
+  /// The panic or exception in a quote. A program can handle an exception, so an exception counts only if it ends the quote
+  /// or if a stack trace follows it.
   var crashReason: [String]? {
     let lines = text.split(separator: "\n").map(String.init)
     var reason = CrashLogLines()
     for line in lines { reason.take(line) }
     guard let number = reason.number else { return nil }
+    var fatal = CrashLogLines(isKilled: true)
+    fatal.take(lines[number])
+    if fatal.number != nil, !lines[number].hasPrefix("Error: ") { return reason.lines }
     let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
     return 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count ? reason.lines : nil
   }

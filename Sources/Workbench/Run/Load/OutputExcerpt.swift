@@ -10,9 +10,23 @@ package struct OutputExcerpt {
   package static let lastLineCount = 10
   private static let reasonLineCount = 8
 
-  private var reason = CrashLogLines()
-  private var reasonTime = Instant.zero
-  private var fromReason: [String] = []
+  /// The latest panic or exception, and the lines from there on.
+  private struct Reason {
+    var finder: CrashLogLines
+    var time = Instant.zero
+    var lines: [String] = []
+
+    mutating func take(_ line: String, at now: Instant) {
+      let before = finder.number
+      finder.take(line)
+      if finder.number != before { (lines, time) = ([], now) }
+      if finder.number != nil, lines.count < reasonLineCount { lines.append(line) }
+    }
+  }
+
+  private var reasonOfExit = Reason(finder: CrashLogLines())
+  /// A program that a signal has killed has caught its exceptions.
+  private var reasonOfSignal = Reason(finder: CrashLogLines(isKilled: true))
   private var last: [String] = []
   private var count = 0
 
@@ -22,25 +36,18 @@ package struct OutputExcerpt {
     count += 1
     if last.count == Self.lastLineCount { last.removeFirst() }
     last.append(line)
-    let before = reason.number
-    reason.take(line)
-    if reason.number != before { (fromReason, reasonTime) = ([], time) }
-    if reason.number != nil, fromReason.count < Self.reasonLineCount { fromReason.append(line) }
+    reasonOfExit.take(line, at: time)
+    reasonOfSignal.take(line, at: time)
   }
 
   /// The lines for a program that has ended at a time.
   package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
+    let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
-    guard let start = reason.number, start < firstOfLast, time - reasonTime <= Self.crashTime else {
+    guard let start = reason.finder.number, start < firstOfLast, time - reason.time <= Self.crashTime else {
       return last
     }
-    if case .broken = ending {
-      // A program that a signal has killed has caught its exceptions.
-      var fatal = CrashLogLines(isKilled: true)
-      fatal.take(fromReason[0])
-      guard fatal.number != nil else { return last }
-    }
-    let head = fromReason.prefix(firstOfLast - start)
+    let head = reason.lines.prefix(firstOfLast - start)
     let omitted = firstOfLast - start - head.count
     return head + (omitted > 0 ? ["… \(omitted.counted("more line"))"] : []) + last
   }
