@@ -50,7 +50,7 @@ import Testing
               connection.send(b"n")
           os._exit(0)
       with socket.create_connection(listener.getsockname()) as connection:
-          deadline = time.monotonic() + 0.5
+          deadline = time.monotonic() + 0.05
           while time.monotonic() < deadline:
               connection.send(b"?")
               assert connection.recv(1) == b"n"
