@@ -107,7 +107,8 @@ struct DebugCommand: ParsableCommand {
     breakpoint.inspection.node = try number(breakpoint.inspection.node)
     switch breakpoint.trigger {
     case .time: break
-    case .exit(let node, let signal): breakpoint.trigger = .exit(node: try number(node), signal: signal)
+    case .exit(let node, let signal, let killsChild):
+      breakpoint.trigger = .exit(node: try number(node), signal: signal, killsChild: killsChild)
     case .assertion(let node, let id): breakpoint.trigger = .assertion(node: try number(node), id: id)
     }
     return breakpoint
@@ -179,25 +180,25 @@ extension DebugCommand {
     let before = Breakpoint(at: max(.zero, time - .nanoseconds(1)), on: .time, inspection)
     switch (failure.kind, failure.node) {
     case (.exit, let node?):
-      return [
-        Breakpoint(at: time, on: .exit(node: node, signal: Self.signal(in: failure.label)), inspection),
-        before,
-      ]
+      return [Breakpoint(at: time, on: Self.exit(of: node, labeled: failure.label), inspection), before]
     case (.assertion(let id), let node?):
       return [Breakpoint(at: time, on: .assertion(node: node, id: id), inspection), before]
     default: return [before]
     }
   }
 
-  /// The signal in words such as `killed by signal 11`, or in the code with which a shell reports it, such as `code 139`.
-  private static func signal(in label: String) -> Int32? {
+  /// Reads the signal from words such as `killed by signal 11`, or from the code with which a shell reports it, such as `code 139`.
+  private static func exit(of node: Int, labeled label: String) -> Breakpoint.Trigger {
     let words = label.split { !$0.isLetter && !$0.isNumber }
     // The label begins with the name of a service or command, which may contain the same words.
     let ending = Array(zip(words, words.dropFirst())).last { word, next in
       ["signal", "code", "status"].contains(word) && Int32(next) != nil
     }
-    guard let (word, digits) = ending, let number = Int32(digits) else { return nil }
-    return word == "signal" ? number : number > 128 ? number - 128 : nil
+    guard let (word, digits) = ending, let number = Int32(digits) else {
+      return .exit(node: node, signal: nil, killsChild: false)
+    }
+    let signal = word == "signal" ? number : number > 128 ? number - 128 : nil
+    return .exit(node: node, signal: signal, killsChild: word != "signal")
   }
 
   private func inspection(in stored: StoredRun, defaultNode: Int?) throws -> Inspection {

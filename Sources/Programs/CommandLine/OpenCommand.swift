@@ -19,22 +19,10 @@ struct OpenCommand: ParsableCommand {
         eddy open store/latest      the run in a directory
       """)
 
-  @Argument(
-    help: ArgumentHelp(
-      """
-      The run to open. Specify the run's directory, its name in the results directory, or a workload name \
-      for that workload's latest run.
-      """,
-      valueName: "run"))
-  var name = "latest"
-
-  @Option(
-    help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
-    transform: FlagValue.path)
-  var store = "store"
+  @OptionGroup var source: StoredRunFlags
 
   func run() throws {
-    let directory = try RunName.directory(of: name, in: store)
+    let directory = try RunName.directory(of: source.name, in: source.store)
     let page: String
     do throws(Errno) {
       page = try FileSystem.realPath("\(directory)/index.html")

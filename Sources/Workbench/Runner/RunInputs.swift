@@ -69,6 +69,12 @@ package struct RunInputs {
     return environment.filter { names.contains($0.key) }
   }
 
+  /// Whether a path is that of an input file below the run's working directory.
+  package func hasProjectFile(_ path: String) -> Bool {
+    let relative = path.hasPrefix(directory + "/") ? String(path.dropFirst(directory.count + 1)) : path
+    return !relative.hasPrefix("/") && files[relative.hasPrefix("./") ? relative : "./" + relative] != nil
+  }
+
   /// What differs from the inputs of an earlier run, in words.
   package func differences(from earlier: RunInputs) -> [String] {
     var found: [String] = []

@@ -118,6 +118,10 @@ private func isInstalled(_ program: String) -> Bool {
   }
 
   @Test(arguments: [
+    (
+      "singleton_driver_parent",
+      "sleep 1; echo early > /tmp/step; sleep 50 & sleep 0.1; kill $!; wait; echo late > /tmp/step; kill $$; sleep 9"
+    ),
     ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
     (
       "singleton_driver_check",
@@ -175,6 +179,11 @@ private func isInstalled(_ program: String) -> Bool {
       let (code, text) = try project.eddy("debug \(flags)")
       #expect(code == 254 && text.contains(message), "\(flags): \(text)")
     }
+  }
+
+  @Test func `exec in an image without a shell rejects shell operators`() throws {
+    let text = try makeRun().eddy("replay --exec '1:bank:/bank > /data/out'").text
+    #expect(text.contains("the image has no /bin/sh"), "\(text)")
   }
 
   @Test func `exec runs inside the simulation, with the network`() throws {

@@ -52,6 +52,7 @@ import Testing
   @Test(arguments: [
     ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
     ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
+    ("echo 'PUT /k: 412 Precondition failed'; sleep 5; echo ok; echo 'FAIL: lost'; exit 1", "FAIL: lost"),
     (
       #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
       "panic: nil"
@@ -78,8 +79,9 @@ import Testing
     let script = "echo 'Fatal Python error: Segmentation fault'; echo 'OSError: x'; seq 12; kill -SEGV $$"
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
-    let text = try project.simulate("").text
+    let text = try project.simulate("--junit junit.xml").text
     #expect(text.contains("| Fatal Python error"), "\(text)")
+    #expect(try project.text(of: "junit.xml").contains("Output: Fatal Python error"))
   }
 
   @Test(arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])

@@ -62,6 +62,19 @@ import Testing
     #expect(try !project.text(of: "copy/store/latest/replay.json").contains("first"))
   }
 
+  @Test(arguments: ["sh -- node.sh", "/bin/sh -- $PWD/node.sh"])
+  func `the script of an interpreted node locates the project`(program: String) throws {
+    let project = try ProjectFolder(services: "")
+    try project.write("first/node.sh", "sleep 1; echo original; exit 1")
+    try project.shell("mkdir other; cd first; eddy simulate --check none --node-count 1 --bin \(program)")
+    for command in [
+      "cd other; eddy replay ../first/store/latest", "cp -a first second; cd second; eddy replay",
+    ] {
+      let text = try project.shell(command).text
+      #expect(text.contains("The replay matches") && text.contains("| original"), "\(text)")
+    }
+  }
+
   @Test func `a fix that changes only an assertion does not match`() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",

@@ -106,10 +106,15 @@ struct Replay {
     }
   }
 
-  /// The Compose file or the programs, as the command has named them.
+  /// The Compose file, or the programs and scripts in the project's directory, as the command has named them.
   private var targetPaths: [String] {
-    let bins = zip(plan.programFlags, plan.programFlags.dropFirst()).filter { $0.0 == "--bin" }.map(\.1)
-    return plan.composePath.map { [$0] } ?? bins.map { String($0.split(separator: "=").last ?? "") }
+    if let path = plan.composePath { return [path] }
+    let bins = zip(plan.programFlags, plan.programFlags.dropFirst()).filter { $0.0 == "--bin" }
+      .map { String($0.1.split(separator: "=").last ?? "") }
+    guard let inputs else { return bins }
+    let arguments = plan.programFlags.drop { $0 != "--" }
+    return bins.filter { inputs.hasProjectFile($0) || $0.contains("/") && !$0.hasPrefix("/") }
+      + arguments.filter(inputs.hasProjectFile)
   }
 
   /// An argument with an absolute path into the original directory, for a project that has moved.
@@ -137,6 +142,7 @@ struct Replay {
     // A run that has moved may have moved together with its project.
     let candidates = (inputs?.storedAt == path ? original + ancestors : ancestors + original) + [current]
     if let found = candidates.first(where: hasTarget) { return found }
+    if targetPaths.isEmpty, let directory = original.first(where: Paths.isFolder) { return directory }
     // A program may be in PATH.
     guard let missing = targetPaths.first(where: { plan.composePath != nil || $0.contains("/") }) else {
       return current

@@ -1,4 +1,5 @@
 import EddyProcess
+import EddyServices
 
 extension Value {
   /// A list of arguments, or a text that is split as Docker Compose splits it.

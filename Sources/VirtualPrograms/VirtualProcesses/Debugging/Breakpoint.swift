@@ -7,7 +7,8 @@ package struct Breakpoint {
     /// After everything that happens up to the time.
     case time
     /// At the time, just before the signal kills a process of a node, or before its main program or a test command fails.
-    case exit(node: Int, signal: Int32?)
+    /// With `killsChild`, the signal may hit any process, and a shell reports it as its exit code.
+    case exit(node: Int, signal: Int32?, killsChild: Bool)
     /// At the time, just before a process of a node writes that an assertion has failed.
     case assertion(node: Int, id: String)
   }

@@ -15,7 +15,8 @@ extension StopHandler {
 
   /// Each of these functions returns whether the breakpoint was hit. The thread must then stay stopped.
   func breaks(atSignal signal: Int32, to thread: VirtualThread) -> Bool {
-    guard case .exit(_, signal?) = trigger else { return false }
+    guard case .exit(_, signal?, let killsChild) = trigger, killsChild || decidesVerdict(thread.process)
+    else { return false }
     // Runtimes such as the JVM handle SIGSEGV all the time.
     let signals = host.signals(of: thread)
     guard (signals.caught | signals.ignored) & SignalSets.bit(signal) == 0 else { return false }
@@ -25,13 +26,8 @@ extension StopHandler {
 
   func breaks(atExitOf thread: VirtualThread) -> Bool {
     guard case .exit = trigger, let call = Ptrace.call(of: thread.id) else { return false }
-    let process = thread.process
-    var isCommand = false
-    if let session = table.sessions[process.id], case .command = session.purpose {
-      isCommand = session.process === process
-    }
     let isFailure = call.arguments[0] & 0xFF != 0 || setup.onExit == .fail
-    guard isFailure, isCommand || table.main === process else { return false }
+    guard isFailure, decidesVerdict(thread.process) else { return false }
     didHitBreakpoint?(thread, 0)
     return true
   }
@@ -44,6 +40,14 @@ extension StopHandler {
     else { return false }
     didHitBreakpoint?(thread, 0)
     return true
+  }
+
+  /// Whether a process is the node's main program or a test command.
+  private func decidesVerdict(_ process: VirtualProcess) -> Bool {
+    guard let session = table.sessions[process.id], case .command = session.purpose else {
+      return table.main === process
+    }
+    return session.process === process
   }
 
   private static func isFailure(_ line: ArraySlice<UInt8>, of id: String) -> Bool {

@@ -48,7 +48,12 @@ extension TracedNode {
       if case .exec = command.purpose, namespaces?.root != nil, namespaces?.files.status(of: "/bin/sh") == nil
       {
         // An image without a shell can still run a plain command.
-        program.arguments = command.arguments.last?.split(separator: " ").map(String.init) ?? []
+        guard let line = CommandWords(command.arguments.last ?? ""), line.shellOperator == nil else {
+          let reason =
+            "not started: the image has no /bin/sh, so the command must be a program and its arguments"
+          return output.reportExit(of: command.purpose, .broken(reason))
+        }
+        program.arguments = line.words
       }
       let null = try Descriptor.null()
       let session = try ExecSession(command) { pipe in

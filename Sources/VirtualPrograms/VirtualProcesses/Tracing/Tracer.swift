@@ -50,7 +50,7 @@ final class Tracer {
   private func watch(for breakpoint: Breakpoint) {
     switch breakpoint.trigger {
     case .time: break
-    case .exit(let failing, _), .assertion(let failing, _):
+    case .exit(let failing, _, _), .assertion(let failing, _):
       nodes[failing].handler.didHitBreakpoint = { [unowned self] thread, signal in
         nodes[breakpoint.inspection.node].inspect(after: (thread, signal))
         for node in nodes { node.halt() }

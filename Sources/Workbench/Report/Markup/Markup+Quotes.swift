@@ -33,11 +33,11 @@ struct TextBlock: Equatable {
     var reason = CrashLogLines()
     for line in lines { reason.take(line) }
     guard let number = reason.number else { return nil }
-    var fatal = CrashLogLines(isKilled: true)
-    fatal.take(lines[number])
-    if fatal.number != nil, !lines[number].hasPrefix("Error: ") { return reason.lines }
     let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
-    return 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count ? reason.lines : nil
+    if 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count { return reason.lines }
+    // A runtime prints these lines only when it ends the program.
+    let fatal = ["panic: ", "fatal error: ", "Fatal Python error: "]
+    return lines.last { line in fatal.contains(where: line.hasPrefix) }.map { [$0] }
   }
 }
 

@@ -2,15 +2,15 @@
 ///
 /// That differs from a shell. Outside of single quotes, a backslash escapes any character, and `\n` and `\t` are a line
 /// break and a tab. `$(…)` and backticks stay in their word. The command ends at an unquoted shell operator.
-struct CommandWords {
-  private(set) var words: [String] = []
+package struct CommandWords {
+  package private(set) var words: [String] = []
   /// The operator at which the command ends early.
-  private(set) var shellOperator: Unicode.Scalar?
+  package private(set) var shellOperator: Unicode.Scalar?
 
   private var word: String.UnicodeScalarView?
 
   /// Nil if a quote is not closed.
-  init?(_ text: String) {
+  package init?(_ text: String) {
     var rest = text.unicodeScalars[...]
     // The character that ends the current quotation or substitution.
     var closer: Unicode.Scalar?
