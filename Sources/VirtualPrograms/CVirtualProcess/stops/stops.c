@@ -11,6 +11,9 @@
 /// The number of notifications that save as much time as it takes to turn one into a stop of ptrace.
 enum { PRICE = 6 };
 
+/// What a new thread counts towards its creator's threshold. A server with one thread per request makes few calls in each.
+enum { CALLS_PER_THREAD = 16 };
+
 /// The thread that has stopped last, if none has gone on since: it is still at the call of its record.
 static _Thread_local int32_t last_stopped;
 
@@ -147,6 +150,9 @@ static bool note_stop(eddy_tracee *tracee, const eddy_stop *stop) {
       if (is_marked) eddy_set_last_argument(tracee->id, tracee->call.arguments[5]);
       return !is_marked || tracee->is_stepping;
     case EDDY_STOP_CLONE:
+      if (tracee->gain < tracee->family->threshold) tracee->gain += CALLS_PER_THREAD;
+      eddy_tracee_add(stop->detail, tracee);
+      break;
     case EDDY_STOP_FORK:
     case EDDY_STOP_VFORK: eddy_tracee_add(stop->detail, tracee); break;
     case EDDY_STOP_EXEC:

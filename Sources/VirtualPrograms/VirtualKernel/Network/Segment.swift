@@ -118,15 +118,15 @@ extension Segment {
       guard let count = try? message.integer("count") else { return nil }
       content = .windowUpdate(count)
     case .data, .datagram:
-      let text = (try? message.string("text")).map { Array($0.utf8) }
+      let text = (try? message.optionalString("text")).map { Array($0.utf8) }
       guard let bytes = text ?? (try? message.string("bytes")).flatMap({ [UInt8](base64: $0) }) else {
         return nil
       }
       content = kind == .data ? .data(bytes) : .datagram(bytes)
     }
     self.init(from: from, to: to, number: number, content: content)
-    retransmission = (try? message.integer("repetition")) ?? 0
-    if kind == .syn { bootCount = (try? message.integer("boot")) ?? 0 }
+    retransmission = (try? message.optionalInteger("repetition")) ?? 0
+    if kind == .syn { bootCount = (try? message.optionalInteger("boot")) ?? 0 }
     if kind == .datagram, let hopLimit = try? message.integer("ttl"),
       let trafficClass = try? message.integer("tos")
     {

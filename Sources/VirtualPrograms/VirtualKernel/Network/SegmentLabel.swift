@@ -21,8 +21,13 @@ extension Segment {
 
   private static let methods = ["GET", "POST", "PUT", "DELETE", "HEAD", "PATCH", "OPTIONS", "CONNECT"]
 
+  /// The first bytes of HTTP, Redis and NATS.
+  private static let beginnings = Array("*$:+-".utf8) + (UInt8(ascii: "A")...UInt8(ascii: "Z"))
+
   /// The first words of protocols whose beginning is text; nil for others.
   private static func label(of bytes: ArraySlice<UInt8>) -> String? {
+    // Most segments of a binary protocol end here, before any string is made.
+    guard let start = bytes.first, beginnings.contains(start), bytes.contains(0x0A) else { return nil }
     let lines = bytes.split(maxSplits: 4, omittingEmptySubsequences: false) { $0 == 0x0A }
       .map { String(decoding: $0.last == 0x0D ? $0.dropLast() : $0, as: UTF8.self) }
     guard let first = lines.first, lines.count > 1 else { return nil }
