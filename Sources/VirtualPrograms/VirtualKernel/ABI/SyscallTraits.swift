@@ -47,7 +47,9 @@ extension SyscallNumber {
   /// Whether the call is among the frequent calls that wait or read, and never change a file.
   package var onlyWaitsOrReads: Bool {
     switch self {
-    case .futex, .nanosleep, .clock_nanosleep, .sched_yield, .epoll_wait, .epoll_pwait, .poll, .read, .recvfrom: true
+    case .futex, .nanosleep, .clock_nanosleep, .sched_yield, .epoll_wait, .epoll_pwait, .poll, .read,
+      .recvfrom:
+      true
     default: false
     }
   }
