@@ -44,16 +44,6 @@ package struct SyscallTraits: Sendable {
 extension SyscallNumber {
   package var traits: SyscallTraits { Self.table[Int(rawValue)] }
 
-  /// Whether the call is among the frequent calls that wait or read, and never change a file.
-  package var onlyWaitsOrReads: Bool {
-    switch self {
-    case .futex, .nanosleep, .clock_nanosleep, .sched_yield, .epoll_wait, .epoll_pwait, .poll, .read,
-      .recvfrom:
-      true
-    default: false
-    }
-  }
-
   private static let table: [SyscallTraits] = (0...(allCases.map(\.rawValue).max() ?? 0)).map {
     SyscallNumber(rawValue: $0)?.row ?? SyscallTraits()
   }

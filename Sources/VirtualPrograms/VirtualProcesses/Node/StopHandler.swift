@@ -24,8 +24,6 @@ final class StopHandler: SyscallHandler {
   private let disk: ProgramDisk?
   private let fileTimes: FileTimes
   private var freeCallCount = 0
-  /// False while the current thread has only waited and read in its turn.
-  private var mayHaveChangedFiles = true
   private var hasWarnedOfSlowdown = false
   /// Whether a program has written a file, on the simulated disk or elsewhere. Only a node with a disk tracks that.
   private(set) var hasWrittenState = false
@@ -54,9 +52,6 @@ final class StopHandler: SyscallHandler {
 
   func beginTurn(of thread: VirtualThread) -> Step {
     freeCallCount = 0
-    // A write to a standard stream does not always stop, and the stream may be redirected to a file.
-    mayHaveChangedFiles =
-      thread.recentCalls.last?.onlyWaitsOrReads != true || table.redirected.contains(thread.process.id)
     kernel.updateClock(of: thread.process)
     switch thread.resumption.take() {
     case nil: return run(thread)
@@ -79,11 +74,9 @@ final class StopHandler: SyscallHandler {
     while true {
       wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
-      let call = if case .call = stop { Ptrace.call(of: thread.id) } else { Syscall?.none }
-      if call?.number.onlyWaitsOrReads != true { mayHaveChangedFiles = true }
-      guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread) else {
-        return stop
-      }
+      guard case .call = stop, freeCallCount < Self.freeCallLimit, let call = Ptrace.call(of: thread.id),
+        let step = handleFreeCall(call, of: thread)
+      else { return stop }
       freeCallCount += 1
       guard step == .runs, mayRun else { return nil }
     }
@@ -146,7 +139,7 @@ final class StopHandler: SyscallHandler {
   /// Collects what the program has written, and wakes the threads that wait for it.
   func endTurn() {
     disk?.concludeWrite()
-    output.finishTurn(readsEventFile: mayHaveChangedFiles)
+    output.finishTurn()
     kernel.net.flush()
     if mayRun, setup.stdout == .messages, output.streams?.isOutputClosed == true,
       table.main?.threads.isEmpty == false

@@ -92,14 +92,12 @@ final class OutputCollector {
 
   /// Reports everything that the last thread has written. The thread must not be running.
   ///
-  /// - Parameters:
-  ///   - hasExited: Whether the thread's process has exited.
-  ///   - readsEventFile: False if the thread cannot have changed a file, which saves a system call.
-  func finishTurn(hasExited: Bool = false, readsEventFile: Bool = true) {
+  /// - Parameter hasExited: Whether the thread's process has exited.
+  func finishTurn(hasExited: Bool = false) {
     let process = scheduler.current?.process
     drain(isLast: hasExited && setup.stdout != .messages && process === table.main)
     if setup.stdout != .messages { reportLines(of: currentSession) }
-    guard readsEventFile, let eventFile, let process else { return }
+    guard let eventFile, let process else { return }
     report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)
     for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
       let warning =
