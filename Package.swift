@@ -60,7 +60,7 @@ let base: Dependencies = ["EddyTiming", "EddyWire"]
 let histories: Dependencies = base + ["EddyHistory"]
 let system: Dependencies = ["EddyEventLoop", "EddyProcess"]
 let simulator: Dependencies =
-  histories + ["EddyCheckers", "EddyNetwork", "EddyNode", "EddyRun", "EddySimulation"]
+  histories + ["EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddySimulation"]
 
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
@@ -129,13 +129,15 @@ let package = Package(
     library(
       "Checkers", in: "Workbench/", histories,
       ["EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts"]),
+    // State lines of Raft nodes, Raft's invariants, and the steps of the Raft lab.
+    library("RaftLab", in: "Workbench/", histories, ["EddyVerdicts"]),
     library("Network", in: "Workbench/", histories),
-    library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork"]),
+    library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork", "EddyRaftLab"]),
     // Watches the code of simulated nodes in real time.
     .target(name: "CEddySteps", path: "Sources/Workbench/CSteps"),
     library(
       "Simulation", in: "Workbench/", histories,
-      ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRun", "EddyServices"]),
+      ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddyServices"]),
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
     library("Services", in: "Services/", base),
     // Of Yams it imports only the parser; see `program` in the Makefile.
@@ -164,15 +166,16 @@ let package = Package(
     // The scripts of the HTML reports, as they are embedded: JavaScript in a C module.
     .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
     // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
-    library("Diagnosis", in: "Workbench/", histories, ["EddyNetwork", "EddyVerdicts"]),
+    library("Diagnosis", in: "Workbench/", histories, ["EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
     library(
       "Report", in: "Workbench/", histories,
-      ["CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyVerdicts"]),
+      ["CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
     library(
       "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
     library(
-      "Store", in: "Workbench/", histories, system, ["EddyCheckers", "EddyNetwork", "EddyReport", "EddyRun"]),
+      "Store", in: "Workbench/", histories, system,
+      ["EddyCheckers", "EddyNetwork", "EddyRaftLab", "EddyReport", "EddyRun"]),
     // Runs, reruns and shrinks simulations of any target: built-in nodes, programs or a Compose project.
     library(
       "Runner", in: "Workbench/", simulator, system,

@@ -1,4 +1,5 @@
 import EddyHistory
+package import EddyTiming
 public import EddyWire
 
 /// One kind of violation: its name, how often it occurred, an explanation and a few examples.
@@ -26,6 +27,8 @@ public struct Anomaly: Sendable {
     public var figure: Figure?
     /// Where and when it was seen, if no operation shows it: a failed assertion, command or service.
     package var sighting: Sighting?
+    /// Where and when a node's Raft state showed it.
+    package var moment: Moment?
     /// The steps of the proof. ``explanation`` contains them.
     private(set) var steps: [String] = []
 
@@ -54,6 +57,17 @@ public struct Anomaly: Sendable {
 
     /// The explanation and the circumstances.
     package var text: String { explanation.continued(with: circumstances) }
+  }
+
+  /// A time on the history's clock, and the index of a node.
+  package struct Moment: Sendable, Equatable {
+    package let time: Instant
+    package let node: Int
+
+    package init(time: Instant, node: Int) {
+      self.time = time
+      self.node = node
+    }
   }
 
   /// The place of an example among the entries of a `TestRecord`.
@@ -113,6 +127,7 @@ public struct Anomaly: Sendable {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
+    object["moment"] = example.moment.map { ["time": JSONValue($0.time.nanoseconds), "node": JSONValue($0.node)] }
     return .object(object)
   }
 

@@ -1,5 +1,6 @@
 public import EddyHistory
 public import EddyNetwork
+package import EddyRaftLab
 package import EddyTiming
 import EddyWire
 
@@ -25,6 +26,8 @@ public struct Recording: Sendable {
   package var disks = DiskRecord()
   /// What programs have asserted and said, and how commands have ended.
   package var testRecord = TestRecord()
+  /// The Raft states that the nodes have logged.
+  package var raft = RaftTrace()
   /// The evidence that the run's driver has recorded; nil if it is not known.
   package var evidence: Evidence?
   /// The name of the project whose services the nodes are; nil if they are none.

@@ -1,0 +1,75 @@
+package import EddyTiming
+
+/// Everything that the Raft checks need of a run in addition to its history: the nodes' states, and a few counts.
+package struct RaftTrace: Equatable, Sendable {
+  package struct Change: Equatable, Sendable {
+    package enum Kind: Equatable, Sendable {
+      case state(RaftState)
+      /// The node crashed or lost power. Its disk still holds its last state.
+      case stopped
+      /// The node restarted. Its state is unknown until its next state line.
+      case restarted
+    }
+
+    package var time: Instant
+    package var node: Int
+    package var kind: Kind
+
+    package var state: RaftState? { if case .state(let state) = kind { state } else { nil } }
+  }
+
+  /// What the nodes have used. It is measured only for `--raft` and `--no-services`.
+  package struct Usage: Equatable, Sendable {
+    /// The messages between nodes, and their total length.
+    package var messages = 0
+    package var bytes = 0
+    /// The most messages that one node sent to one other node.
+    package var busiestLink = 0
+    /// The number of requests that clients sent again.
+    package var retries = 0
+    /// The size of the largest data directory at the end, in bytes; nil if it was not measured.
+    package var directorySize: Int?
+    /// A sentence on the first message to a forbidden Maelstrom service.
+    package var serviceCall: String?
+  }
+
+  package var nodes: [String]
+  /// In the order in which Eddy saw them.
+  package var changes: [Change] = []
+  /// Whether the order of different nodes' changes is exact, as it is in virtual time.
+  package var isOrdered = false
+  /// Whether the nodes are services, of which only some may belong to the Raft cluster.
+  package var hasServices = false
+  /// When the run ended.
+  package var end = Instant.zero
+  /// Why ``changes`` ends before the run does; nil if it is complete.
+  package var gap: String?
+  /// The first line that has fields of a state line, but was taken for an ordinary log line.
+  package var ignoredLine: String?
+  package var usage = Usage()
+
+  package init(nodes: [String] = []) { self.nodes = nodes }
+
+  /// Whether there is nothing to check or to store.
+  package var isEmpty: Bool { changes.isEmpty && gap == nil && usage == Usage() }
+
+  /// The same trace, with times that count from `origin`.
+  package func since(_ origin: Instant) -> RaftTrace {
+    var trace = self
+    for index in changes.indices { trace.changes[index].time = .zero + (changes[index].time - origin) }
+    trace.end = .zero + (end - origin)
+    return trace
+  }
+
+  /// The nodes that have logged a state with some property.
+  func nodes(logging hasField: (RaftState) -> Bool) -> Set<Int> {
+    Set(changes.lazy.filter { $0.state.map(hasField) == true }.map(\.node))
+  }
+
+  /// Each node's state at a time; nil for a node that is down or has logged nothing. O(changes).
+  func states(at time: Instant) -> [RaftState?] {
+    var states = [RaftState?](repeating: nil, count: nodes.count)
+    for change in changes where change.time <= time { states[change.node] = change.state }
+    return states
+  }
+}
