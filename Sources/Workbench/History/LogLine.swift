@@ -9,6 +9,9 @@ public struct LogLine: Sendable {
   /// The line without its newline.
   public var text: String
 
+  /// The line that replaces the rest of what a program logs at one virtual time, if it logs too much.
+  package static let overflowNote = "… lines are left out here: too many at one instant."
+
   public init(time: Instant, node: Int, text: String) {
     self.time = time
     self.node = node

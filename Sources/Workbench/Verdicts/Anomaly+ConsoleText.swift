@@ -49,6 +49,7 @@ extension Anomaly {
       let subject = name.hasPrefix("command ") ? "test \(name)" : name
       return "\(subject) failed\(count == 1 ? "" : " \(count.grouped) times")"
     }
+    if category == .raft { return name }
     let noun = Self.nouns[name] ?? ("\(name) anomaly", "\(name) anomalies")
     return "\(count.grouped) \(count == 1 ? noun.one : noun.several)"
   }

@@ -127,7 +127,9 @@ public struct Anomaly: Sendable {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
-    object["moment"] = example.moment.map { ["time": JSONValue($0.time.nanoseconds), "node": JSONValue($0.node)] }
+    object["moment"] = example.moment.map {
+      ["time": JSONValue($0.time.nanoseconds), "node": JSONValue($0.node)]
+    }
     return .object(object)
   }
 

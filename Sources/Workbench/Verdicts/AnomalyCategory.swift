@@ -24,6 +24,8 @@ package enum AnomalyCategory: Sendable {
   case unavailable
   /// A reply does not have the form that the protocol requires.
   case malformed
+  /// The states that Raft nodes logged break a rule or miss a requirement.
+  case raft
   /// A failed assertion, command or service, or a finding of a custom checker.
   case other
 

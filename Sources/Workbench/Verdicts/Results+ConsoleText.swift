@@ -19,13 +19,28 @@ extension Results {
     let allNotes =
       (isValid ? causes : []) + notes + [remarkOnMalformedReplies, silentNodes].compactMap(\.self)
     let paragraphs =
-      [CheckTally.lines(of: checks)] + anomalies.map { $0.lines(hasReport: hasReport) } + [
+      [CheckTally.lines(of: checks)] + paragraphsOfAnomalies(hasReport: hasReport) + [
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         lines(ofNotes: allNotes)
           + warnings.flatMap { $0.block(after: "warning: ") },
         [statistics, conclusion.onOneLine].compactMap(\.self),
       ]
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+  }
+
+  /// After a broken Raft rule, the console has one line for each of the other anomalies, which usually follow from the rule.
+  private func paragraphsOfAnomalies(hasReport: Bool) -> [[String]] {
+    let anomalies = anomalies
+    guard hasReport, let first = anomalies.first, first.category == .raft, clients != nil else {
+      return anomalies.map { $0.lines(hasReport: hasReport) }
+    }
+    let others = anomalies.dropFirst().map {
+      "  \($0.name): \($0.examples[0].explanation.factLines.first ?? "")"
+    }
+    return [
+      first.lines(hasReport: true),
+      others.isEmpty ? [] : ["Clients saw this too (the HTML report has the details):"] + others,
+    ]
   }
 
   private func lines(ofNotes notes: [String]) -> [String] {
@@ -53,7 +68,7 @@ extension Results {
   /// stable after 392 ms (median), 512 ms (longest)."
   private var statistics: String? {
     let summary = summary
-    if clients == nil, summary.operations == 0 { return nil }
+    if clients == nil || !isJudged, summary.operations == 0 { return nil }
     var facts: [String] = []
     if let count = summary.operations, let ok = summary.okOperations {
       facts.append("\(count) \(count == 1 ? "operation" : "operations"), \(ok) ok")

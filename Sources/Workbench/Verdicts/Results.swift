@@ -33,6 +33,8 @@ public struct Results: Sendable {
   package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
   public internal(set) var workload: CheckResult
+  /// The verdict on the Raft states that nodes logged; nil if there was nothing to check.
+  package var raft: CheckResult?
   /// The verdict on assertions, commands and services; nil if the run has none.
   package internal(set) var assertions: CheckResult?
   /// How each assertion, command and service has fared.
@@ -102,10 +104,24 @@ public struct Results: Sendable {
       + (liveness == nil ? [] : [("liveness", \.demandedLiveness)])
       + (lastingFaults == nil ? [] : [("lasting-faults", \.foundLastingFaults)])
       + (silence == nil ? [] : [("silence", \.foundSilence)])
-    return [
+    let raft: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] =
+      raft == nil ? [] : [("raft", \.foundRaft)]
+    return raft + [
       ("perf", \.perf), ("timeline", \.timeline), ("exceptions", \.exceptions), ("stats", \.stats),
       ("availability", \.availability),
     ] + optional + [("net", \.net), ("workload", \.workload)]
+  }
+
+  /// ``raft`` of a run that has a verdict on Raft.
+  private var foundRaft: CheckResult {
+    get { raft! }
+    set { raft = newValue }
+  }
+
+  /// Accepts a history without operations, in a test that has no clients on purpose.
+  package mutating func acceptEmptyHistory() {
+    mapParts { if $0.validity == .unknown { $0 = CheckResult(.valid, details: $0.details) } }
+    isJudged = false
   }
 
   /// ``liveness`` of a history that demands it.
@@ -145,10 +161,12 @@ public struct Results: Sendable {
       ])
   }
 
-  /// The anomalies of all checkers, the workload's first.
+  /// The anomalies of all checkers: a broken Raft rule first, then the workload's.
   public var anomalies: [Anomaly] {
-    workload.anomalies
-      + parts.filter { $0.name != "workload" }.flatMap { self[keyPath: $0.path].anomalies }
+    (raft?.anomalies ?? []) + workload.anomalies
+      + parts.filter { $0.name != "workload" && $0.name != "raft" }.flatMap {
+        self[keyPath: $0.path].anomalies
+      }
   }
 
   /// Why the verdict is unknown, in a sentence or two: the first reason that a checker gives. Nil for other verdicts.

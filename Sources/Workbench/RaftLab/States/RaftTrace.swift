@@ -63,13 +63,6 @@ package struct RaftTrace: Equatable, Sendable {
 
   /// The nodes that have logged a state with some property.
   func nodes(logging hasField: (RaftState) -> Bool) -> Set<Int> {
-    Set(changes.lazy.filter { $0.state.map(hasField) == true }.map(\.node))
-  }
-
-  /// Each node's state at a time; nil for a node that is down or has logged nothing. O(changes).
-  func states(at time: Instant) -> [RaftState?] {
-    var states = [RaftState?](repeating: nil, count: nodes.count)
-    for change in changes where change.time <= time { states[change.node] = change.state }
-    return states
+    changes.reduce(into: []) { if $1.state.map(hasField) == true { $0.insert($1.node) } }
   }
 }

@@ -17,7 +17,10 @@ package struct RaftSchedule: Sendable {
     "--time-limit 30T --latency 0.02Tms --latency-dist uniform --receivers independent --no-services --election-timeout 1Tms"
 
   /// - Parameter text: Flags, separated by spaces. A later flag replaces an earlier flag of the same name.
-  init(_ name: String, seeds: Int = 10, nodes: Int = 3, _ text: String, faults: String? = nil, isLimit: Bool = false) {
+  init(
+    _ name: String, seeds: Int = 10, nodes: Int = 3, _ text: String, faults: String? = nil,
+    isLimit: Bool = false
+  ) {
     self.name = name
     self.isLimit = isLimit
     seedCount = seeds
@@ -36,7 +39,9 @@ package struct RaftSchedule: Sendable {
 
   /// - Parameter electionTimeout: In milliseconds.
   package func arguments(electionTimeout: Int) -> [String] {
-    flags.flatMap { [$0.name, $0.value.map { Self.scale($0, by: Double(electionTimeout)) }].compactMap(\.self) }
+    flags.flatMap {
+      [$0.name, $0.value.map { Self.scale($0, by: Double(electionTimeout)) }].compactMap(\.self)
+    }
   }
 
   private static func scale(_ text: String, by milliseconds: Double) -> String {
@@ -45,7 +50,8 @@ package struct RaftSchedule: Sendable {
       part.split(separator: " ", omittingEmptySubsequences: false).map { word in
         let number = word.prefix { $0.isNumber || $0 == "." }
         let rest = word.dropFirst(number.count)
-        guard let value = Double(number), let (unit, factor) = units.first(where: { rest.hasPrefix($0.0) }) else {
+        guard let value = Double(number), let (unit, factor) = units.first(where: { rest.hasPrefix($0.0) })
+        else {
           return String(word)
         }
         return (value * factor).short(6) + rest.dropFirst(unit.count)

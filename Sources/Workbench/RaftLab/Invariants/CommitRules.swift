@@ -1,0 +1,169 @@
+import EddyHistory
+import EddyTiming
+import EddyVerdicts
+
+/// The rules for committed entries.
+///
+/// ``LogRules`` ensures that logs with a common entry agree before it. So most rules need only the last committed entry.
+struct CommitRules {
+  private var committed: CommittedLog
+  private var checksums: [Int: (text: String, name: String)] = [:]
+  /// The nodes that log their log. Before its first state line, such a node has no entries.
+  private let nodesWithLogs: Set<Int>
+  private let isOrdered: Bool
+
+  init(_ trace: RaftTrace) {
+    isOrdered = trace.isOrdered
+    nodesWithLogs = trace.nodes { $0.log != nil }
+    let hasPlaceholder = trace.changes.contains { $0.state?.term == 0 && $0.state?.commit == 1 }
+    committed = CommittedLog(after: hasPlaceholder ? 1 : 0)
+  }
+
+  /// Checks the term of a new snapshot. A wrong term would otherwise be reported as a mismatch of logs.
+  func checkSnapshot(_ step: Transition) throws(RaftFinding) {
+    guard let log = step.new.log, log.snapshot.index > 0, log.snapshot != step.old?.log?.snapshot else {
+      return
+    }
+    // A leader installs no snapshots, so its own log shows the term of an entry that it commits and compacts in one step.
+    let own = step.wasLeader && step.new.role == .leader ? step.old?.log?.term(at: log.snapshot.index) : nil
+    guard let term = committed.conflict(with: log.knownSpans[0], through: .max)?.part.span.term ?? own,
+      term != log.snapshot.term
+    else { return }
+    throw RaftFinding(
+      .appliedDiffers,
+      "\(step.name) has a snapshot at \(step.time.seconds) that ends with entry \(log.snapshot.index) of term "
+        + "\(log.snapshot.term), but the committed entry \(log.snapshot.index) has term \(term).",
+      question: "Which term does a node store with a snapshot?")
+  }
+
+  mutating func check(_ step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
+    if isOrdered, step.isElection { try checkCompleteness(step, cluster) }
+    try checkAgreement(step)
+    let isNewCommit = committed.extend(by: step)
+    if isOrdered, let last = committed.parts.last {
+      let holders = cluster.group.filter { holds($0, last.span.last, cluster) }
+      if holders.count < cluster.majority {
+        throw isNewCommit
+          ? earlyCommit(of: last, holders, step, cluster) : loss(of: last, holders, step, cluster)
+      }
+      if isNewCommit { try checkTerm(of: last.span.last, holders, step, cluster) }
+    }
+    try checkChecksum(step)
+  }
+
+  private func holds(_ node: Int, _ entry: LogPosition, _ cluster: ClusterView) -> Bool {
+    let member = cluster.members[node]
+    if member.hasRestarted || !nodesWithLogs.contains(node) { return true }
+    return member.state.map { $0.log?.contains(entry) ?? true } ?? false
+  }
+
+  private func checkCompleteness(_ step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
+    guard let log = step.new.log, let part = committed.parts.last(where: { $0.commitTerm < step.new.term }),
+      !log.contains(part.span.last)
+    else { return }
+    let voter = cluster.group.lazy.compactMap { node -> String? in
+      guard let state = cluster.members[node].state, state.term == step.new.term,
+        state.vote == .node(step.node),
+        let log = state.log, log.contains(part.span.last)
+      else { return nil }
+      return "\(cluster.names[node]) voted for \(step.name), although \(cluster.names[node]) had \(log)."
+    }
+    throw RaftFinding(
+      .leaderLacksCommitted,
+      "\(step.name) became the leader of term \(step.new.term) at \(step.time.seconds) without "
+        + "\(log.missingPart(of: part.span).words), which \(part.committer) had committed.",
+      "\(step.name) had \(log).", voter.first,
+      question: "Does a voter compare the candidate's log with its own, the last term first?")
+  }
+
+  private func checkAgreement(_ step: Transition) throws(RaftFinding) {
+    for span in step.new.log?.spans ?? [] where span.term > 0 {
+      guard let (index, part) = committed.conflict(with: span, through: step.new.committedIndex) else {
+        continue
+      }
+      throw RaftFinding(
+        .appliedDiffers,
+        "\(step.name) committed entry \(index) of term \(span.term) at \(step.time.seconds), but \(part.committer) had "
+          + "committed an entry of term \(part.span.term) at that index.",
+        question: step.new.role == .leader
+          ? "Can a node win an election without all committed entries?"
+          : "Which entries has a follower compared with the leader's log when it advances its commit index, even after a heartbeat?"
+      )
+    }
+  }
+
+  private func earlyCommit(
+    of part: CommittedLog.Part, _ holders: [Int], _ step: Transition, _ cluster: ClusterView
+  ) -> RaftFinding {
+    RaftFinding(
+      .committedWithoutMajority,
+      "\(step.name) committed entry \(part.span.last.index) of term \(part.span.term) at \(step.time.seconds), when only "
+        + "\(cluster.list(holders)) had the entry.",
+      risk(holders, cluster),
+      question: step.new.role == .leader
+        ? "What does a reply prove: about which follower, up to which index, and in which term?"
+        : "How far may a follower advance its commit index?")
+  }
+
+  private func loss(of part: CommittedLog.Part, _ holders: [Int], _ step: Transition, _ cluster: ClusterView)
+    -> RaftFinding
+  {
+    let (verb, question) =
+      if step.isRestart {
+        ("restarted without", "Are entries on disk, with fsync, before the node acknowledges them?")
+      } else if step.new.log?.snapshot != step.old?.log?.snapshot {
+        (
+          "replaced its snapshot and dropped",
+          "Which entries must a node keep when it takes or installs a snapshot?"
+        )
+      } else {
+        ("removed", "When may a follower remove entries, given that messages can arrive late?")
+      }
+    return RaftFinding(
+      .committedWithoutMajority,
+      "\(step.name) \(verb) \((step.new.log?.missingPart(of: part.span) ?? part.span).words) at \(step.time.seconds), which "
+        + "\(part.committer) had committed by \(part.time.seconds).",
+      holders.isEmpty ? "No node has entry \(part.span.last.index) now." : risk(holders, cluster),
+      question: question)
+  }
+
+  private func risk(_ holders: [Int], _ cluster: ClusterView) -> String {
+    let others = cluster.group.filter { !holders.contains($0) }
+    return others.count >= cluster.majority
+      ? "\(cluster.list(others)) are a majority, and could elect a leader that overwrites the committed entry."
+      : "A committed entry must be on \(cluster.majority) of the \(cluster.group.count) nodes."
+  }
+
+  private func checkTerm(of entry: LogPosition, _ holders: [Int], _ step: Transition, _ cluster: ClusterView)
+    throws(RaftFinding)
+  {
+    let others = cluster.group.filter { !holders.contains($0) }
+    guard step.new.role == .leader, entry.term < step.new.term, !others.isEmpty else { return }
+    let rival = others.lazy.compactMap { node -> String? in
+      guard let last = cluster.members[node].state?.log?.last, last.term > entry.term else { return nil }
+      return "\(cluster.names[node]) lacks the entry, and its log ends in the later term \(last.term). "
+        + "If \(cluster.names[node]) won the next election, it would overwrite the entry."
+    }
+    throw RaftFinding(
+      .oldTermCommitted,
+      "\(step.name), the leader of term \(step.new.term), committed entry \(entry.index) of the earlier term \(entry.term) at \(step.time.seconds).",
+      rival.first
+        ?? "The entry is missing on \(cluster.list(others)). For all the leader knows, such a node has an entry of a later term, "
+        + "with which it could win an election and overwrite the committed entry.",
+      question: "Which entries may a leader commit by counting replicas (Figure 8)?")
+  }
+
+  private mutating func checkChecksum(_ step: Transition) throws(RaftFinding) {
+    guard let checksum = step.new.checksum else { return }
+    let first = checksums[checksum.index] ?? (checksum.text, step.name)
+    checksums[checksum.index] = first
+    guard first.text != checksum.text else { return }
+    throw RaftFinding(
+      .appliedDiffers,
+      "\(step.name) had `state=\(checksum.text)` after entry \(checksum.index) at \(step.time.seconds), but \(first.name) had "
+        + "`state=\(first.text)` after the same entry.",
+      question:
+        "Does a snapshot hold the whole state machine, and does the checksum depend on nothing else, such as the order of a hash map?"
+    )
+  }
+}

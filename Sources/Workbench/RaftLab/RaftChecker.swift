@@ -1,0 +1,96 @@
+package import EddyHistory
+import EddyTiming
+package import EddyVerdicts
+import EddyWire
+
+/// Checks a run's Raft states: the invariants in every run, and the requirements of `--raft`.
+package struct RaftChecker {
+  private let trace: RaftTrace
+  private let history: History
+  private let options: RaftLabOptions
+
+  /// - Parameter trace: With times on the history's clock.
+  package init(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions) {
+    self.trace = trace
+    self.history = history
+    self.options = options
+  }
+
+  /// The results with the verdict on Raft. They are unchanged if no node logs its state and no flag asks for a check.
+  ///
+  /// - Parameter hasClients: Whether the run was meant to have client operations.
+  package func adding(to results: Results, hasClients: Bool) -> Results {
+    var results = results
+    if let call = trace.usage.serviceCall {
+      let finding = RaftFinding(
+        "service-used", call, "This test forbids Maelstrom's services (--no-services).",
+        question: "The nodes must store and replicate the data themselves.")
+      results.raft = CheckResult(.invalid, anomalies: [finding.anomaly])
+      return results
+    }
+    guard !options.isOff, options.isLab || !trace.changes.isEmpty || trace.gap != nil else { return results }
+    let coverage = RaftCoverage(trace, options)
+    var finding = brokenRule(coverage)
+    guard !trace.hasServices || options.isLab || coverage.hasVotes else {
+      results.evidence.warnings += (finding.map { [$0] } ?? []).map {
+        "If the services are one Raft group, they broke a rule (\($0.name)): \($0.facts[0]) To make this a failure, log vote= too."
+      }
+      return results
+    }
+    var details: JSONObject = ["states": JSONValue(trace.changes.count { $0.state != nil })]
+    for item in coverage.gaps { results.evidence.add(item) }
+    if options.isLab {
+      if history.invocationCount == 0, !hasClients { results.acceptEmptyHistory() }
+      let (limits, situations) = (LimitRules(trace, history, options), RaftSituations(trace))
+      for (key, value) in limits.statistics { details[key] = value }
+      details["situations"] = .object(
+        JSONObject(RaftSituations.all.map { ($0.situation.rawValue, JSONValue(situations[$0.situation])) }))
+      if coverage.gaps.isEmpty {
+        finding = finding ?? missedRequirement(limits, results.workload)
+        for item in limits.gaps + situations.evidence(for: options) { results.evidence.add(item) }
+      }
+    }
+    results.raft = CheckResult(
+      finding == nil ? .valid : .invalid, details: details, anomalies: finding.map { [$0.anomaly] } ?? [])
+    results.raft?.remark = coverage.remark
+    return results
+  }
+
+  /// A sentence that says that a deposed leader answered an operation of an anomaly; nil if none did.
+  package func deposedLeader(in example: Anomaly.Example) -> String? {
+    trace.isOrdered && trace.gap == nil && !trace.changes.isEmpty
+      ? clients.deposedLeader(in: example)?.facts.first : nil
+  }
+
+  private var clients: ClientRules { ClientRules(trace: trace, history: history) }
+
+  private func brokenRule(_ coverage: RaftCoverage) -> RaftFinding? {
+    var finding = InvariantChecker.firstViolation(in: trace)
+    if finding == nil, coverage.hasAllCommits {
+      do { try clients.checkAcknowledgements() } catch { finding = error }
+    }
+    if let line = trace.ignoredLine {
+      finding?.facts.append("Eddy ignored lines such as `\(line)`, because they have no role=.")
+    }
+    return finding
+  }
+
+  private func missedRequirement(_ limits: LimitRules, _ workload: CheckResult) -> RaftFinding? {
+    do {
+      if options.requires(.replication) {
+        let examples = workload.anomalies.flatMap(\.examples)
+        if trace.isOrdered, let finding = examples.lazy.compactMap(clients.deposedLeader).first {
+          return finding
+        }
+        try FailedCASRule.check(history)
+      }
+      // A wrong answer matters more than a late one.
+      guard workload.validity != .invalid else { return nil }
+      try ProgressRules.check(trace, history, options)
+      try limits.check()
+      return nil
+    } catch {
+      return error
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import EddyHistory
+
+/// Which of Raft's rules a trace allows Eddy to check.
+struct RaftCoverage {
+  /// Why the verdict cannot be valid: the trace is incomplete, or lacks fields that `--raft` requires.
+  private(set) var gaps: [Evidence.Item] = []
+  /// A sentence on the rules that were not checked; nil if all were.
+  private(set) var remark: String?
+  /// Whether any node logs its vote.
+  let hasVotes: Bool
+  /// Whether the trace has the exact time of every commit.
+  let hasAllCommits: Bool
+
+  init(_ trace: RaftTrace, _ options: RaftLabOptions) {
+    let cluster = ClusterView(trace)
+    let fields: [(name: String, nodes: Set<Int>, level: RaftRequirement)] = [
+      ("state line with role= and term=", trace.nodes { _ in true }, .elections),
+      ("vote=", trace.nodes { $0.vote != nil }, .elections),
+      ("log=", trace.nodes { $0.log != nil }, .replication),
+      ("commit=", trace.nodes { $0.commit != nil }, .replication),
+      ("applied= and state=", trace.nodes { $0.checksum != nil }, .snapshots),
+    ]
+    let missing = fields.first { $0.nodes.count < cluster.group.count }
+    hasVotes = !fields[1].nodes.isEmpty
+    hasAllCommits =
+      trace.isOrdered && !trace.hasServices && trace.gap == nil
+      && (missing == nil || missing?.level == .snapshots)
+
+    if let gap = trace.gap {
+      let advice = options.isLab ? "" : " To skip Raft's checks, pass --raft off."
+      addGap("Raft's invariants were not checked to the end, because \(gap).\(advice)")
+    } else if let missing, missing.level != .snapshots || options.requires(.snapshots) {
+      let nodes =
+        missing.nodes.isEmpty
+        ? "the nodes" : cluster.list(cluster.group.filter { !missing.nodes.contains($0) })
+      let cause = "\(nodes) logged no \(missing.name)"
+      if options.requires(missing.level) {
+        addGap(
+          "Raft's invariants were not all checked, because \(cause) on standard error. See docs/reference/raft-lab.md."
+        )
+      } else if missing.level == .replication {
+        remark = "Raft's rules for logs were not all checked, because \(cause) field."
+      } else {
+        remark = "Raft's invariants were not all checked, because \(cause) on standard error."
+      }
+    } else if !trace.isOrdered {
+      remark =
+        "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
+    }
+  }
+
+  private mutating func addGap(_ text: String) {
+    gaps.append(Evidence.Item(.input, "Raft state lines", count: 0, need: .everyRun, gap: text))
+  }
+}

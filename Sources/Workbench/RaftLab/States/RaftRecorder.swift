@@ -1,0 +1,135 @@
+import EddyHistory
+package import EddyTiming
+
+/// Turns the nodes' log lines into a ``RaftTrace`` while a run lasts, and knows which node leads.
+package struct RaftRecorder {
+  package var trace: RaftTrace
+  /// How often a node has become the leader.
+  package private(set) var leaderCount = 0
+
+  /// By node; nil until its current process has logged a role and a term.
+  private var processes: [(fields: LoggedFields, state: RaftState)?]
+  /// The nodes whose last role is `leader`, in the order of their last lines. Programs other than Raft log no term.
+  private var claims: [(node: Int, term: Int?)] = []
+  /// By term: the entries before that term in the log of its leader. Only for nodes that log `last` instead of `log`.
+  private var prefixes: [Int: [LogPosition]] = [0: []]
+  private var down: Set<Int> = []
+  private var linkCounts: [Int: Int] = [:]
+  /// What the trace may still take, in spans of logs. A state counts as ``stateWeight`` spans.
+  private var room: Int
+
+  private static let stateWeight = 8
+
+  package init(nodes: [String], stateLimit: Int = 2_000_000) {
+    trace = RaftTrace(nodes: nodes)
+    processes = Array(repeating: nil, count: nodes.count)
+    room = stateLimit * Self.stateWeight
+  }
+
+  /// The node that claims to lead the highest term. Of several such nodes, the last to say so.
+  package var leader: Int? {
+    let highest = claims.map { $0.term ?? 0 }.max()
+    return claims.last { $0.term ?? 0 == highest }?.node
+  }
+
+  /// Takes a line of a node's log. Returns the events that it shows.
+  package mutating func take(_ bytes: UnsafeRawBufferPointer, from node: Int, at time: Instant)
+    -> [RaftTrigger]
+  {
+    guard let line = StateLine(bytes) else {
+      noteOmission(in: bytes, of: node)
+      return []
+    }
+    var text: String { String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200) }
+    let old = processes[node]
+    if line[.role] != nil {
+      noteRole(
+        of: node, isLeader: line.role == .leader, term: line[.term].flatMap { Int($0) } ?? old?.state.term)
+    }
+    guard old != nil || line[.term] != nil && (line.role != nil || line[.role] != nil && line[.vote] != nil)
+    else { return [] }
+    guard line[.role] != nil || line.hasOnlyLoggerPrefix(node: trace.nodes[node]) else {
+      // Debug output often quotes a term or a commit index, but seldom these fields.
+      if line[.vote] ?? line[.log] != nil { trace.ignoredLine = trace.ignoredLine ?? text }
+      return []
+    }
+    var fields = old?.fields ?? LoggedFields()
+    do {
+      try fields.update(with: line, nodes: trace.nodes)
+    } catch {
+      stop(because: "\(trace.nodes[node]) logged `\(text)`, but \(error.field)= must be \(error.expected)")
+      return []
+    }
+    var state = fields.state
+    if state.log == nil, let last = fields.last {
+      state.log = inferLog(endingAt: last, of: state, after: old?.state.log)
+    }
+    processes[node] = (fields, state)
+    guard state != old?.state else { return [] }
+    append(.state(state), of: node, at: time)
+    // The line was printed before the node was killed.
+    guard !down.contains(node) else {
+      noteStop(of: node, at: time)
+      return []
+    }
+    return RaftTrigger.allCases.filter { $0.occurs(from: old?.state, to: state, on: node) }
+  }
+
+  package mutating func noteStop(of node: Int, at time: Instant) {
+    claims.removeAll { $0.node == node }
+    down.insert(node)
+    if !trace.changes.isEmpty { append(.stopped, of: node, at: time) }
+  }
+
+  package mutating func noteStart(of node: Int, at time: Instant) {
+    guard down.remove(node) != nil || processes[node] != nil else { return }
+    claims.removeAll { $0.node == node }
+    processes[node] = nil
+    if !trace.changes.isEmpty { append(.restarted, of: node, at: time) }
+  }
+
+  package mutating func noteMessage(from sender: Int, to receiver: Int, length: Int) {
+    let link = sender * trace.nodes.count + receiver
+    linkCounts[link, default: 0] += 1
+    trace.usage.messages += 1
+    trace.usage.bytes += length
+    trace.usage.busiestLink = max(trace.usage.busiestLink, linkCounts[link, default: 0])
+  }
+
+  private mutating func noteRole(of node: Int, isLeader: Bool, term: Int?) {
+    let wasLeader = leader == node
+    claims.removeAll { $0.node == node || isLeader && $0.term == nil }
+    guard isLeader, !down.contains(node) else { return }
+    claims.append((node, term))
+    if !wasLeader, leader == node { leaderCount += 1 }
+  }
+
+  /// Stops at the note that replaces the lines of a node that logs too much.
+  private mutating func noteOmission(in line: UnsafeRawBufferPointer, of node: Int) {
+    if processes[node] != nil, line.elementsEqual(LogLine.overflowNote.utf8) {
+      stop(because: "\(trace.nodes[node]) logged so much at one time that Eddy dropped some lines")
+    }
+  }
+
+  /// By Raft's Log Matching Property, a log that ends in some term is a prefix of the log of that term's leader.
+  private mutating func inferLog(endingAt last: LogPosition, of state: RaftState, after old: LogOutline?)
+    -> LogOutline?
+  {
+    if state.leads(last.term), prefixes[last.term] == nil { prefixes[last.term] = old?.spans.map(\.last) }
+    let log = prefixes[last.term].map { LogOutline(ends: $0 + [last]) }
+    return log?.last == last ? log : nil
+  }
+
+  private mutating func append(_ kind: RaftTrace.Change.Kind, of node: Int, at time: Instant) {
+    guard trace.gap == nil else { return }
+    let change = RaftTrace.Change(time: time, node: node, kind: kind)
+    room -= Self.stateWeight + (change.state?.log?.spans.count ?? 0)
+    guard room >= 0 else {
+      return stop(because: "the nodes logged more than \(trace.changes.count.counted("state"))")
+    }
+    trace.changes.append(change)
+  }
+
+  /// Records no more states: with a state missing, the later states could seem to break a rule.
+  package mutating func stop(because reason: String) { trace.gap = trace.gap ?? reason }
+}

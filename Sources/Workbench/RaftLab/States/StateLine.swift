@@ -1,0 +1,104 @@
+/// The Raft fields of a log line, as text: `role=leader term=3 vote=n1 log=5:1,9:3 commit=7`.
+struct StateLine {
+  enum Field: String, CaseIterable {
+    case role, term, vote, log, last, commit, snapshot, applied, state
+  }
+
+  /// In the order of the line.
+  private var fields: [(field: Field, value: String)] = []
+  /// The rest of the line.
+  private var rest: [UInt8] = []
+
+  /// Nil if the line has no such field. O(length).
+  init?(_ line: UnsafeRawBufferPointer) {
+    guard line.contains(UInt8(ascii: "=")) else { return nil }
+    let bytes = line.contains(Self.escape) ? Self.withoutColors(line) : Array(line)
+    var position = 0
+    while let equals = bytes[position...].firstIndex(of: UInt8(ascii: "=")) {
+      let start = bytes[position..<equals].lastIndex { !$0.isInName }.map { $0 + 1 } ?? position
+      guard let field = Self.field(named: bytes[start..<equals]) else {
+        rest += bytes[position...equals]
+        position = equals + 1
+        continue
+      }
+      let value = Self.value(atStartOf: bytes[(equals + 1)...])
+      fields.append((field, String(decoding: value, as: UTF8.self)))
+      rest += bytes[position..<start]
+      position = value.endIndex
+    }
+    guard !fields.isEmpty else { return nil }
+    rest += bytes[position...]
+  }
+
+  subscript(field: Field) -> String? { fields.last { $0.field == field }?.value }
+
+  /// The role; nil if the line has none, or a role that Raft does not have. `Role.LEADER` and `:leader` are leaders too.
+  var role: RaftState.Role? {
+    self[.role]?.split { $0 == "." || $0 == ":" }.last.flatMap { RaftState.Role(rawValue: $0.lowercased()) }
+  }
+
+  /// Whether the rest of the line could come from a logger, as in `12:00:01 INFO [main] n1 commit=7`.
+  func hasOnlyLoggerPrefix(node: String) -> Bool {
+    var depth = 0
+    let unbracketed = rest.filter { byte in
+      if byte == UInt8(ascii: "[") { depth += 1 }
+      if byte == UInt8(ascii: "]"), depth > 0 { depth -= 1 }
+      return depth == 0
+    }
+    return unbracketed.split { !$0.isInName }.allSatisfy { bytes in
+      let word = String(decoding: bytes, as: UTF8.self)
+      return word == node || word.first?.isLetter != true || Self.loggerWords.contains(word.lowercased())
+    }
+  }
+
+  private static let loggerWords: Set = [
+    "trace", "debug", "info", "warn", "warning", "root", "raft", "state", "node", "time", "ts", "level",
+    "msg",
+  ]
+  private static let escape: UInt8 = 0x1B
+  private static let names = Field.allCases.map { (bytes: Array($0.rawValue.utf8), field: $0) }
+
+  private static func field(named name: ArraySlice<UInt8>) -> Field? {
+    names.first { $0.bytes.count == name.count && $0.bytes.elementsEqual(name) { $0 == $1 | 0x20 } }?.field
+  }
+
+  /// A value in quotes or brackets, or else up to the next separator. A comma before a digit continues a list.
+  private static func value(atStartOf bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+    if let first = bytes.first, "\"'[".utf8.contains(first) {
+      let closing = first == UInt8(ascii: "[") ? UInt8(ascii: "]") : first
+      return bytes.dropFirst().prefix { $0 != closing }
+    }
+    var end = bytes.startIndex
+    while end < bytes.endIndex, !bytes[end].endsValue {
+      if bytes[end] == UInt8(ascii: ",") {
+        let next = bytes[(end + 1)...].drop { $0 == UInt8(ascii: " ") }
+        guard next.first?.isDigit == true else { break }
+        end = next.startIndex
+      }
+      end += 1
+    }
+    return bytes[..<end]
+  }
+
+  /// The line without ANSI color sequences.
+  private static func withoutColors(_ line: UnsafeRawBufferPointer) -> [UInt8] {
+    var isInSequence = false
+    return line.filter { byte in
+      let isDropped = isInSequence || byte == escape
+      isInSequence = isDropped && !byte.isLetter
+      return !isDropped
+    }
+  }
+}
+
+extension UInt8 {
+  fileprivate var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
+  fileprivate var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 }
+
+  /// So `last_term=`, `prev-term=` and `message.term=` are not the field `term`.
+  fileprivate var isInName: Bool { isLetter || isDigit || "_-.".utf8.contains(self) }
+
+  fileprivate var endsValue: Bool {
+    !isLetter && !isDigit && (self <= UInt8(ascii: " ") || "\"';)]}|\\".utf8.contains(self))
+  }
+}
