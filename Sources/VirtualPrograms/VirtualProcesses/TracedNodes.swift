@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 package import EddyHistory
 package import EddyNetwork
+import EddyProcess
 package import EddyRun
 package import EddyServices
 package import EddySimulation
@@ -252,6 +253,15 @@ extension TracedNodes {
   package func diskActivity(of node: Int) -> DiskActivity { nodes[node].state.disk }
   package func beginDiskFaults() { tellDisks(mayHaveFaults: true) }
   package func endDiskFaults() { tellDisks(mayHaveFaults: false) }
+
+  package var largestDirectorySize: Int? {
+    guard let dataDirectory else { return nil }
+    return setup.hosts.names.map { name in
+      FileSystem.files(below: "\(dataDirectory)/\(name)", limit: 100_000) { _, _ in false }.files.reduce(0) {
+        $0 + $1.info.size
+      }
+    }.max()
+  }
 
   private func tellDisks(mayHaveFaults: Bool) {
     for node in nodes.indices where setup.disks != nil { tell(node, .diskFaults(mayHaveFaults)) }

@@ -16,6 +16,8 @@ extension Network {
     var parsed: Message?
     /// Whether ``Network/changes`` have delayed it.
     var isDelayed = false
+    /// Whether the fault `hold` has already kept it.
+    var wasHeld = false
     /// Whether it is a service's reply from an older state than the newest, which would have given another.
     var isFromOldState = false
     /// Whether it is a ``SocketTransmission``, which reaches a host whether the node runs or not.

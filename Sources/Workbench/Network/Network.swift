@@ -17,6 +17,10 @@ public struct Network {
   public var loss = 0.0
   /// The probability that a message between nodes is delivered twice.
   public var duplication = 0.0
+  /// The active `late` faults.
+  package var lateness: [Lateness] = []
+  /// The nodes whose messages from other nodes are kept until ``release(_:at:)``.
+  package var heldNodes: Set<Int> = []
   /// The changes to the delivery of single messages.
   public var changes = MessageChanges()
   /// The nodes whose messages, in both directions, are never lost or delivered twice.
@@ -27,6 +31,8 @@ public struct Network {
 
   /// The numbers of messages that ``loss`` and ``duplication`` have hit.
   package private(set) var (randomlyLostCount, duplicatedCount) = (0, 0)
+  /// The numbers of messages that ``lateness`` and ``heldNodes`` have hit.
+  package private(set) var (lateCount, heldCount) = (0, 0)
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
@@ -43,7 +49,9 @@ public struct Network {
   private var inFlight = TimerQueue<Envelope>()
   /// Messages that wait for a busy receiver, with blocking delivery.
   private var inboxes = Inboxes()
-  /// Messages that ``changes`` have delayed, ordered by the new time of their delivery.
+  /// By receiver, in the order of their arrival.
+  private var held: [Int: [Envelope]] = [:]
+  /// Messages that ``changes`` or a fault have delayed, ordered by the new time of their delivery.
   private var delayed = TimerQueue<Envelope>()
   /// Segments without an acknowledgement, on their way back to their senders.
   private var returned = TimerQueue<Envelope>()
@@ -144,6 +152,10 @@ public struct Network {
 
   private mutating func carry(_ envelope: consuming Envelope, due: Instant, at now: Instant) {
     load.add(envelope.line)
+    if !lateness.isEmpty, let delay = drawLateness(of: envelope) {
+      delayed.insert(envelope, at: due + delay)
+      return
+    }
     if deliveryOrder == .independent || envelope.isSegment {
       inFlight.insert(envelope, at: due)
       return
@@ -212,6 +224,7 @@ public struct Network {
     // Half of the calls find nothing in flight.
     if load.messages == 0, returned.isEmpty { return nil }
     while let envelope = admission.takeReleased() ?? takeDelayed(at: now) ?? takeDue(at: now) {
+      if !heldNodes.isEmpty, hold(envelope) { continue }
       if !envelope.isSegment && admission.hold(envelope) || change(envelope, at: now) { continue }
       load.remove(envelope.line)
       statistics.received(involvingClient: envelope.involvesClient)
@@ -315,6 +328,39 @@ extension Network {
       }
     }
     delayed = others
+  }
+}
+
+// MARK: - Late and held messages
+
+extension Network {
+  /// The additional latency of a message; nil if it is not late.
+  private mutating func drawLateness(of envelope: Envelope) -> Duration? {
+    guard !envelope.involvesClient, !isSpared(envelope) else { return nil }
+    var total: Duration?
+    for fault in lateness where random.chance(fault.share) {
+      total = (total ?? .zero) + fault.delay.randomValue(&random)
+    }
+    if total != nil { lateCount += 1 }
+    return total
+  }
+
+  /// Keeps a message that would be delivered now, if its receiver is held. Returns whether it does.
+  private mutating func hold(_ envelope: Envelope) -> Bool {
+    guard !envelope.wasHeld, envelope.source.isNode, case .node(let node) = envelope.destination,
+      heldNodes.contains(node)
+    else { return false }
+    held[node, default: []].append(envelope)
+    heldCount += 1
+    return true
+  }
+
+  /// Delivers the messages that were kept for a node.
+  package mutating func release(_ node: Int, at now: Instant) {
+    for var envelope in held.removeValue(forKey: node) ?? [] {
+      envelope.wasHeld = true
+      delayed.insert(envelope, at: now)
+    }
   }
 }
 

@@ -36,6 +36,8 @@ public final class ProcessCluster {
   private let logDirectory: String
   /// One for each node.
   private var logs: [BoundedLog]
+  /// Empty if the nodes log through pipes.
+  private let tails: [LogTail]
   private let dataDirectory: String?
   private let onLogLine: ((_ node: String, UnsafeRawBufferPointer) -> Void)?
   // Every message uses these properties, and no access is open during a call of another method.
@@ -70,6 +72,7 @@ public final class ProcessCluster {
     self.program = program
     self.logDirectory = logDirectory
     logs = run.options.nodes.map { BoundedLog(path: "\(logDirectory)/\($0).log") }
+    tails = run.needsLogsAtOnce || onLogLine != nil ? [] : logs.map { LogTail(path: $0.path) }
     self.dataDirectory = dataDirectory
     self.loop = loop
     self.onLogLine = onLogLine
@@ -185,6 +188,7 @@ extension ProcessCluster {
       if let line = process?.unfinishedLine, !line.isEmpty { run.noteUnfinishedLine(line, of: node) }
     }
     killAll()
+    for node in logs.indices { readLog(of: node) }
     // A log that cannot be written anew keeps its gap.
     for log in logs { try? log.finish() }
     let onEnd = onEnd
@@ -239,14 +243,12 @@ extension ProcessCluster {
       return fail(
         .notStarted(reason: "cannot create the directory \(dataDirectory ?? "")/\(name): \(error)"), node)
     }
+    readLog(of: node)
+    run.noteStart(of: node)
     do throws(Errno) {
       nodes[node] = try NodeProcess(
         program, host: hosts?.host(of: node), logPath: logPath(name), on: loop,
-        onLogLine: run.needsLogs || onLogLine != nil
-          ? { [weak self] in
-            self?.run.noteLogLine($0, of: node)
-            self?.onLogLine?(name, $0)
-          } : nil,
+        onLogLine: tails.isEmpty ? { [weak self] in self?.take(logLine: $0, of: node) } : nil,
         handler: { [weak self] in self?.handle($0, from: node) })
     } catch {
       fail(.notStarted(reason: error.explanation(ofStarting: program.path)), node)
@@ -299,10 +301,34 @@ extension ProcessCluster {
       return settleAtEndOfTurn()
     }
     for node in logs.indices {
+      readLog(of: node)
       guard let size = logs[node].shorten(to: run.limits.logFiles / logs.count) else { continue }
       // The file system cannot give up a part of a file.
       fail(.log(bytes: size, limit: run.limits.logFiles), node)
       return settleAtEndOfTurn()
+    }
+  }
+
+  private func take(logLine line: UnsafeRawBufferPointer, of node: Int) {
+    run.noteLogLine(line, of: node, at: loop.now)
+    onLogLine?(run.options.nodes[node], line)
+    // The line may have triggered a fault.
+    if !run.isFinished { settleAtEndOfTurn() }
+  }
+
+  /// The number of bytes at the start of each log in which the first Raft state line must be.
+  private static let searchedLogLength = 4 << 20
+
+  /// Passes the new lines of a log file to the run, which looks for Raft state lines.
+  private func readLog(of node: Int) {
+    guard !tails.isEmpty else { return }
+    let tail = tails[node]
+    do throws(Errno) {
+      try tail.read(while: { run.hasRaftStates || tail.offset < Self.searchedLogLength }) {
+        run.noteLogLine($0, of: node, at: loop.now)
+      }
+    } catch {
+      run.noteUnreadableLog(of: node, "\(error)")
     }
   }
 

@@ -1,6 +1,7 @@
 public import EddyCheckers
 public import EddyHistory
 public import EddyNetwork
+package import EddyRaftLab
 import EddyWire
 
 /// Reports the counts of messages. The result is always valid.
@@ -50,7 +51,13 @@ extension Results {
 
   /// Judges a run that is over, with the workload's own checker.
   public init(of run: TestRun, checker: some Checker) {
-    self = run.driver.results(of: run, checker: checker)
+    self = run.driver.results(of: run, checker: checker).includingRaft(
+      run.raftTrace, run.history, run.options)
+  }
+
+  /// The results with the verdict on the Raft states that the nodes logged.
+  package func includingRaft(_ trace: RaftTrace, _ history: History, _ options: TestOptions) -> Results {
+    RaftChecker(trace, history, options.raft).adding(to: self, hasClients: options.rate > 0)
   }
 
   /// Checks a self-driven test, whose programs wrote the history and the record.

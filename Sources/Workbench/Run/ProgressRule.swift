@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import EddyRaftLab
 
 /// Which nodes must make progress after the time limit, and how a run checks that.
 struct ProgressRule {
@@ -26,7 +27,8 @@ struct ProgressRule {
     default: (needsMajority, comparesFinalReads) = (true, false)
     }
     livenessBound =
-      options.livenessBound ?? (options.keepsFaults && !comparesFinalReads ? Self.standardBound : nil)
+      options.livenessBound ?? (options.raft.isLab && options.rate > 0 ? options.raft.patience : nil)
+      ?? (options.keepsFaults && !comparesFinalReads ? Self.standardBound : nil)
   }
 
   /// Whether any node must answer although these faults last.

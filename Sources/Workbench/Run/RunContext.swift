@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -46,6 +47,7 @@ struct RunContext {
   var disks = DiskRecord()
   var testRecord = TestRecord()
   var evidence = Evidence()
+  var raft: RaftRecorder
   var observationLines = ObservationLines()
   var operationLines = OperationLines()
   /// The network clients, open and closed.
@@ -62,6 +64,7 @@ struct RunContext {
 
   init(_ options: TestOptions, network: Network, random: SeededGenerator) {
     self.options = options
+    raft = RaftRecorder(nodes: options.nodes)
     serviceNetwork = ServiceNetwork(network, nodes: options.nodes, seed: options.seed)
     self.random = random
   }

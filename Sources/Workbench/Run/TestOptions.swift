@@ -1,6 +1,7 @@
 public import EddyCheckers
 public import EddyHistory
 public import EddyNetwork
+package import EddyRaftLab
 import EddyTiming
 
 /// The options of a run, under the names of Maelstrom's flags. Together with the workload they determine it.
@@ -85,6 +86,8 @@ public struct TestOptions: Sendable, Equatable {
   package var spared = SparedNodes()
   /// The judge of the operations that programs write themselves.
   package var check = CheckerOptions()
+
+  package var raft = RaftLabOptions()
 
   /// One operation per nanosecond. With more, operations would share an instant and virtual time would not
   /// advance.

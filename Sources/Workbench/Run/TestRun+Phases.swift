@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 package import EddyTiming
 import EddyWire
 
@@ -45,10 +46,12 @@ extension TestRun {
     nemesis = FaultInjector(
       options, profile: driver.faultProfile, random: context.random.split(), start: now, origin: origin,
       disks: diskProbe)
+    nemesis?.eventFaults.events = earlyEvents.map { ($0, $1, now) }
   }
 
   func scheduleNemesis() {
-    if let next = nemesis?.nextDeadline { context.schedule(.nemesis, at: next) }
+    if let timer = nemesisTimer { context.cancel(timer) }
+    nemesisTimer = nemesis?.nextDeadline.map { context.schedule(.nemesis, at: $0) }
   }
 
   /// Ends all faults. No more faults start.
@@ -60,7 +63,8 @@ extension TestRun {
   func fire(_ timer: RunContext.Timer) {
     switch timer {
     case .nemesis where phase == .running:
-      apply(nemesis?.act(at: now, leader: leader) ?? [])
+      nemesisTimer = nil
+      apply(nemesis?.act(at: now, leader: context.raft.leader) ?? [])
       scheduleNemesis()
     case .restart: apply(nemesis?.restartEnded(at: now) ?? [])
     default: workloadDriver?.fire(timer, self)

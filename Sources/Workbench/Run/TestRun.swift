@@ -1,5 +1,6 @@
 public import EddyHistory
 public import EddyNetwork
+import EddyRaftLab
 public import EddyTiming
 package import EddyWire
 
@@ -34,10 +35,11 @@ public final class TestRun {
   /// The same object if the load comes from Eddy's clients, whose replies and timers skip the protocol.
   let workloadDriver: WorkloadDriver?
   @exclusivity(unchecked) var nemesis: FaultInjector?
-  /// The node that leads, as far as nodes have said so.
-  var leader: Int?
-  /// How often a node has become the leader.
-  var leaderCount = 0
+  var nemesisTimer: TimerID?
+  /// The Raft events before the start of the nemesis.
+  var earlyEvents: [(event: RaftTrigger, node: Int)] = []
+  /// Whether ``noteUsage(by:to:length:)`` has anything to count.
+  private let countsUsage: Bool
   /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
   package var disksUnusedUntil: [String: Instant] = [:]
   /// For each node, the times of the power losses that found its disk unused but left connections half-open.
@@ -81,6 +83,7 @@ public final class TestRun {
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)
+    countsUsage = options.raft.isLab || options.raft.forbidsServices
     self.driver = driver
     workloadDriver = driver as? WorkloadDriver
   }
@@ -160,6 +163,7 @@ extension TestRun {
         if driver.discardsMessages(to: kind.destination) { return }
         throw RunFailure(.unknownDestination(kind.destination, Array(line)), node: options.nodes[node])
       }
+      if countsUsage { noteUsage(by: node, to: receiver, length: line.count) }
       context.network.send(
         parsed.line, parsed: parsed.message, kind: kind, from: .node(node), to: receiver, at: context.now)
       pump()

@@ -83,6 +83,13 @@ public final class FaultTrials {
     var plan = outcome.plan
     plan.options.messageChanges.deliveries.formUnion(change.deliveries)
     let numbers = outcome.run.faultNumbers
+    // Without its faults the run has other events, which would start new faults.
+    if !numbers.isEmpty, numbers.indices.allSatisfy(change.faults.contains),
+      plan.options.script.contains(where: \.isTriggered)
+    {
+      if plan.disks != nil { plan.giveDisks() }
+      (plan.options.script, plan.options.faults) = ([], [])
+    }
     plan.options.skippedFaults.formUnion(
       change.faults.filter(numbers.indices.contains).compactMap { numbers[$0] })
     return plan

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
+import EddyRaftLab
 import EddyRun
 import EddyTiming
 
@@ -93,7 +94,7 @@ extension Shrinker {
     for fault in plan.options.faults { _ = attempt(&plan) { $0.options.faults.removeAll { $0 == fault } } }
     for fault in plan.options.script { _ = attempt(&plan) { $0.options.script.removeAll { $0 == fault } } }
     if plan.options.has(.powerLoss) { _ = attempt(&plan) { $0.replacePowerLossWithKills() } }
-    if !plan.options.faults.isEmpty {
+    if !plan.options.faults.isEmpty || plan.options.script.contains(where: \.isTriggered) {
       minimize(&plan, from: 0, to: min(plan.options.faultLimit, 64)) { $0.options.faultLimit = $1 }
     }
     guard plan.options.faults.contains(.partition) else {
@@ -114,7 +115,9 @@ extension Shrinker {
       return minimize(&plan, from: 1, to: plan.options.concurrency) { $0.options.concurrency = $1 }
     }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
-    search: for count in 1..<max(1, plan.options.nodes.count) {
+    // A smaller Raft cluster tolerates no fault, and would miss the requirements for other reasons.
+    let fewest = plan.options.raft.isLab ? 3 : 1
+    search: for count in fewest..<max(fewest, plan.options.nodes.count) {
       for step in 0..<Self.seedsTried {
         let isFound = attempt(&plan) {
           $0.options.seed &+= step

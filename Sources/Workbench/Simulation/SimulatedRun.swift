@@ -1,6 +1,7 @@
 public import EddyHistory
 import EddyNetwork
 public import EddyNode
+import EddyRaftLab
 public import EddyRun
 import EddyTiming
 
@@ -69,7 +70,7 @@ public final class SimulatedRun {
     run.hasPrograms = nodes.reproducibility != nil
     conditions.apply(
       to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
-    if run.needsLogs { nodes.logged = { [run] in run.noteLogLine($0, of: $1) } }
+    run.noteExactOrderOfLogs()
     nodes.failed = { [run] cause, node in run.fail(RunFailure(cause, node: run.options.nodes[node])) }
   }
 
@@ -99,6 +100,7 @@ public final class SimulatedRun {
   public func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
+    nodes.logged = { [run, weak cluster] in run.noteLogLine($0, of: $1, at: cluster?.now ?? run.now) }
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
     run.begin(at: cluster.now)
@@ -126,6 +128,9 @@ public final class SimulatedRun {
       run.evidence.add(Evidence.Item(.sdk, "output of \(name)", count: 0, need: .everyRun, gap: gap))
     }
     if let disks { run.addEvidence(of: disks) }
+    if run.options.raft.requires(.smallDirectory) {
+      run.noteLargestDirectory(size: nodes.largestDirectorySize)
+    }
   }
 
   private func noteUnusedDisk(of node: Int) {
@@ -158,7 +163,9 @@ public final class SimulatedRun {
         // The host of a program still loses power, so that only the disk differs from the original run.
         case .order(.cutPower, let node) where disks?.keepsPower == true && !(nodes is any ServiceHosts):
           nodes.carryOut(.kill, on: node, at: now)
-        case .order(let order, let node): nodes.carryOut(order, on: node, at: now)
+        case .order(let order, let node):
+          if order == .start { run.noteStart(of: node) }
+          nodes.carryOut(order, on: node, at: now)
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
         case .setDiskFaults(true): nodes.beginDiskFaults()
         case .setDiskFaults(false): nodes.endDiskFaults()

@@ -1,5 +1,6 @@
-import EddyCheckers
+package import EddyCheckers
 import EddyHistory
+import EddyRaftLab
 import EddyRun
 
 /// The failure of a run, without the details that differ from run to run.
@@ -46,10 +47,17 @@ extension RunFailure.Cause {
 extension SimulationOutcome {
   /// The symptom of the run's failure; nil if it is valid, or if nobody knows whether it is (see `doubt`).
   public var symptom: Symptom? {
+    // What clients see, and even a later crash, follows from a broken Raft rule.
+    if let brokenRule { return .anomalies([brokenRule.name]) }
     if let failure { return .failure(kind: failure.cause.kind) }
     guard results.validity == .invalid else { return nil }
     let names = results.anomalies.map(\.name)
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))
+  }
+
+  /// The finding on Raft. Of an aborted run only a broken invariant counts, because the requirements need a whole run.
+  package var brokenRule: Anomaly? {
+    results.raft?.anomalies.first { failure == nil || RaftRule(rawValue: $0.name) != nil }
   }
 
   /// Why the verdict is unknown, in a sentence or two; nil for every other outcome.

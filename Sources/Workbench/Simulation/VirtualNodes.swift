@@ -52,6 +52,8 @@ package protocol VirtualNodes: AnyObject {
   func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
   /// What a loss of power would meet on a node's disk now.
   func diskActivity(of node: Int) -> DiskActivity
+  /// The total length of the files of the node that has the most; nil if the nodes have no directories.
+  var largestDirectorySize: Int? { get }
   /// Operations begin: what the nodes have set up is durable, and disks may have faults from now on.
   func beginDiskFaults()
   /// Disks work from now on.
@@ -81,6 +83,7 @@ extension VirtualNodes {
   package func setClockJumps(upTo largest: Duration) {}
   package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {}
   package func diskActivity(of node: Int) -> DiskActivity { DiskActivity() }
+  package var largestDirectorySize: Int? { nil }
   package func beginDiskFaults() {}
   package func endDiskFaults() {}
 }

@@ -45,6 +45,7 @@ extension Recording {
     injectedNumbers = run.faultNumbers
     evidence = run.recordedEvidence
     abortTime = run.abortTime
+    raft = run.raftTrace
     disks = run.disks.since(run.origin)
     testRecord = run.testRecord.since(run.origin)
   }

@@ -3,6 +3,7 @@ public import EddyEventLoop
 public import EddyHistory
 public import EddyNetwork
 import EddyProcess
+import EddyRaftLab
 public import EddyReport
 public import EddyRun
 public import EddyWire
@@ -170,6 +171,12 @@ public struct RunDirectory: Sendable {
     if !disks.events.isEmpty { try write(lines: DiskFile.lines(of: disks), to: DiskFile.name) }
   }
 
+  /// Writes `raft.jsonl`, unless no node logged a Raft state.
+  func write(_ trace: RaftTrace) throws(StoreError) {
+    guard !trace.changes.isEmpty else { return }
+    try write(lines: trace.changes.lazy.map { $0.json(nodes: trace.nodes) }, to: RaftFile.name)
+  }
+
   /// Writes what a later check needs of a history that was read from `path`.
   package func write(_ recording: Recording, _ options: TestOptions, checked path: String) throws(StoreError)
   {
@@ -177,6 +184,8 @@ public struct RunDirectory: Sendable {
     var facts: JSONObject = ["checked": .string(path)]
     facts[RecordFile.lengthOption] = record.isEmpty ? nil : .integer(RecordFile.length(of: record))
     facts["evidence"] = recording.evidence.map { .object($0.json) }
+    facts[RaftFile.headerOption] = recording.raft.isEmpty ? nil : recording.raft.header
+    try write(recording.raft)
     try write(recording.history)
     try write(record, of: options.nodes)
     try write(options, with: facts)

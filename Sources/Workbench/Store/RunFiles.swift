@@ -1,6 +1,7 @@
 public import EddyCheckers
 public import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 public import EddyReport
 public import EddyRun
 import EddyTiming
@@ -95,7 +96,10 @@ public struct RunFiles {
     facts["evidence"] = .object(run.recordedEvidence.json)
     let numbers = run.faultNumbers.map { $0.map(JSONValue.integer) ?? .null }
     facts["fault-numbers"] = numbers.isEmpty ? nil : .array(numbers)
+    let trace = run.raftTrace
+    facts[RaftFile.headerOption] = trace.isEmpty ? nil : trace.header
     write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }
+    write { (directory) throws(StoreError) in try directory.write(trace) }
   }
 
   /// Writes the results, and the page with its pictures.

@@ -50,6 +50,12 @@ struct RunFlags: ParsableArguments {
   @Flag(help: ArgumentHelp(PlanOption.uniqueValues.help)) var uniqueValues = false
   @Flag(help: ArgumentHelp(PlanOption.finalReads.help)) var finalReads = false
 
+  @Option(.raft) var raft: PlanArgument?
+  @Option(.electionTimeout, without: "300 with --raft") var electionTimeout: PlanArgument?
+  @Option(.snapshotEntries) var snapshotEntries: PlanArgument?
+  @Flag(help: ArgumentHelp(PlanOption.clientRetries.help)) var clientRetries = false
+  @Flag(help: ArgumentHelp(PlanOption.noServices.help)) var noServices = false
+
   @Option(
     .consistencyModels,
     without: "strict-serializable; for the built-in txn-rw-register nodes: read-atomic")

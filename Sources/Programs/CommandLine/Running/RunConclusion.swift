@@ -184,6 +184,12 @@ extension RunConclusion {
   /// Concludes a simulated run, whether it finished or failed.
   func conclude(_ outcome: SimulationOutcome) -> ExitCode {
     guard case .failed(let failure) = run.phase else { return judge() }
+    if outcome.brokenRule != nil {
+      var conclusion = self
+      conclusion.results = outcome.results.ofInterruptedRun(because: "\(failure)")
+      conclusion.notes.append("The run was aborted later: \(failure)")
+      return conclusion.judge()
+    }
     // A node may end because of what another one has lost.
     let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
     let output = OutputHints(failure: "", logs: outcome.log.byNode(of: run.options.nodes.count))

@@ -150,7 +150,7 @@ final class OutputCollector {
     if !isLoggingTooMuch {
       unreported[stream].log.add(line, after: label)
     } else if !wasTooMuch {
-      unreported[stream].log.add("… lines are left out here: too many at one instant.")
+      unreported[stream].log.add(LogLine.overflowNote)
     }
   }
 

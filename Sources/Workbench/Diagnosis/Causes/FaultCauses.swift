@@ -137,6 +137,7 @@ struct FaultCauses {
     case .messages(.lost): return took(.loss)
     case .messages(.duplicated):
       return recording.messages.contains { $0.received.count > 1 && $0.received.contains(where: isDuring) }
+    case .messages(.late), .nodes(.held, _): return !isOfValue
     // A pause loses nothing.
     case .nodes(let condition, _): return condition != .paused || !isOfValue
     }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 public import EddyVerdicts
 import EddyWire
@@ -22,11 +23,12 @@ extension Results {
   package func explained(by recording: Recording, trials: Trials, mistakes: [String] = []) -> Results {
     let own = anomalies.isEmpty ? nil : EventCauses(recording, trials)
     if clients == nil {
-      var results = mapAnomalies { own?.explained($0) ?? $0 }
-      let exception = recording.exception.flatMap { $0.isUncaught ? $0.sentence : nil }
-      results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
-      return results
+      return mapAnomalies { $0.category == .raft ? $0 : own?.explained($0) ?? $0 }.withObviousCauses(
+        in: recording, mistakes: mistakes)
     }
+    // A finding on Raft is its own explanation. Guesses from the pattern of messages would only distract from it.
+    if anomalies.first?.category == .raft { return withObviousCauses(in: recording, mistakes: mistakes) }
+    let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions())
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     var faults = FaultCauses(recording, trials)
     var disks = DiskCauses(recording.disks, recording.history, nodes: recording.nodes)
@@ -39,7 +41,7 @@ extension Results {
         faults.add(
           to: &account, disks?.account(of: example, anomaly.category), of: example, anomaly.name, scope)
         var example = example
-        example.circumstances = account.sentences
+        example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
         example.messages = account.messages
         return (example, account)
       }
@@ -59,9 +61,17 @@ extension Results {
     return results
   }
 
+  /// The results with breaches of the protocol and an uncaught exception as their likely causes.
+  private func withObviousCauses(in recording: Recording, mistakes: [String]) -> Results {
+    var results = self
+    let exception = recording.exception.flatMap { $0.isUncaught ? $0.sentence : nil }
+    results.likelyCauses = (mistakes + [exception].compactMap(\.self)).map { .init($0, operations: []) }
+    return results
+  }
+
   /// The causes of the anomalies, as far as the messages tell, the first one first.
   package func causes(by recording: Recording) -> [AnomalyCause] {
-    guard clients != nil else { return [] }
+    guard clients != nil, anomalies.first?.category != .raft else { return [] }
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     return anomalies.flatMap { anomaly in
       anomaly.examples.filter { AnomalyScope($0, recording.history) != nil }

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyVerdicts
 import EddyWire
 
@@ -29,7 +30,10 @@ extension Results {
       validity == .unknown || isSilent || anomalies.contains { $0.category == .unavailable }
     var causes = (mistakes + [recording.storm, exception?.isUncaught == true ? exception?.sentence : nil])
       .compactMap(plain)
-    if validity != .valid || isSilent, recording.hasAllMessages, mistakes.isEmpty {
+    // Raft's one-way messages would look like calls that wait for each other.
+    if validity != .valid || isSilent, recording.raft.changes.isEmpty, recording.hasAllMessages,
+      mistakes.isEmpty
+    {
       let calls = calls()
       causes += [Deadlock(recording, calls)?.cause].compactMap(\.self)
       if causes.isEmpty, isStuck, validity != .valid {

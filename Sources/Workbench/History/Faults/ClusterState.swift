@@ -6,6 +6,7 @@ package struct ClusterState: Equatable, Sendable {
   /// A message is dropped if any of them drops it.
   private var partitions: [Partition] = []
   private var shares: [MessageFate: Double] = [:]
+  private var lateness: [Lateness] = []
   private var victims: [NodeCondition: Set<Int>] = [:]
 
   /// A cluster without faults.
@@ -17,6 +18,8 @@ package struct ClusterState: Equatable, Sendable {
     switch record.fault.effect {
     case .links: partitions = record.isEffective ? [record.links.partition(of: numbers)] : []
     case .nodes(let condition, _): victims[condition] = Set(record.victims.compactMap { numbers[$0] })
+    case .messages(.late):
+      lateness = record.delay.map { [Lateness(share: record.share ?? 0, delay: $0)] } ?? []
     case .messages(let fate): shares[fate] = record.share
     }
   }
@@ -24,6 +27,7 @@ package struct ClusterState: Equatable, Sendable {
   /// Adds the effects of other faults. Of two shares the larger counts.
   package mutating func formUnion(_ other: ClusterState) {
     partitions += other.partitions
+    lateness += other.lateness
     shares.merge(other.shares, uniquingKeysWith: max)
     victims.merge(other.victims) { $0.union($1) }
   }
@@ -40,6 +44,8 @@ package struct ClusterState: Equatable, Sendable {
     for fate in MessageFate.allCases where shares[fate] != next.shares[fate] {
       directives.append(.setShare(fate, next.shares[fate] ?? 0))
     }
+    if lateness != next.lateness { directives.append(.setLateness(next.lateness)) }
+    if nodes(.held) != next.nodes(.held) { directives.append(.setHeld(next.nodes(.held))) }
     for node in stopped.union(next.stopped).sorted() {
       if let order = order(to: next, for: node) { directives.append(.order(order, node: node)) }
     }
@@ -78,6 +84,8 @@ package enum NodeCondition: Sendable {
   case down, unpowered, paused
   /// It has ended by itself, so it needs no order to end.
   case ended
+  /// It runs, but the network keeps the messages of other nodes to it.
+  case held
 }
 
 /// What a driver does to a node.
@@ -97,6 +105,7 @@ package enum NodeOrder: Sendable, BitwiseCopyable {
 package enum MessageFate: String, CaseIterable, Sendable {
   case lost
   case duplicated = "delivered twice"
+  case late = "delayed"
 }
 
 /// A single action of the nemesis.
@@ -105,6 +114,11 @@ package enum FaultDirective: Sendable {
   case setPartition(Partition)
   /// Give this share of the messages between nodes a fate.
   case setShare(MessageFate, Double)
+  case setLateness([Lateness])
+  /// Keep the messages of other nodes to these nodes.
+  case setHeld(Set<Int>)
+  /// Deliver the messages that were kept for a node.
+  case release(node: Int)
   case order(NodeOrder, node: Int)
   /// Append this to the history.
   case record(Operation)

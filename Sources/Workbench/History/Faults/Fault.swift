@@ -10,7 +10,9 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults that a history can have.
-  package static let recorded: [Fault] = allWithDisks + [.givingUp]
+  package static let recorded: [Fault] = scriptable + [.givingUp]
+  /// The faults of `--fault`.
+  package static let scriptable: [Fault] = allWithDisks + [.late, .hold]
 
   /// Messages between some nodes are dropped.
   public static let partition = Fault(
@@ -31,6 +33,12 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   public static let powerLoss = Fault(
     "power-loss", .nodes(.unpowered, "without power"), entries: ("cut-power", "restore-power"),
     ending: "restart")
+  /// Some messages between nodes take longer, so that other messages overtake them.
+  package static let late = Fault(
+    "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
+  /// The messages of other nodes to some nodes are kept, and delivered later.
+  package static let hold = Fault(
+    "hold", .nodes(.held, "incoming messages held"), entries: ("start-hold", "stop-hold"), ending: "stop")
   /// A node has ended by itself after an error of its disk, and is started again. Nobody can ask for this fault, and
   /// `--without-faults` has no number for it.
   package static let givingUp = Fault(
@@ -67,7 +75,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 
   /// Whether nodes lose what is in their memory.
   package var endsNodes: Bool {
-    if case .nodes(let condition, _) = effect { condition != .paused } else { false }
+    if case .nodes(let condition, _) = effect { condition != .paused && condition != .held } else { false }
   }
 
   public var description: String { rawValue }

@@ -51,19 +51,21 @@ extension FaultRecord {
     switch fault.effect {
     case .links: links.legend(among: nodes)
     case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word)]
+    case .messages(.late): [FaultLegend(tint: .bar, text: "messages delayed at random")]
     case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]
     }
   }
 }
 
 extension NodeCondition {
-  fileprivate var tint: FaultTint { self == .paused ? .paused : .down }
+  fileprivate var tint: FaultTint { self == .paused ? .paused : self == .held ? .deaf : .down }
 
   fileprivate var words: String {
     switch self {
     case .down, .ended: "down"
     case .unpowered: "without power"
     case .paused: "paused"
+    case .held: "cut off"
     }
   }
 }

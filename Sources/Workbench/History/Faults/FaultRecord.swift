@@ -10,6 +10,8 @@ package struct FaultRecord: Equatable, Sendable {
   package private(set) var victims: [String]
   /// The probability with which a message is concerned.
   package private(set) var share: Double?
+  /// The additional latency of a late message.
+  package var delay: ClosedRange<Duration>?
 
   package init(_ fault: Fault, links: CutLinks = CutLinks(), victims: [String] = [], share: Double? = nil) {
     (self.fault, self.links, self.victims, self.share) = (fault, links, victims, share)
@@ -19,15 +21,18 @@ package struct FaultRecord: Equatable, Sendable {
   package var isEffective: Bool { fault.effect != .links || !links.isolated.isEmpty }
 
   /// Whether the other fault cannot be in force beside this one: it is of the same kind, and neither about other nodes nor
-  /// another partition of a script.
+  /// another partition or `late` of a script.
   package func excludes(_ other: FaultRecord) -> Bool {
     guard fault == other.fault else { return false }
+    if fault == .late { return self == other }
     if links.kind == CutLinks.scripted, other.links.kind == CutLinks.scripted { return self == other }
     return victims.isEmpty || other.victims.isEmpty || !Set(victims).isDisjoint(with: other.victims)
   }
 
-  /// The share in whole per cent, such as `12 %`.
-  var percentage: String? { share.map { "\(Int(($0 * 100).rounded())) %" } }
+  /// The share in whole per cent, such as `12 %` or `10 % by 0.1..1.5 s`.
+  var percentage: String? {
+    share.map { "\(Int(($0 * 100).rounded())) %" + (delay.map { " by \($0.secondsText) s" } ?? "") }
+  }
 }
 
 // MARK: - In a history
@@ -43,6 +48,10 @@ extension FaultRecord {
     case (.nodes, _): victims = value?.strings ?? []
     case (.messages, .string(let text)?) where text.hasSuffix(" %"):
       share = UInt8(text.dropLast(2)).map { Double($0) / 100 }
+    case (.messages(.late), .string(let text)?):
+      let words = text.split(separator: " ")
+      share = words.first.flatMap { UInt8($0) }.map { Double($0) / 100 }
+      delay = words.dropFirst(3).first.flatMap { ClosedRange(secondsText: $0) }
     case (.messages, _): break
     }
   }

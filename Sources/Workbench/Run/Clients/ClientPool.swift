@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -29,6 +30,10 @@ struct ClientPool {
   private var processFloor = 0
   /// Whether the replacement of a crashed process stays on its node, because certain nodes must be read.
   var keepsNodes = false
+  /// Nil without `--client-retries`.
+  private var retries: RequestRetries?
+  /// The timeout of all requests; nil for the workload's timeout.
+  private var fixedTimeout: Duration?
 
   init(_ workload: any Workload) { self.workload = workload }
 
@@ -41,6 +46,8 @@ struct ClientPool {
 extension ClientPool {
   /// Opens a worker for each client thread.
   mutating func open(in context: inout RunContext) {
+    if context.options.raft.retriesRequests { retries = RequestRetries() }
+    fixedTimeout = context.options.raft.requestTimeout
     for thread in 0..<context.options.concurrency {
       open(process: thread, node: thread % context.options.nodes.count, in: &context)
     }
@@ -117,7 +124,12 @@ extension ClientPool {
     guard let pending = workers[worker].pending.take(), let id = pending.requestID else { return }
     context.replies.noteTimeout(
       of: id, by: workers[worker].client, pending.invocation.function,
-      on: context.options.nodes[workers[worker].node], at: context.relativeNow)
+      on: context.options.nodes[node(of: worker, in: context)], at: context.relativeNow)
+    // A probe tests one particular node.
+    if workers[worker].probe == nil, let request = retries?.retry(on: worker) {
+      context.raft.trace.usage.retries += 1
+      return send(request, pending.invocation, worker, in: &context)
+    }
     let error = OperationError(name: "net-timeout")
     let failed = workers[worker].session.isIdempotent(pending.invocation)
     let step = workers[worker].receive(error: .noReply) ?? .complete(failed ? .fail(error) : .info(error))
@@ -131,7 +143,9 @@ extension ClientPool {
   }
 
   private func outcome(of error: RPCError, _ invocation: Invocation, _ worker: Int) -> Outcome {
-    let definite = error.isDefinite || workers[worker].session.isIdempotent(invocation)
+    let definite =
+      error.isDefinite && retries?.leavesOpen(error, on: worker) != true
+      || workers[worker].session.isIdempotent(invocation)
     let reason = OperationError(
       name: error.name ?? "error-\(error.code)", text: error.text.isEmpty ? nil : error.text)
     return definite ? .fail(reason) : .info(reason)
@@ -146,17 +160,29 @@ extension ClientPool {
       let timer = context.schedule(.request(request, worker: worker), at: context.now + request.delay)
       workers[worker].pending = Worker.Pending(invocation: invocation, requestID: nil, timer: timer)
     case .send(let request):
-      let (client, node) = (workers[worker].client, workers[worker].node)
-      // A probe asks whether a node answers, not whether it does so as soon as the workload's clients demand.
-      let timeout =
-        workers[worker].probe == nil
-        ? workload.requestTimeout : max(workload.requestTimeout, TestOptions.requestTimeout)
-      let timer = context.schedule(.requestTimeout(client: client), at: context.now + timeout)
-      let id = workers[worker].takeRequestID()
-      workers[worker].pending = Worker.Pending(invocation: invocation, requestID: id, timer: timer)
-      context.send(request, id: id, from: client, named: workers[worker].name, to: node)
+      send(retries?.begin(request, on: worker) ?? request, invocation, worker, in: &context)
     case .complete(let outcome): complete(invocation, outcome, worker, in: &context)
     }
+  }
+
+  /// The node that gets a worker's current request. Each retry goes to the next node.
+  private func node(of worker: Int, in context: borrowing RunContext) -> Int {
+    guard let count = retries?.count(of: worker) else { return workers[worker].node }
+    return (workers[worker].node + count) % context.options.nodes.count
+  }
+
+  private mutating func send(
+    _ request: Request, _ invocation: Invocation, _ worker: Int, in context: inout RunContext
+  ) {
+    let (client, node) = (workers[worker].client, node(of: worker, in: context))
+    // A probe asks whether a node answers, not whether it does so as soon as the workload's clients demand.
+    let timeout =
+      workers[worker].probe == nil
+      ? workload.requestTimeout : max(workload.requestTimeout, TestOptions.requestTimeout)
+    let timer = context.schedule(.requestTimeout(client: client), at: context.now + (fixedTimeout ?? timeout))
+    let id = workers[worker].takeRequestID()
+    workers[worker].pending = Worker.Pending(invocation: invocation, requestID: id, timer: timer)
+    context.send(request, id: id, from: client, named: workers[worker].name, to: node)
   }
 
   private mutating func complete(
@@ -171,6 +197,7 @@ extension ClientPool {
       record(.info, invocation, worker, value: invocation.value, error, in: &context)
       replaceProcess(of: worker, in: &context)
     }
+    retries?.end(on: worker)
     switch workers[worker].assignment {
     case .operations: resumeOperations(in: &context)
     case .finalOperations: invokeNextFinal(on: worker, in: &context)
@@ -182,7 +209,7 @@ extension ClientPool {
     _ kind: Operation.Kind, _ invocation: Invocation, _ worker: Int, value: RawJSON?,
     _ error: OperationError? = nil, in context: inout RunContext
   ) {
-    let (process, node) = (workers[worker].process, context.options.nodes[workers[worker].node])
+    let (process, node) = (workers[worker].process, context.options.nodes[node(of: worker, in: context)])
     var operation = Operation(
       time: context.relativeNow, process: .client(process), kind: kind, function: invocation.function,
       value: value, error: error, isFinal: invocation.isFinal, node: node, client: workers[worker].name)

@@ -28,7 +28,7 @@ struct FaultInjector {
   }
 
   /// A fault that has started and has not ended.
-  private struct StartedFault {
+  struct StartedFault {
     let fault: FaultRecord
     /// Whether it has an effect, and an entry in the history.
     var isInForce: Bool
@@ -63,7 +63,7 @@ struct FaultInjector {
     var next: Instant? { start ?? (started == nil ? nil : end) }
   }
 
-  private var cluster: RandomFaults
+  private(set) var cluster: RandomFaults
   private let interval: Duration
   /// The zero of the history's times.
   private let origin: Instant
@@ -75,8 +75,10 @@ struct FaultInjector {
   private var random: SeededGenerator
   private var schedules: [Schedule]
   private var script: [ScriptedSchedule]
+  var eventFaults: EventFaults
+  private let seed: UInt64
   /// The number of faults that the nemesis may still start.
-  private var remaining: Int
+  var remaining: Int
   /// The numbers of the faults that the options skip.
   private let skipped: Set<Int>
   /// The number of faults that have started, including skipped ones.
@@ -92,7 +94,7 @@ struct FaultInjector {
   /// What became of each scripted fault, in the order of the script.
   private(set) var scriptOutcomes: [ScriptOutcome]
   /// The instant before which no fault begins.
-  private var quietEnd = Instant.zero
+  private(set) var quietEnd = Instant.zero
 
   /// - Parameters:
   ///   - start: When operations begin.
@@ -112,6 +114,8 @@ struct FaultInjector {
     remaining = options.faultLimit
     skipped = options.skippedFaults
     self.random = random
+    seed = options.seed
+    eventFaults = EventFaults(options)
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
     schedules = faults.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
@@ -120,7 +124,8 @@ struct FaultInjector {
     scriptOutcomes = options.script.map { _ in .notStarted }
     script = options.script.map { scripted in
       ScriptedSchedule(
-        fault: scripted, start: start + scripted.start, end: scripted.end.map { start + $0 })
+        fault: scripted, start: scripted.trigger == nil ? start + scripted.start : nil,
+        end: scripted.end.map { start + $0 })
     }
     for index in schedules.indices where profile.delaysFirstFault && schedules[index].planned == nil {
       schedules[index].next += .nanoseconds(
@@ -130,12 +135,15 @@ struct FaultInjector {
 
   /// When ``act(at:)`` is next due; nil if never.
   var nextDeadline: Instant? {
-    .earliest(schedules.lazy.map(\.next).min(), script.lazy.compactMap(\.next).min())
+    .earliest(
+      .earliest(schedules.lazy.map(\.next).min(), script.lazy.compactMap(\.next).min()),
+      eventFaults.nextDeadline)
   }
 
   /// The kinds of the faults in force now.
   var activeFaults: [Fault] {
-    (schedules.compactMap(\.started) + script.compactMap(\.started)).filter(\.isInForce).map(\.fault.fault)
+    (schedules.compactMap(\.started) + script.compactMap(\.started)
+      + eventFaults.planned.compactMap(\.started)).filter(\.isInForce).map(\.fault.fault)
       .uniqued()
   }
 
@@ -152,7 +160,7 @@ struct FaultInjector {
   /// - Parameter leader: The node that leads; nil if none is known to.
   mutating func act(at now: Instant, leader: Int? = nil) -> [FaultDirective] {
     cluster.leader = leader
-    var directives = followScript(at: now)
+    var directives = followScript(at: now) + followEvents(at: now)
     for index in schedules.indices where schedules[index].next <= now {
       if let draw = schedules[index].planned?.draw {
         directives += follow(draw, of: index, at: now)
@@ -194,7 +202,7 @@ struct FaultInjector {
     let scripted = script.filter { $0.end != nil || !$0.fault.fault.canLast }.compactMap(\.started)
     let ending = random.filter { !$0.fault.fault.canLast } + scripted + ended.map(\.fault)
     (schedules, script, ended) = ([], [], [])
-    var directives = ending.flatMap { stop($0, at: now) }
+    var directives = ending.flatMap { stop($0, at: now) } + stopEventFaults(at: now, keepsLasting: true)
     var left: LastingFaults { state.lasting(among: cluster.nodes) }
     for fault in random.reversed() where fault.isInForce && fault.fault.fault.canLast {
       guard left.isEmpty || !allowsProgress(left) else { break }
@@ -221,7 +229,7 @@ struct FaultInjector {
   mutating func stopAll(at now: Instant) -> [FaultDirective] {
     let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started) + ended.map(\.fault)
     (schedules, script, ended) = ([], [], [])
-    return allStarted.flatMap { stop($0, at: now) }
+    return allStarted.flatMap { stop($0, at: now) } + stopEventFaults(at: now)
   }
 
   /// Ends the faults in force. Drawn ones that would begin before `end` have no effect, and scripted ones begin then.
@@ -233,13 +241,13 @@ struct FaultInjector {
       script[index].started = nil
       script[index].start = script[index].start.map { max($0, quietEnd) }
     }
-    return allStarted.flatMap { stop($0, at: now) }
+    return allStarted.flatMap { stop($0, at: now) } + stopEventFaults(at: now)
   }
 
   /// Starts a fault that was drawn for a schedule.
   private mutating func start(_ fault: FaultRecord, of index: Int, at now: Instant) -> [FaultDirective] {
     remaining -= 1
-    if now < quietEnd || script.contains(where: { $0.started?.fault.excludes(fault) == true }) {
+    if now < quietEnd || isExcludedByScript(fault) || isExcludedByEvent(fault) {
       schedules[index].started = StartedFault(fault: fault, isInForce: false)
       return []
     }
@@ -261,25 +269,39 @@ struct FaultInjector {
       guard let start = script[index].start, start <= now else { continue }
       script[index].start = nil
       let leader = cluster.leader.map { cluster.nodes[$0] }
-      guard
-        let fault = script[index].fault.record(among: cluster.nodes, leader: leader),
-        !script.contains(where: { $0.started?.fault.excludes(fault) == true })
+      guard let fault = script[index].fault.record(among: cluster.nodes, leader: leader, seed: seed),
+        !isExcludedByScript(fault)
       else {
         startedCount += 1
         scriptOutcomes[index] = .noTarget
         continue
       }
+      directives += eventFaults.takeStarted { $0.started?.fault.excludes(fault) == true }.flatMap {
+        stop($0, at: now)
+      }
       directives += endConflicting(with: fault, at: now)
       let (started, beginning) = begin(fault, at: now)
       script[index].started = started
+      awaitRelease(of: started, script[index].fault)
       scriptOutcomes[index] = started.isInForce ? .started(numbers.count - 1) : .skipped
       directives += beginning
     }
     return directives
   }
 
+  func isExcludedByScript(_ record: FaultRecord) -> Bool {
+    script.contains { $0.started?.fault.excludes(record) == true }
+  }
+
+  /// Removes and returns the active faults at fixed times that exclude a fault.
+  mutating func takeScripted(excluding record: FaultRecord) -> [StartedFault] {
+    script.indices.compactMap {
+      script[$0].started?.fault.excludes(record) == true ? script[$0].started.take() : nil
+    }
+  }
+
   /// Ends the effect of those faults of the nemesis that exclude a scripted one.
-  private mutating func endConflicting(with record: FaultRecord, at now: Instant) -> [FaultDirective] {
+  mutating func endConflicting(with record: FaultRecord, at now: Instant) -> [FaultDirective] {
     var directives: [FaultDirective] = []
     for index in schedules.indices {
       guard let started = schedules[index].started, started.fault.excludes(record) else { continue }
@@ -289,7 +311,7 @@ struct FaultInjector {
     return directives
   }
 
-  private mutating func begin(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
+  mutating func begin(_ fault: FaultRecord, at now: Instant) -> (StartedFault, [FaultDirective]) {
     defer { startedCount += 1 }
     guard !skipped.contains(startedCount) else { return (StartedFault(fault: fault, isInForce: false), []) }
     return enforce(fault, number: startedCount, at: now)
@@ -304,13 +326,15 @@ struct FaultInjector {
     return (StartedFault(fault: fault, isInForce: true), follow() + [.record(entry)])
   }
 
-  private mutating func stop(_ started: StartedFault, at now: Instant) -> [FaultDirective] {
+  mutating func stop(_ started: StartedFault, at now: Instant) -> [FaultDirective] {
     guard started.isInForce, let index = inForce.firstIndex(where: { $0.record == started.fault }) else {
       return []
     }
     let record = inForce.remove(at: index).record
     let isAlone = !inForce.contains { $0.record.fault == record.fault }
-    return follow() + [.record(FaultCodec.stop(of: record, isAlone: isAlone, at: time(now)))]
+    let held = record.fault == .hold ? record.victims.compactMap(cluster.nodes.firstIndex) : []
+    let releases = held.filter { eventFaults.releases[$0] == nil }.map(FaultDirective.release)
+    return follow() + releases + [.record(FaultCodec.stop(of: record, isAlone: isAlone, at: time(now)))]
   }
 
   /// Makes the state that of the faults in force. Returns what leads there.
@@ -321,7 +345,7 @@ struct FaultInjector {
   }
 
   /// The instant on the clock of the history.
-  private func time(_ now: Instant) -> Instant {
+  func time(_ now: Instant) -> Instant {
     Instant(nanoseconds: now.nanoseconds - origin.nanoseconds)
   }
 
@@ -392,5 +416,5 @@ extension FaultInjector {
 
 extension Fault {
   /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
-  fileprivate var canLast: Bool { if case .messages = effect { false } else { true } }
+  var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
 }

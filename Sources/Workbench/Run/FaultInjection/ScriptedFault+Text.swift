@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -10,6 +11,9 @@ import EddyWire
 //     power-loss n0,n1 8..9           as a kill, and their disks lose what is not synced
 //     pause n1,n2 2..                 until all faults end
 //     loss 30% 1..3                   without a number 20 %
+//     late 10% 0.1..1.5               the delay; times may follow
+//     hold n1 until leader 2..5       messages to n1 wait until n1 next becomes the leader
+//     on vote 70%: kill it for 0.5    see ``FaultTrigger``
 //
 // Times are seconds since the beginning of operations.
 
@@ -23,24 +27,65 @@ extension ScriptedFault {
 
   /// Reads a fault. Any number of spaces may be between words and beside `,`, `|` and `>`.
   public init(parsing text: String) throws(Refusal) {
-    let words = text.split(separator: " ").map(String.init)
+    var (trigger, words) = try Self.splitTrigger(from: text)
     guard let kind = words.first else { throw Refusal("must specify a fault, such as \(Self.example)") }
-    guard let fault = Fault(rawValue: kind) else {
+    guard let fault = Fault.scriptable.first(where: { $0.rawValue == kind }) else {
       throw Refusal(
         "\"\(kind)\" in \"\(text)\" is not a fault. Use one of "
-          + Fault.allWithDisks.map(\.rawValue).enumerated(limit: .max, conjunction: "or"))
+          + Fault.scriptable.map(\.rawValue).enumerated(limit: .max, conjunction: "or"))
     }
-    let rest = Array(words.dropFirst())
-    guard let first = Self.firstWordOfTimes(rest) else {
+    words.removeFirst()
+    self.init(kind: fault, from: .zero, to: nil)
+    self.trigger = trigger
+    try takeParameters(from: &words, in: text)
+    if let first = Self.firstWordOfTimes(words) {
+      guard trigger == nil else {
+        throw Refusal(
+          "\"\(text)\" has both an event and a time. For a duration, write for \(words[words.count - 1])")
+      }
+      let times = try FaultTimes(parsing: Array(words[first...]), of: fault)
+      (start, end) = (times.start, times.end)
+      words.removeSubrange(first...)
+    } else if trigger == nil, fault != .late {
       throw Refusal("\"\(text)\" has no time. Add when the \(fault) happens, such as 2..5 or at 2")
     }
-    let times = try FaultTimes(parsing: Array(rest[first...]), of: fault)
-    let subject = try Self.joined(rest[..<first])
-    self.init(kind: fault, from: times.start, to: times.end)
+    let subject = try Self.joined(words[...])
     switch fault.effect {
     case .links: (groups, isOneWay) = try Self.partition(subject)
     case .nodes: groups = [try Self.names(subject, in: text)]
     case .messages: percent = try Self.percentage(subject)
+    }
+  }
+
+  /// Reads `on EVENT …:` and `for A..B`, and returns the words between them.
+  private static func splitTrigger(from text: String) throws(Refusal) -> (FaultTrigger?, [String]) {
+    func words(_ text: Substring) -> [String] { text.split(separator: " ").map(String.init) }
+    guard words(text[...]).first == "on" else { return (nil, words(text[...])) }
+    guard let colon = text.firstIndex(of: ":") else {
+      throw Refusal("\"\(text)\" needs a colon after the event, as in \"on leader: kill it for 1..2\"")
+    }
+    var trigger = try FaultTrigger(parsing: Array(words(text[..<colon]).dropFirst()))
+    let rest = words(text[colon...].dropFirst())
+    guard let place = rest.lastIndex(of: "for") else { return (trigger, rest) }
+    trigger.duration = try ClosedRange(parsingSeconds: rest[(place + 1)...].joined(separator: " "))
+    guard trigger.duration?.upperBound != .zero else {
+      throw Refusal("the duration in \"\(text)\" must be more than 0")
+    }
+    return (trigger, Array(rest[..<place]))
+  }
+
+  /// Reads and removes the delay of `late`, or the event of `hold`.
+  private mutating func takeParameters(from words: inout [String], in text: String) throws(Refusal) {
+    if fault == .late {
+      let place = words.firstIndex { $0.hasSuffix("%") }.map { $0 + 1 } ?? words.count
+      guard place < words.count else {
+        throw Refusal("\"\(text)\" needs a percentage and a delay in seconds, as in \"late 10% 0.1..1.5\"")
+      }
+      delay = try ClosedRange(parsingSeconds: words.remove(at: place))
+      guard delay?.upperBound != .zero else { throw Refusal("the delay in \"\(text)\" must be more than 0") }
+    } else if fault == .hold, let place = words.firstIndex(of: "until") {
+      release = try RaftTrigger(parsing: words.dropFirst(place + 1).first ?? "")
+      words.removeSubrange(place...(place + 1))
     }
   }
 
@@ -102,7 +147,7 @@ extension ScriptedFault {
     return names
   }
 
-  private static func percentage(_ subject: String) throws(Refusal) -> Int {
+  static func percentage(_ subject: String) throws(Refusal) -> Int {
     if subject.isEmpty { return standardPercentage }
     guard subject.hasSuffix("%"), let percent = Int(subject.dropLast()), (1...100).contains(percent) else {
       throw Refusal("\"\(subject)\" must be a whole percentage from 1% to 100%, or be omitted")
@@ -167,6 +212,12 @@ extension ScriptedFault: CustomStringConvertible {
   public var description: String {
     let times = "\(FaultTimes.text(start))..\(end.map(FaultTimes.text) ?? "")"
     let names = groups.map { $0.joined(separator: ",") }.joined(separator: isOneWay ? ">" : "|")
-    return "\(fault) \(percent.map { "\($0)%" } ?? names) \(times)"
+    let words = [
+      fault.rawValue, percent.map { "\($0)%" } ?? names, delay?.secondsText,
+      release.map { "until \($0.rawValue)" },
+    ]
+    let text = words.compactMap(\.self).joined(separator: " ")
+    if let trigger { return trigger.text(around: text) }
+    return fault == .late && start == .zero && end == nil ? text : "\(text) \(times)"
   }
 }

@@ -1,4 +1,5 @@
 public import EddyHistory
+import EddyRaftLab
 import EddyWire
 
 /// A fault at fixed times of a run: `--fault 'partition n0,n1|n2 2..5'`.
@@ -9,6 +10,7 @@ import EddyWire
 ///
 /// The names `leader` and `others` stand for nodes unless nodes have them: the node that leads when the fault
 /// begins (nodes tell it in their logs, with the word `role=leader`), and all nodes that the fault does not name.
+/// A parsed fault can also follow a Raft event: `on leader: partition it,follower|others for 1..2`.
 public struct ScriptedFault: Sendable, Hashable {
   /// The effect of a fault on nodes or on messages.
   public enum Effect: Sendable, Hashable {
@@ -33,6 +35,12 @@ public struct ScriptedFault: Sendable, Hashable {
   var isOneWay = false
   /// The share of the messages that it concerns.
   var percent: Int?
+  /// The additional latency of `late`.
+  var delay: ClosedRange<Duration>?
+  /// The event at which `hold` delivers its messages; nil for the end of the fault.
+  var release: RaftTrigger?
+  /// The event that starts the fault, instead of ``start`` and ``end``.
+  var trigger: FaultTrigger?
   /// When it begins, in time since the beginning of operations.
   public var start: Duration
   /// When it ends; nil if it lasts until all faults end.
@@ -58,18 +66,25 @@ public struct ScriptedFault: Sendable, Hashable {
     (fault, self.start, self.end) = (kind, start, end)
   }
 
-  /// The effect, which lasts from ``start`` to ``end``.
+  /// Whether an event starts the fault.
+  package var isTriggered: Bool { trigger != nil }
+
+  /// Whether an event starts or ends the fault.
+  var followsEvents: Bool { trigger != nil || release != nil }
+
+  /// The effect, which lasts from ``start`` to ``end``. For `late` and `hold` it is the nearest effect; ``fault`` tells them apart.
   public var effect: Effect {
     get {
       switch fault.effect {
       case .links: isOneWay ? .oneWay(from: groups[0], to: groups[1]) : .partition(groups)
-      case .nodes(let condition, _): condition == .paused ? .pause(nodes) : .kill(nodes)
+      case .nodes: fault.endsNodes ? .kill(nodes) : .pause(nodes)
       case .messages(let fate):
         fate == .lost ? .loss(percent: percent ?? 0) : .duplicate(percent: percent ?? 0)
       }
     }
     set {
       (groups, isOneWay, percent) = ([], false, nil)
+      (delay, release) = (nil, nil)
       switch newValue {
       case .partition(let sides): (fault, groups) = (.partition, sides)
       case .oneWay(let senders, let receivers):
@@ -93,32 +108,61 @@ public struct ScriptedFault: Sendable, Hashable {
 
 extension ScriptedFault {
   private static let leader = "leader"
+  private static let follower = "follower"
+  private static let subject = "it"
   private static let others = "others"
 
   /// Whether the fault may name this in a cluster of these nodes.
   package static func isName(_ name: String, among nodes: [String]) -> Bool {
-    nodes.contains(name) || name == leader || name == others
+    nodes.contains(name) || [leader, follower, subject, others].contains(name)
   }
 
-  /// Whether any fault of a script is aimed at the node that leads.
-  static func needsLeader(_ script: [ScriptedFault], among nodes: [String]) -> Bool {
-    !nodes.contains(leader) && script.contains { $0.nodes.contains(leader) }
+  private func uses(_ placeholder: String, among nodes: [String]) -> Bool {
+    self.nodes.contains(placeholder) && !nodes.contains(placeholder)
   }
 
-  /// The fault with nodes in place of ``leader`` and ``others``; nil if it is aimed at a leader and there is none.
-  func record(among nodes: [String], leader: String?) -> FaultRecord? {
-    let isAimed = Self.needsLeader([self], among: nodes)
-    if isAimed, leader == nil { return nil }
-    let named = self.nodes.map { isAimed && $0 == Self.leader ? leader ?? $0 : $0 }
-    let rest = nodes.filter { !named.contains($0) }
+  /// Whether the fault's nodes depend on which node leads.
+  func needsLeader(among nodes: [String]) -> Bool {
+    uses(Self.leader, among: nodes) || uses(Self.follower, among: nodes)
+  }
+
+  /// Whether the fault has `it`, but no event that says which node that is.
+  fileprivate func lacksSubject(among nodes: [String]) -> Bool {
+    trigger == nil && uses(Self.subject, among: nodes)
+  }
+
+  /// A fault at a fixed time with nodes instead of placeholders; nil if a placeholder stands for no node.
+  func record(among nodes: [String], leader: String?, seed: UInt64 = 0) -> FaultRecord? {
+    var random = generator(seed: seed)
+    return record(among: nodes, leader: leader, subject: nil, random: &random)
+  }
+
+  /// The fault with nodes instead of placeholders; nil if a placeholder stands for no node.
+  ///
+  /// - Parameter subject: The node that logged the fault's event.
+  func record(among nodes: [String], leader: String?, subject: String?, random: inout SeededGenerator)
+    -> FaultRecord?
+  {
+    var meanings = [Self.leader: leader, Self.subject: subject]
+    func node(_ name: String) -> String? { nodes.contains(name) ? name : meanings[name] ?? nil }
+    var rest: [String] {
+      let named = self.nodes.compactMap(node)
+      return nodes.filter { !named.contains($0) }
+    }
+    if uses(Self.follower, among: nodes), leader ?? subject != nil {
+      let follower = random.pick(rest.filter { $0 != leader })
+      meanings[Self.follower] = follower
+    }
+    guard self.nodes.allSatisfy({ $0 == Self.others || node($0) != nil }) else { return nil }
     let members = groups.map { names in
-      let resolved = Set(
-        names.flatMap { nodes.contains($0) ? [$0] : $0 == Self.others ? rest : [leader ?? $0] })
+      let resolved = Set(names.flatMap { node($0).map { [$0] } ?? rest })
       return nodes.indices.filter { resolved.contains(nodes[$0]) }
     }
     guard fault.effect == .links else {
-      return FaultRecord(
+      var record = FaultRecord(
         fault, victims: members.joined().map { nodes[$0] }, share: percent.map { Double($0) / 100 })
+      record.delay = delay
+      return record
     }
     var partition = Partition(nodes: nodes.count)
     for (from, senders) in members.enumerated() {
@@ -138,6 +182,9 @@ extension TestOptions {
   /// different nodes.
   public var conflict: String? {
     for fault in script {
+      if fault.lacksSubject(among: nodes) {
+        return "\"\(fault)\": \"it\" requires an event, as in \"on leader: kill it for 1\""
+      }
       if let stranger = fault.nodes.first(where: { !ScriptedFault.isName($0, among: nodes) }) {
         return
           "\"\(fault)\": there is no node or service \(stranger). Choose from \(nodes.enumerated(limit: 10))"
@@ -161,6 +208,8 @@ extension TestOptions {
 extension ScriptedFault {
   fileprivate func collides(with other: ScriptedFault) -> Bool {
     guard fault == other.fault else { return false }
+    guard trigger == nil, other.trigger == nil else { return self == other }
+    guard delay == other.delay, fault != .late || percent == other.percent else { return false }
     if let end, end <= other.start { return false }
     if let end = other.end, end <= start { return false }
     if fault.effect == .links { return effect == other.effect }

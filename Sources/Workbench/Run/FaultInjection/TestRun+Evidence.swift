@@ -1,5 +1,6 @@
 package import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 
 // Which of the requested faults took effect. Each item is named after the flag that requests it.
@@ -14,7 +15,7 @@ extension TestRun {
   /// All evidence that cannot be recovered from the history and the record. To be read when the run is over.
   package var recordedEvidence: Evidence {
     var all = evidence
-    for item in scriptItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
+    for item in scriptItems + ruleItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
       all.add(item)
     }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
@@ -51,9 +52,17 @@ extension TestRun {
       return options.isSelfDriven ? Self.tooFewServices : "it requires at least two nodes. Raise --node-count"
     case .messages:
       guard options.canHit(interval.fault) else { return Self.tooFewServices }
-      let count = interval.fault == .loss ? network.randomlyLostCount : network.duplicatedCount
+      let count =
+        switch interval.fault {
+        case .loss: network.randomlyLostCount
+        case .late: network.lateCount
+        default: network.duplicatedCount
+        }
       return count > 0
         ? nil : "it affected no messages, because little or no network traffic was sent while it was active"
+    case .nodes(.held, _):
+      return network.heldCount > 0 ? nil : "no message from another node arrived while it was active"
+    case .nodes where victims.isEmpty: return "it selected no node"
     case .nodes:
       let ended = testRecord.endedServices.filter {
         $0.leavesServiceDown && $0.end - origin <= interval.start - .zero
@@ -118,7 +127,8 @@ extension TestRun {
   }
 
   private var scriptItems: [Evidence.Item] {
-    options.script.indices.filter { scriptOutcome($0) != .skipped }.map { index in
+    options.script.indices.filter { scriptOutcome($0) != .skipped && options.script[$0].trigger == nil }.map {
+      index in
       let gap = scriptGap(index)
       var need = Evidence.Need.run
       if case .started(let position) = scriptOutcome(index), history.faults.indices.contains(position) {
@@ -126,6 +136,28 @@ extension TestRun {
       }
       return Evidence.Item(
         .fault, "--fault \(options.script[index])", count: gap == nil ? 1 : 0, need: need, gap: gap)
+    }
+  }
+
+  /// An item for each rule `on EVENT: FAULT`.
+  private var ruleItems: [Evidence.Item] {
+    let faults = history.faults
+    return (nemesis?.eventFaults ?? EventFaults(options)).rules.filter { !$0.isThinned }.map { rule in
+      let reasons = rule.positions.filter(faults.indices.contains).map { reasonForNoEffect(of: faults[$0]) }
+      let event = rule.trigger.event.rawValue
+      let reason =
+        if let reason = reasons.first.flatMap(\.self) {
+          reason
+        } else if !hasRaftStates {
+          "no node logged a Raft state line, such as role=leader term=1"
+        } else if rule.eventCount == 0 {
+          "no \(event) event occurred before the time limit"
+        } else {
+          "it did not start after any of the run's \(rule.eventCount.counted("\(event) event"))"
+        }
+      return Evidence.Item(
+        .fault, "--fault \(rule.fault)", count: reasons.count { $0 == nil }, need: .run,
+        ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason).")
     }
   }
 
@@ -167,7 +199,7 @@ extension TestRun {
   private var leaderItem: Evidence.Item? {
     guard options.nemesisTarget == .leader, !options.faults.isEmpty else { return nil }
     return Evidence.Item(
-      .fault, "--nemesis-target leader", count: leaderCount, need: .sweep,
+      .fault, "--nemesis-target leader", count: context.raft.leaderCount, need: .sweep,
       ifNever:
         "--nemesis-target leader had no effect, because no node logged role=leader. Faults targeted random nodes instead."
     )

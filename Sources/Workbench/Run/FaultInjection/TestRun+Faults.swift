@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 package import EddyTiming
 import EddyWire
 
@@ -13,7 +14,10 @@ extension TestRun {
     switch directive {
     case .setPartition(let partition): context.network.partition = partition
     case .setShare(.lost, let share): context.network.loss = share
-    case .setShare(.duplicated, let share): context.network.duplication = share
+    case .setShare(_, let share): context.network.duplication = share
+    case .setLateness(let faults): context.network.lateness = faults
+    case .setHeld(let nodes): context.network.heldNodes = nodes
+    case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): give(order, to: node)
     case .record(let operation): context.history.append(operation)
     }
@@ -36,7 +40,7 @@ extension TestRun {
   }
 
   private func noteEnd(of node: Int) {
-    if leader == node { leader = nil }
+    context.raft.noteStop(of: node, at: now)
     context.network.kill(node, at: context.now)
     workloadDriver?.setup.abandon(node, in: &context)
   }
@@ -70,25 +74,4 @@ extension TestRun {
 
   /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
   package var faultNumbers: [Int?] { nemesis?.numbers ?? [] }
-
-  /// Whether the run must be told what nodes log, with ``noteLogLine(_:of:)``.
-  package var needsLogs: Bool {
-    options.nemesisTarget == .leader && !options.faults.isEmpty
-      || ScriptedFault.needsLeader(options.script, among: options.nodes)
-  }
-
-  /// Takes a line that a node has logged. With the word `role=leader` a node says that it leads, with `role=` and any
-  /// other word that it does not. The last node that has said so leads.
-  package func noteLogLine(_ line: UnsafeRawBufferPointer, of node: Int) {
-    guard needsLogs, let role = Self.role(in: line) else { return }
-    if role == "leader", leader != node { leaderCount += 1 }
-    if role == "leader" { leader = node } else if leader == node { leader = nil }
-  }
-
-  private static func role(in line: UnsafeRawBufferPointer) -> String? {
-    let words = line.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: ",") }
-    return words.last { $0.starts(with: "role=".utf8) }.map {
-      String(decoding: $0.dropFirst(5), as: UTF8.self)
-    }
-  }
 }

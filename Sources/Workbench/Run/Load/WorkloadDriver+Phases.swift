@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -52,6 +53,7 @@ extension WorkloadDriver {
       if setup.isComplete { beginOperations(run) } else if setup.isSettingUp { run.phase = .setup }
     case .draining where clients.isIdle:
       if run.options.keepsFaults { return keepFaults(run) }
+      if run.options.raft.isLab { return beginCalm(run) }
       guard run.options.livenessBound != nil else { return beginRecovery(run) }
       run.heal()
       probeGroups = [Array(run.options.nodes.indices)]
@@ -80,6 +82,15 @@ extension WorkloadDriver {
     run.context.schedule(.endOfOperations, at: run.now + run.options.timeLimit)
     clients.beginOperations(in: &run.context)
     run.scheduleNemesis()
+  }
+
+  /// Ends all faults, and gives Raft nodes time to elect a leader and to catch up before every node must answer.
+  private func beginCalm(_ run: TestRun) {
+    run.heal()
+    requiredNodes = Array(run.options.nodes.indices)
+    probeGroups = [Array(run.options.nodes.indices)]
+    run.phase = .recovering
+    run.context.schedule(.endOfSilence, at: run.now + run.options.raft.patience + run.options.raft.timeout)
   }
 
   /// Ends the faults that do not last, records what is left of the cluster, and plans the checks of progress.
@@ -132,6 +143,7 @@ extension WorkloadDriver {
     }
     run.heal()
     run.phase = .recovering
-    run.context.schedule(.endOfRecovery, at: run.now + TestOptions.recoveryTime)
+    run.context.schedule(
+      .endOfRecovery, at: run.now + (run.options.raft.isLab ? .zero : TestOptions.recoveryTime))
   }
 }

@@ -16,13 +16,13 @@ extension PlanOption {
       longestStall,
       linkSpread, disk, noDisk, diskLatency,
       diskFaults,
-    ] + ofCheckers + [seed]
+    ] + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
   private static let workloadsWithReads =
     workloadsWithKeys + ["broadcast", "g-set", "g-counter", "pn-counter"]
   /// The value of a switch.
-  private static let presence = OptionFormat<Bool>.word("yes")
+  static let presence = OptionFormat<Bool>.word("yes")
   private static let transactional = ["kafka", "txn-list-append", "txn-rw-register"]
 
   // MARK: Cluster and load
@@ -183,7 +183,9 @@ extension PlanOption {
       (blocks only n0 to n1), 'kill n2 at 3, restart at 4' (or 'kill n2 3..4'), 'pause n1 2..4', 'loss 30% \
       1..3' (packet loss), 'duplicate 1..3', 'power-loss n0,n1 8..9'. In --fault, 'leader' stands for the \
       current leader, and 'others' for all nodes that the fault does not name. You can repeat --fault and \
-      combine it with --nemesis.
+      combine it with --nemesis. 'late 10% 0.1..1.5' delays 10% of the messages by 0.1 to 1.5 s. With Raft \
+      nodes, a fault can follow an event: 'on leader after 0.3..1: partition it|others for 1..2'. See \
+      docs/reference/faults.md.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.script = try OptionFormat.script.parse(text) },
     writer: { OptionFormat.script.print($0.options.script) })

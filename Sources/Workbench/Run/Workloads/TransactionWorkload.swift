@@ -1,4 +1,5 @@
 public import EddyCheckers
+import EddyRaftLab
 public import EddyWire
 
 /// The data type that the transactions of a workload read and change.
@@ -56,7 +57,7 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
     hasFinalReads = options.finalReads || options.keepsFaults && ProgressRule(options).comparesFinalReads
-    readsEverywhere = options.keepsFaults
+    readsEverywhere = options.keepsFaults || options.raft.isLab
     padding = ValuePadding(options)
   }
 

@@ -1,0 +1,78 @@
+import EddyHistory
+import EddyRaftLab
+import EddyTiming
+import EddyWire
+
+/// The rules `on EVENT: FAULT` of a run, and the faults that they have planned. ``FaultInjector`` starts and stops the faults.
+struct EventFaults {
+  struct Rule {
+    let fault: ScriptedFault
+    let trigger: FaultTrigger
+    /// Each rule has a separate generator, so that removing a rule does not change the choices of the other rules.
+    var random: SeededGenerator
+    var eventCount = 0
+    /// The index of each of its faults among the faults of the history.
+    var positions: [Int] = []
+    /// Whether `--faults` or `--without-faults` removed any of its faults.
+    var isThinned = false
+  }
+
+  /// A fault that is pending or active.
+  struct Planned {
+    let rule: Int
+    /// The node that logged the event.
+    let node: Int
+    let start: Instant
+    let end: Instant?
+    var started: FaultInjector.StartedFault?
+
+    var next: Instant? { started == nil ? start : end }
+  }
+
+  var rules: [Rule]
+  var planned: [Planned] = []
+  /// The events that the injector has not handled yet.
+  var events: [(event: RaftTrigger, node: Int, time: Instant)] = []
+  /// By node: the event at which its held messages are delivered.
+  var releases: [Int: RaftTrigger] = [:]
+
+  init(_ options: TestOptions) {
+    rules = options.script.compactMap { fault in
+      fault.trigger.map { Rule(fault: fault, trigger: $0, random: fault.generator(seed: options.seed)) }
+    }
+  }
+
+  var nextDeadline: Instant? { .earliest(events.first?.time, planned.lazy.compactMap(\.next).min()) }
+
+  /// Plans the faults that follow an event.
+  mutating func plan(after event: RaftTrigger, of node: Int, at now: Instant) {
+    for index in rules.indices where rules[index].trigger.event == event {
+      rules[index].eventCount += 1
+      let (trigger, kind) = (rules[index].trigger, rules[index].fault.fault)
+      guard trigger.ordinals?.contains(rules[index].eventCount) ?? true,
+        !planned.contains(where: { $0.node == node && rules[$0.rule].fault.fault == kind }),
+        rules[index].random.below(100) < trigger.percent
+      else { continue }
+      let start = now + trigger.delay.randomValue(&rules[index].random)
+      let duration = trigger.duration?.randomValue(&rules[index].random)
+      planned.append(
+        Planned(rule: index, node: node, start: start, end: duration.map { start + max($0, .nanoseconds(1)) })
+      )
+    }
+  }
+
+  /// Removes and returns some of the active faults.
+  mutating func takeStarted(where isIncluded: (Planned) -> Bool) -> [FaultInjector.StartedFault] {
+    defer { planned.removeAll { $0.started != nil && isIncluded($0) } }
+    return planned.filter(isIncluded).compactMap(\.started)
+  }
+}
+
+extension ScriptedFault {
+  /// A generator that depends only on the run's seed and on this fault. A power loss has the generator of the same kill.
+  func generator(seed: UInt64) -> SeededGenerator {
+    let text = description.replacing(Fault.powerLoss.rawValue, with: Fault.kill.rawValue)
+    return SeededGenerator(
+      seed: text.utf8.reduce(seed &* 0x9E37_79B9_7F4A_7C15) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 })
+  }
+}

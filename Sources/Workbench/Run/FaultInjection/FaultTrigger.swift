@@ -1,0 +1,74 @@
+import EddyHistory
+import EddyRaftLab
+import EddyTiming
+import EddyWire
+
+/// When a fault follows a Raft event: the parts of `on leader#2 after 0.3..1 50%: FAULT for 0.8..1.5` around the fault.
+struct FaultTrigger: Hashable, Sendable {
+  var event: RaftTrigger
+  /// The events that count, numbered from 1 within the run; nil for all.
+  var ordinals: ClosedRange<Int>?
+  var delay = Duration.zero ... .zero
+  var percent = 100
+  /// Nil if the fault lasts until all faults end.
+  var duration: ClosedRange<Duration>?
+
+  /// - Parameter words: The words between `on` and the colon.
+  init(parsing words: [String]) throws(ScriptedFault.Refusal) {
+    let name = (words.first ?? "").split(separator: "#", maxSplits: 1, omittingEmptySubsequences: false)
+    event = try RaftTrigger(parsing: String(name[0]))
+    if name.count > 1 { ordinals = try Self.ordinals(name[1]) }
+    var rest = words.dropFirst()
+    if rest.first == "after" {
+      delay = try ClosedRange(parsingSeconds: rest.dropFirst().first ?? "")
+      rest = rest.dropFirst(2)
+    }
+    guard !rest.isEmpty else { return }
+    guard rest.joined().hasSuffix("%") else {
+      throw .init(
+        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [after A..B] [P%]: FAULT [for A..B]")
+    }
+    percent = try ScriptedFault.percentage(rest.joined())
+  }
+
+  private static func ordinals(_ text: Substring) throws(ScriptedFault.Refusal) -> ClosedRange<Int> {
+    let ends = text.split(separator: "..", maxSplits: 1, omittingEmptySubsequences: false).map { Int($0) }
+    guard let first = ends[0], let last = ends[ends.count - 1], 1 <= first, first <= last else {
+      throw .init("\"#\(text)\" must be the number of an event or a range of numbers, such as #1 or #2..4")
+    }
+    return first...last
+  }
+
+  /// The whole rule, given the text of its fault.
+  func text(around fault: String) -> String {
+    let numbers = ordinals.map {
+      "#\($0.lowerBound)" + ($0.lowerBound == $0.upperBound ? "" : "..\($0.upperBound)")
+    }
+    return "on \(event.rawValue)\(numbers ?? "")"
+      + (delay.upperBound > .zero ? " after \(delay.secondsText)" : "")
+      + (percent < 100 ? " \(percent)%" : "") + ": \(fault)"
+      + (duration.map { " for \($0.secondsText)" } ?? "")
+  }
+}
+
+extension RaftTrigger {
+  init(parsing word: String) throws(ScriptedFault.Refusal) {
+    guard let event = Self(rawValue: word) else {
+      throw .init(
+        "\"\(word)\" is not an event. Use one of \(Self.allCases.map(\.rawValue).enumerated(limit: .max, conjunction: "or"))"
+      )
+    }
+    self = event
+  }
+}
+
+extension ClosedRange<Duration> {
+  init(parsingSeconds text: String) throws(ScriptedFault.Refusal) {
+    guard let range = Self(secondsText: text) else {
+      throw .init(
+        "\"\(text)\" must be a number of seconds from 0 to 1000000, or a range with the smaller number first, such as 0.5..2"
+      )
+    }
+    self = range
+  }
+}

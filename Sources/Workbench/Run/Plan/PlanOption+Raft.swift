@@ -1,0 +1,61 @@
+import EddyRaftLab
+
+// The options of the Raft lab.
+
+extension PlanOption {
+  static let ofRaft = [raft, electionTimeout, snapshotEntries, clientRetries, noServices]
+
+  private static let requirements = OptionFormat<[RaftRequirement]>.list(of: .choice)
+
+  package static let raft = PlanOption(
+    "raft", requirements, standard: nil, isAlwaysWritten: false,
+    help: """
+      Add requirements for a Raft node, separated by commas. Without --raft, Eddy checks only Raft's invariants, and \
+      only if the nodes log state lines such as 'role=leader term=3'. '--raft off' skips the invariants too. See \
+      docs/reference/raft-lab.md.
+      """,
+    reader: { (text, plan) throws(OptionError) in
+      let words = try requirements.parse(text)
+      guard words == [.off] || !words.contains(.off) else {
+        throw OptionError("cannot combine off with a requirement")
+      }
+      guard words == [.off] || !plan.options.isSelfDriven else {
+        throw OptionError("can only be off in a test without a Maelstrom workload")
+      }
+      plan.options.raft.requirements = words
+    },
+    writer: { requirements.print($0.options.raft.requirements) })
+
+  package static let electionTimeout = PlanOption(
+    "election-timeout", \.options.raft.electionTimeout, .optional(.integer(RaftStep.electionTimeouts, "ms")),
+    help: """
+      The shortest election timeout of Raft nodes, in milliseconds. Nodes get the timeout as election_timeout_ms in the \
+      init message. The time limits of --raft are multiples of the timeout.
+      """
+  ).limited(to: .clients)
+
+  package static let snapshotEntries = PlanOption(
+    "snapshot-entries", \.options.raft.snapshotEntries, .optional(.integer(1...1_000_000)),
+    help:
+      "Ask Raft nodes to take a snapshot after this many entries. Nodes get the number as snapshot_entries in the init message."
+  ).limited(to: .clients)
+
+  package static let clientRetries = PlanOption(
+    "client-retries", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    help: """
+      Make clients retry a request on the next node after a timeout. Every request then has the fields client and seq, \
+      which are the same in a retry, so that the nodes can execute the request only once.
+      """,
+    reader: { (text, plan) throws(OptionError) in plan.options.raft.retriesRequests = try presence.parse(text)
+    },
+    writer: { presence.print($0.options.raft.retriesRequests) }
+  ).limited(to: .clients)
+
+  package static let noServices = PlanOption(
+    "no-services", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    help: "Fail if a node uses a Maelstrom service, such as lin-kv.",
+    reader: { (text, plan) throws(OptionError) in plan.options.raft.forbidsServices = try presence.parse(text)
+    },
+    writer: { presence.print($0.options.raft.forbidsServices) }
+  ).limited(to: .clients)
+}
