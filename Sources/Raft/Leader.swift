@@ -186,7 +186,8 @@ extension Raft {
 
   /// Whether all that answer have everything, and nothing has happened lately.
   private func mayFallSilent(_ leader: Leader) -> Bool {
-    now - activity.last > options.activityMemory && commit == log.last.index && !reads.isWaiting
+    options.fallsSilent && now - activity.last > options.activityMemory && commit == log.last.index
+      && !reads.isWaiting
       && leader.pendingReads.isEmpty && leader.transfer == nil
       && others.allSatisfy { node in
         let progress = leader.progress[node]

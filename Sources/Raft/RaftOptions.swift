@@ -36,6 +36,9 @@ public struct RaftOptions: Sendable {
   /// grows by its length, so that a command costs the same however large the state is.
   public var compactionThreshold = 1 << 22
 
+  /// Whether an idle leader stops sending messages; see ``activityMemory``.
+  package var fallsSilent = true
+
   public init() {}
 
   /// Whether so many bytes of commands are a good part of a message: too many to send again without need.

@@ -57,6 +57,9 @@ public final class Node: @unchecked Sendable {
   /// false: Maelstrom does not say.
   public var isRestart: Bool { place.isRestart }
 
+  /// The `init` message while the handler starts; nil at other times.
+  package private(set) var initMessage: Message?
+
   /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
   /// called; nil if it does.
   @exclusivity(unchecked) public internal(set) var storageFailure: String?
@@ -322,7 +325,9 @@ extension Node {
       reply(to: message, type: "init_ok")
       guard isFirst else { return }
       place.isRestart = (try? message.bool("restarted")) ?? false
+      initMessage = message
       handler.start(on: self)
+      initMessage = nil
       storage?.releaseRecovered()
     } catch {
       reject(message, error)

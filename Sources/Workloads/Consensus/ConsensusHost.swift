@@ -22,11 +22,15 @@ import EddyTiming
 /// **Unreadable data.** A node that cannot read a record of its disk, a committed command or a snapshot stops,
 /// with the reason: if it went on without it, its state would differ from that of the others.
 final class ConsensusHost<Machine: StateMachine>: RaftHandler {
-  private let options: ConsensusOptions
+  private var options: ConsensusOptions
   /// The engine; nil before the start, and once the node has stopped.
   private(set) var raft: Raft?
   private(set) var machine = Machine()
   private var split = SplitCommands()
+  private var sessions = ClientSessions()
+  private var lab = LabSettings(nil)
+  /// Nil for a learner.
+  private var stateLines: StateLines?
   private var waiting = WaitingRequests<Machine.Command>()
   private var groupCommit: GroupCommit
   private var budget = CommandBudget.unlimited
@@ -36,8 +40,8 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private var uncommitted: [Position: [Machine.Command]] = [:]
   /// The timer for the engine's and the requests' next deadline.
   private var timer: (id: TimerID, deadline: Instant)?
-  /// The number of records written, and the number of them that a requested sync covers.
-  private var records = (written: 0, syncing: 0)
+  /// The number of records written, the number that a requested sync covers, and the number that are durable.
+  private var records = (written: 0, syncing: 0, durable: 0)
 
   /// The time until a full disk is tried again.
   private let fullDiskDelay = Duration.milliseconds(100)
@@ -56,6 +60,9 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     raftOptions.messageLimit = min(raftOptions.messageLimit, budget.messageLimit)
     // The longest command must find room, with the escapes of its pieces.
     raftOptions.queueLimit = max(raftOptions.queueLimit, min(node.maximumLineLength, .max / 4) / 4 * 9)
+    lab = LabSettings(node.initMessage)
+    lab.apply(to: &raftOptions)
+    if let timeout = lab.electionTimeout { options.patience = min(options.patience, timeout * 2) }
     let start: Raft.Start
     do {
       start = try recovered(on: node)
@@ -69,6 +76,9 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     raft = Raft(
       id: node.index, count: node.cluster.count, options: raftOptions,
       session: max(1, node.now.nanoseconds / 1000), start: start, at: node.now)
+    if let raft, !raft.isLearner {
+      stateLines = StateLines(raft, includesLog: lab.electionTimeout != nil || node.logLevel == .debug)
+    }
     raft?.advance(to: node.now)
     proceed(on: node)
   }
@@ -114,9 +124,10 @@ extension ConsensusHost {
     let client = message.source
     groupCommit.hear(client, at: node.now)
     let readability = raft?.readability(at: node.now) ?? .nothing
+    let ticket = command.isReadOnly ? nil : ClientSessions.ticket(of: message)
     // The leader may read what is committed. A command whose outcome others may still change joins them in the log:
     // it costs no message then, and answering it before them would make it fail more often.
-    let outcome = readability == .nothing ? nil : machine.outcomeWithoutChange(command)
+    let outcome = readability == .nothing || ticket != nil ? nil : machine.outcomeWithoutChange(command)
     let mustWait =
       outcome != nil && (readability == .exceptUncommitted || !command.isReadOnly)
       && hasPending(before: command)
@@ -124,7 +135,7 @@ extension ConsensusHost {
       raft?.noteActivity(at: node.now)
       return reply(to: message, outcome, on: node)
     }
-    let encoded = command.isReadOnly ? nil : Self.encode(command)
+    let encoded = command.isReadOnly ? nil : ClientSessions.wrap(Self.encode(command), with: ticket)
     if let refusal = encoded.flatMap(budget.refusal) { return node.reject(message, refusal) }
     var request = WaitingRequests<Machine.Command>.Request(message: message, client: client, command: command)
     if command.isReadOnly { request.read = raft?.requestRead(at: node.now) }
@@ -179,7 +190,8 @@ extension ConsensusHost {
   /// The commands of an entry; nil if one cannot be read. Each is decoded once, however many requests ask for it.
   private func commands(of batch: Batch, at position: Position) -> [Machine.Command]? {
     if let known = uncommitted[position] { return known }
-    guard let commands = try? batch.commands.map(Self.decode) else { return nil }
+    guard let commands = try? batch.commands.map({ try Self.decode(ClientSessions.unwrap($0).command) })
+    else { return nil }
     uncommitted[position] = commands
     return commands
   }
@@ -241,9 +253,19 @@ extension ConsensusHost {
   private func carryOut(on node: Node) {
     while let directives = raft?.takeDirectives(), !directives.isEmpty {
       for directive in directives { carryOut(directive, on: node) }
-      if node.storage == nil { raft?.noteDurable(records.written, at: node.now) }
+      if node.storage == nil { noteDurable(records.written, on: node) }
+    }
+    if raft != nil {
+      stateLines?.log(raft!, durableCount: records.durable, on: node) {
+        lab.snapshotEntries.map { _ in machine.checksum }
+      }
     }
     sync(on: node)
+  }
+
+  private func noteDurable(_ count: Int, on node: Node) {
+    records.durable = count
+    raft?.noteDurable(count, at: node.now)
   }
 
   private func carryOut(_ directive: RaftDirective, on node: Node) {
@@ -259,6 +281,7 @@ extension ConsensusHost {
       }
     case .persist(let record):
       records.written += 1
+      stateLines?.noteWritten(record, number: records.written)
       node.storage?.append(record.encoded)
     case .rewrite(let stored):
       records.written += 1
@@ -272,7 +295,7 @@ extension ConsensusHost {
     case .takeSnapshot:
       var writer = JSONWriter()
       split.writeSnapshot(with: machine, to: &writer)
-      raft?.compact(writer.bytes, at: node.now)
+      raft?.compact(sessions.added(to: writer.bytes), at: node.now)
     case .serveReads(let number): answerReads(through: number, on: node)
     case .note(let event): log(event, on: node)
     }
@@ -283,8 +306,14 @@ extension ConsensusHost {
       let request = (tokens?[index]).flatMap { waiting.remove($0) }
       do throws(JSONError) {
         guard let whole = try split.take(bytes, from: batch.origin) else { continue }
-        let command = if let request { request.command } else { try Self.decode(whole) }
-        let outcome = machine.execute(command, wantsReply: request != nil)
+        let (ticket, encoded) = try ClientSessions.unwrap(whole)
+        let command = if let request { request.command } else { try Self.decode(encoded) }
+        let outcome =
+          if let ticket {
+            sessions.outcome(of: ticket) { machine.execute(command, wantsReply: true) }
+          } else {
+            machine.execute(command, wantsReply: request != nil)
+          }
         if let request, let outcome { reply(to: request.message, outcome, on: node) }
       } catch {
         let text = String(decoding: bytes.prefix(80), as: UTF8.self)
@@ -294,8 +323,8 @@ extension ConsensusHost {
   }
 
   private func restore(_ snapshot: Snapshot, on node: Node) {
-    var reader = JSONReader(snapshot.data)
     do throws(JSONError) {
+      var reader = JSONReader(try sessions.restore(from: snapshot.data))
       machine = try split.restore(from: &reader)
       try reader.finish()
     } catch {
@@ -314,7 +343,7 @@ extension ConsensusHost {
         node.after(fullDiskDelay) { [unowned self] in sync(on: $0) }
         return
       }
-      raft?.noteDurable(count, at: node.now)
+      noteDurable(count, on: node)
       proceed(on: node)
     }
   }
@@ -337,11 +366,11 @@ extension ConsensusHost {
   private func log(_ event: RaftEvent, on node: Node) {
     switch event {
     case .becameLeader(let term):
-      node.log(.info, "becomes the leader", ["term": "\(term)", "role": "leader"])
+      node.log(.info, "becomes the leader", ["term": "\(term)"])
     case .becameCandidate(let term): node.log(.info, "becomes a candidate", ["term": "\(term)"])
     case .follows(let leader, let term):
       node.log(
-        .info, "follows a leader", ["leader": node.cluster[leader], "term": "\(term)", "role": "follower"])
+        .info, "follows a leader", ["leader": node.cluster[leader], "term": "\(term)"])
     case .suspectsLeader(let term): node.log(.info, "does not hear a leader", ["term": "\(term)"])
     case .lostQuorum(let term): node.log(.warning, "does not hear a majority", ["term": "\(term)"])
     case .fellSilent(let term): node.log(.debug, "falls silent", ["term": "\(term)"])
