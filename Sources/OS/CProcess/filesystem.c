@@ -17,6 +17,7 @@ static int32_t describe(int result, const struct stat *file, eddy_file_status *s
       .inode = file->st_ino,
       .links = file->st_nlink,
       .size = file->st_size,
+      .allocated = file->st_blocks * S_BLKSIZE,
       .changed = (uint64_t)file->st_ctim.tv_sec * 1000000000 + (uint64_t)file->st_ctim.tv_nsec,
   };
   return 0;

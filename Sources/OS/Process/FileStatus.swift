@@ -48,6 +48,8 @@ package struct FileStatus {
   package var inode: UInt64 { raw.inode }
   package var links: Int { Int(raw.links) }
   package var size: Int { Int(raw.size) }
+  /// The bytes that the file occupies on its disk. Holes do not count.
+  package var allocatedSize: Int { Int(raw.allocated) }
   /// The time of the last modification, since 1970.
   package var modified: (seconds: Int64, nanoseconds: Int64) {
     (raw.attributes.seconds, raw.attributes.nanoseconds)

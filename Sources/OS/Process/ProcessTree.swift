@@ -5,8 +5,8 @@ package import EddyEventLoop
 ///
 /// The keepers of its programs do not count; see ``KeptProgram``.
 package struct ProcessTree {
-  /// Their number.
-  package private(set) var count = 0
+  package private(set) var ids: [Int32] = []
+  package var count: Int { ids.count }
   /// The memory that they have in use, in bytes. Pages that several share count for each.
   package private(set) var residentMemory = 0
 
@@ -21,7 +21,7 @@ package struct ProcessTree {
     }
     var rest = (children[root] ?? []).flatMap { keepers.contains($0) ? children[$0] ?? [] : [$0] }
     while let process = rest.popLast() {
-      count += 1
+      ids.append(process)
       residentMemory += System.residentMemory(of: process)
       rest += children[process] ?? []
     }

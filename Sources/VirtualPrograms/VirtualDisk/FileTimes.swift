@@ -15,6 +15,7 @@ package final class FileTimes {
   private var table: [FileID: StatusResult.Times] = [:]
   /// Replaced in the same results as the timestamps.
   package let numbers = FileNumbers()
+  private var newFiles = NewFiles()
   /// The virtual date at which the run starts, in nanoseconds since 1970.
   private let startTime: Int
   /// The real time at which the run starts. A newer file without an entry was created by Eddy or by Linux.
@@ -84,7 +85,9 @@ package final class FileTimes {
         let isNew = flags.isTemporary || existing == nil && FileStatus(path, followsLink: true)?.id == file.id
         guard isNew else { return flags.truncates ? modified(file, at: now) : () }
         add(file, at: now)
-        if !flags.isTemporary { modified(directory(of: path), at: now) }
+        guard !flags.isTemporary else { return }
+        modified(directory(of: path), at: now)
+        newFiles.created(file, at: path)
       }
     case .mkdir(let name):
       return path(name).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
@@ -95,7 +98,9 @@ package final class FileTimes {
       // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
       return onSuccess { [self] _ in
         for path in paths {
-          update(FileStatus(path), at: now)
+          let file = FileStatus(path)
+          if let file { newFiles.named(file, path) }
+          update(file, at: now)
           modified(directory(of: path), at: now)
         }
       }

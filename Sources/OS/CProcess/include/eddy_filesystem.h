@@ -20,6 +20,8 @@ typedef struct {
   eddy_file_attributes attributes;
   uint64_t device, inode, links;
   int64_t size;
+  /// The bytes that the file occupies on its disk.
+  int64_t allocated;
   /// The time of the last change of any kind, in nanoseconds. No program can set it.
   uint64_t changed;
 } eddy_file_status;

@@ -1,0 +1,25 @@
+import EddyProcess
+import EddyVirtualKernel
+
+/// Reports the regular files that the programs of a run create on the host file system.
+package struct NewFiles {
+  /// Gets each real path that such a file is given. Set before the first run, and never again.
+  nonisolated(unsafe) package static var observer: ((_ path: String, _ inode: UInt64) -> Void)?
+
+  private var files: Set<FileID> = []
+
+  mutating func created(_ file: FileStatus, at path: String) {
+    guard Self.observer != nil else { return }
+    files.insert(file.id)
+    named(file, path)
+  }
+
+  /// Takes a path that was renamed or linked. Files that existed before the run are ignored.
+  func named(_ file: FileStatus, _ path: String) {
+    // On the host, a path in a node's private mount leads to another file, or to none.
+    guard files.contains(file.id), let real = Paths.real(path), FileStatus(real)?.id == file.id else {
+      return
+    }
+    Self.observer?(real, file.inode)
+  }
+}
