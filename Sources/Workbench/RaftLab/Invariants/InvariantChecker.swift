@@ -23,8 +23,22 @@ struct InvariantChecker {
         checker.cluster.apply(change)
         finding.moment = Anomaly.Moment(time: change.time, node: change.node)
         finding.cluster = checker.cluster
+        let isAboutVotes = [.twoVotes, .leaderWithoutVotes].contains(RaftRule(rawValue: finding.name))
+        if isAboutVotes, let consequence = twoLeaders(in: trace) { finding.facts.append(consequence) }
         return finding
       }
+    }
+    return nil
+  }
+
+  /// A sentence on the first term with two leaders, which is the harm that wrong votes do.
+  private static func twoLeaders(in trace: RaftTrace) -> String? {
+    var leaders: [Int: Int] = [:]
+    for change in trace.changes {
+      guard let state = change.state, state.role == .leader,
+        let other = leaders.updateValue(change.node, forKey: state.term), other != change.node
+      else { continue }
+      return "By \(change.time.seconds), \(trace.nodes[other]) and \(trace.nodes[change.node]) had both led term \(state.term) (two-leaders)."
     }
     return nil
   }
