@@ -1,6 +1,8 @@
 import ArgumentParser
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
+import EddyRaftLab
 import EddyRun
 import EddyRunner
 import EddyStore
@@ -10,7 +12,7 @@ struct ChallengeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "challenge",
     abstract:
-      "Run a Gossip Glomers challenge against your program.",
+      "Run a Gossip Glomers challenge or a step of the Raft lab.",
     discussion: """
       Runs one of Fly.io's Gossip Glomers challenges with its official flags, and compares the run's \
       statistics with the challenge's limits. Without arguments, 'eddy challenge' shows which challenges you \
@@ -22,6 +24,12 @@ struct ChallengeCommand: ParsableCommand {
         eddy challenge 3d --bin ./node.py --simulate
         eddy challenge --all --bin ./{workload}.py
 
+      The challenges raft-1 to raft-7 are the steps of the Raft lab, and 'raft' runs all steps up to the \
+      first failure. A step runs several fault schedules, always in virtual time.
+
+        eddy challenge raft-3 --bin ./node.py
+        eddy challenge raft-3 --bin ./node.py --schedule churn --seeds 1..100
+
       Exits with code 0 if the challenge is solved, and with code 1 if it is not. Exit codes other than 0 \
       and 1 mean the same as for 'eddy test'.
       """)
@@ -29,7 +37,7 @@ struct ChallengeCommand: ParsableCommand {
   @Argument(
     help: ArgumentHelp(
       """
-      The challenge to run, such as 3d or broadcast-3d. Without a challenge number, Eddy shows the status of \
+      The challenge to run, such as 3d, broadcast-3d or raft-1. Without a challenge number, Eddy shows the status of \
       all challenges.
       """,
       valueName: "number"))
@@ -41,7 +49,7 @@ struct ChallengeCommand: ParsableCommand {
       valueName: "path"))
   var bin: String?
 
-  @Flag(help: "Run all challenges in order.")
+  @Flag(help: "Run all challenges in order, except the Raft lab.")
   var all = false
 
   @Flag(
@@ -54,9 +62,23 @@ struct ChallengeCommand: ParsableCommand {
   var simulate = false
 
   @Option(
-    help: ArgumentHelp("The seeds to test with --simulate. (default: 1..10)", valueName: "range"),
+    help: ArgumentHelp(
+"The seeds to test with --simulate, or in each Raft schedule. (default: 1..10, or as --list shows)", valueName: "range"),
     transform: SimulationFlags.range)
   var seeds: ClosedRange<UInt64>?
+
+  @Option(help: ArgumentHelp("Run only this schedule of a Raft step.", valueName: "name"))
+  var schedule: String?
+
+  @Flag(help: "Print each schedule of a Raft step: its name, its number of seeds, and its command.")
+  var list = false
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The shortest election timeout of your Raft node. All schedules scale with it. (default: 300)",
+      valueName: "ms"))
+  var electionTimeout: Int?
 
   @Option(
     help: ArgumentHelp("The results directory. (default: store)", valueName: "directory"),
@@ -74,27 +96,56 @@ struct ChallengeCommand: ParsableCommand {
   var arguments: [String] = []
 
   private var chosen: [Challenge] { all ? Challenge.all : number.map(Challenge.named) ?? [] }
+  private var raftSteps: [RaftStep] { number.map(RaftStep.named) ?? [] }
+
+  var storeFlags: [String] { store == "store" ? [] : ["--store", store] }
 
   func validate() throws {
-    if let number, Challenge.named(number).isEmpty {
-      let words = Challenge.all.map(\.word).reduce(into: [String]()) { if $0.last != $1 { $0.append($1) } }
+    if let number, Challenge.named(number).isEmpty, raftSteps.isEmpty {
+      let words = Challenge.all.map(\.word).uniqued() + RaftStep.all.map(\.name) + ["raft"]
       throw ValidationError("unknown challenge \(number). Challenges: \(words.joined(separator: ", "))")
     }
     if all, number != nil { throw ValidationError("specify either a challenge or --all, not both") }
-    if chosen.isEmpty, bin != nil {
+    try validateRaftFlags()
+    if !all, number == nil, bin != nil {
       throw ValidationError("no challenge specified. Example: eddy challenge 1 --bin \(bin!.shellQuoted)")
     }
-    if !chosen.isEmpty, bin == nil {
+    if all || number != nil, bin == nil, !list {
       throw ValidationError(
         "specify your program with --bin. Example: eddy challenge \(number ?? "--all") --bin ./node.py")
     }
-    if seeds != nil, !simulate {
+    if seeds != nil, !simulate, raftSteps.isEmpty {
       throw ValidationError("--seeds requires --simulate")
+    }
+  }
+
+  private func validateRaftFlags() throws {
+    guard let step = raftSteps.first else {
+      let flags = [("--schedule", schedule != nil), ("--list", list), ("--election-timeout", electionTimeout != nil)]
+      guard let flag = flags.first(where: \.1)?.0 else { return }
+      throw ValidationError("\(flag) requires a step of the Raft lab, such as raft-1")
+    }
+    let timeouts = RaftStep.electionTimeouts
+    if let electionTimeout, !timeouts.contains(electionTimeout) {
+      throw ValidationError("--election-timeout must be from \(timeouts.lowerBound) to \(timeouts.upperBound) ms")
+    }
+    if let seeds, seeds.count > RaftChallenge.seedLimit {
+      throw ValidationError("--seeds must have at most \(RaftChallenge.seedLimit.grouped) seeds")
+    }
+    guard let schedule else { return }
+    guard raftSteps.count == 1 else { throw ValidationError("--schedule requires one step, such as raft-1") }
+    let names = step.schedules.map(\.name)
+    guard names.contains(schedule) else {
+      throw ValidationError("\(step.name) has no schedule \(schedule). Schedules: \(names.joined(separator: ", "))")
     }
   }
 
   func run() throws {
     let console = Console()
+    if !raftSteps.isEmpty {
+      let challenge = RaftChallenge(command: self, steps: raftSteps, console: console)
+      return list ? challenge.list() : try challenge.run()
+    }
     guard !chosen.isEmpty else { return try showTable(on: console) }
     if simulate { try Runner.checkMachine(alternative: "without --simulate, this command") }
     var rows: [ChallengeTable.Row] = []
@@ -117,15 +168,18 @@ struct ChallengeCommand: ParsableCommand {
   private func showTable(on console: Console) throws {
     let table = try ChallengeTable(readingRunsIn: "\(store)/challenges")
     console.report(String(table.text.dropLast()))
-    guard let next = table.rows.first(where: { !$0.isSolved }) else { return }
-    console.report("Next: eddy challenge \(next.challenge.word) --bin ./node.py")
+    let raft = RaftProgress(store: store)
+    console.report("\n\(raft.table)\n")
+    let unsolved = [table.rows.first { !$0.isSolved }?.challenge.word, raft.firstUnsolved?.name].compactMap(\.self)
+    guard let next = raft.isStarted ? unsolved.last : unsolved.first else { return }
+    console.report("Next: eddy challenge \(next) --bin ./node.py")
   }
 
   /// The command that takes a challenge as this one has taken another, with a program that serves its workload.
   private func proposal(of challenge: Challenge, after solved: Challenge) -> String {
     func command(_ program: String, _ arguments: [String]) -> String {
       let flags =
-        ["--bin", program] + (simulate ? ["--simulate"] : []) + (store == "store" ? [] : ["--store", store])
+        ["--bin", program] + (simulate ? ["--simulate"] : []) + storeFlags
       let words =
         ["eddy", "challenge", challenge.word] + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
       return words.map(\.shellQuoted).joined(separator: " ")
@@ -174,26 +228,17 @@ extension ChallengeCommand {
     return .init(challenge, try ResultsReader.read(run).map(RunFigures.init))
   }
 
-  /// Runs another command of this program to its end. It gets the signals that this process gets.
+  /// Prints and runs a command of a challenge.
   private func run(
     _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console
   ) throws -> ChildProcess.Exit {
     func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
     let words =
-      [command] + flags + ["--bin", filled(bin!)]
-      + (store == "store" ? [] : ["--store", store])
+      [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
+      + storeFlags
       + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
     console.report("Challenge \(challenge.word): eddy \(words.map(\.shellQuoted).joined(separator: " "))")
-    let loop = try EventLoop()
-    let child = try ChildProcess(
-      "/proc/self/exe", words, standardInput: Descriptor(duplicating: 0),
-      standardOutput: Descriptor(duplicating: 1),
-      standardError: Descriptor(duplicating: 2))
-    let signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { child.signal($0) }
-    defer { loop.remove(signals) }
-    try child.onExit(on: loop) { _ in loop.stop() }
-    try loop.run()
-    return child.exit ?? .unknown
+    return try ChildProcess.runThisProgram(words)
   }
 }
 

@@ -113,6 +113,10 @@ public struct Challenge: Sendable {
   /// nothing of latencies and computation, which no real machine is without. See `SimulationPlan.drawTiming`.
   static let searchFlags = ["--draw-timing"]
 
+  /// The flags that Eddy adds to those of the page. A node that forwards requests to the service `lin-kv` has not implemented
+  /// consensus.
+  var restrictions: [String] { name == "lin-kv" ? ["--no-services"] : [] }
+
   /// The word for it on the command line.
   var word: String { number == "-" ? name : number }
 

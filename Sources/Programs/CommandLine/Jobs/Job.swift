@@ -26,12 +26,17 @@ struct Job {
     /// What it printed for people.
     var lines: [String] = []
     var duration = Duration.zero
+
+    /// Whether it was stopped for a reason that says nothing about its nodes.
+    var wasCanceled: Bool { wasStopped && excess == nil }
   }
 
   /// The command and its flags.
   var arguments: [String]
   /// With bounds, standard error is kept in ``End/lines`` instead of shown.
   var bounds: Bounds?
+  /// Asked whenever another job ends. A job that is no longer needed is stopped.
+  var isNeeded: () -> Bool = { true }
   var reported: (JSONFields) -> Void
   var ended: (End) -> Void
 }
@@ -81,6 +86,8 @@ final class RunningJob {
     child.signal(.terminate)
     after(Self.grace) { self.child.signalGroup(.kill) }
   }
+
+  func stopIfUnneeded() { if !end.wasStopped, !job.isNeeded() { stop() } }
 
   private func take(_ event: LineInput.Event) {
     switch event {

@@ -16,7 +16,8 @@ final class JobQueue {
   private var interruption: Signal?
   private var problem: Errno?
 
-  /// - Parameter next: The job for a free slot, from 0 to `atOnce - 1`; nil if there is none.
+  /// - Parameter next: The job for a free slot, from 0 to `atOnce - 1`; nil if there is none. It is asked again whenever a
+  ///   job ends.
   init(atOnce: Int, next: @escaping (_ slot: Int) -> Job?) throws(Errno) {
     loop = try EventLoop()
     running = Array(repeating: nil, count: atOnce)
@@ -45,11 +46,12 @@ final class JobQueue {
   }
 
   private func fill(_ slot: Int) {
-    running[slot] = nil
     guard interruption == nil, problem == nil, let job = next(slot) else { return }
     do throws(Errno) {
       running[slot] = try RunningJob(job, on: loop) { [unowned self] in
-        fill(slot)
+        running[slot] = nil
+        for job in running { job?.stopIfUnneeded() }
+        for free in running.indices where running[free] == nil { fill(free) }
         if isIdle { loop.stop() }
       }
     } catch {

@@ -1,0 +1,168 @@
+import ArgumentParser
+import EddyCheckers
+import EddyEventLoop
+import EddyHistory
+import EddyProcess
+import EddyProcessCluster
+import EddyRaftLab
+import EddyRun
+import EddyRunner
+
+/// `eddy challenge raft-3`: runs steps of the Raft lab, and prints their verdicts.
+struct RaftChallenge {
+  /// The most seeds for one schedule.
+  static let seedLimit = 1_000_000
+  /// The most reasons that are shown for an Unknown verdict.
+  private static let gapLimit = 4
+
+  let command: ChallengeCommand
+  let steps: [RaftStep]
+  let console: Console
+
+  func list() {
+    for step in steps {
+      for schedule in schedules(of: step) {
+        let name = steps.count > 1 ? "\(step.name)/\(schedule.name)" : schedule.name
+        let line = ThisProgram.command(["simulate"] + arguments(of: schedule, in: step))
+        console.pass("\(name)\t\(seeds(of: schedule).count)\t\(line)")
+      }
+    }
+  }
+
+  /// Runs the steps up to the first failure. Throws the exit code unless all schedules pass.
+  func run() throws {
+    try checkPrograms()
+    try Runner.checkMachine()
+    var firstUnknown: RaftStep?
+    var shownGaps: Set<String> = []
+    for step in steps {
+      if step.number != steps[0].number { console.report("") }
+      let sweeps = try sweep(step)
+      let verdict = Validity.merge(sweeps.compactMap(\.verdict))
+      record(verdict, of: step)
+      if let failed = sweeps.first(where: { $0.verdict == .invalid }), let problem = failed.problem {
+        throw try explain(problem.finding.seed, of: failed, in: step)
+      }
+      if verdict == .unknown {
+        firstUnknown = firstUnknown ?? step
+        reportGaps(of: sweeps, in: step, shown: &shownGaps)
+      } else if let name = command.schedule {
+        console.report("\nSchedule \(name) passed. To solve \(step.name), run all of its schedules.")
+        return console.report("Next: \(commandLine(for: step))")
+      } else {
+        console.report("\nChallenge \(step.name) is solved.")
+      }
+    }
+    guard let next = firstUnknown ?? RaftStep.all.first(where: { $0.number - 1 == steps.last?.number }) else {
+      return console.report("Next: run 'eddy challenge' to see the status of all challenges")
+    }
+    console.report("Read: \(next.chapter)\nNext: \(commandLine(for: next))")
+    if firstUnknown != nil { throw ExitCode(1) }
+  }
+
+  private func checkPrograms() throws {
+    guard let bin = command.bin else { return }
+    for workload in steps.flatMap(schedules).map(\.workload).uniqued() {
+      do {
+        _ = try Program(ofNodes: [bin.replacing("{workload}", with: workload)], arguments: [])
+      } catch {
+        throw ValidationError("\(error)")
+      }
+    }
+  }
+
+  private func sweep(_ step: RaftStep) throws -> [ScheduleSweep] {
+    console.report("Challenge \(step.name): \(step.title)")
+    let sweep = StepSweep(
+      schedules(of: step).map {
+        ScheduleSweep($0, seeds: Array(seeds(of: $0)), arguments: arguments(of: $0, in: step))
+      })
+    sweep.finished = { if !$0.isSkipped, $0.abortReason == nil { console.report($0.line) } }
+    let queue = try JobQueue(atOnce: System.processorCount) { slot in
+      if let current = sweep.current { console.show("running  \(current.schedule.name)") }
+      return sweep.nextJob(in: slot)
+    }
+    defer { console.clear() }
+    if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
+    if let reason = sweep.schedules.compactMap(\.abortReason).first {
+      console.print("error: \(reason)")
+      throw ExitCode.notCarriedOut
+    }
+    return sweep.schedules
+  }
+
+  private func record(_ verdict: Validity, of step: RaftStep) {
+    // A single schedule can only show that the step is not solved.
+    guard command.schedule == nil || verdict == .invalid else { return }
+    do {
+      try RaftProgress(store: command.store).record(verdict, of: step)
+    } catch {
+      console.print("warning: cannot record the result in \(command.store): \(error)")
+    }
+  }
+
+  /// Replays a failing seed as a stored run, which prints its explanation. Returns the exit code.
+  private func explain(_ seed: UInt64, of sweep: ScheduleSweep, in step: RaftStep) throws -> ExitCode {
+    console.report("\nReplaying seed \(seed) of \(sweep.schedule.name):\n")
+    var code = ExitCode(1)
+    switch try ChildProcess.runThisProgram(sweep.command(for: seed, flags: command.storeFlags)) {
+    case .code(1): break
+    case .code(0), .code(2):
+      console.report(
+        """
+        warning: seed \(seed) failed at first, but not when it was replayed.
+          The run depends on more than its seed, for example on files that concurrent runs share.
+        """)
+    case .code(ExitCode.notCarriedOut.rawValue), .unknown: code = .notCarriedOut
+    case .code(let other): return ExitCode(other)
+    case .signal(let signal): return ExitCode(interruptedBy: signal)
+    }
+    console.report(
+      """
+
+      Challenge \(step.name) is not solved: the schedule \(sweep.schedule.name) failed with seed \(seed).
+      Read: \(step.chapter)
+      Next: run 'eddy open' to inspect the run, and fix your node.
+      Then: \(commandLine(for: step))
+      """)
+    return code
+  }
+
+  private func reportGaps(of sweeps: [ScheduleSweep], in step: RaftStep, shown: inout Set<String>) {
+    let gaps = sweeps.gaps.filter { shown.insert($0.reason).inserted }
+    let ending = gaps.isEmpty ? ", for the reasons above." : ": no seed failed, but evidence is missing."
+    console.report("\nChallenge \(step.name) has an unknown result\(ending)")
+    for gap in gaps.prefix(Self.gapLimit) { console.report("  \(gap.line)") }
+    if gaps.count > Self.gapLimit {
+      console.report("  … and \((gaps.count - Self.gapLimit).counted("more reason")).")
+    }
+    if !gaps.isEmpty, let sweep = sweeps.first(where: { $0.problem != nil }), let problem = sweep.problem {
+      console.report("replay: \(ThisProgram.command(sweep.command(for: problem.finding.seed)))")
+    }
+  }
+
+  // MARK: Command lines
+
+  private func schedules(of step: RaftStep) -> [RaftSchedule] {
+    step.schedules.filter { command.schedule == nil || $0.name == command.schedule }
+  }
+
+  private func seeds(of schedule: RaftSchedule) -> ClosedRange<UInt64> {
+    command.seeds ?? 1...UInt64(schedule.seedCount)
+  }
+
+  private func arguments(of schedule: RaftSchedule, in step: RaftStep) -> [String] {
+    let program = command.bin.map { NodeCommand(bins: [$0], arguments: step.nodeArguments(command.arguments)) }
+    return schedule.arguments(electionTimeout: command.electionTimeout ?? RaftStep.standardElectionTimeout)
+      + (program?.replacing("{workload}", with: schedule.workload).words ?? [])
+  }
+
+  /// The command that runs a whole step with this command's program.
+  private func commandLine(for step: RaftStep) -> String {
+    let timeout = command.electionTimeout.map { ["--election-timeout", "\($0)"] } ?? []
+    let seeds = command.seeds.map { ["--seeds", "\($0.lowerBound)..\($0.upperBound)"] } ?? []
+    let program = NodeCommand(bins: [command.bin].compactMap(\.self), arguments: command.arguments)
+    let flags = timeout + seeds + command.storeFlags
+    return ThisProgram.command(["challenge", step.name] + flags + program.words)
+  }
+}

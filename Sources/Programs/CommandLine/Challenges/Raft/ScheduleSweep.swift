@@ -1,0 +1,157 @@
+import EddyCheckers
+import EddyHistory
+import EddyProcess
+import EddyRaftLab
+
+/// The seeds of one schedule, each in a separate job, with the verdict that `eddy simulate --seeds` gives them.
+///
+/// The result does not depend on the order in which the jobs end.
+final class ScheduleSweep {
+  /// A seed that is not valid.
+  struct Problem {
+    var finding: SweepFinding
+    var end: Job.End
+
+    private static let limitAnomalies: Set<Substring> = [
+      "needless-election", "too-many-messages", "too-many-bytes", "too-slow", "reads-in-log",
+      "directory-too-large", "follower-behind",
+    ]
+
+    /// The names of a failure's anomalies, without the notes that follow them.
+    var symptom: Substring { finding.text.prefix { $0 != ";" } }
+
+    /// Whether the node was only too slow or too wasteful.
+    var isMissedLimit: Bool {
+      finding.kind == .failing && symptom.split(separator: ", ").allSatisfy(Self.limitAnomalies.contains)
+    }
+  }
+
+  let schedule: RaftSchedule
+  /// Whether a missed limit costs only separate points. Later seeds then still run, because they may break a safety rule.
+  let isSeparate: Bool
+  private let seeds: [UInt64]
+  /// The flags of `eddy simulate` without a seed, and the program.
+  private let arguments: [String]
+
+  private var startedCount = 0
+  private var running: Set<Int> = []
+  /// The index of the first seed known to end the sweep.
+  private var stopIndex: Int?
+  /// By the index of the seed.
+  private var problemsByIndex: [Int: Problem] = [:]
+  private var checks = SweepChecks()
+  private var isReproducible = true
+  /// Why no seed can run on this machine; nil if seeds can run.
+  private(set) var abortReason: String?
+  /// The total time of the jobs.
+  private(set) var duration = Duration.zero
+  /// Whether an earlier schedule has failed, so that this schedule has no result.
+  var isSkipped = false
+
+  init(_ schedule: RaftSchedule, seeds: [UInt64], arguments: [String], isSeparate: Bool = false) {
+    (self.schedule, self.seeds, self.arguments, self.isSeparate) = (schedule, seeds, arguments, isSeparate)
+  }
+
+  // MARK: Running
+
+  var hasStopped: Bool { stopIndex != nil }
+  var isOver: Bool { !needs(startedCount) && !running.contains(where: needs) }
+
+  private func needs(_ index: Int) -> Bool { !isSkipped && index <= stopIndex ?? seeds.count - 1 }
+
+  /// The arguments of `eddy` that run one seed and store the run.
+  func command(for seed: UInt64, flags: [String] = []) -> [String] {
+    ["simulate", "--seed", "\(seed)"] + flags + arguments
+  }
+
+  /// The job of the next seed; nil if no more seeds are needed.
+  func nextJob(flags: [String], bounds: Job.Bounds?, then: @escaping () -> Void) -> Job? {
+    guard needs(startedCount) else { return nil }
+    let (index, seed) = (startedCount, seeds[startedCount])
+    startedCount += 1
+    running.insert(index)
+    var reports: [JSONFields] = []
+    return Job(
+      arguments: ["simulate", "--seeds", "\(seed)..\(seed)"] + flags + arguments, bounds: bounds,
+      isNeeded: { self.needs(index) }, reported: { reports.append($0) },
+      ended: { end in
+        guard !end.wasCanceled else { return }
+        self.running.remove(index)
+        self.take(reports, end, at: index)
+        then()
+      })
+  }
+
+  private func take(_ reports: [JSONFields], _ end: Job.End, at index: Int) {
+    duration += end.duration
+    for evidence in reports.compactMap({ SeedEvidence($0) }) { checks.add(evidence) }
+    let findings = reports.compactMap { SweepFinding($0) }
+    if findings.contains(where: { $0.kind == .doubtful }) { isReproducible = false }
+    var finding = findings.last { $0.kind != .doubtful }
+    if end.excess != nil || !reports.contains(where: { $0.number("ran") != nil }) {
+      abortReason = abortReason ?? reports.compactMap { $0.text("aborted") }.first
+      let text = end.excess == nil ? "its process exited early (\(end.exit))" : "exceeded a resource limit"
+      finding = SweepFinding(seed: seeds[index], kind: .ended, text: text)
+    }
+    guard let finding else { return }
+    let problem = Problem(finding: finding, end: end)
+    problemsByIndex[index] = problem
+    if finding.kind.isUnknown || isSeparate && problem.isMissedLimit { return }
+    stopIndex = min(index, stopIndex ?? index)
+  }
+
+  // MARK: The result, once the sweep is over
+
+  private var problems: [Problem] { problemsByIndex.sorted { $0.key < $1.key }.map(\.value) }
+
+  private var conclusion: SweepConclusion {
+    SweepConclusion(
+      SweepCounts(problems.map(\.finding)), checks,
+      .init(seedCount: seeds.count, isComplete: true, isWhole: true, areDrawn: false, requiresSeen: false))
+  }
+
+  /// Nil if the schedule was skipped.
+  var verdict: Validity? { isSkipped ? nil : conclusion.verdict }
+
+  /// The seed to look at first; nil if the schedule has passed or was skipped.
+  var problem: Problem? {
+    guard let verdict, verdict != .valid else { return nil }
+    if let stopIndex { return problemsByIndex[stopIndex] }
+    let problems = problems
+    return problems.first { $0.finding.kind == .failing }
+      ?? problems.first { $0.finding.kind == .undecided } ?? problems.first
+  }
+
+  /// Why the verdict is Unknown; empty for any other verdict.
+  var gaps: [String] {
+    guard verdict == .unknown else { return [] }
+    let gaps = checks.evidence.gaps(isWhole: true, needsCatalog: false)
+    guard let finding = problem?.finding, gaps.isEmpty || finding.kind == .undecided,
+      !gaps.contains(where: { $0.dropFirst().contains(finding.text.dropFirst().prefix(40)) })
+    else { return gaps }
+    return ["in seed \(finding.seed), \(finding.text)"] + gaps
+  }
+
+  /// Such as `passed   churn (10 seeds)`.
+  var line: String {
+    let count = "(\(seeds.count.counted("seed"))\(isReproducible ? "" : ", not reproducible"))"
+    return switch verdict {
+    case .valid: "passed   \(schedule.name) \(count)"
+    case .unknown: "unknown  \(schedule.name) \(count)"
+    case .invalid:
+      "failed   \(schedule.name)" + (problem.map { " (seed \($0.finding.seed)): \($0.symptom)" } ?? "")
+    case nil: "not run  \(schedule.name)"
+    }
+  }
+}
+
+extension [ScheduleSweep] {
+  /// Each reason for an Unknown verdict once, with the schedules that have it.
+  var gaps: [(reason: String, line: String)] {
+    let all = flatMap { sweep in sweep.gaps.map { (schedule: sweep.schedule.name, text: $0) } }
+    return all.map(\.text.withoutQuantities).uniqued().map { reason in
+      let same = all.filter { $0.text.withoutQuantities == reason }
+      return (reason, "\(same.map(\.schedule).uniqued().enumerated(limit: 4)): \(same[0].text)")
+    }
+  }
+}
