@@ -69,6 +69,15 @@ static const struct {
     {"Shell/node.sh", (const unsigned char[]){
 #embed "../../../Examples/Nodes/Shell/node.sh" suffix(, 0)
     }},
+    {"Raft/node.py", (const unsigned char[]){
+#embed "../../../Examples/Raft/node.py" suffix(, 0)
+    }},
+    {"Raft/runtime.py", (const unsigned char[]){
+#embed "../../../Examples/Raft/runtime.py" suffix(, 0)
+    }},
+    {"Raft/README.md", (const unsigned char[]){
+#embed "../../../Examples/Raft/README.md" suffix(, 0)
+    }},
 };
 
 const unsigned char *eddy_template(const char *path) {

@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyCompose
 import EddyEventLoop
 import EddyProcess
+import EddyRaftLab
 import EddyRun
 
 /// Writes a directory with a node or with test commands to start from.
@@ -12,15 +13,16 @@ struct NewCommand: ParsableCommand {
     discussion: """
         eddy new broadcast
         eddy new 3a --language go my-broadcast
+        eddy new raft
         eddy new compose
 
-      Starter nodes in Python exist for every workload. In languages other than Python, starter nodes exist \
+      Starter nodes in Python exist for every workload, and for the Raft lab. In languages other than Python, starter nodes exist \
       only for echo and broadcast.
 
       'eddy new compose' writes test commands for the Compose file in the working directory.
       """)
 
-  @Argument(help: "A workload such as broadcast, a challenge such as 3a, or compose.")
+  @Argument(help: "A workload such as broadcast, a challenge such as 3a, raft, or compose.")
   var workload: String
 
   @Argument(
@@ -41,10 +43,12 @@ struct NewCommand: ParsableCommand {
       throw ValidationError("-f and --env-file apply only to 'eddy new compose'")
     }
     let language = language ?? .python
+    if !RaftStep.named(workload).isEmpty { return try writeRaftNode(in: language) }
     let workload = Challenge.named(workload).first?.workload ?? workload.lowercased()
     guard WorkloadRegistry.names.contains(workload) else {
       throw ValidationError(
-        "unknown workload \(workload). Workloads: \(WorkloadRegistry.names.joined(separator: ", "))")
+        "unknown workload \(workload). Workloads: \(WorkloadRegistry.names.joined(separator: ", ")). "
+ + "For the Raft lab, use 'eddy new raft'")
     }
     guard let template = NodeTemplate(workload, in: language) else {
       throw ValidationError(
@@ -57,6 +61,22 @@ struct NewCommand: ParsableCommand {
     let folder = folder ?? workload
     try create(template.files, in: folder, for: workload)
     Console().report("Next: cd \(folder.shellQuoted) && ./test.sh")
+  }
+
+  private func writeRaftNode(in language: TemplateLanguage) throws {
+    let first = RaftStep.all[0]
+    guard language == .python else {
+      throw ValidationError(
+        """
+        the Raft starter node exists only in Python, but the lab accepts any language. For a \(language.title) node \
+        that reads and sends messages, run 'eddy new echo --language \(language.rawValue) raft'. Then follow \
+        \(first.chapter)
+        """)
+    }
+    let folder = folder ?? "raft"
+    try create(NodeTemplate.raftFiles, in: folder, for: "raft")
+    Console().report(
+      "Read: \(first.chapter)\nNext: cd \(folder.shellQuoted) && eddy challenge \(first.name) --bin ./node.py")
   }
 
   private func writeComposeTests() throws {

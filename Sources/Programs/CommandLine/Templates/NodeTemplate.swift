@@ -31,6 +31,13 @@ struct NodeTemplate {
     ]
   }
 
+  /// The starter node of the Raft lab, from `Examples/Raft`.
+  static var raftFiles: [File] {
+    ["node.py", "runtime.py", "README.md"].map {
+      File(name: $0, text: text(of: "Raft/\($0)"), isExecutable: $0 == "node.py")
+    }
+  }
+
   private static func text(of path: String) -> String {
     guard let text = eddy_template(path) else { preconditionFailure("\(path) is not embedded") }
     return String(cString: text)
