@@ -198,8 +198,8 @@ let package = Package(
       "CommandLine", in: "Programs/", simulator, system,
       [
         "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
-        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualKernel", "EddyVirtualProcesses",
-        argumentParser,
+        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel",
+        "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
 

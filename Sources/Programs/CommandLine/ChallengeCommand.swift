@@ -63,7 +63,8 @@ struct ChallengeCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-"The seeds to test with --simulate, or in each Raft schedule. (default: 1..10, or as --list shows)", valueName: "range"),
+      "The seeds to test with --simulate, or in each Raft schedule. (default: 1..10, or as --list shows)",
+      valueName: "range"),
     transform: SimulationFlags.range)
   var seeds: ClosedRange<UInt64>?
 
@@ -121,13 +122,16 @@ struct ChallengeCommand: ParsableCommand {
 
   private func validateRaftFlags() throws {
     guard let step = raftSteps.first else {
-      let flags = [("--schedule", schedule != nil), ("--list", list), ("--election-timeout", electionTimeout != nil)]
+      let flags = [
+        ("--schedule", schedule != nil), ("--list", list), ("--election-timeout", electionTimeout != nil),
+      ]
       guard let flag = flags.first(where: \.1)?.0 else { return }
       throw ValidationError("\(flag) requires a step of the Raft lab, such as raft-1")
     }
     let timeouts = RaftStep.electionTimeouts
     if let electionTimeout, !timeouts.contains(electionTimeout) {
-      throw ValidationError("--election-timeout must be from \(timeouts.lowerBound) to \(timeouts.upperBound) ms")
+      throw ValidationError(
+        "--election-timeout must be from \(timeouts.lowerBound) to \(timeouts.upperBound) ms")
     }
     if let seeds, seeds.count > RaftChallenge.seedLimit {
       throw ValidationError("--seeds must have at most \(RaftChallenge.seedLimit.grouped) seeds")
@@ -136,7 +140,8 @@ struct ChallengeCommand: ParsableCommand {
     guard raftSteps.count == 1 else { throw ValidationError("--schedule requires one step, such as raft-1") }
     let names = step.schedules.map(\.name)
     guard names.contains(schedule) else {
-      throw ValidationError("\(step.name) has no schedule \(schedule). Schedules: \(names.joined(separator: ", "))")
+      throw ValidationError(
+        "\(step.name) has no schedule \(schedule). Schedules: \(names.joined(separator: ", "))")
     }
   }
 
@@ -170,7 +175,8 @@ struct ChallengeCommand: ParsableCommand {
     console.report(String(table.text.dropLast()))
     let raft = RaftProgress(store: store)
     console.report("\n\(raft.table)\n")
-    let unsolved = [table.rows.first { !$0.isSolved }?.challenge.word, raft.firstUnsolved?.name].compactMap(\.self)
+    let unsolved = [table.rows.first { !$0.isSolved }?.challenge.word, raft.firstUnsolved?.name].compactMap(
+      \.self)
     guard let next = raft.isStarted ? unsolved.last : unsolved.first else { return }
     console.report("Next: eddy challenge \(next) --bin ./node.py")
   }

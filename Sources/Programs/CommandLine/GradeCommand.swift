@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyProcessCluster
+import EddyRaftLab
 import EddyReport
 import EddyRun
 import EddyRunner
@@ -14,7 +15,7 @@ struct GradeCommand: ParsableCommand {
     commandName: "grade",
     abstract: "Grade submissions against a grading plan.",
     discussion: """
-      The grading plan lists the challenges to run, with their seeds, performance limits and points. Runs \
+      The grading plan lists the challenges or Raft steps to run, with their seeds, limits and points. Runs \
       use virtual time, so a submission gets the same score every time. See docs/guides/grade-a-course.md \
       for the plan format.
 
@@ -86,25 +87,22 @@ struct GradeCommand: ParsableCommand {
     let plan = try readPlan()
     if !realTime { try Runner.checkMachine(alternative: "with --real-time, this command") }
     let folder = GradeFolder(path: output)
-    try folder.checkWritable()
-    for task in plan.tasks { try checkArguments(of: task) }
+    for entry in plan.entries { try checkArguments(of: entry) }
     let earlier = try folder.read().map { Submission(name: $0.submission, path: $0.path ?? "") }
     let submissions = Submission.named(
       submissions.isEmpty ? [""] : submissions, after: earlier.filter { !$0.path.isEmpty },
       reserved: GradeFolder.files)
-    let runs = submissions.flatMap { submission in
-      plan.tasks.flatMap { task in task.seeds.map { GradedRun(submission: submission, task: task, seed: $0) }
-      }
-    }
-    let results = try carryOut(runs, within: plan.bounds, console)
+    try folder.checkWritable(for: submissions)
+    for warning in warnings(on: plan) { console.print("warning: \(warning)") }
+    let results = try GradingQueue(plan: plan, jobCount: jobCount, console: console)
+      .run(submissions.map { ($0.name, setup(of: $0, within: plan.bounds)) })
     let digest = plan.digest
-    let grades = submissions.map { submission in
+    let grades = zip(submissions, results).map { submission, runs in
       Grade(
-        submission: submission.name,
-        runs: runs.indices.filter { runs[$0].submission == submission }.compactMap { results[$0] },
-        path: Submission.place(of: submission.path), planDigest: digest)
+        submission: submission.name, runs: runs, path: Submission.place(of: submission.path),
+        planDigest: digest)
     }
-    console.report(String(grades.markdown.dropLast()))
+    console.report(String(grades.consoleText.dropLast()))
     let kept = try folder.add(grades, title: plan.name)
     if !kept.isEmpty {
       let others = kept.count(where: \.isOfOtherPlan)
@@ -113,49 +111,71 @@ struct GradeCommand: ParsableCommand {
           + (others == 0 ? "." : ", \(others) of them with a different plan."))
     }
     console.report("Results: \(output)/\(GradeFolder.files.joined(separator: ", "))")
+    let name = grades.count == 1 ? grades[0].submission : "NAME"
+    console.report("Feedback: \(output)/\(name)/grade.html, results.json (for Gradescope)")
     if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(1) }
+  }
+
+  private var jobCount: Int { realTime ? 1 : System.processorCount }
+
+  private func setup(of submission: Submission, within bounds: Job.Bounds) -> GradingSetup {
+    GradingSetup(
+      program: NodeCommand(bins: bin, arguments: arguments).replacing(
+        Self.submissionWord, with: submission.path),
+      store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime)
+  }
+
+  private func warnings(on plan: GradePlan) -> [String] {
+    var warnings: [String] = []
+    if plan.hasExampleSecret {
+      warnings.append(
+        "the plan has the example's \"secret\", so students can know the seeds. Replace the secret.")
+    }
+    if submissions.count > 1, let free = FileSystem.freeSpace(at: "/tmp"), free < jobCount * plan.bounds.disk
+    {
+      warnings.append(
+        "/tmp has only \(free / 1_000_000) MB free for \(jobCount.counted("run")) at a time, so one submission can fill it. "
+          + "Lower \"disk\" in the plan.")
+    }
+    return warnings
   }
 
   /// Refuses the mistakes that are no submission's: flags of the plan that no run takes, nodes without a program, and a
   /// missing program that all submissions are to run with. A submission whose own program is missing gets no points.
-  private func checkArguments(of task: GradePlan.Task) throws {
-    let programs = bin.map { text in
-      let (nodes, path) = Program.assignment(text.replacing("{workload}", with: task.workload))
-      let isShared = namesSubmission && !path.contains(Self.submissionWord)
-      return (nodes.isEmpty ? "" : nodes.joined(separator: ",") + "=") + (isShared ? path : "/proc/self/exe")
-    }
-    let words =
-      Array(command(of: task, seed: task.seeds[0]).dropFirst()) + programs.flatMap { ["--bin", $0] }
-    do {
-      if realTime { _ = try TestCommand.parse(words) } else { _ = try SimulateCommand.parse(words) }
-    } catch {
-      throw FileProblem("\(plan): \(task.name): \(SimulateCommand.message(for: error))")
+  private func checkArguments(of entry: GradePlan.Entry) throws {
+    switch entry {
+    case .task(let task):
+      let command = task.command(seed: task.seeds[0], isRealTime: realTime)
+      try check(Array(command.dropFirst()), of: task.name, workload: task.workload, nodeArguments: arguments)
+    case .step(let step):
+      if realTime { throw FileProblem("\(plan): \(step.name) runs only in virtual time. Remove --real-time") }
+      for schedule in step.lab.schedules {
+        // A schedule runs as a sweep, and its failing seed runs alone.
+        for seed in ["--seeds", "--seed"] {
+          try check(
+            [seed, "1"] + step.flags(of: schedule), of: step.name, workload: schedule.workload,
+            nodeArguments: step.lab.nodeArguments(arguments))
+        }
+      }
     }
   }
 
-  /// Carries out the runs, several at a time in virtual time. Returns their results by index.
-  private func carryOut(_ runs: [GradedRun], within bounds: Job.Bounds, _ console: Console) throws -> [Int:
-    Grade.Run]
-  {
-    var (waiting, results) = (runs.indices, [Int: Grade.Run]())
-    let queue = try JobQueue(atOnce: realTime ? 1 : System.processorCount) { _ in
-      console.show("\(results.count) of \(runs.count) runs")
-      guard let index = waiting.popFirst() else { return nil }
-      var run = runs[index]
-      let arguments = words(for: run)
-      return Job(
-        arguments: arguments, bounds: bounds, reported: { run.receipt = RunReceipt($0) ?? run.receipt },
-        ended: {
-          let result = run.judge($0, arguments: arguments)
-          results[index] = result
-          console.print(
-            "\(run.submission.name), \(result.challenge), seed \(result.seed): \(result.problem == nil ? "passed" : "failed")"
-          )
-        })
+  private func check(_ flags: [String], of name: String, workload: String, nodeArguments: [String]) throws {
+    let programs = bin.map { text in
+      let (nodes, path) = Program.assignment(text.replacing("{workload}", with: workload))
+      let isShared = namesSubmission && !path.contains(Self.submissionWord)
+      return (nodes.isEmpty ? "" : nodes.joined(separator: ",") + "=") + (isShared ? path : "/proc/self/exe")
     }
-    defer { console.clear() }
-    if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
-    return results
+    // Disk faults require a directory. The parser checks the flags only if the first argument begins with a dash.
+    let hasDirectory = nodeArguments.contains { $0.contains(Program.directoryWord) }
+    let words =
+      flags
+      + NodeCommand(bins: programs, arguments: hasDirectory ? ["--dir=\(Program.directoryWord)"] : []).words
+    do {
+      if realTime { _ = try TestCommand.parse(words) } else { _ = try SimulateCommand.parse(words) }
+    } catch {
+      throw FileProblem("\(plan): \(name): \(SimulateCommand.message(for: error))")
+    }
   }
 
   private func readPlan() throws -> GradePlan {
@@ -164,23 +184,5 @@ struct GradeCommand: ParsableCommand {
     } catch {
       throw FileProblem("\(plan): \(error)")
     }
-  }
-
-  /// The arguments of a run, without its programs and its store.
-  private func command(of task: GradePlan.Task, seed: UInt64) -> [String] {
-    (realTime ? ["test"] + task.flags : ["simulate"] + task.simulationFlags) + [
-      "--seed", "\(seed)", "--quiet",
-    ]
-  }
-
-  /// The arguments of the run of a job.
-  private func words(for job: GradedRun) -> [String] {
-    func filled(_ text: String) -> String {
-      text.replacing(Self.submissionWord, with: job.submission.path)
-        .replacing("{workload}", with: job.task.workload)
-    }
-    let programs = bin.flatMap { ["--bin", filled($0)] }
-    return command(of: job.task, seed: job.seed) + programs + ["--store", "\(output)/\(job.submission.name)"]
-      + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
   }
 }

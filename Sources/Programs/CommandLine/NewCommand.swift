@@ -48,7 +48,7 @@ struct NewCommand: ParsableCommand {
     guard WorkloadRegistry.names.contains(workload) else {
       throw ValidationError(
         "unknown workload \(workload). Workloads: \(WorkloadRegistry.names.joined(separator: ", ")). "
- + "For the Raft lab, use 'eddy new raft'")
+          + "For the Raft lab, use 'eddy new raft'")
     }
     guard let template = NodeTemplate(workload, in: language) else {
       throw ValidationError(
@@ -76,7 +76,8 @@ struct NewCommand: ParsableCommand {
     let folder = folder ?? "raft"
     try create(NodeTemplate.raftFiles, in: folder, for: "raft")
     Console().report(
-      "Read: \(first.chapter)\nNext: cd \(folder.shellQuoted) && eddy challenge \(first.name) --bin ./node.py")
+      "Read: \(first.chapter)\nNext: cd \(folder.shellQuoted) && eddy challenge \(first.name) --bin ./node.py"
+    )
   }
 
   private func writeComposeTests() throws {

@@ -15,13 +15,14 @@ final class DataDirectory {
   var exists: Bool { removal != nil }
 
   private static let mostRuns = 1_000
+  fileprivate static let lockSuffix = ".lock"
 
   init(isNeeded: Bool) {
     for number in 0..<(isNeeded ? Self.mostRuns : 0) {
-      let path = "/tmp/eddy-data-" + String(Self.mostRuns + number).dropFirst()
-      guard let lock = try? FileSystem.lock(path + ".lock") else { continue }
+      let path = Runner.dataDirectoryPrefix + String(Self.mostRuns + number).dropFirst()
+      guard let lock = try? FileSystem.lock(path + Self.lockSuffix) else { continue }
       self.path = path
-      removal = FileSystem.Removal(of: path, path + ".lock", lock)
+      removal = FileSystem.Removal(of: path, path + Self.lockSuffix, lock)
       return
     }
     path = "/tmp/eddy-data"
@@ -31,5 +32,16 @@ final class DataDirectory {
   /// Removes the data of the run before.
   func empty() {
     if removal != nil { try? FileSystem.removeTree(path) }
+  }
+}
+
+extension Runner {
+  /// The start of the path of every data directory.
+  package static let dataDirectoryPrefix = "/tmp/eddy-data-"
+
+  /// The directory with the data of a run that holds this file open; nil if the file is not such a lock.
+  package static func dataDirectory(lockedBy file: String) -> String? {
+    guard file.hasPrefix(dataDirectoryPrefix), file.hasSuffix(DataDirectory.lockSuffix) else { return nil }
+    return String(file.dropLast(DataDirectory.lockSuffix.count))
   }
 }

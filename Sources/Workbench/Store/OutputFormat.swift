@@ -14,6 +14,8 @@ package enum OutputFormat: String {
   case mermaid = "a Mermaid diagram"
   case trace = "a trace file"
   case gradeSummary = "a grade summary"
+  case gradeTable = "a table of grades that Eddy wrote"
+  case gradescope = "a Gradescope file that Eddy wrote"
 
   /// The number of bytes that are read at each end of a file.
   private static let sampleLength = 4_096
@@ -44,6 +46,11 @@ package enum OutputFormat: String {
     case .trace:
       text.hasPrefix("{") && (text.contains("\"displayTimeUnit\"") || text.contains("\"traceEvents\""))
     case .gradeSummary: text.hasPrefix("| submission | points")
+    case .gradeTable:
+      // A long heading may end beyond the sample.
+      text.hasPrefix("submission,points,possible,")
+        && text.firstIndex(where: \.isNewline).map { text[..<$0].hasSuffix(",note") } ?? true
+    case .gradescope: text.hasPrefix("{") && text.contains(#""generator": "eddy grade""#)
     }
   }
 

@@ -25,6 +25,9 @@ struct LogFlags: ParsableArguments {
 
   /// Whether this process is a ``Job`` of another one.
   @Flag(help: .hidden) var batch = false
+
+  /// Whether the job reports the files that its nodes create; see ``JobFiles``.
+  @Flag(help: .hidden) var batchFiles = false
 }
 
 extension LogFlags {

@@ -9,15 +9,24 @@ import EddyWire
 /// into it.
 struct GradeFolder {
   /// The files beside the folders of the submissions.
-  static let files = ["index.html", "grades.json", "junit.xml", "summary.md"]
+  static let files = ["index.html", "grades.json", "grades.csv", "junit.xml", "summary.md"]
 
   let path: String
 
   /// Rejects a directory that cannot be written to or has other files of these names, before the runs that take hours.
-  func checkWritable() throws {
-    for (name, format) in [
-      ("index.html", OutputFormat.page), ("junit.xml", .junit), ("summary.md", .gradeSummary),
-    ] {
+  func checkWritable(for submissions: [Submission]) throws {
+    var formats: [(String, OutputFormat)] = [
+      ("index.html", .page), ("junit.xml", .junit), ("summary.md", .gradeSummary),
+      ("grades.csv", .gradeTable),
+    ]
+    for name in submissions.map(\.name) {
+      if FileSystem.info(of: "\(path)/\(name)")?.isDirectory == false {
+        throw FileProblem(
+          "--output: \(path)/\(name) is not a directory. Choose another path, or remove the file.")
+      }
+      formats += [("\(name)/grade.html", .page), ("\(name)/results.json", .gradescope)]
+    }
+    for (name, format) in formats {
       try format.checkReplaceable("\(path)/\(name)", flag: "--output")
     }
     let probe = "\(path)/.writable"
@@ -65,9 +74,11 @@ struct GradeFolder {
         grades.append(grade)
       }
       try write(GradePage(grade, title: title).html, to: "grade.html", in: "\(path)/\(grade.submission)")
+      try write(grade.gradescope(title: title), to: "results.json", in: "\(path)/\(grade.submission)")
     }
     let json: JSONValue = ["plan": .string(title), "submissions": .array(grades.map { .object($0.json) })]
     try write(json.description + "\n", to: "grades.json", in: path)
+    try write(grades.csv, to: "grades.csv", in: path)
     try write(grades.junit, to: "junit.xml", in: path)
     try write(grades.markdown, to: "summary.md", in: path)
     try write(GradePage.overview(grades, title: title), to: "index.html", in: path)

@@ -1,6 +1,6 @@
 import EddyDigest
 import EddyHistory
-import EddyReport
+import EddyRaftLab
 import EddyWire
 
 /// What `eddy grade` runs with each submission, as a file says.
@@ -8,10 +8,11 @@ import EddyWire
 ///     {
 ///       "name": "Week 3",
 ///       "secret": "a long text that only the teachers know", "runs": 3,
-///       "time": 120, "memory": 2000, "processes": 200,
+///       "time": 120, "memory": 2000, "processes": 200, "disk": 500,
 ///       "challenges": [
 ///         {"challenge": "3b", "points": 10},
 ///         {"challenge": "3d", "points": 20, "limits": {"messages-per-operation": 25}},
+///         {"challenge": "raft-3", "points": 10, "limit-points": 2},
 ///         {"name": "one kill", "points": 5, "flags": ["-w", "broadcast", "--fault", "kill n2 at 6, restart at 7"]}
 ///       ]
 ///     }
@@ -29,10 +30,54 @@ struct GradePlan {
     var pointsPerRun: Double
     /// The workload, for `{workload}`.
     var workload: String
+    /// See ``Challenge/restrictions``. They are not part of the digest.
+    var restrictions: [String] = []
+
+    /// The arguments of a run, without its programs and its store.
+    func command(seed: UInt64, isRealTime: Bool) -> [String] {
+      let command = isRealTime ? ["test"] + flags : ["simulate"] + simulationFlags
+      return command + restrictions + ["--seed", "\(seed)", "--quiet"]
+    }
+
+    fileprivate var digestWords: [String] {
+      let limits = Challenge.Figure.allCases.map { figure in self.limits[figure]?.bound.shortest ?? "" }
+      return [name, "\(pointsPerRun)"] + flags + limits + seeds.map { "\($0)" }
+    }
   }
 
+  /// A step of the Raft lab, and what it is worth.
+  struct Step {
+    var name: String
+    var lab: RaftStep
+    var points: Double
+    /// The points for the schedules that test speed or size; nil if these schedules count for ``points``.
+    var limitPoints: Double?
+    /// In milliseconds.
+    var electionTimeout: Int
+    var addedFlags: [String]
+    /// The seeds of each schedule.
+    var seeds: [[UInt64]]
+
+    func flags(of schedule: RaftSchedule) -> [String] {
+      schedule.arguments(electionTimeout: electionTimeout) + addedFlags
+    }
+
+    fileprivate var digestWords: [String] {
+      [name, "\(points)", limitPoints?.shortest ?? "", "\(seeds)"] + lab.schedules.flatMap(flags)
+    }
+  }
+
+  enum Entry {
+    case task(Task)
+    case step(Step)
+  }
+
+  /// The secret of `Examples/Raft/plan.json`.
+  private static let exampleSecret = "replace this text"
+
   var name: String
-  var tasks: [Task]
+  var entries: [Entry] = []
+  var hasExampleSecret: Bool
   var bounds = Job.Bounds()
   /// The points that a submission needs; nil for all.
   var pass: Double?
@@ -67,11 +112,15 @@ struct GradePlan {
     if file.seeds?.isEmpty == true { throw Problem("\"seeds\" must not be empty") }
     name = file.name ?? "Grades"
     pass = file.pass
-    tasks = []
-    for item in file.challenges { tasks += try item.tasks(of: file) }
-    guard !tasks.isEmpty else { throw Problem("the plan has no challenges") }
+    hasExampleSecret = file.secret == Self.exampleSecret
+    for item in file.challenges { entries += try item.entries(of: file) }
+    guard !entries.isEmpty else { throw Problem("the plan has no challenges") }
+    if file.electionTimeout != nil, file.challenges.allSatisfy(\.steps.isEmpty) {
+      throw Problem("\"election-timeout\" applies only to steps of the Raft lab")
+    }
     for (key, value, limit) in [
       ("time", file.time, 86_400), ("memory", file.memory, 1e6), ("processes", file.processes, 1e5),
+      ("disk", file.disk, 1e6),
     ] {
       guard let value else { continue }
       guard value > 0, value <= limit else {
@@ -81,15 +130,20 @@ struct GradePlan {
     if let time = file.time { bounds.time = time }
     if let memory = file.memory { bounds.memory = Int(memory * 1e6) }
     if let processes = file.processes { bounds.processes = Int(processes) }
+    if let disk = file.disk { bounds.disk = Int(disk * 1e6) }
   }
 
   /// Tells it from plans with other runs, points, limits or bounds.
   var digest: String {
-    let tasks = tasks.map { task in
-      let limits = Challenge.Figure.allCases.map { figure in task.limits[figure]?.bound.shortest ?? "" }
-      return [task.name, "\(task.pointsPerRun)"] + task.flags + limits + task.seeds.map { "\($0)" }
+    var words = entries.flatMap { entry in
+      switch entry {
+      case .task(let task): task.digestWords
+      case .step(let step): step.digestWords
+      }
     }
-    let words = Array(tasks.joined()) + ["\(bounds.time) \(bounds.memory) \(bounds.processes)"]
+    words.append("\(bounds.time) \(bounds.memory) \(bounds.processes)")
+    // Plans from before this bound keep their digests.
+    if bounds.disk != Job.Bounds().disk { words.append("\(bounds.disk)") }
     let hash = SHA256(Array(words.joined(separator: "\n").utf8)).bytes
     return String(hash.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)
   }
@@ -98,110 +152,5 @@ struct GradePlan {
     guard case .object(let object) = json, let other = object.keys.first(where: { !known.contains($0) })
     else { return }
     throw Problem("unknown field \"\(other)\" in \(place). Valid fields: \(known.joined(separator: ", "))")
-  }
-
-  // MARK: - The file
-
-  private struct File: Decodable {
-    static let keys = [
-      "name", "challenges", "seeds", "secret", "runs", "time", "memory", "processes", "pass",
-    ]
-    var name: String?
-    var challenges: [Item]
-    var seeds: [UInt64]?
-    var secret: String?
-    var runs: Int?
-    var time: Double?
-    var memory: Double?
-    var processes: Double?
-    var pass: Double?
-
-    /// The seeds of a task: the first of those given, or drawn from the secret and the task's name, so that nobody without the secret
-    /// knows them before.
-    func seeds(of task: String, _ runs: Int) -> [UInt64] {
-      guard let secret else { return Array((seeds ?? Array(1...UInt64(runs))).prefix(runs)) }
-      return (1...runs).map { run in
-        let hash = SHA256(Array("\(secret)\n\(task)\n\(run)".utf8)).bytes
-        return hash.prefix(4).reduce(0) { $0 << 8 | UInt64($1) }
-      }
-    }
-  }
-
-  private struct Item: Decodable {
-    static let keys = ["challenge", "name", "flags", "points", "limits", "runs"]
-    var challenge: String?
-    var name: String?
-    var flags: [String]?
-    var points: Double
-    var limits: [String: Double]?
-    var runs: Int?
-
-    func tasks(of file: File) throws(Problem) -> [Task] {
-      let place = name ?? challenge ?? "a challenge"
-      guard points >= 0, points < 1e6 else { throw Problem("\(place): \"points\" must be from 0 to 1000000") }
-      let runs = runs ?? file.runs ?? file.seeds?.count ?? 3
-      guard (1...1000).contains(runs) else { throw Problem("\(place): \"runs\" must be from 1 to 1000") }
-      if let seeds = file.seeds, runs > seeds.count {
-        throw Problem("\(place): \"runs\" is \(runs), but \"seeds\" lists only \(seeds.count)")
-      }
-      guard let challenge else {
-        guard let name, let flags, let workload = Self.workload(flags) else {
-          throw Problem(
-            """
-            \(place) requires either \"challenge\" (such as 3d), or both \"name\" and \"flags\" (including \
-            -w)
-            """
-          )
-        }
-        return [try task(name, flags, [:], workload, file.seeds(of: name, runs), share: 1)]
-      }
-      let chosen = Challenge.named(challenge)
-      guard !chosen.isEmpty else { throw Problem("unknown challenge \(challenge)") }
-      var tasks: [Task] = []
-      for one in chosen {
-        let name = name ?? (chosen.count > 1 ? one.name : challenge.lowercased())
-        tasks.append(
-          try task(
-            name, one.flags + (flags ?? []), one.limits, one.workload, file.seeds(of: one.name, runs),
-            share: chosen.count, searchFlags: Challenge.searchFlags))
-      }
-      return tasks
-    }
-
-    private func task(
-      _ name: String, _ flags: [String], _ standard: [Challenge.Figure: Challenge.Limit], _ workload: String,
-      _ seeds: [UInt64], share: Int, searchFlags: [String] = []
-    ) throws(Problem) -> Task {
-      var all = standard
-      for (key, value) in (limits ?? [:]).sorted(by: { $0.key < $1.key }) {
-        guard let figure = Challenge.Figure.allCases.first(where: { $0.key == key }) else {
-          let known = Challenge.Figure.allCases.map(\.key).joined(separator: ", ")
-          throw Problem("\(name): unknown limit \"\(key)\". Valid limits: \(known)")
-        }
-        all[figure] = figure == .okFraction ? .atLeast(value) : .below(value)
-      }
-      // A limited latency is measured under the conditions of the challenge's page.
-      let isTimed = all[.medianLatency] != nil || all[.longestLatency] != nil
-      return Task(
-        name: name, flags: flags, simulationFlags: flags + (isTimed ? [] : searchFlags), limits: all,
-        seeds: seeds,
-        pointsPerRun: points / Double(seeds.count * share), workload: workload)
-    }
-
-    private static func workload(_ flags: [String]) -> String? {
-      flags.firstIndex { $0 == "-w" || $0 == "--workload" }.flatMap { flags.dropFirst($0 + 1).first }
-    }
-  }
-}
-
-extension Challenge.Figure {
-  /// Its name in a plan.
-  var key: String {
-    switch self {
-    case .messagesPerOperation: "messages-per-operation"
-    case .medianLatency: "median-latency"
-    case .longestLatency: "longest-latency"
-    case .okFraction: "ok-fraction"
-    }
   }
 }

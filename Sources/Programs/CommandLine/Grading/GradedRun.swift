@@ -2,45 +2,58 @@ import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
-import EddyReport
 import EddyRun
 import EddyStore
 import EddyTiming
 
-/// A run of a submission, and what it is worth.
+/// A run of a submission that has ended, and what it has stored.
 struct GradedRun {
-  var submission: Submission
-  var task: GradePlan.Task
-  var seed: UInt64
-  /// Nil until the run has stored its files.
-  var receipt: RunReceipt?
+  /// The entries of a stored run whose size the nodes decide. The HTML report does not need them.
+  private static let bulkyEntries = ["node-logs", "logs.jsonl", "messages.jsonl", "node-data"]
+  /// Each of them is kept if this many of its size fit into the bound on disk space.
+  private static let entriesPerBound = 20
 
-  /// - Parameter arguments: Those of `eddy` with which it ran.
-  func judge(_ run: Job.End, arguments: [String]) -> Grade.Run {
-    let figures = receipt.flatMap { try? ResultsReader.read($0.directory) }.map(RunFigures.init)
-    let problem = Self.problem(of: run, figures?.summary)
-    let command =
-      receipt?.command ?? run.finding?.command
-      ?? (["eddy"] + arguments).map(\.shellQuoted).joined(separator: " ")
-    let seconds = Double(run.duration.nanoseconds / 1_000_000) / 1000
-    var result = Grade.Run(
-      challenge: task.name, seed: seed, points: task.pointsPerRun, problem: problem,
-      command: command,
-      seconds: seconds)
-    for figure in Challenge.Figure.allCases {
-      guard let limit = task.limits[figure], let figures else { continue }
-      let line = figure.comparison(figures[figure], with: limit)
-      result.figures.append(line)
-      if !limit.isMet(by: figures[figure]), result.problem == nil {
-        result.problem = "Missed a limit: \(line)"
-      }
-    }
-    let hasPage = receipt.flatMap { try? FileSystem.length(of: "\($0.directory)/index.html") } != nil
-    result.page = (hasPage ? receipt : nil).map {
-      "./" + $0.directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
-    }
-    return result
+  let end: Job.End
+  /// The command that replays it.
+  let command: String
+  private(set) var figures: RunFigures?
+  /// The address of its report, relative to the submission's directory.
+  private(set) var page: String?
+  private(set) var notes: [String] = []
+
+  /// - Parameters:
+  ///   - arguments: Those of `eddy`.
+  ///   - ended: Not called if the job is canceled.
+  static func job(_ arguments: [String], bounds: Job.Bounds, ended: @escaping (GradedRun) -> Void) -> Job {
+    var receipt: RunReceipt?
+    return Job(
+      arguments: arguments, bounds: bounds, reported: { receipt = RunReceipt($0) ?? receipt },
+      ended: { end in
+        var run = GradedRun(
+          end: end, command: receipt?.command ?? end.finding?.command ?? ThisProgram.command(arguments))
+        if let directory = receipt?.directory {
+          run.read(directory)
+          run.removeEntries(of: directory, largerThan: bounds.disk / entriesPerBound)
+        }
+        if !end.wasCanceled { ended(run) }
+      })
   }
+
+  private mutating func read(_ directory: String) {
+    figures = (try? ResultsReader.read(directory)).map(RunFigures.init)
+    guard FileSystem.info(of: "\(directory)/index.html") != nil else { return }
+    page = "./" + directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
+  }
+
+  /// Keeps a submission that floods its output from filling the disk, one run after another.
+  private mutating func removeEntries(of directory: String, largerThan limit: Int) {
+    let names = Self.bulkyEntries.filter { JobFiles.size(ofTree: "\(directory)/\($0)") > limit }
+    guard !names.isEmpty else { return }
+    for name in names { try? FileSystem.removeTree("\(directory)/\(name)") }
+    notes.append("Too large to keep: \(names.joined(separator: ", ")). Replay the run to get these files.")
+  }
+
+  var problem: String? { Self.problem(of: end, figures?.summary) }
 
   /// What keeps a run from its points, but for limits; nil if nothing does. Its first line stands for it in JUnit's file.
   private static func problem(of run: Job.End, _ summary: RunSummary?) -> String? {
@@ -65,11 +78,16 @@ struct GradedRun {
   }
 
   /// What a run without results has printed, but for how to repeat it and how to use `eddy`.
-  private static func complaint(in lines: [String]) -> String {
+  static func complaint(in lines: [String]) -> String {
     let labels = ["replay: ", "digest: ", "Seed: "]
     let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { line in
       !labels.contains { line.hasPrefix($0) }
     }
     return said.isEmpty ? "The run printed no output." : said.joined(separator: "\n")
   }
+}
+
+extension Duration {
+  /// In seconds, to the millisecond.
+  var gradedSeconds: Double { Double(nanoseconds / 1_000_000) / 1000 }
 }

@@ -13,6 +13,8 @@ struct Job {
     /// In bytes.
     var memory = 4_000_000_000
     var processes = 500
+    /// In bytes, for the files of its nodes: see ``JobFiles``.
+    var disk = 1_000_000_000
   }
 
   struct End {
@@ -21,6 +23,8 @@ struct Job {
     var wasStopped = false
     /// The bound that it went beyond, in a sentence; nil if none.
     var excess: String?
+    /// Whether that bound is the time.
+    var isTimedOut = false
     /// What was known of its run before it was repeated; nil if it was not.
     var finding: RunStage.Finding?
     /// What it printed for people.
@@ -47,6 +51,12 @@ final class RunningJob {
   private static let interval = Duration.milliseconds(100)
   /// The time that it has to end its nodes, and that its descendants have to close its output.
   private static let grace = Duration.seconds(5)
+  /// The bytes of new files that its nodes may leave behind, such as a cache.
+  private static let leftoverLimit = 1_000_000
+  /// The bytes of memory that its own process may use, however low the bound for its nodes is.
+  private static let ownMemoryLimit = 2_000_000_000
+  /// The most lines in ``Job/End/lines``.
+  private static let lineLimit = 1_000
 
   private unowned let loop: EventLoop
   private let job: Job
@@ -55,6 +65,8 @@ final class RunningJob {
   /// The time from which its bound counts; nil while no nodes run.
   private var nodesStart: Instant? = System.monotonicNow
   private var end = Job.End()
+  private var files = JobFiles()
+  private var nextMeasurement = System.monotonicNow
   /// Nil once all is read.
   private var output: LineInput?
   private var timer: TimerID?
@@ -67,7 +79,8 @@ final class RunningJob {
     let input = try FileSystem.open("/dev/null", for: .read)
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : pipe.writeEnd.number)
     // Not its path, where another version may be by now. It prints commands that begin with its name.
-    let words = [job.arguments[0], "--batch"] + job.arguments.dropFirst()
+    let flags = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
+    let words = [job.arguments[0]] + flags + job.arguments.dropFirst()
     child = try ChildProcess(
       Launch("/proc/self/exe", words, name: ThisProgram.name), standardInput: input,
       standardOutput: pipe.writeEnd, standardError: errors)
@@ -94,7 +107,9 @@ final class RunningJob {
     case .line(let bytes):
       // What it quotes of a node is indented.
       if bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) { return take(fields) }
-      if job.bounds != nil { end.lines.append(String(decoding: bytes, as: UTF8.self)) }
+      if job.bounds != nil, end.lines.count < Self.lineLimit {
+        end.lines.append(String(decoding: bytes, as: UTF8.self))
+      }
     case .overlong: break
     case .end:
       output = nil
@@ -103,6 +118,7 @@ final class RunningJob {
   }
 
   private func take(_ fields: JSONFields) {
+    if files.take(fields) { return }
     guard let stage = RunStage(fields) else { return job.reported(fields) }
     switch stage {
     case .nodesStarted: nodesStart = System.monotonicNow
@@ -115,6 +131,11 @@ final class RunningJob {
     if let timer = timer.take() { loop.cancel(timer) }
     output.take()?.close()
     (end.exit, end.duration) = (child.exit ?? .unknown, System.monotonicNow - start)
+    if let bounds = job.bounds {
+      let size = files.leftoverSize
+      if !end.wasStopped, size > bounds.disk { end.excess = Self.diskExcess(over: bounds) }
+      if end.excess != nil || size > Self.leftoverLimit { files.removeLeftovers() }
+    }
     job.ended(end)
     then.take()?()
   }
@@ -134,13 +155,29 @@ final class RunningJob {
 
   private func excess(over bounds: Job.Bounds) -> String? {
     if let nodesStart, System.monotonicNow - nodesStart > .nanoseconds(Int(bounds.time * 1e9)) {
+      end.isTimedOut = true
       return "The run was stopped after \(bounds.time.shortest) s."
     }
     guard let tree = try? ProcessTree(below: child.id) else { return nil }
     if tree.count > bounds.processes {
       return "The run was stopped because its nodes had more than \(bounds.processes) processes."
     }
-    guard tree.residentMemory > bounds.memory else { return nil }
-    return "The run was stopped because its nodes used more than \(bounds.memory / 1_000_000) MB of memory."
+    if tree.residentMemory > bounds.memory {
+      return "The run was stopped because its nodes used more than \(bounds.memory / 1_000_000) MB of memory."
+    }
+    // Eddy holds the messages of a run in memory.
+    if nodesStart != nil, System.residentMemory(of: child.id) > max(bounds.memory, Self.ownMemoryLimit) {
+      return "The run was stopped because its nodes printed more than Eddy can keep in memory."
+    }
+    let now = System.monotonicNow
+    guard now >= nextMeasurement else { return nil }
+    let size = files.measure(job: child.id, nodes: tree.ids)
+    // A job with many files must leave time to watch the other jobs.
+    nextMeasurement = now + (System.monotonicNow - now) * 5
+    return size > bounds.disk ? Self.diskExcess(over: bounds) : nil
+  }
+
+  private static func diskExcess(over bounds: Job.Bounds) -> String {
+    "The run was stopped because its nodes used more than \((Double(bounds.disk) / 1e6).shortest) MB of disk space."
   }
 }

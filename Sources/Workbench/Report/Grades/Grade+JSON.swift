@@ -27,7 +27,8 @@ extension Grade {
 extension Grade.Run {
   fileprivate var json: JSONObject {
     var object: JSONObject = [
-      "challenge": .string(challenge), "seed": .string("\(seed)"), "passed": .bool(problem == nil),
+      "challenge": .string(challenge), "seed": seed.map { .string("\($0)") } ?? .null,
+      "passed": .bool(problem == nil),
       "points": JSONValue(problem == nil ? points : 0), "possible": JSONValue(points),
       "figures": JSONValue(strings: figures), "seconds": JSONValue(seconds), "command": .string(command),
     ]
@@ -37,7 +38,8 @@ extension Grade.Run {
   }
 
   fileprivate init?(_ json: JSONValue) {
-    guard let challenge = json["challenge"]?.text, let seed = json["seed"]?.text.flatMap({ UInt64($0) }),
+    let seed = json["seed"]?.text.flatMap { UInt64($0) }
+    guard let challenge = json["challenge"]?.text, seed != nil || json["seed"] == JSONValue.null,
       let points = json["possible"]?.number, (0...1e6).contains(points),
       let seconds = json["seconds"]?.number, (0...1e9).contains(seconds), let command = json["command"]?.text
     else { return nil }

@@ -2,28 +2,34 @@ import EddyHistory
 
 /// What a submission has got for each run of a plan.
 package struct Grade {
-  /// A run: a challenge, and a seed.
+  /// A run: a challenge, and a seed. Or all seeds of a Raft step, which earn their points together.
   package struct Run {
     package var challenge: String
-    package var seed: UInt64
+    /// Nil for a Raft step.
+    package var seed: UInt64?
     package var points: Double
     /// What keeps it from its points, in a sentence or more; nil if nothing does.
     package var problem: String?
-    /// The figures of the run that have a limit, each with its limit.
+    /// The figures of the run that have a limit, each with its limit; the schedules of a step; and notes.
     package var figures: [String] = []
     /// The page of the run, relative to that of the submission; nil if there is none.
     package var page: String?
-    /// The command that repeats it.
+    /// The command that repeats it; empty if there is none.
     package var command: String
     /// The time that it took, in seconds.
     package var seconds: Double
 
     package init(
-      challenge: String, seed: UInt64, points: Double, problem: String?, command: String, seconds: Double
+      challenge: String, seed: UInt64?, points: Double, problem: String?, command: String, seconds: Double
     ) {
       (self.challenge, self.seed, self.points, self.problem) = (challenge, seed, points, problem)
       (self.command, self.seconds) = (command, seconds)
     }
+
+    /// Such as `3b, seed 7`.
+    package var title: String { challenge + (seed.map { ", seed \($0)" } ?? "") }
+
+    package var status: String { problem == nil ? "passed" : "failed" }
   }
 
   package let submission: String
@@ -60,10 +66,16 @@ package struct Grade {
     "\(points.shortest) of \(possible.shortest)\(isOfOtherPlan ? ", graded with a different plan" : "")"
   }
 
+  /// The grade for one challenge alone.
+  func part(for challenge: String) -> Grade {
+    Grade(submission: submission, runs: runs.filter { $0.challenge == challenge })
+  }
+
   /// How many runs of a challenge have passed, such as `2 of 3 runs`, and whether all have.
   func tally(of challenge: String) -> (text: String, isPassed: Bool) {
-    let own = runs.filter { $0.challenge == challenge }
+    let own = part(for: challenge).runs
     let passed = own.count { $0.problem == nil }
+    if own.count == 1, own[0].seed == nil { return (own[0].status, passed == 1) }
     return own.isEmpty ? ("not run", false) : ("\(passed) of \(own.count) runs", passed == own.count)
   }
 }
@@ -83,32 +95,11 @@ extension [Grade] {
     let suites = map { grade in
       let cases = grade.runs.map { run in
         JUnitFile.Case(
-          name: "\(run.challenge), seed \(run.seed)", className: grade.submission, seconds: run.seconds,
+          name: run.title, className: grade.submission, seconds: run.seconds,
           problem: run.problem.map { (.failure, "\($0)\n\(run.command)") })
       }
       return (grade.submission, cases)
     }
     return JUnitFile(name: "eddy grade", suites: suites).text
-  }
-
-  /// A table in Markdown, as for a comment on a pull request.
-  package var markdown: String {
-    func cell(_ text: String) -> String {
-      text.replacing("\\", with: "\\\\").replacing("|", with: "\\|").replacing("\n", with: " ").replacing(
-        "<", with: "&lt;")
-    }
-    let names = challenges
-    let head = ["submission", "points"] + names
-    let rows = map { grade in [grade.submission, grade.score] + names.map { grade.tally(of: $0).text } }
-    let table = ([head, head.map { _ in "---" }] + rows).map {
-      "| \($0.map(cell).joined(separator: " | ")) |"
-    }
-    let problems = flatMap { grade in
-      grade.runs.filter { $0.problem != nil }.prefix(10).map { run in
-        let reason = (run.problem ?? "").withInlineReason.shortened(to: 400)
-        return "- \(cell(grade.submission)), \(cell(run.challenge)), seed \(run.seed): \(cell(reason))"
-      }
-    }
-    return (table + (problems.isEmpty ? [] : [""] + problems)).joined(separator: "\n") + "\n"
   }
 }

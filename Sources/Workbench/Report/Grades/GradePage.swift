@@ -29,16 +29,21 @@ package struct GradePage {
   private static func row(_ run: Grade.Run, _ page: inout Markup) {
     let isPassed = run.problem == nil
     page.element("tr") { page in
-      page.element("td", ["class": isPassed ? "pass" : "fail"], text: isPassed ? "passed" : "failed")
+      page.element("td", ["class": isPassed ? "pass" : "fail"], text: run.status)
       page.element("td", ["class": "number"]) { page in
         page.text("\((isPassed ? run.points : 0).fixed(2)) of \(run.points.fixed(2))")
       }
       page.element("td") { page in
+        if let problem = run.problem { page.paragraphs(problem) }
         if let run = run.page {
           page.element("p") { $0.element("a", ["href": run], text: "report for this run") }
         }
-        for text in run.figures + [run.problem].compactMap(\.self) { page.paragraphs(text) }
-        page.element("code", text: run.command)
+        if run.seed == nil {
+          page.element("pre", ["class": "quote"], text: run.figures.joined(separator: "\n"))
+        } else {
+          for text in run.figures { page.paragraphs(text) }
+        }
+        if !run.command.isEmpty { page.element("code", text: run.command) }
       }
     }
   }

@@ -152,7 +152,9 @@ struct RaftChallenge {
   }
 
   private func arguments(of schedule: RaftSchedule, in step: RaftStep) -> [String] {
-    let program = command.bin.map { NodeCommand(bins: [$0], arguments: step.nodeArguments(command.arguments)) }
+    let program = command.bin.map {
+      NodeCommand(bins: [$0], arguments: step.nodeArguments(command.arguments))
+    }
     return schedule.arguments(electionTimeout: command.electionTimeout ?? RaftStep.standardElectionTimeout)
       + (program?.replacing("{workload}", with: schedule.workload).words ?? [])
   }

@@ -1,0 +1,102 @@
+import EddyCheckers
+import EddyHistory
+import EddyRaftLab
+import EddyReport
+import EddyRun
+
+/// Grades a step of the Raft lab. Its points require that all seeds pass. Only the seeds that cost points are stored.
+final class StepGrader: TaskGrader {
+  /// Points that are earned as a whole.
+  private struct Part {
+    var name: String
+    var points: Double
+    var schedules: [ScheduleSweep]
+
+    /// The schedule that costs the points; nil if all have passed.
+    var cause: ScheduleSweep? {
+      schedules.first { $0.verdict == .invalid } ?? schedules.first { $0.verdict != .valid }
+    }
+  }
+
+  private let step: GradePlan.Step
+  private let setup: GradingSetup
+  private let sweep: StepSweep
+  /// The stored runs by the name of their schedule; nil while a run is in progress.
+  private var replays: [String: GradedRun?] = [:]
+
+  init(_ step: GradePlan.Step, _ setup: GradingSetup) {
+    (self.step, self.setup) = (step, setup)
+    let program = NodeCommand(
+      bins: setup.program.bins, arguments: step.lab.nodeArguments(setup.program.arguments))
+    let schedules = zip(step.lab.schedules, step.seeds).map { schedule, seeds in
+      ScheduleSweep(
+        schedule, seeds: seeds,
+        arguments: step.flags(of: schedule) + program.replacing("{workload}", with: schedule.workload).words,
+        isSeparate: schedule.isLimit && step.limitPoints != nil)
+    }
+    sweep = StepSweep(schedules, bounds: setup.bounds)
+  }
+
+  func nextJob(in slot: Int) -> Job? {
+    guard sweep.current == nil else { return sweep.nextJob(in: slot) }
+    guard let (name, arguments) = missingReplays.first else { return nil }
+    replays[name] = .some(nil)
+    return GradedRun.job(arguments, bounds: setup.bounds) { self.replays[name] = $0 }
+  }
+
+  var results: [Grade.Run]? {
+    guard sweep.current == nil, missingReplays.isEmpty, replays.values.allSatisfy({ $0 != nil }) else {
+      return nil
+    }
+    return parts.map(result)
+  }
+
+  private var parts: [Part] {
+    // A schedule with separate points stops only at a failure that is more than a missed limit.
+    let required = sweep.schedules.filter { !$0.isSeparate || $0.hasStopped && !$0.isSkipped }
+    let limits = step.limitPoints.map {
+      Part(name: "\(step.name) limits", points: $0, schedules: sweep.schedules.filter(\.isSeparate))
+    }
+    return [Part(name: step.name, points: step.points, schedules: required)] + [limits].compactMap(\.self)
+  }
+
+  /// A seed whose job was stopped or has died is not replayed, because that would happen again.
+  private var missingReplays: [(schedule: String, arguments: [String])] {
+    parts.compactMap(\.cause).compactMap { cause in
+      guard !replays.keys.contains(cause.schedule.name), let finding = cause.problem?.finding,
+        finding.kind != .ended
+      else { return nil }
+      return (
+        cause.schedule.name, cause.command(for: finding.seed, flags: ["--quiet", "--store", setup.store])
+      )
+    }
+  }
+
+  private func result(of part: Part) -> Grade.Run {
+    var result = Grade.Run(
+      challenge: part.name, seed: nil, points: part.points, problem: nil, command: "",
+      seconds: part.schedules.reduce(Duration.zero) { $0 + $1.duration }.gradedSeconds)
+    result.figures = part.schedules.map(\.line)
+    guard let cause = part.cause else { return result }
+    let replay = replays[cause.schedule.name] ?? nil
+    result.problem = explanation(of: cause, in: part, replay)
+    result.command = cause.problem.map { ThisProgram.command(cause.command(for: $0.finding.seed)) } ?? ""
+    result.page = replay?.page
+    result.figures += (replay?.notes ?? []) + ["Read: \(step.lab.chapter)"]
+    return result
+  }
+
+  private func explanation(of cause: ScheduleSweep, in part: Part, _ replay: GradedRun?) -> String {
+    if cause.verdict == .unknown {
+      return "The result is unknown: " + part.schedules.gaps.map(\.line).joined(separator: "\n")
+    }
+    guard let problem = cause.problem else {
+      return "Not run, because an earlier run exceeded a resource limit."
+    }
+    guard let replay else {
+      return problem.end.excess ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
+    }
+    return replay.problem
+      ?? "The run failed (\(problem.symptom)), but passed when it was replayed. It depends on more than its seed."
+  }
+}

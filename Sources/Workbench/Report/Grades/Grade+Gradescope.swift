@@ -1,0 +1,35 @@
+import EddyHistory
+import EddyWire
+
+extension Grade {
+  /// The `results.json` of a Gradescope autograder, with a test for each challenge. All formats are `text`, so that
+  /// Gradescope interprets nothing that a student's program has printed.
+  ///
+  /// - Parameter title: The plan's name.
+  package func gradescope(title: String) -> String {
+    let seconds = runs.reduce(0) { $0 + $1.seconds }
+    let json: JSONValue = [
+      "extra_data": ["generator": "eddy grade"], "score": JSONValue(points),
+      "execution_time": .integer(Int(seconds.rounded(.up))),
+      "output": .string("\(title): \(score) points".visible), "output_format": "text",
+      "test_output_format": "text", "test_name_format": "text",
+      "tests": .array([self].challenges.map(gradescopeTest)),
+    ]
+    return json.prettyPrinted + "\n"
+  }
+
+  private func gradescopeTest(_ challenge: String) -> JSONValue {
+    let part = part(for: challenge)
+    let output = part.runs.map { run -> String in
+      let replay = run.problem == nil || run.command.isEmpty ? nil : "replay: \(run.command)"
+      let lines: [String?] = ["\(run.title): \(run.status)", run.problem, replay]
+      return (lines.compactMap(\.self) + run.figures).joined(separator: "\n")
+    }
+    return [
+      "name": .string(challenge.visibleOnOneLine), "score": JSONValue(part.points),
+      "max_score": JSONValue(part.possible),
+      "status": .string(tally(of: challenge).isPassed ? "passed" : "failed"),
+      "output": .string(output.joined(separator: "\n\n").visible), "output_format": "text",
+    ]
+  }
+}
