@@ -149,6 +149,40 @@ import Testing
     #expect(messages[0].hasPrefix("node n0 ") && messages[1].contains("there is no program"), "\(messages)")
   }
 
+  /// The node writes 5 MB in small files, and then computes until it is stopped.
+  @Test(arguments: ["{dir}", ".", "shared"])
+  func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
+    let shared = URL(filePath: try write("shared/kept", Data())).deletingLastPathComponent().path
+    let program = """
+      import os, sys
+      open("\(shared)/kept", "a").close()
+      for number in range(50):
+          path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
+          with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))
+          os.rename(path + ".new", path)
+      while True: pass
+      """
+    let plan = try write(
+      "plan.json", Data(Self.quickPlan.replacing("\"time\"", with: "\"disk\": 2, \"time\"").utf8))
+    let graded = try eddy([
+      "grade", plan, "--output", directory.path + "/grades", "--bin",
+      submission("filling", program) + "/node.py",
+      "--", place == "shared" ? shared : place,
+    ])
+    #expect(graded.text.contains("more than 2 MB of disk space"), "\(graded.text)")
+    // The run may be stopped between a rename and its report.
+    let left = try FileManager.default.contentsOfDirectory(atPath: shared)
+    #expect(left.contains("kept") && left.count <= 2, "\(left)")
+  }
+
+  @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
+  func aUsersFileIsNotOverwritten(name: String) throws {
+    _ = try write("grades/\(name)", Data("{mine}".utf8))
+    let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
+    #expect(graded.code == 254 && graded.text.contains("does not overwrite"), "\(graded.text)")
+    #expect(try result(name) == "{mine}")
+  }
+
   /// From its second start on the node takes all memory.
   @Test func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
     let mark = directory.appending(path: "mark").path
@@ -258,7 +292,7 @@ import Testing
     let plan = try #require(manual.firstMatch(of: /```json\n([^`]*)```/))
     #expect(try GradePlan(String(plan.1)).tasks.map(\.name) == ["3b", "3d", "a node is killed"])
     let commands = manual.matches(of: /(?:^|- run: |- )eddy (grade [^\n#]*)/.anchorsMatchLineEndings())
-    #expect(commands.count == 5)
+    #expect(commands.count == 7)
     for command in commands {
       let words = command.1.replacing("'", with: "").split(separator: " ").map(String.init)
       // All flags are there, and only the file is not.

@@ -1,0 +1,70 @@
+import EddyRaftLab
+import Foundation
+import Testing
+
+/// `eddy challenge raft-N`, `eddy new raft`, and the steps in `eddy grade`.
+@Suite final class RaftChallengeTests {
+  private static let reference = Files.example("../Tests/RaftLab/reference.py")
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func run(_ command: String, _ more: String...) throws -> (code: Int32, text: String) {
+    try output(
+      of: Files.executable("eddy"), command.split(separator: " ").map(String.init) + more, in: directory)
+  }
+
+  @Test func onlyAWholeStepCountsAsSolved() throws {
+    let part = try run("challenge raft-2 --seeds 1 --schedule healthy --bin", Self.reference)
+    #expect(part.code == 0 && part.text.contains("\nSchedule healthy passed."), "\(part.text)")
+    #expect(try run("challenge").text.contains(/\nraft-2 .*  not run\n/))
+    let whole = try run("challenge raft-2 --seeds 1 --bin", Self.reference)
+    #expect(whole.code == 0 && whole.text.contains("\nChallenge raft-2 is solved.\n"), "\(whole.text)")
+    #expect(whole.text.contains("\nNext: eddy challenge raft-3 "))
+    #expect(try run("challenge").text.contains(/\nraft-2 .*  solved\n/))
+  }
+
+  @Test func theStarterFailsTheFirstStep() throws {
+    #expect(try run("new raft-1").text.hasPrefix("raft: node.py, runtime.py, README.md\n"))
+    let result = try run("challenge raft --bin raft/node.py")
+    #expect(result.code == 1 && result.text.contains("\nChallenge raft-1 is not solved"), "\(result.text)")
+    #expect(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
+  }
+
+  @Test func aGradeLinksToTheReportOfTheFailingSeed() throws {
+    _ = try run("new raft")
+    let plan = #"{"secret": "a", "challenges": [{"challenge": "raft-1", "points": 3}]}"#
+    try Data("\u{FEFF}\(plan)\r\n".utf8).write(to: directory.appending(path: "plan.json"))
+    let result = try run("grade plan.json --bin {submission}/node.py raft")
+    #expect(result.code == 1 && result.text.contains("| raft | 0 of 3 | failed |"), "\(result.text)")
+    let page = try String(contentsOf: directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
+    let link = try #require(page.firstMatch(of: /href="([^"]*)">report/))
+    #expect(FileManager.default.fileExists(atPath: "\(directory.path)/grades/raft/\(link.1)"))
+  }
+
+  @Test func theListHasALineForEachSchedule() throws {
+    let rows = try run("challenge raft-5 --list --election-timeout 600").text.split(separator: "\n")
+    let schedules = RaftStep.all[4].schedules
+    #expect(rows.count == schedules.count)
+    for (row, schedule) in zip(rows, schedules) {
+      #expect(row.hasPrefix("\(schedule.name)\t\(schedule.seedCount)\teddy simulate "))
+      #expect(row.contains("--election-timeout 600"))
+    }
+    #expect(try run("challenge raft-5 --list --bin x").text.hasSuffix(" --bin x -- '{dir}'\n"))
+  }
+
+  @Test(arguments: [
+    ("challenge raft-1", "with --bin"), ("challenge raft-8", "raft-7, raft"),
+    ("challenge raft-1 --bin ./missing", "there is no program"),
+    ("challenge 1 --list", "--list requires a step"),
+    ("challenge raft-1 --list --schedule x", "has no schedule x"),
+    ("challenge raft-1 --list --election-timeout -1", "must be from"),
+    ("new raft -l go", "eddy new echo --language go"),
+  ])
+  func aUsageErrorSaysWhatToChange(command: String, reason: String) throws {
+    let result = try run(command)
+    #expect(result.code == 254 && result.text.contains(reason), "\(result.text)")
+  }
+}

@@ -1,0 +1,128 @@
+import EddyProcess
+import EddyRaftLab
+import EddyReport
+import Foundation
+import Testing
+
+@testable import EddyCommandLine
+
+/// How the results of jobs become points. No process runs: the tests play the jobs.
+@Suite struct TaskGraderTests {
+  private static let setup = GradingSetup(
+    program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),
+    isRealTime: false)
+  private static let timeout = Job.End(wasStopped: true, excess: "stopped", isTimedOut: true)
+
+  private func step(_ fields: String = "", plan: String = #""runs": 2"#) throws -> GradePlan.Step {
+    let plan = try GradePlan(#"{\#(plan), "challenges": [{"challenge": "raft-1", "points": 10\#(fields)}]}"#)
+    return try #require(plan.steps.first)
+  }
+
+  /// Starts all jobs at once and ends them in reverse order.
+  ///
+  /// - Parameter findings: Those of each schedule whose `isLimit` is `inLimits`.
+  private func grade(_ step: GradePlan.Step, inLimits: Bool, _ findings: [SweepFinding]) throws -> [Grade.Run]
+  {
+    let grader = StepGrader(step, Self.setup)
+    let cases = zip(step.lab.schedules, step.seeds).flatMap { schedule, seeds in seeds.map { (schedule, $0) }
+    }
+    let jobs = cases.compactMap { _ in grader.nextJob(in: 0) }
+    for ((schedule, seed), job) in zip(cases, jobs).reversed() {
+      let lines = findings.filter { $0.seed == seed && schedule.isLimit == inLimits }.map(\.json)
+      for line in lines + [SeedSweep.receipt(for: seed)] { job.reported(try #require(JSONFields(line.utf8))) }
+      job.ended(Job.End())
+    }
+    while let replay = grader.nextJob(in: 0) { replay.ended(Job.End(exit: .code(1), lines: ["explanation"])) }
+    return try #require(grader.results)
+  }
+
+  private func failures(_ texts: [String]) -> [SweepFinding] {
+    zip(1..., texts).map { SweepFinding(seed: $0, kind: .failing, text: $1) }
+  }
+
+  @Test(arguments: [
+    ([], "passed passed"), (["needless-election, too-slow; a note"], "passed failed"),
+    (["too-slow, two-leaders"], "failed failed"), (["too-slow", "two-leaders"], "failed failed"),
+    (["ended early (crashed)"], "failed failed"),
+  ])
+  func onlyAMissedLimitLeavesThePointsOfTheStep(texts: [String], expected: String) throws {
+    let results = try grade(step(#", "limit-points": 2"#), inLimits: true, failures(texts))
+    #expect(results.map(\.status).joined(separator: " ") == expected)
+  }
+
+  @Test func withoutLimitPointsAMissedLimitCostsTheStep() throws {
+    #expect(try grade(step(), inLimits: true, failures(["too-slow"])).map(\.problem) == ["explanation"])
+  }
+
+  @Test func theFirstFailureDoesNotDependOnWhichJobEndsFirst() throws {
+    let step = try step(#", "limit-points": 2"#)
+    let results = try grade(step, inLimits: false, failures(["two-votes", "two-leaders"]))
+    let first = try #require(step.lab.schedules.first { !$0.isLimit })
+    #expect(
+      results[0].figures.filter { $0.hasPrefix("failed") } == ["failed   \(first.name) (seed 1): two-votes"])
+    #expect(results[0].command.hasSuffix("--bin ./lin-kv"))
+    #expect(results[1].problem == nil)
+  }
+
+  @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
+    let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
+    #expect(try grade(step(), inLimits: false, [gaps[0]])[0].problem == nil)
+    let problem = try #require(try grade(step(), inLimits: false, gaps)[0].problem)
+    #expect(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
+  }
+
+  @Test func aHangingSubmissionDoesNotRunEverySeed() throws {
+    let task = try GradePlan(#"{"runs": 9, "challenges": [{"challenge": "1", "points": 1}]}"#).tasks[0]
+    let graders: [any TaskGrader] = [
+      StepGrader(try step(#", "limit-points": 2"#), Self.setup), ChallengeGrader(task, Self.setup),
+    ]
+    for (grader, expected) in zip(graders, [1, 2]) {
+      var count = 0
+      while let job = grader.nextJob(in: 0) {
+        count += 1
+        job.ended(Self.timeout)
+      }
+      #expect(count == expected)
+      #expect(grader.results?.allSatisfy { $0.problem != nil } == true)
+    }
+  }
+
+  @Test func aSecretGivesEachScheduleOtherSeeds() throws {
+    let steps = try ["a", "b"].map { try step(plan: #""secret": "\#($0)""#) }
+    #expect(steps[0].seeds.map(\.count) == steps[0].lab.schedules.map(\.seedCount))
+    let seeds = steps.flatMap(\.seeds).joined()
+    #expect(Set(seeds).count == seeds.count)
+  }
+
+  @Test(arguments: [
+    (#""raft""#, "list each step"), (#""raft-1", "limits": {}"#, "does not apply"),
+    (#""raft-1", "election-timeout": 0"#, "must be from"), (#""raft-1", "limit-points": -1"#, "must be from"),
+    (#""raft-5", "limit-points": 1"#, "has no limits"), (#""3a", "limit-points": 1"#, "applies only"),
+    (#""3a", "election-timeout": 300"#, "applies only"),
+  ])
+  func aFieldThatCannotApplyIsRejected(fields: String, reason: String) {
+    let error = #expect(throws: GradePlan.Problem.self) {
+      try GradePlan(#"{"challenges": [{"points": 1, "challenge": \#(fields)}]}"#)
+    }
+    #expect(error?.description.contains(reason) == true)
+  }
+
+  @Test func theExamplePlanHasAllSteps() throws {
+    let plan = try GradePlan(String(contentsOfFile: Files.example("Raft/plan.json"), encoding: .utf8))
+    #expect(plan.steps.map(\.name) == RaftStep.all.map(\.name))
+    #expect(plan.hasExampleSecret)
+  }
+
+  @Test func linKVForbidsServicesAndKeepsItsDigest() throws {
+    let plan = try GradePlan(
+      #"{"runs":1,"challenges":[{"challenge":"lin-kv","points":2},{"challenge":"3d","points":1}]}"#)
+    #expect(
+      plan.tasks.map { $0.command(seed: 1, isRealTime: false).contains("--no-services") } == [true, false])
+    #expect(plan.digest == "91c41f84aea28ec6")
+  }
+}
+
+extension GradePlan {
+  var tasks: [Task] { entries.compactMap { if case .task(let task) = $0 { task } else { nil } } }
+  var steps: [Step] { entries.compactMap { if case .step(let step) = $0 { step } else { nil } } }
+}

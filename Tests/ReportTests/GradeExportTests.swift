@@ -1,0 +1,65 @@
+import EddyHistory
+import EddyWire
+import Testing
+
+@testable import EddyReport
+
+/// The files of `eddy grade`, in which a student's text must stay text.
+@Suite struct GradeExportTests {
+  private func grade(_ name: String = "ada", problem: String? = nil) -> Grade {
+    Grade(
+      submission: name,
+      runs: [
+        .init(challenge: "3b", seed: 1, points: 2.5, problem: nil, command: "eddy a", seconds: 1),
+        .init(challenge: "raft-1", seed: nil, points: 10, problem: problem, command: "eddy b", seconds: 0.5),
+      ])
+  }
+
+  @Test(arguments: [
+    ("![x](y) **b** <img>", "`![x](y) **b** <img>`"), ("www.example.com", "`www.example.com`"),
+    ("@teacher", "`@teacher`"), ("a`` b`", "``` a`` b` ```"), ("`\u{301}[a](b)", "`` `\u{301}[a](b) ``"),
+    ("a\r\n# b\u{1B}\u{202E}", #"`a\u{d} # b\u{1b}\u{202e}`"#),
+  ])
+  func outputIsACodeSpanInMarkdown(output: String, expected: String) {
+    #expect([grade(problem: output)].markdown.hasSuffix("\n- ada, raft-1: \(expected)\n"))
+  }
+
+  @Test func aNameStaysInItsCell() {
+    #expect(
+      [grade(#"a|b\|@c"#)].markdown.contains(#"| `a\|b\x5c\|@c` | 12.5 of 12.5 | 1 of 1 runs | passed |"#))
+  }
+
+  @Test func theConsoleHasNoMarkdownEscapes() {
+    #expect([grade("a_b", problem: "1 < 2")].consoleText.hasSuffix("\n- a_b, raft-1: 1 < 2\n"))
+  }
+
+  @Test(arguments: [
+    ("ada", "ada"), ("=1+1", "'=1+1"), ("-1", "'-1"), ("@a", "'@a"), ("\t+1", #""' +1""#),
+    ("a,\"b\"\n=1", #""a,""b"" =1""#), ("a;=1", #""a;=1""#),
+  ])
+  func aNameIsNoFormula(name: String, cell: String) {
+    #expect(
+      [grade(name, problem: "x")].csv
+        == "submission,points,possible,3b,raft-1,note\r\n\(cell),2.5,12.5,2.5,0,\r\n")
+  }
+
+  @Test func thePagesEscapeNamesAndOutput() {
+    let grade = grade("<img a>", problem: "<img b>")
+    #expect(
+      !(GradePage(grade, title: "Lab").html + GradePage.overview([grade], title: "Lab")).contains("<img"))
+  }
+
+  @Test func gradescopeGetsATestForEachChallenge() throws {
+    let json = try JSONValue(parsing: grade(problem: "<b>\0").gradescope(title: "Lab"))
+    #expect(json["score"]?.number == 2.5)
+    let test = try #require(json["tests"]?[1])
+    #expect([test["score"]?.number, test["max_score"]?.number] == [0, 10])
+    #expect(["name", "status", "output_format"].map { test[$0]?.text } == ["raft-1", "failed", "text"])
+    #expect(test["output"]?.text == "raft-1: failed\n<b>\\u{0}\nreplay: eddy b")
+  }
+
+  @Test func aStepIsReadBackFromJSON() {
+    let json = grade(problem: "x").json
+    #expect(Grade(.object(json))?.json == json)
+  }
+}
