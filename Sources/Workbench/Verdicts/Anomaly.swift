@@ -60,13 +60,30 @@ public struct Anomaly: Sendable {
   }
 
   /// A time on the history's clock, and the index of a node.
-  package struct Moment: Sendable, Equatable {
+  package struct Moment: Sendable, Hashable {
     package let time: Instant
     package let node: Int
+    /// The index of the Raft state change that broke the rule. Without latency, many changes have the same time.
+    package let change: Int?
 
-    package init(time: Instant, node: Int) {
+    package init(time: Instant, node: Int, change: Int? = nil) {
       self.time = time
       self.node = node
+      self.change = change
+    }
+
+    /// Nil if a field is missing or out of range.
+    init?(_ json: JSONValue) {
+      guard let nanoseconds = json["time"]?.integer, let time = try? Instant(recorded: nanoseconds),
+        let node = json["node"]?.integer
+      else { return nil }
+      self.init(time: time, node: node, change: json["change"]?.integer)
+    }
+
+    var json: JSONValue {
+      var object: JSONObject = ["time": JSONValue(time.nanoseconds), "node": JSONValue(node)]
+      object["change"] = change.map { JSONValue($0) }
+      return .object(object)
     }
   }
 
@@ -127,7 +144,7 @@ public struct Anomaly: Sendable {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
-    object["moment"] = example.moment.map { ["time": JSONValue($0.time.nanoseconds), "node": JSONValue($0.node)] }
+    object["moment"] = example.moment?.json
     return .object(object)
   }
 

@@ -13,6 +13,8 @@ public struct RunSummary: Sendable {
     public let operations: [Int]
     /// The `id`s of the messages that the account of that example is about.
     package let messages: [Int]
+    /// Where and when that example broke a rule of Raft.
+    package let moment: Anomaly.Moment?
   }
 
   /// Nil if the run was not checked.
@@ -21,7 +23,7 @@ public struct RunSummary: Sendable {
   public let failure: String?
   /// Why the verdict is unknown.
   public let reason: String?
-  /// The anomalies of all checkers, the workload's first.
+  /// The anomalies of all checkers: those of Raft's rules first, and then the workload's.
   public let anomalies: [Finding]
   /// What most likely went wrong.
   package let likelyCauses: [String]
@@ -42,14 +44,16 @@ public struct RunSummary: Sendable {
     likelyCauses = results["likely-causes"]?.strings ?? []
     let parts: JSONObject = if case .object(let parts) = results { parts } else { [:] }
     reason = parts.compactMap { $0.value["reason"]?.text }.first
-    let ordered = parts.filter { $0.key == "workload" } + parts.filter { $0.key != "workload" }
-    let found: [JSONValue] = ordered.flatMap { $0.value["anomalies"]?.elements ?? [] }
+    let leading = ["raft", "workload"]
+    let ordered = leading.compactMap { parts[$0] } + parts.filter { !leading.contains($0.key) }.map(\.value)
+    let found: [JSONValue] = ordered.flatMap { $0["anomalies"]?.elements ?? [] }
     anomalies = found.map { anomaly in
       let operations: [JSONValue] = anomaly["operations"]?.elements ?? []
       let messages: [JSONValue] = anomaly["examples"]?[0]?["messages"]?.elements ?? []
       return Finding(
         name: anomaly["name"]?.text ?? "", explanation: anomaly["explanation"]?.text,
-        operations: operations.compactMap(\.integer), messages: messages.compactMap(\.integer))
+        operations: operations.compactMap(\.integer), messages: messages.compactMap(\.integer),
+        moment: anomaly["examples"]?[0]?["moment"].flatMap(Anomaly.Moment.init))
     }
     (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
     messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number

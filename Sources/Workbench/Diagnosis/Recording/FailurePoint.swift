@@ -1,6 +1,6 @@
 import EddyHistory
 package import EddyTiming
-import EddyVerdicts
+package import EddyVerdicts
 
 /// Where and when a run first went wrong.
 package struct FailurePoint {
@@ -10,6 +10,8 @@ package struct FailurePoint {
     case assertion(id: String)
     /// A client got a wrong answer, or no answer.
     case operation(index: Int)
+    /// A node's state broke a rule of Raft.
+    case raftState
     /// A timeout, or another failure that no single step of a program caused.
     case other
   }
@@ -22,10 +24,17 @@ package struct FailurePoint {
 }
 
 extension Recording {
-  /// The first failure of an assertion, a test command or a service. Otherwise, the wrong answer or the end of an aborted run.
+  /// The broken rule of Raft, or the first failure of an assertion, a test command or a service.
+  /// Otherwise, the wrong answer or the end of an aborted run.
   ///
-  /// - Parameter operations: The history entries that show the first anomaly, with the wrong answer first.
-  package func failurePoint(operations: [Int]) -> FailurePoint? {
+  /// - Parameters:
+  ///   - operations: The history entries that show the first anomaly, with the wrong answer first.
+  ///   - moment: The moment of the first anomaly.
+  package func failurePoint(operations: [Int], moment: Anomaly.Moment? = nil) -> FailurePoint? {
+    if let moment, nodes.indices.contains(moment.node) {
+      let label = "the Raft state of \(nodes[moment.node])"
+      return FailurePoint(time: moment.time, node: moment.node, kind: .raftState, label: label)
+    }
     if let mark = recordMarks.first(where: { $0.style == .failed }) {
       return FailurePoint(time: mark.time, node: mark.node, kind: kind(of: mark.entry), label: mark.label)
     }

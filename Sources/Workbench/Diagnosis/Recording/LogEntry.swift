@@ -30,7 +30,7 @@ extension Recording {
     let lines = marks.map { LogEntry(time: $0.time, node: $0.node, kind: .log, text: $0.text) }
     var entries = faultEntries + records.filter { $0.style == .start }.map(entry) + lines
     entries += records.filter { $0.style != .start }.map(entry)
-    if let failure, !records.contains(where: { $0.style == .failed }) {
+    if let failure, failure.kind == .raftState || !records.contains(where: { $0.style == .failed }) {
       let text = failure.kind == .exit ? failure.label : "the anomaly shows in \(failure.label)"
       entries.append(
         LogEntry(time: failure.time, node: failure.node, kind: .failure, text: text, isFailure: true))
