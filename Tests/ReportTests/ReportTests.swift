@@ -108,7 +108,7 @@ struct ReportTests {
   @Test func thePageNeedsNothingBesideItself() throws {
     let (recording, results) = failing
     let page = try #require(report(recording, results)["index.html"])
-      .replacingOccurrences(of: "xmlns=\"http://www.w3.org/2000/svg\"", with: "")
+      .replacingOccurrences(of: "\"http://www.w3.org/2000/svg\"", with: "")
     for outside in ["<script src", "src=\"", "http:", "https:", "@import", "url(", "<link"] {
       #expect(!page.contains(outside), "\(outside)")
     }

@@ -106,8 +106,11 @@ public struct StoredRun: Sendable {
     }
   }
 
-  /// The proof of the first anomaly that operations or the record show.
+  /// The proof of the first anomaly that operations, Raft states or the record show.
   private static func proof(of anomalies: [RunSummary.Finding], _ recording: Recording) -> DiagramFilter? {
+    if let first = anomalies.first, let moment = first.moment {
+      return DiagramFilter(proof: first.operations, messages: first.messages, moment: moment)
+    }
     if let first = anomalies.first, first.operations.isEmpty, let sighting = recording.firstFailure {
       return DiagramFilter(proof: [], messages: first.messages, sighting: sighting)
     }

@@ -28,7 +28,9 @@ struct StoredRunFlags: ParsableArguments {
 }
 
 extension StoredRun {
-  var failurePoint: FailurePoint? { recording.failurePoint(operations: anomalies.first ?? []) }
+  var failurePoint: FailurePoint? {
+    recording.failurePoint(operations: anomalies.first ?? [], moment: proof?.moment)
+  }
 
   /// The index of a node or service that a flag specifies.
   func node(named name: String, flag: String) throws(FileProblem) -> Int {

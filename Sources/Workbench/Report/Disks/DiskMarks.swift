@@ -101,7 +101,7 @@ extension DiskEvent.SyncOutcome {
 
 extension DiagramLayout {
   /// The vertical position of a time between those of the rows around it. It does not decrease with time. O(log n).
-  fileprivate func y(between time: Instant) -> Double {
+  func y(between time: Instant) -> Double {
     let next = rows.partitioningIndex { $0.time > time }
     guard next > 0 else { return top }
     let before = rows[next - 1]

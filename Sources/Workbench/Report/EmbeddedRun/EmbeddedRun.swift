@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 import EddyWire
@@ -62,6 +63,9 @@ struct EmbeddedRun {
   /// The index of the event that matters most: the end of the first wrong answer, or of a run that was aborted.
   private static func focus(_ report: Report, _ trace: Trace) -> Int {
     let example = report.stories.first?.example
+    if let moment = example?.moment {
+      return max(0, trace.events.partitioningIndex { $0.time > moment.time } - 1)
+    }
     if let sighting = example?.sighting, let failure = trace.events(of: [sighting]).last { return failure }
     if let answer = example?.operations.first.flatMap(trace.events(ofOperation:)) {
       return answer.completion ?? answer.invocation
@@ -120,6 +124,7 @@ struct EmbeddedRun {
         }
       }
       writeDisks(&writer)
+      writeRaft(&writer)
       writer.field("states") { $0.array { list in for state in states { write(state, &list) } } }
       writer.field("proof", (report.results?.anomalies ?? []).flatMap(\.examples).flatMap(\.operations))
       writer.field("stories") {
@@ -163,6 +168,14 @@ extension EmbeddedRun {
     guard !disks.isEmpty else { return }
     let focus = trace.events.isEmpty ? .zero : trace.events[Self.focus(report, trace)].time
     writer.field("disks") { EmbeddedDisks(disks: disks, focus: focus).write(&$0) }
+  }
+
+  private func writeRaft(_ writer: inout JSONWriter) {
+    let raft = report.recording.raft
+    guard raft.isDrawable else { return }
+    let time = trace.events.isEmpty ? .zero : trace.events[Self.focus(report, trace)].time
+    let focus = report.stories.first?.example.moment.map(raft.changeCount) ?? raft.changeCount(until: time)
+    writer.field("raft") { EmbeddedRaft(trace: trace, messages: window.messages, focus: focus).write(&$0) }
   }
 
   /// For each event: the time since the event before, and 8 × the subject's distance from the one before of its kind,

@@ -1,5 +1,7 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
+import EddyTiming
 import EddyVerdicts
 import EddyWire
 
@@ -15,9 +17,7 @@ struct EmbeddedStory {
     self.name = name
     self.example = example
     self.trace = trace
-    selection = DiagramSelection(
-      trace, DiagramFilter(proof: example.operations, messages: example.messages, sighting: example.sighting),
-      thinsLogs: true)
+    selection = DiagramSelection(trace, DiagramFilter(example), thinsLogs: true)
   }
 
   /// - Parameter indexOfMark: By index of a mark in the recording: its number among those embedded.
@@ -31,6 +31,16 @@ struct EmbeddedStory {
       }
       if let failure = selection.failure.flatMap({ indexOfMark[trace.events[$0].subject] }) {
         $0.field("failure", failure)
+      }
+      if let moment = example.moment {
+        $0.field("moment") { writer in
+          writer.object {
+            $0.field("time", moment.time.microseconds)
+            $0.field("node", moment.node)
+            $0.field("changeCount", trace.recording.raft.changeCount(until: moment))
+            $0.field("from", selection.window.lowerBound.microseconds)
+          }
+        }
       }
       $0.field("operations", selection.operations)
       $0.field("messages", selection.messages.map { trace.recording.messages[$0].id })

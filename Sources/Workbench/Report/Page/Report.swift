@@ -104,7 +104,7 @@ public struct Report {
 
   /// Whether the diagram can show an example.
   func hasStory(_ example: Anomaly.Example) -> Bool {
-    !example.operations.isEmpty || example.sighting.map(failures.contains) == true
+    !example.operations.isEmpty || example.moment != nil || example.sighting.map(failures.contains) == true
   }
 
   /// The likely causes. Those that cite operations are the last ``stories``.
@@ -132,6 +132,9 @@ public struct Report {
   /// The entries of the history that the page is about, the most important one last.
   private var focus: [Int] {
     let history = recording.history
+    if let moment = stories.first?.example.moment {
+      return references.entries + history.indices.prefix { history[$0].time <= moment.time }.suffix(1)
+    }
     if let story = stories.first { return references.entries + story.example.operations.prefix(1) }
     if recording.abortReason != nil { return references.entries + history.indices.suffix(1) }
     let fault = history.faults.isEmpty ? [] : history.entries { !$0.isClient }.prefix(1).map(\.index)
@@ -141,10 +144,7 @@ public struct Report {
   /// The most relevant part of the run: the proof of the first anomaly; the end of a run that was aborted; the time
   /// around the first fault; else the beginning.
   private var filter: DiagramFilter {
-    if let story = stories.first {
-      return DiagramFilter(
-        proof: story.example.operations, messages: story.example.messages, sighting: story.example.sighting)
-    }
+    if let story = stories.first { return DiagramFilter(story.example) }
     var filter = DiagramFilter(limit: DiagramFilter.excerptLimit)
     filter.keepsEnd = recording.abortReason != nil
     if !filter.keepsEnd, let fault = recording.history.faults.first {

@@ -37,7 +37,9 @@ extension ReportPage {
     if !rest.isEmpty { page.paragraphs(rest, hasLinks: true) }
     guard !example.circumstances.isEmpty else { return }
     page.element(
-      "p", text: !report.hasClients || example.sighting != nil ? "Context:" : "What happened in between:")
+      "p",
+      text: !report.hasClients || example.sighting != nil || example.moment != nil
+        ? "Context:" : "What happened in between:")
     page.element("ul") { list in
       for sentence in example.circumstances {
         list.element("li") { $0.lines(sentence, hasLinks: true) }

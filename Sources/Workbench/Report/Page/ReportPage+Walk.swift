@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyVerdicts
 
 /// The walk through the run: a diagram that the page's script draws from embedded data, or without scripts and on
@@ -6,7 +7,7 @@ import EddyVerdicts
 extension ReportPage {
   var hasMessages: Bool {
     !trace.recording.messages.isEmpty || !trace.recording.notes.isEmpty || !trace.recordMarks.isEmpty
-      || !report.hasClients && history.invocationCount > 0
+      || !report.hasClients && history.invocationCount > 0 || trace.recording.raft.isDrawable
   }
 
   func writeWalk(_ page: inout Markup) {

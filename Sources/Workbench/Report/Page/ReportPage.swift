@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 import EddyWire
@@ -28,7 +29,8 @@ struct ReportPage {
     self.messagePlots = messagePlots
     latencies = Latencies(report.recording.history)
     rows = RecordRow.all(report, trace.recordMarks)
-    failurePoint = report.recording.failurePoint(operations: report.firstExample?.operations ?? [])
+    failurePoint = report.recording.failurePoint(
+      operations: report.firstExample?.operations ?? [], moment: report.firstExample?.moment)
   }
 
   /// The page, in UTF-8.
@@ -36,6 +38,7 @@ struct ReportPage {
     let style =
       Self.stylesheet + Self.walkStylesheet + Self.mergedLogStylesheet + Timeline.stylesheet
       + LamportDiagram.stylesheet + Picture.stylesheet
+      + (report.recording.raft.isDrawable ? RaftStyle.page : "")
     let shell = PageShell(
       title: "\(verdict.word): \(title)", stylesheet: style, script: hasMessages ? PageScript.run : nil)
     return shell.html { main in
@@ -125,7 +128,15 @@ extension ReportPage {
     let quote = blocks.first(where: \.isQuote)
     let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
     page.element("div", ["class": "first-failure"]) {
-      $0.paragraphs(sentences.quoting(reason), hasLinks: hasMessages)
+      guard let moment = report.firstExample?.moment, report.failure == nil, report.recording.raft.isDrawable
+      else {
+        return $0.paragraphs(sentences.quoting(reason), hasLinks: hasMessages)
+      }
+      // The drawing replaces the quoted logs.
+      $0.paragraphs(sentences, hasLinks: true)
+      let logs = RaftLogsDrawing(report.recording.raft, at: moment.time, moment: moment)
+      $0.element("div", ["class": "scroll"]) { $0.raw(logs.element) }
+      $0.element("a", ["href": "#story-0"], text: "Step through the state changes")
     }
   }
 

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 
@@ -10,26 +11,30 @@ struct Timeline {
   private let operations: [Int]
   private let records: [RecordMark]
   private let range: ClosedRange<Instant>
+  /// By node; empty for a run without Raft states.
+  private let roles: [[RolePeriod]]
 
   /// The most tracks of each kind.
   private static let limit = (faults: 8, nodes: 10)
   /// Marks that are closer than this part of the width are drawn once.
   private static let resolution = 500.0
 
-  /// Nil for a run without faults, test commands and assertions.
+  /// Nil for a run without faults, test commands, assertions and Raft states.
   init?(_ recording: Recording, failure: FailurePoint?, operations: [Int]) {
     let history = recording.history
     self.recording = recording
     self.failure = failure
     self.operations = operations.filter(history.indices.contains)
     records = recording.recordMarks
+    let hasRoles = recording.raft.isDrawable
     let ends = [
-      failure?.time, records.last?.time, recording.marks.last?.time,
+      failure?.time, records.last?.time, recording.marks.last?.time, hasRoles ? recording.raft.end : nil,
       history.isEmpty ? nil : history[history.count - 1].time,
     ].compactMap(\.self)
-    guard !history.faults.isEmpty || !records.isEmpty, let end = ends.max() else { return nil }
+    guard !history.faults.isEmpty || !records.isEmpty || hasRoles, let end = ends.max() else { return nil }
     let start = min(.zero, end - .milliseconds(100), failure?.time ?? .zero)
     range = start...end
+    roles = hasRoles ? recording.raft.rolePeriods(in: range) : []
   }
 
   /// The position of a time, as a percentage of the width.
@@ -62,6 +67,7 @@ struct Timeline {
       failure.map { "Red line: the failure at \($0.time.seconds)." },
       recording.history.faults.isEmpty ? nil : "Orange: faults.",
       recording.testRecord.commands.isEmpty ? nil : "Bars: test commands.",
+      roles.isEmpty ? nil : "Green: leader. Purple: candidate.",
       recording.marks.isEmpty ? nil : "Ticks: log lines.",
       hiddenNodes > 0 ? "Not shown: \(hiddenNodes.counted("more \(recording.nodeNoun)"))." : nil,
     ]
@@ -150,6 +156,7 @@ struct Timeline {
         svg.element(
           "line", ["class": "logged", "x1": x(line.time), "x2": x(line.time), "y1": "7", "y2": "15"])
       }
+      writeRoles(of: node, &svg)
       let commands = recording.testRecord.commands.filter { $0.node == node }
       for command in thinned(commands.filter { $0.failure == nil }, by: \.start)
         + commands.filter({ $0.failure != nil }).prefix(20)
@@ -158,6 +165,17 @@ struct Timeline {
         bar(style, command.start, command.end, height: 6, title: "\(command.name) \(command.outcome)", &svg)
       }
       writeEvidence(on: node, &svg)
+    }
+  }
+
+  private func writeRoles(of node: Int, _ svg: inout Markup) {
+    guard roles.indices.contains(node) else { return }
+    for role in [RaftState.Role.candidate, .leader] {
+      // Of the periods that start in one column, only the last can be long.
+      let periods = roles[node].reversed().filter { $0.status.role == role }
+      for period in thinned(periods, by: { max($0.start, range.lowerBound) }) {
+        bar("role-\(role.rawValue)", period.start, period.end, height: 10, title: period.status.title, &svg)
+      }
     }
   }
 

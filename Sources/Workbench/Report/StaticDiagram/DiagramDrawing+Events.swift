@@ -13,6 +13,7 @@ extension DiagramDrawing {
     let lines = selection.marks.filter { trace.recordMark(at: $0) == nil }
     for mark in lines { drawMark(mark, &svg) }
     record.draw(layout, &svg, &labels)
+    raft?.drawLabels(layout, &svg, &labels)
     repeatNames(&svg, &labels)
     func rank(_ index: Int) -> Int {
       index == selection.wrongAnswer ? 0 : selection.cited.contains(index) ? 1 : 2

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 
@@ -13,12 +14,14 @@ struct DiagramDrawing {
   private let columns: [Int]
   private let disks: DiskMarks
   let record: RecordDrawing
+  let raft: RaftMarks?
   private let width: Double
 
   private static let faultColumn = 18.0
   private static let padding = 16.0
 
-  init(_ trace: Trace, _ selection: DiagramSelection) {
+  init(_ trace: Trace, _ selection: DiagramSelection, raft: RaftMarks? = nil) {
+    self.raft = raft
     self.trace = trace
     self.selection = selection
     faults = trace.recording.history.faults.filter { $0.overlaps(selection.window) }
@@ -31,12 +34,18 @@ struct DiagramDrawing {
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
     let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
     record = RecordDrawing(trace, selection)
-    width = max(draft.width + (record.isEmpty ? 0 : RecordDrawing.labelWidth - DiagramLayout.margin), 760)
+    let labelWidth = max(
+      record.isEmpty ? DiagramLayout.margin : RecordDrawing.labelWidth, raft == nil ? 0 : RaftMarks.labelWidth
+    )
+    width = max(
+      draft.width + (labelWidth - DiagramLayout.margin), (raft?.logs.width ?? 0) + 2 * Self.padding, 760)
     // The legend is limited to the width of a window, so that it is visible without scrolling.
     legend = DiagramLegend(
-      trace, selection, faults, disks, record, width: min(width, 1000) - 2 * Self.padding)
+      trace, selection, faults, disks, record, roles: raft?.roles ?? [],
+      width: min(width, 1000) - 2 * Self.padding)
     layout = DiagramLayout(
-      trace, selection, boundaries: boundaries, left: left, top: Self.padding + legend.height + 58)
+      trace, selection, boundaries: boundaries + (raft?.times ?? []), left: left,
+      top: Self.padding + legend.height + 58)
   }
 
   /// The picture, which is the same with every style sheet.
@@ -49,13 +58,18 @@ struct DiagramDrawing {
     drawFaults(&content)
     drawAxis(&content)
     drawLanes(&content)
+    raft?.drawTints(layout, &content)
     disks.draw(layout, &content)
     drawEvents(&content)
     drawAbort(&content)
+    var height = layout.bottom + (selection.showsAbort ? 56 : 44)
+    if let logs = raft?.logs {
+      let place = "translate(\(px: Self.padding),\(px: height))"
+      content.element("g", ["class": "raft-logs", "transform": place], content: logs.draw)
+      height += logs.height + Self.padding
+    }
     return DiagramPicture(
-      title: "Lamport diagram: \(legend.title)", width: width,
-      height: layout.bottom + (selection.showsAbort ? 56 : 44),
-      content: content.string)
+      title: "Lamport diagram: \(legend.title)", width: width, height: height, content: content.string)
   }
 }
 

@@ -18,6 +18,8 @@ public struct DiagramFilter: Sendable, Hashable {
   package var isProof = false
   /// A failure in the record that is shown with what came before it; nil for none.
   package var sighting: Anomaly.Sighting?
+  /// A broken rule of Raft that is shown with the messages that lead up to it; nil for none.
+  package var moment: Anomaly.Moment?
   /// Whether the limit keeps the last messages instead of the first.
   package var keepsEnd = false
   /// The earliest time shown; nil for no restriction.
@@ -55,8 +57,18 @@ public struct DiagramFilter: Sendable, Hashable {
 
 extension DiagramFilter {
   /// The proof of an anomaly and nothing else: operations, the wrong answer first, and the `id`s of further messages.
-  package init(proof operations: [Int], messages: [Int], sighting: Anomaly.Sighting? = nil) {
+  package init(
+    proof operations: [Int], messages: [Int], sighting: Anomaly.Sighting? = nil, moment: Anomaly.Moment? = nil
+  ) {
     self.init(around: operations, messages: messages, limit: Self.excerptLimit)
     (isNarrow, isProof, self.sighting) = (true, true, sighting)
+    self.moment = moment
+  }
+
+  /// The proof of an example.
+  init(_ example: Anomaly.Example) {
+    self.init(
+      proof: example.operations, messages: example.messages, sighting: example.sighting,
+      moment: example.moment)
   }
 }

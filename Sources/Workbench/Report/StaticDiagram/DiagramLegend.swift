@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 
 /// The head of a diagram: its title, what it omits, and the meaning of its symbols.
@@ -31,6 +32,7 @@ struct DiagramLegend {
     case fault(String)
     case disk(String)
     case outage
+    case role(RaftState.Role)
     case entry(RecordMark.Style)
     case note
 
@@ -44,8 +46,7 @@ struct DiagramLegend {
 
   init(
     _ trace: Trace, _ selection: DiagramSelection, _ faults: [FaultInterval], _ disks: DiskMarks,
-    _ record: RecordDrawing,
-    width: Double
+    _ record: RecordDrawing, roles: [RaftState.Role], width: Double
   ) {
     self.width = width
     let messages = selection.messages.map { trace.recording.messages[$0] }
@@ -77,6 +78,7 @@ struct DiagramLegend {
       items.append(Item(symbol: .pending, text: "in flight at the end"))
     }
     addOperations(trace, selection)
+    items += roles.map { Item(symbol: .role($0), text: $0.rawValue) }
     addFaults(trace, faults)
     items += disks.legend.map { Item(symbol: .disk($0.style), text: $0.text) }
     if !disks.times.isEmpty { items.append(Item(symbol: .outage, text: "power loss")) }
@@ -192,6 +194,7 @@ extension DiagramLegend {
     case .disk(let style): svg.element("g", ["class": style]) { $0.box("", 11, 2, 4, 16) }
     case .outage: svg.element("path", ["class": "abort", "fill": "none", "d": DiskMarks.bolt(13, 10)])
     case .entry(let style): RecordDrawing.sign(style, 13, 10, &svg)
+    case .role(let role): svg.box("role-\(role.rawValue)", 11, 2, 8, 16)
     case .note: break
     }
   }

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 import EddyWire
@@ -26,6 +27,9 @@ struct DiagramSelection {
   /// The event of the failed assertion, command or service that the picture is about; nil if it is about none.
   var failure: Int? { scene?.failure }
 
+  /// The broken rule of Raft that the picture is about; nil if it is about none.
+  var moment: Anomaly.Moment? { filter.moment }
+
   private let scene: FailureScene?
   /// Whether the limit ends the picture before the end that the filter demands.
   private var isCut = false
@@ -41,6 +45,9 @@ struct DiagramSelection {
     let scene = filter.sighting.flatMap { FailureScene($0, trace) }
     // More than the account is what leads up to the failure.
     if let scene, !filter.isNarrow { (filter.to, filter.keepsEnd) = (trace.events[scene.failure].time, true) }
+    if let moment = filter.moment, !filter.isNarrow {
+      (filter.to, filter.keepsEnd, filter.around) = (moment.time, true, [])
+    }
     (self.filter, self.scene) = (filter, scene)
     let invocations = filter.around.compactMap { trace.events(ofOperation: $0) }
       .map { trace.events[$0.invocation].subject }
@@ -49,6 +56,11 @@ struct DiagramSelection {
     var cone: CausalCone?
     if let scene, filter.isNarrow {
       essential = scene.messages.union(filter.messages.compactMap(trace.recording.index(ofMessage:)))
+      messages = nearest(matchingMessages(named: essential), in: nil)
+    } else if let moment = filter.moment, filter.isNarrow {
+      let named = filter.messages.compactMap(trace.recording.index(ofMessage:))
+      essential = RaftTraffic(trace).messages(leadingTo: moment)
+        .union(Self.messages(of: invocations.uniqued(), and: named, trace))
       messages = nearest(matchingMessages(named: essential), in: nil)
     } else if filter.around.isEmpty {
       messages = withinLimit(matchingMessages(named: []))
@@ -152,7 +164,8 @@ extension DiagramSelection {
   private mutating func nearest(_ candidates: [Int], in cone: CausalCone?) -> [Int] {
     let (own, others) = (candidates.filter(essential.contains), candidates.filter { !essential.contains($0) })
     guard let cone else {
-      omit(others.count, .message, "unrelated to the anomaly")
+      let reason = moment == nil ? "unrelated to the anomaly" : "other than those of the last state changes"
+      omit(others.count, .message, reason)
       return own
     }
     let related = others.filter { cone.hasInPast($0, trace) || cone.hasInFuture($0, trace) }
@@ -190,8 +203,9 @@ extension DiagramSelection {
       times += [span.start, span.end ?? span.start]
     }
     if filter.isNarrow { times += scene?.marks.map { trace.events[$0].time } ?? [] }
+    if let moment { times.append(moment.time) }
     if times.isEmpty { times = trace.events.map(\.time).filter { $0 >= earliest && $0 <= latest } }
-    if let abort = trace.abort, !isCut, cited.isEmpty { times.append(abort.time) }
+    if let abort = trace.abort, !isCut, cited.isEmpty, moment == nil { times.append(abort.time) }
     let start = filter.from ?? times.min() ?? .zero
     let end = (isCut ? nil : filter.to) ?? times.max() ?? start
     return start...max(start, end)
@@ -200,7 +214,8 @@ extension DiagramSelection {
   /// The operations of the time shown; around some, only these and those that have a message in the picture.
   private mutating func findOperations() -> [Int] {
     let history = trace.recording.history
-    let requests = filter.around.isEmpty && (scene == nil || !filter.isNarrow) ? nil : drawnRequests
+    let requests =
+      filter.around.isEmpty && (scene == nil && moment == nil || !filter.isNarrow) ? nil : drawnRequests
     var kept: [Int] = []
     for index in trace.entries where history.outline(of: index).kind == .invoke {
       let span = history.span(at: index)
@@ -248,9 +263,13 @@ extension DiagramSelection {
     }
     omit(trace.logLineCount - inside.count, .logLine, "outside the range shown")
     var kept = inside
-    if thinsLogs, inside.count > max(Self.fewMarks, messages.count / 4) {
+    if moment != nil {
+      kept.removeAll { trace.recording.marks[trace.events[$0].subject].text.lowercased().contains("role=") }
+      omit(inside.count - kept.count, .logLine, "drawn as Raft states")
+    }
+    if thinsLogs, case let count = kept.count, count > max(Self.fewMarks, messages.count / 4) {
       kept.removeAll { trace.chatter[trace.events[$0].subject] }
-      omit(inside.count - kept.count, .logLine, "from \(trace.recording.nodeNoun)s with verbose logs")
+      omit(count - kept.count, .logLine, "from \(trace.recording.nodeNoun)s with verbose logs")
     }
     omit(kept.count - filter.limit, .logLine, limitReason)
     func limited(_ all: [Int]) -> [Int] {
@@ -261,7 +280,7 @@ extension DiagramSelection {
   }
 
   /// By lane: the times at which it sends or receives a message drawn, in order.
-  private var busyTimes: [Int: [Instant]] {
+  var busyTimes: [Int: [Instant]] {
     let events = messages.flatMap(trace.events(of:)).sorted().map { trace.events[$0] }
     return Dictionary(grouping: events, by: \.lane).mapValues { $0.map(\.time) }
   }
@@ -291,6 +310,12 @@ extension DiagramSelection {
     // Faults of services that sent nothing matter too.
     if !trace.recordMarks.isEmpty, trace.recording.nodes.count <= Self.fewNodes {
       for lane in trace.recording.nodes.indices where admits(lane) { isUsed[lane] = true }
+    }
+    if let moment {
+      let cluster = trace.recording.raft.clusterNodes
+      for lane in cluster where admits(lane) && (cluster.count <= Self.fewNodes || lane == moment.node) {
+        isUsed[lane] = true
+      }
     }
     for name in filter.nodes {
       if let lane = trace.recording.nodes.firstIndex(of: name) { isUsed[lane] = true }

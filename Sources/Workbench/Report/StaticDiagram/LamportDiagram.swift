@@ -35,6 +35,7 @@ public struct LamportDiagram: Sendable {
   /// The number of messages drawn.
   public let messageCount: Int
   private let picture: DiagramPicture
+  private let hasRaftStates: Bool
 
   public init(_ recording: Recording, filter: DiagramFilter = DiagramFilter()) {
     self.init(Trace(recording), filter: filter)
@@ -44,11 +45,15 @@ public struct LamportDiagram: Sendable {
     let selection = DiagramSelection(trace, filter, thinsLogs: filter.from == nil && filter.to == nil)
     omissions = selection.omissions
     messageCount = selection.messages.count
-    picture = DiagramDrawing(trace, selection).picture
+    let raft = RaftMarks(trace, selection)
+    hasRaftStates = raft != nil
+    picture = DiagramDrawing(trace, selection, raft: raft).picture
   }
 
   /// The picture as an SVG file, with colours for light and dark backgrounds.
-  public var svg: String { picture.svg(stylesheet: Self.stylesheet) + "\n" }
+  public var svg: String {
+    picture.svg(stylesheet: Self.stylesheet + (hasRaftStates ? RaftStyle.figures : "")) + "\n"
+  }
 
   /// The picture as an element of a page that contains ``stylesheet``.
   var element: String { picture.svg(stylesheet: "") }
