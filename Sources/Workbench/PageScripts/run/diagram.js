@@ -26,6 +26,7 @@ class Diagram {
     surface.begin(view.width, view.height, this.palette.paper);
     this.#drawFaults();
     this.#drawLanes();
+    this.laneLabels = drawRaftLanes(this);
     this.diskBoxes = drawDisks(this);
     this.commandBoxes = drawCommands(this);
     this.#drawInstant();

@@ -20,6 +20,7 @@ class Explorer {
     this.operationList = new OperationList(run, this);
     this.statePanel = new StatePanel(run, new States(run));
     this.diskStrip = run.disks.length > 0 ? new DiskStrip(run, this.palette) : null;
+    this.raftPanel = run.raft ? new RaftPanel(this) : null;
     this.#build();
     this.overview = new Overview(run, this.overviewCanvas, this.palette);
     this.surface = new CanvasSurface(this.canvas, this.fonts);
@@ -63,10 +64,11 @@ class Explorer {
       this.toolbar, this.overviewCanvas, ...(this.diskStrip ? [this.diskStrip.element] : []),
       ...(run.signs.length > 0 ? [this.legend = recordLegend(run, this.palette)] : []),
       element("label", { class: "scrub" }, "Time ", this.slider),
+      ...(this.raftPanel ? [this.raftPanel.element] : []),
       element("p", { class: "shown" }, this.shownNote, this.wholeButton), this.lanesBar,
       element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
         element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
-      this.status, this.statePanel.element, buildKeys());
+      this.status, this.statePanel.element, buildKeys(run));
     this.root.hidden = false;
   }
 
@@ -84,16 +86,17 @@ class Explorer {
   }
 
   // Shows a story of the run, or with null all of it. Filters are cleared, and nothing is selected.
-  show(story, hasSetup = undefined) {
+  show(story, hasSetup = undefined, hasHeartbeats = false) {
     const { run, view } = this;
-    Object.assign(this, { filter: new Filter(run, story, hasSetup), selection: null, related: null, cursor: -1 });
+    Object.assign(this, { filter: new Filter(run, story, hasSetup, hasHeartbeats), selection: null, related: null, cursor: -1 });
     this.named = faultsNamedIn(accountOf(run, story));
     const toolbar = buildToolbar(this);
     this.toolbar.replaceWith(toolbar);
     this.toolbar = toolbar;
     this.#arrange();
     this.#fit();
-    this.instant = story === null ? view.layout.timeAt(view.to) : run.time[story.focus];
+    this.instant = story === null ? view.layout.timeAt(view.to) : story.time;
+    if (this.raftPanel && story !== null) this.raftPanel.position = story.moment;
     this.#updatePanels();
   }
 
@@ -101,7 +104,7 @@ class Explorer {
   showWhole() {
     const { story } = this.filter;
     this.show(null);
-    if (story !== null) this.lookAt(this.run.time[story.focus]);
+    if (story !== null) this.lookAt(story.time);
   }
 
   // Opens the view: on all of a story; on as much of the whole run as is readable, from its beginning or up to where it was
@@ -118,7 +121,7 @@ class Explorer {
     else if (run.abort) view.show(end + 3 - readable, end + 3);
     else view.show(begin, begin + readable);
     view.shift = 0;
-    this.#revealLane(run.operations[story?.answer]?.lane ?? run.marks[story?.failure]?.lane ?? columns.find(([lane]) => run.lanes[lane].role === "node")?.[0]);
+    this.#revealLane(story?.moment?.node ?? run.operations[story?.answer]?.lane ?? run.marks[story?.failure]?.lane ?? columns.find(([lane]) => run.lanes[lane].role === "node")?.[0]);
     this.fitted = this.#viewpoint;
   }
 
@@ -161,7 +164,7 @@ class Explorer {
     if (event < 0) return;
     // An event that the filter hides is shown with its story, or else with the whole run.
     if (!this.filter.showsEvent(event)) this.show(this.run.stories.find((story) => tells(this.run, story, event)) ?? null);
-    if (!this.filter.showsEvent(event)) this.show(null, true);
+    if (!this.filter.showsEvent(event)) this.show(null, true, true);
     this.select(selectionOf(this.run, event), event);
     const position = this.view.layout.position[event];
     // A long story is too dense to be read as a whole.
@@ -288,6 +291,7 @@ class Explorer {
     clearTimeout(this.panelTimer);
     this.panelTimer = undefined;
     this.statePanel.update(this.instant);
+    this.raftPanel?.update();
     this.log?.follow(this.instant);
     this.slider.value = Math.round(this.instant / 1000);
     this.slider.setAttribute("aria-valuetext", seconds(this.instant));

@@ -3,8 +3,8 @@
 class Filter {
   // `story` is one of the run's, or null for all of it. Setup is the same in every run, so it is left out unless it is all
   // that happened.
-  constructor(run, story = null, hasSetup = run.operations.length === 0) {
-    Object.assign(this, { run, story, hasSetup, value: "", onlyLost: false, onlyRelated: false, hasChatter: story !== null });
+  constructor(run, story = null, hasSetup = run.operations.length === 0, hasHeartbeats = false) {
+    Object.assign(this, { run, story, hasSetup, value: "", onlyLost: false, onlyRelated: false, hasChatter: story !== null, hasHeartbeats });
     this.nodes = new Set(run.nodes.keys());
     // Segments that only open, watch or end connections are hidden at first. A story has those that it needs.
     this.types = new Set([...run.types.keys()].filter((type) => story !== null || !/^tcp (?!reset)/.test(run.types[type])));
@@ -18,12 +18,14 @@ class Filter {
       (this.hasSetup || story !== null || run.lanes[lane].role !== "setup");
     const matches = this.#matcher();
     const bodies = this.value === "" ? null : run.bodies.map(matches);
+    // A search finds idle heartbeats too.
+    const isFolding = story === null && !this.hasHeartbeats && this.value === "" && !this.onlyLost;
     this.message = new Uint8Array(run.messageCount);
     for (let message = 0; message < run.messageCount; message += 1) {
       this.message[message] =
         showsNode(run.from[message]) && showsNode(run.to[message]) && this.types.has(run.type[message]) &&
         (bodies === null || (run.body[message] > 0 && bodies[run.body[message] - 1])) &&
-        (story === null || story.messages.has(message)) &&
+        (story === null || story.messages.has(message)) && !(isFolding && run.raft?.isHeartbeat[message]) &&
         (!this.onlyLost || run.isLost(message)) && this.#isRelated(related, run.send[message]) ? 1 : 0;
     }
     if (bodies !== null) this.#addPartners(showsNode);
@@ -97,7 +99,7 @@ class Filter {
   // The lanes on which something is shown. Nodes always have theirs, except in a story that they are no part of, unless they are a few services.
   #usedLanes() {
     const { run, story } = this;
-    const used = run.lanes.map((lane) => lane.role === "node" && (story === null || (run.signs.length > 0 && run.nodes.length <= 8)));
+    const used = run.lanes.map((lane) => lane.role === "node" && (story === null || ((run.signs.length > 0 || story.moment !== undefined) && run.nodes.length <= 8)));
     this.message.forEach((isShown, message) => {
       if (isShown === 1) used[run.from[message]] = used[run.to[message]] = true;
     });

@@ -75,6 +75,7 @@ function keyActions(explorer, pan) {
   };
   const seen = view.to - view.from;
   return {
+    ...explorer.raftPanel?.keyActions,
     j: () => explorer.step(1), k: () => explorer.step(-1),
     "]": () => explorer.visit(explorer.cursor < 0 ? -1 : effectOf(explorer.run, explorer.cursor)),
     "[": () => explorer.visit(explorer.cursor < 0 ? -1 : causeOf(explorer.run, explorer.cursor)),

@@ -9,9 +9,10 @@ class Labels {
   }
 
   // Labels what a `Diagram` has drawn. Of arrows or boxes that are too many, only the operations of a story get labels.
-  draw({ surface, view, scene, arrows, boxes, signs }, hasFewArrows, hasFewBoxes) {
+  draw({ surface, view, scene, arrows, boxes, signs, laneLabels }, hasFewArrows, hasFewBoxes) {
     Object.assign(this, { surface, view, scene, arrows, boxes, taken: [] });
     this.#labelProof();
+    this.#labelLanes(laneLabels);
     this.#labelSigns(signs.length <= LABELLED_MESSAGES ? signs : signs.filter(({ isFailed }) => isFailed).slice(0, LABELLED_MESSAGES));
     if (hasFewBoxes) this.#nameNewClients();
     if (hasFewArrows) this.#labelMessages();
@@ -34,6 +35,17 @@ class Labels {
       box.isNamed = true;
       this.surface.text(place.x, place.y, text, {
         size: 10, bold: true, align: place.align, fill: blame === undefined ? palette.ink : palette.fail, halo: palette.paper });
+    }
+  }
+
+  // Writes Raft roles and terms beside the nodes' lines, on the right if there is room.
+  #labelLanes(labels) {
+    const { view, palette } = this;
+    for (const { x, y, text, isFailure } of labels) {
+      const width = LETTER * text.length;
+      const places = view.isAcross ? [[x, y - 12], [x, y + 13], [x - width, y + 13]] : [[x + 13, y + 6], [x - 13 - width, y + 6], [x + 13, y - 6]];
+      const place = places.find(([left, middle]) => this.#reserve(left, middle - 5.5, width, 11));
+      if (place) this.surface.text(...place, text, { size: 10, bold: true, fill: isFailure ? palette.fail : palette.ink, halo: palette.paper });
     }
   }
 

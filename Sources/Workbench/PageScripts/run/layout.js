@@ -24,14 +24,22 @@ function faultEdges(run, filter) {
   return [...new Set(run.faults.flatMap(({ start, end }) => [start, end]))].filter(Number.isFinite).sort((a, b) => a - b);
 }
 
+// The times at which the diagram makes room for Raft states, because a node can change its role without a message.
+function raftEdges(run, { story }) {
+  if (run.raft === undefined) return [];
+  if (story === null) return run.raft.edges(run.start, run.end);
+  return story.moment === undefined ? [] : run.raft.edges(story.moment.from, story.moment.time);
+}
+
 class Layout {
   // `compact` keeps the order and shortens what is idle; otherwise positions are milliseconds. Only the events that
   // `filter` shows take room. O(events).
   constructor(run, compact, filter) {
     Object.assign(this, { run, compact });
     this.position = new Float64Array(run.eventCount);
+    this.raftEdges = raftEdges(run, filter).sort((a, b) => a - b);
     // By event shown: its time, and the greatest position until then.
-    this.times = new Float64Array(run.eventCount + 2 * MOST_SPREAD_FAULTS + 1);
+    this.times = new Float64Array(run.eventCount + 2 * MOST_SPREAD_FAULTS + this.raftEdges.length + 1);
     this.reach = new Float64Array(this.times.length);
     this.#place(filter);
     this.#boundMessages(filter);
@@ -45,7 +53,7 @@ class Layout {
     const last = new Float64Array(filter.columns.length).fill(-Infinity);
     const before = new Int32Array(filter.columns.length).fill(-1);
     let [row, furthest, time, count] = [0, 0, NaN, 0];
-    const edges = compact ? faultEdges(run, filter) : [];
+    const edges = compact ? [...new Set([...faultEdges(run, filter), ...this.raftEdges])].sort((a, b) => a - b) : [];
     for (let event = 0; event < run.eventCount; event += 1) {
       position[event] = furthest;
       if (!filter.showsEvent(event)) continue;
@@ -70,6 +78,12 @@ class Layout {
         before[place] = event;
       }
       furthest = count > 0 ? Math.max(furthest, position[event]) : position[event];
+      [this.times[count], this.reach[count]] = [time, furthest];
+      count += 1;
+    }
+    for (const edge of this.raftEdges) {
+      if (edge <= time) continue;
+      [time, furthest] = [edge, compact ? furthest + FAULT_STEPS : Math.max(furthest, edge / 1000)];
       [this.times[count], this.reach[count]] = [time, furthest];
       count += 1;
     }

@@ -97,6 +97,9 @@ class Overview {
     for (const mark of run.signs.filter((each) => run.marks[each].sign === "failed")) {
       surface.rectangle(Math.min(width - 7, this.x(run.time[run.markEvent[mark]]) - 3), 14, 7, 7, { fill: palette.fail });
     }
+    for (const { time } of run.stories.filter((story) => story.moment)) {
+      surface.rectangle(Math.min(width - 7, this.x(time) - 3), 14, 7, 7, { fill: palette.fail });
+    }
     if (run.abort) surface.rectangle(width - 3, 0, 3, height, { fill: palette.fail });
     this.#drawTimes(surface);
   }

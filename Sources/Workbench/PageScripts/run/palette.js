@@ -11,6 +11,7 @@ class Palette {
     this.focus = colour("focus");
     this.kinds = Array.from({ length: 8 }, (_, index) => colour(`kind${index}`));
     this.sides = Array.from({ length: 4 }, (_, index) => colour(`side${index}`));
+    this.roles = { leader: colour("leader"), candidate: colour("candidate"), follower: colour("follower") };
     this.kindOfType = this.#kinds(run);
   }
 

@@ -41,6 +41,7 @@ class Run {
     // The marks that are entries of the record and no log lines, and the number of all that the run has.
     this.signs = [...this.marks.keys()].filter((mark) => this.marks[mark].sign !== undefined);
     this.totalSigns = data.signCount ?? 0;
+    this.raft = data.raft && new RaftStates(data.raft, data.messages.count);
     this.#readMessages(data.messages);
     this.#readEvents(data.events);
     this.#join();
@@ -49,13 +50,15 @@ class Run {
 
   // A story is the proof of an example of an anomaly. `entry` is the wrong answer, `answer` the index of its operation, and
   // `focus` the event at which that ends. `value` is what the story is about, if it is about a value. A story of a failed
-  // assertion, command or service has no operations; `failure` is its mark.
+  // assertion, command or service has no operations; `failure` is its mark. A story of a broken Raft rule has a `moment`.
+  // The diagram opens at `time`.
   #readStory({ proof, operations, messages, marks, ...rest }) {
     const indices = (entries, indexOf) => new Set(entries.map((entry) => indexOf.get(entry)).filter((index) => index !== undefined));
     const answer = this.operationOfEntry.get(proof[0]);
     const { invoke, complete } = this.operations[answer] ?? { invoke: 0, complete: 0 };
+    const focus = this.markEvent[rest.failure] ?? Math.max(invoke, complete);
     return {
-      ...rest, proof: new Set(proof), entry: proof[0], answer, focus: this.markEvent[rest.failure] ?? Math.max(invoke, complete), marks: new Set(marks),
+      ...rest, proof: new Set(proof), entry: proof[0], answer, focus, time: rest.moment?.time ?? this.time[focus], marks: new Set(marks),
       messages: indices(messages, this.messageOfNumber), operations: indices([...proof, ...operations], this.operationOfEntry),
     };
   }
@@ -157,9 +160,11 @@ class Run {
     return partners;
   }
 
-  get start() { return this.eventCount > 0 ? this.time[0] : 0; }
+  get start() { return Math.min(this.time[0] ?? 0, this.raft?.times[0] ?? Infinity); }
 
-  get end() { return this.abort?.time ?? (this.eventCount > 0 ? this.time[this.eventCount - 1] : 0); }
+  get end() {
+    return this.abort?.time ?? Math.max(this.time.at(-1) ?? 0, this.raft?.times.at(-1) ?? -Infinity, this.stories[0]?.moment?.time ?? -Infinity);
+  }
 
   // The event of an entry of the history; −1 if the page does not have it.
   eventOfEntry(entry) {

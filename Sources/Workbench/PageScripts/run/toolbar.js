@@ -15,7 +15,7 @@ function buildToolbar(explorer) {
     }) });
   explorer.valueInput = value;
   const part = element("select", { change: () => explorer.show(run.stories[part.value] ?? null) },
-    ...run.stories.map((story, index) => element("option", { value: index, selected: story === filter.story }, nameOfStory(story, run))),
+    ...run.stories.map((story, index) => element("option", { value: index, selected: story === filter.story }, nameOfStory(story))),
     element("option", { value: "", selected: filter.story === null }, "the whole run"));
   explorer.drawnNote = element("span", { class: "note" });
   const zoom = (factor) => () => {
@@ -41,6 +41,9 @@ function buildToolbar(explorer) {
       checkbox("Setup", filter.hasSetup, changed((isOn) => { filter.hasSetup = isOn; })),
     filter.story === null && run.marks.some((mark) => mark.isChatter) &&
       checkbox("All log lines", filter.hasChatter, changed((isOn) => { filter.hasChatter = isOn; })),
+    filter.story === null && run.raft !== undefined &&
+      checkbox(`Idle heartbeats (${run.raft.isHeartbeat.filter(Boolean).length.toLocaleString("en-US")})`, filter.hasHeartbeats,
+        changed((isOn) => { filter.hasHeartbeats = isOn; })),
     checkbox("Compress idle time", explorer.view.layout.compact, (isOn) => explorer.setCompact(isOn)),
     checkbox("Horizontal time axis", explorer.view.isAcross, (isOn) => explorer.setAcross(isOn)),
     element("div", {}, button("SVG", () => explorer.saveSVG(), { "aria-label": "Save the view as SVG" }),
@@ -48,8 +51,8 @@ function buildToolbar(explorer) {
     explorer.drawnNote);
 }
 
-function nameOfStory({ name, entry, value, failure, focus }, run) {
-  if (failure !== undefined) return visible(`${shortened(name, 40)} at ${seconds(run.time[focus])}`);
+function nameOfStory({ name, entry, value, failure, moment, time }) {
+  if (failure !== undefined || moment !== undefined) return visible(`${shortened(name, 40)} at ${seconds(time)}`);
   return visible(shortened(`${name}: ${value ?? `operation ${entry}`}`, 40));
 }
 
@@ -59,7 +62,10 @@ const KEYS = [
   ["/", "filter by value"], ["Enter", "center the selection"], ["Escape", "clear the selection"],
 ];
 
-function buildKeys() {
+const RAFT_KEYS = [["n, p", "next, previous Raft state change"], ["N, P", "next, previous role or term change"]];
+
+function buildKeys(run) {
+  const keys = run.raft ? [...RAFT_KEYS, ...KEYS] : KEYS;
   return element("details", { class: "keys", id: "walk-keys" }, element("summary", {}, "Keyboard shortcuts (when the diagram has focus)"),
-    element("dl", {}, ...KEYS.map(([key, text]) => element("div", {}, element("dt", {}, key), element("dd", {}, text)))));
+    element("dl", {}, ...keys.map(([key, text]) => element("div", {}, element("dt", {}, key), element("dd", {}, text)))));
 }
