@@ -21,7 +21,7 @@ struct InvariantChecker {
       } catch {
         var finding = error
         checker.cluster.apply(change)
-        finding.moment = Anomaly.Moment(time: change.time, node: change.node)
+        finding.moment = Anomaly.Moment(time: change.time, node: change.node, change: index)
         finding.cluster = checker.cluster
         return finding
       }
