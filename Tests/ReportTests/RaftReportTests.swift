@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyTiming
 import EddyVerdicts
 import EddyWire
