@@ -118,8 +118,10 @@ package struct TimerSignal: Equatable, Sendable {
 
 // MARK: - Values in a process's memory
 
+// The frequent functions are inlined. Otherwise each call would look up type metadata.
 extension HostKernel {
   /// Nil if the address is not mapped.
+  @inline(__always)
   func load<Value: BitwiseCopyable>(_ type: Value.Type, at address: UInt64, of process: VirtualProcess)
     -> Value?
   {
@@ -142,6 +144,7 @@ extension HostKernel {
   }
 
   /// Nil if the address is not mapped.
+  @inline(__always)
   func bytes(_ count: Int, at address: UInt64, of process: VirtualProcess) -> [UInt8]? {
     var bytes = [UInt8](repeating: 0, count: count)
     return bytes.withUnsafeMutableBytes { read(process, at: address, into: $0) } ? bytes : nil

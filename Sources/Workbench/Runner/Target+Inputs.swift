@@ -58,13 +58,17 @@ extension Target {
     let (directory, suffix) = (String(script[...slash]), script[dot...])
     let names = ((try? FileSystem.entries(of: directory)) ?? []).sorted()
     let siblings = names.filter { $0.hasSuffix(suffix) }.map { directory + $0 }.filter(isFile)
+    let directories = names.filter {
+      $0 != "__pycache__" && FileSystem.info(of: directory + $0)?.isDirectory == true
+    }
+    guard !directories.isEmpty else { return siblings }
     let words = Set(
       siblings.flatMap { path in
         String(decoding: (try? FileSystem.bytes(of: path, limit: 1 << 20)) ?? [], as: UTF8.self).split {
           !$0.isLetter && !$0.isNumber && !"_-".contains($0)
         }
       })
-    let packages = names.filter { words.contains($0[...]) }.flatMap { name in
+    let packages = directories.filter { words.contains($0[...]) }.flatMap { name in
       FileSystem.files(below: directory + name, limit: packageEntryLimit) { name, _ in name.hasPrefix(".") }
         .files
     }

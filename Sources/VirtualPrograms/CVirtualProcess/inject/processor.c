@@ -85,9 +85,7 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
 
 #endif
 
-bool eddy_program_asks_processor(int32_t process) {
-  char path[64];
-  snprintf(path, sizeof path, "/proc/%d/exe", process);
+static bool names_random_device(const char *path) {
   int file = open(path, O_RDONLY | O_CLOEXEC);
   if (file < 0) return false;
   struct stat status;
@@ -101,4 +99,28 @@ bool eddy_program_asks_processor(int32_t process) {
   bool is_found = memmem(bytes, size, name, sizeof name - 1) != NULL;
   munmap(bytes, size);
   return is_found;
+}
+
+bool eddy_program_asks_processor(int32_t process) {
+  // The search reads the whole executable, and a run starts the same few executables many times.
+  enum { CAPACITY = 16 };
+  static _Thread_local struct {
+    struct stat status;
+    bool asks;
+  } known[CAPACITY];
+  static _Thread_local unsigned count;
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/exe", process);
+  struct stat status;
+  if (stat(path, &status) < 0) return false;
+  for (unsigned i = 0; i < CAPACITY && i < count; i++) {
+    const struct stat *old = &known[i].status;
+    if (old->st_dev == status.st_dev && old->st_ino == status.st_ino && old->st_size == status.st_size &&
+        old->st_ctim.tv_sec == status.st_ctim.tv_sec && old->st_ctim.tv_nsec == status.st_ctim.tv_nsec) {
+      return known[i].asks;
+    }
+  }
+  const unsigned slot = count++ % CAPACITY;
+  known[slot].status = status;
+  return known[slot].asks = names_random_device(path);
 }

@@ -28,7 +28,7 @@ package struct InternetAddress: Hashable, Sendable {
 
 extension InternetAddress: CustomStringConvertible {
   package var description: String {
-    if let v4 { return (0..<4).map { String(v4 >> (24 - 8 * UInt32($0)) & 0xFF) }.joined(separator: ".") }
+    if let v4 { return Self.text(v4: v4, port: nil) }
     let shifts: [UInt64] = [48, 32, 16, 0]
     let words: [UInt64] = [high, low].flatMap { (half: UInt64) in shifts.map { half >> $0 & 0xFFFF } }
     // The longest row of zeros is left out.
@@ -39,6 +39,25 @@ extension InternetAddress: CustomStringConvertible {
     guard let gap = zeros.max(by: { $0.count < $1.count }), gap.count > 1 else { return text(words[...]) }
     return text(words[..<gap.lowerBound]) + "::" + text(words[gap.upperBound...])
   }
+
+  /// Every segment has two addresses, so this function makes no intermediate strings.
+  fileprivate static func text(v4: UInt32, port: UInt16?) -> String {
+    String(unsafeUninitializedCapacity: "255.255.255.255:65535".utf8.count) { buffer in
+      var count = 0
+      func append(_ number: UInt32, after separator: Unicode.Scalar?) {
+        if let separator {
+          buffer[count] = UInt8(ascii: separator)
+          count += 1
+        }
+        if number >= 10 { append(number / 10, after: nil) }
+        buffer[count] = UInt8(ascii: "0") + UInt8(number % 10)
+        count += 1
+      }
+      for part: UInt32 in 0..<4 { append(v4 >> (24 - 8 * part) & 0xFF, after: part == 0 ? nil : ".") }
+      if let port { append(UInt32(port), after: ":") }
+      return count
+    }
+  }
 }
 
 /// The address of a socket.
@@ -46,7 +65,9 @@ package struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
   var host: InternetAddress
   var port: UInt16
 
-  package var description: String { host.v4 == nil ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  package var description: String {
+    host.v4.map { InternetAddress.text(v4: $0, port: port) } ?? "[\(host)]:\(port)"
+  }
 }
 
 // MARK: - In a program's memory
@@ -91,18 +112,33 @@ extension SocketAddress {
 extension SocketAddress {
   /// Reads what ``description`` has written; nil for anything else.
   init?(_ text: Substring) {
-    guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]) else {
+    guard let colon = text.utf8.lastIndex(of: UInt8(ascii: ":")),
+      let port = UInt16(text[text.utf8.index(after: colon)...])
+    else {
       return nil
     }
     let host = text[..<colon]
-    let isV6 = host.first == "[" && host.last == "]"
+    let isV6 = host.utf8.first == UInt8(ascii: "[") && host.last == "]"
     guard let address = isV6 ? Self.v6(host.dropFirst().dropLast()) : Self.v4(host) else { return nil }
     self.init(host: address, port: port)
   }
 
   private static func v4(_ text: Substring) -> InternetAddress? {
-    let parts = text.split(separator: ".").compactMap { UInt8($0) }
-    return parts.count == 4 ? InternetAddress(parts.reduce(0) { $0 << 8 | UInt32($1) }) : nil
+    var address: UInt32 = 0
+    var part: UInt32?
+    var dots = 0
+    for byte in text.utf8 {
+      if byte == UInt8(ascii: "."), let value = part.take() {
+        address = address << 8 | value
+        dots += 1
+        continue
+      }
+      let digit = UInt32(byte &- UInt8(ascii: "0"))
+      let value = (part ?? 0) * 10 + digit
+      guard digit < 10, value <= 255 else { return nil }
+      part = value
+    }
+    return part.flatMap { dots == 3 ? InternetAddress(address << 8 | $0) : nil }
   }
 
   private static func v6(_ text: Substring) -> InternetAddress? {

@@ -134,8 +134,11 @@ extension NetStack {
         continue
       }
       var hasMoved = false
-      let ready = (unix.takeReadyConnections() + table.connectionsWithOutput).sorted()
-      table.connectionsWithOutput = []
+      var ready = unix.takeReadyConnections()
+      if !table.connectionsWithOutput.isEmpty {
+        ready = (ready + table.connectionsWithOutput).sorted()
+        table.connectionsWithOutput.removeAll(keepingCapacity: true)
+      }
       for number in ready {
         if let connection = table.connections[number] {
           if pump(connection) { hasMoved = true }

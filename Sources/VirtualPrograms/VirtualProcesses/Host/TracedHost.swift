@@ -8,7 +8,7 @@ import enum EddyProcess.FileSystem
 /// Gives the models access to the memory, the descriptors and the signals of traced processes.
 final class TracedHost: DiskHost {
   /// Descriptors of the processes, by their ids.
-  private var handles: [Int32: Int32] = [:]
+  private var handles = IDTable<Int32>()
   /// The files that a thread's call looks at.
   private struct CallFiles {
     /// Duplicates of its descriptors, so that the files stay open.
@@ -32,12 +32,12 @@ final class TracedHost: DiskHost {
   }
 
   /// The files of each thread's call, by the thread's id.
-  private var files: [Int32: CallFiles] = [:]
+  private var files = IDTable<CallFiles>()
+  /// Reused by ``areReady(_:)``.
+  private var pollBuffer: [pollfd] = []
 
   deinit {
-    // Any order: each is closed.
     for handle in handles.values { close(handle) }
-    // Any order: each is closed.
     for entry in files.values.flatMap(\.polled) where entry.fd >= 0 { close(entry.fd) }
   }
 
@@ -184,10 +184,12 @@ final class TracedHost: DiskHost {
 
   func areReady(_ threads: [VirtualThread]) -> [Bool] {
     var all: [pollfd] = []
-    var ends: [Int] = []
-    for thread in threads {
-      all += files[thread.id].map { polled($0, thread) } ?? []
-      ends.append(all.count)
+    swap(&all, &pollBuffer)
+    defer { swap(&all, &pollBuffer) }
+    all.removeAll(keepingCapacity: true)
+    let ends = threads.map { thread in
+      if let call = files[thread.id] { all += polled(call, thread) }
+      return all.count
     }
     _ = eddy_poll_now(&all, UInt32(all.count))
     var start = 0

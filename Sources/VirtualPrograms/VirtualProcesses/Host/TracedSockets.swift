@@ -21,6 +21,8 @@ final class TracedSockets: HostSockets {
   /// The epoll descriptor that ``takeReadyConnections()`` asks; -1 before the first connection.
   private var watcher: Int32 = -1
   private var ready: [UInt64] = []
+  /// Most reads find nothing, and should not allocate.
+  private var readBuffer: [UInt8] = []
   /// The socket that programs' sockets are connected to. It is made when it is needed.
   private var listener: Int32 = -1
   /// Sends datagrams.
@@ -139,15 +141,12 @@ final class TracedSockets: HostSockets {
 
   func read(_ connection: Int, atMost count: Int) -> SocketOutput {
     guard let end = ends[connection] else { return .closed }
-    var bytes: [UInt8] = []
     var result: Int64 = 0
     if count > 0 {
-      bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
-        result = eddy_socket_receive(end.descriptor, buffer.baseAddress!, buffer.count)
-        filled = Int(max(0, result))
-      }
+      if readBuffer.count < count { readBuffer = Array(repeating: 0, count: count) }
+      result = eddy_socket_receive(end.descriptor, &readBuffer, count)
     }
-    if result > 0 { return .data(bytes) }
+    if result > 0 { return .data(Array(readBuffer[..<Int(result)])) }
     if result == -Int64(Errno.wouldBlock.code) { return .nothing }
     if result < 0 { return .closedWithUnreadData }
     return eddy_socket_is_hung_up(end.descriptor) ? .closed : count > 0 ? .endOfFile : .nothing

@@ -24,6 +24,8 @@ final class StopHandler: SyscallHandler {
   private let disk: ProgramDisk?
   private let fileTimes: FileTimes
   private var freeCallCount = 0
+  /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
+  private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
   /// Whether a program has written a file, on the simulated disk or elsewhere. Only a node with a disk tracks that.
   private(set) var hasWrittenState = false
@@ -123,6 +125,7 @@ final class StopHandler: SyscallHandler {
       if let step = delayIfBusy(call, thread) { return step }
       let decision = kernel.decide(call, by: thread)
       if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
+      isBlockedInPoll = decision == .block && [.poll, .epoll_wait, .epoll_pwait].contains(call.number)
       return apply(decision, to: thread, isPreempted: isPreempted)
     case .cloned(let id) where kernel.isCreatingThread(thread):
       table.addThread(id: id, createdBy: thread)
@@ -140,7 +143,9 @@ final class StopHandler: SyscallHandler {
   func endTurn() {
     disk?.concludeWrite()
     output.finishTurn()
-    kernel.net.flush()
+    // The network was flushed when such a call was decided, and nothing has run since.
+    if !isBlockedInPoll { kernel.net.flush() }
+    isBlockedInPoll = false
     if mayRun, setup.stdout == .messages, output.streams?.isOutputClosed == true,
       table.main?.threads.isEmpty == false
     {
