@@ -4,11 +4,6 @@ extension Raft {
   /// The node that this node has voted for in its current term.
   package var votedFor: Int? { vote }
 
-  /// Whether this node only asks whether it would be elected.
-  package var isPreCandidate: Bool {
-    if case .candidate(let candidate) = role { candidate.isPreliminary } else { false }
-  }
-
   package var snapshotPosition: Position? { snapshot?.position }
 
   /// The last entry of each term after the snapshot, in order. O(terms × log entries).

@@ -51,7 +51,7 @@ struct StateLines {
   }
 
   private mutating func logChange(_ raft: borrowing Raft, on node: Node, checksum: () -> String?) {
-    let role = raft.term != durable.term ? "follower" : raft.isPreCandidate ? "precandidate" : raft.roleName
+    let role = raft.term != durable.term ? "follower" : raft.roleName
     var summary = Summary(role: role, ballot: durable)
     if includesLog {
       (summary.last, summary.snapshot, summary.commit) = (

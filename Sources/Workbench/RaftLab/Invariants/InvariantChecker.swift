@@ -38,7 +38,8 @@ struct InvariantChecker {
       guard let state = change.state, state.role == .leader,
         let other = leaders.updateValue(change.node, forKey: state.term), other != change.node
       else { continue }
-      return "By \(change.time.seconds), \(trace.nodes[other]) and \(trace.nodes[change.node]) had both led term \(state.term) (two-leaders)."
+      return
+        "By \(change.time.seconds), \(trace.nodes[other]) and \(trace.nodes[change.node]) had both led term \(state.term) (two-leaders)."
     }
     return nil
   }

@@ -7,8 +7,8 @@ import EddyWire
 struct LimitRules {
   private static let messagesPerTimeout = 6.0
   private static let directoryLimit = 32 << 10
-  private static let messagesPerOperation = 5.0
-  private static let bytesPerOperation = 1500.0
+  private static let messagesPerOperation = 3.5
+  private static let bytesPerOperation = 1000.0
   /// In election timeouts.
   private static let medianLatency = 0.5
 
