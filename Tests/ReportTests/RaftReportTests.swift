@@ -73,6 +73,16 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
       rows == ["n0 follower, term 3 1 … 1 2 … 2 commit 88", "n1 leader, term 3 1 … 1", "<n2> down, term 2"])
   }
 
+  @Test func aVoteKeepsItsLabelIfTheNodeCrashesAtOnce() throws {
+    var (recording, voter) = (recording, state(.follower, 3))
+    voter.vote = .node(1)
+    recording.raft.changes[5...5] = [
+      change(705, 0, voter), RaftTrace.Change(time: 705.ms, node: 0, kind: .stopped),
+    ]
+    let labels = try parse(xml: LamportDiagram(recording).svg).elements("text", style: "where").map(\.text)
+    #expect(labels.contains("voted for n1") && labels.contains("down, term 3"))
+  }
+
   @Test func heartbeatsAreIdleExceptForTheFirstLoss() {
     #expect(RaftTraffic(Trace(recording)).idleHeartbeats == [true, true, false, true, false, false, false])
   }

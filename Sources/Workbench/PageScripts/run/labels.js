@@ -38,13 +38,14 @@ class Labels {
     }
   }
 
-  // Writes Raft roles and terms beside the nodes' lines, on the right if there is room.
+  // Writes Raft roles and terms beside the nodes' lines, on the right if there is room. Among many clients they cover boxes.
   #labelLanes(labels) {
     const { view, palette } = this;
     for (const { x, y, text, isFailure } of labels) {
       const width = LETTER * text.length;
       const places = view.isAcross ? [[x, y - 12], [x, y + 13], [x - width, y + 13]] : [[x + 13, y + 6], [x - 13 - width, y + 6], [x + 13, y - 6]];
-      const place = places.find(([left, middle]) => this.#reserve(left, middle - 5.5, width, 11));
+      const avoiding = (boxes) => places.find(([left, middle]) => this.#reserve(left, middle - 5.5, width, 11, boxes));
+      const place = avoiding(this.boxes) ?? avoiding([]);
       if (place) this.surface.text(...place, text, { size: 10, bold: true, fill: isFailure ? palette.fail : palette.ink, halo: palette.paper });
     }
   }
@@ -130,10 +131,10 @@ class Labels {
   }
 
   // Whether a label fits here without covering another or an operation; if so, the place is taken.
-  #reserve(x, y, width, height) {
+  #reserve(x, y, width, height, boxes = this.boxes) {
     if (x < TIMES || x + width > this.view.width || y < HEAD || y > this.view.height) return false;
     const covers = (other) => x < other.x + other.width && other.x < x + width && y < other.y + other.height && other.y < y + height;
-    if (this.taken.some(covers) || this.boxes.some(covers)) return false;
+    if (this.taken.some(covers) || boxes.some(covers)) return false;
     this.taken.push({ x, y, width, height });
     return true;
   }

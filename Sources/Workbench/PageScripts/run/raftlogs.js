@@ -50,7 +50,7 @@ class RaftLogsDrawing {
       svgElement("text", { class: blame, x: this.nameWidth + 14, y: 15 }, visible(vote === "" ? title : `${title}, ${vote}`)),
       ...own.flatMap((_, column) => this.entry(log, column)),
       committed > 0 && svgElement("rect", { class: "commit", x: this.x(0), y: LOGS.cell, width: committed * this.cellWidth, height: 3 }),
-      commit >= 0 && svgElement("text", { class: "index", x: this.x(own.length) + 8, y: 15 }, `commit ${commit}`));
+      commit > 0 && svgElement("text", { class: "index", x: this.x(own.length) + 8, y: 15 }, `commit ${commit}`));
   }
 
   /**

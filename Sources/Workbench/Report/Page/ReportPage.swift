@@ -124,7 +124,8 @@ extension ReportPage {
   private func writeFirstFailure(_ page: inout Markup) {
     guard let text = report.failure ?? report.firstExample?.parts.claim else { return }
     let blocks = TextBlock.all(in: text)
-    let sentences = blocks.first?.text.factLines.prefix(2).joined(separator: "\n") ?? ""
+    let facts = blocks.first?.text.factLines ?? []
+    let sentences = facts.prefix(2).joined(separator: "\n")
     let quote = blocks.first(where: \.isQuote)
     let reason = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(3).map(String.init) ?? []
     page.element("div", ["class": "first-failure"]) {
@@ -133,7 +134,7 @@ extension ReportPage {
         return $0.paragraphs(sentences.quoting(reason), hasLinks: hasMessages)
       }
       // The drawing replaces the quoted logs.
-      $0.paragraphs(sentences, hasLinks: true)
+      $0.paragraphs(facts.prefix(6).joined(separator: "\n"), hasLinks: true)
       let logs = RaftLogsDrawing(report.recording.raft, at: moment.time, moment: moment)
       $0.element("div", ["class": "scroll"]) { $0.raw(logs.element) }
       $0.element("a", ["href": "#story-0"], text: "Step through the state changes")

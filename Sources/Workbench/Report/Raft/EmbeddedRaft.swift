@@ -76,7 +76,7 @@ struct EmbeddedRaft {
         for change in raft.changes[range] {
           let old = statuses[change.node]
           statuses[change.node].apply(change)
-          let news = statuses[change.node].news(since: old, among: raft.nodes)
+          let news = statuses[change.node].news(since: old, among: raft.nodes).joined(separator: ", ")
           list.value(row(change.node, at: change.time, news: news))
         }
       }

@@ -93,7 +93,7 @@ struct RaftLogsDrawing {
     }
     let committed = own.count { $0.upperBound <= state.committedIndex }
     if committed > 0 { svg.box("commit", logLeft, y + Self.cellHeight, Double(committed) * cellWidth, 3) }
-    if let commit = state.commit {
+    if let commit = state.commit, commit > 0 {
       svg.label("index", x(ofColumn: own.count) + 8, y + 15, "commit \(commit)")
     }
   }

@@ -6,7 +6,7 @@ import EddyVerdicts
 /// The Raft states in a static diagram: roles as tints of the nodes' lines, changes as labels, and the broken rule.
 struct RaftMarks {
   /// The room for labels to the right of the last line, in pixels.
-  static let labelWidth = 170.0
+  static let labelWidth = 150.0
   /// The most changes of role or term that get a row although no message of theirs is drawn.
   private static let rowLimit = 40
 
@@ -56,55 +56,87 @@ struct RaftMarks {
     }
   }
 
-  /// Labels that would overlap are left out. Roles have priority, and then later changes.
-  func drawLabels(_ layout: DiagramLayout, _ svg: inout Markup, _ labels: inout LabelPlacer) {
-    drawMoment(layout, &svg, &labels)
-    func label(_ text: String, _ style: String, on node: Int, at places: [Double]) {
-      guard let x = layout.laneX[node] else { return }
-      let width = textWidth(text, size: 11)
-      let y = places.first { labels.reserve(.init(x: x + 11, y: $0 - 9, width: width, height: 10.5)) }
-      if let y { svg.label(style, x + 11, y, text) }
-    }
-    for (node, own) in periods.enumerated() {
-      for period in own.suffix(DiagramFilter.defaultLimit).reversed() {
-        let y = max(layout.top - 10, y(period.start, layout))
-        label(
-          period.status.title, "where b role", on: node, at: [y - 3, y - 14].filter { $0 > layout.top - 15 })
-      }
-    }
-    for (change, text) in news.reversed() {
-      let y = y(change.time, layout)
-      label(text, "where", on: change.node, at: [y - 3, y + 9])
-    }
-  }
-
-  private func drawMoment(_ layout: DiagramLayout, _ svg: inout Markup, _ labels: inout LabelPlacer) {
-    guard let moment = selection.moment, let x = layout.laneX[moment.node] else { return }
-    let y = y(moment.time, layout)
-    svg.element("circle", ["class": "abort", "fill": "none", "cx": "\(px: x)", "cy": "\(px: y)", "r": "9"])
-    let text = "failure at \(moment.time.seconds)"
-    _ = labels.reserve(.init(x: x + 11, y: y + 12, width: textWidth(text, size: 11), height: 11))
-    svg.label("where b wrong", x + 11, y + 21, text)
-  }
-
   private func y(_ time: Instant, _ layout: DiagramLayout) -> Double {
     time < selection.window.lowerBound ? layout.top - 20 : layout.y(between: time)
   }
+}
 
-  /// The changes of votes, logs and commit indexes that belong to a drawn message or to the broken rule.
-  private var news: [(change: RaftTrace.Change, text: String)] {
-    let (raft, busyTimes) = (trace.recording.raft, selection.busyTimes)
-    var statuses = raft.statuses(after: 0)
-    var news: [(RaftTrace.Change, String)] = []
-    for change in raft.changes.prefix(raft.changeCount(until: selection.window.upperBound)) {
-      let (old, times) = (statuses[change.node], busyTimes[change.node] ?? [])
-      statuses[change.node].apply(change)
-      let next = times.partitioningIndex { $0 >= change.time - raft.handlerTime }
-      let hasMessage = next < times.count && times[next] <= change.time + raft.handlerTime
-      guard hasMessage || change.time == selection.moment?.time else { continue }
-      let text = statuses[change.node].news(since: old, among: raft.nodes)
-      if !text.isEmpty { news.append((change, text.shortened(to: 30))) }
+// MARK: - Labels
+
+extension RaftMarks {
+  private struct Label {
+    var time: Instant
+    var text: String
+    var style: String
+    /// By how many lines earlier labels may push the label down before it is left out.
+    var slack: Double
+  }
+
+  private static let lineHeight = 11.0
+
+  /// The node whose labels are on the left of its line, where no arrows are.
+  private var leftmostNode: Int? { selection.lanes.first.flatMap { periods.indices.contains($0) ? $0 : nil } }
+
+  /// The room that these labels need in addition to the margin, in pixels.
+  var leftRoom: Double { leftmostNode == nil ? 0 : 80 }
+
+  /// Writes each node's labels in the order of time, and draws a ring around the broken rule.
+  func drawLabels(_ layout: DiagramLayout, _ svg: inout Markup, _ placer: inout LabelPlacer) {
+    if let moment = selection.moment, let x = layout.laneX[moment.node] {
+      let y = y(moment.time, layout)
+      svg.element("circle", ["class": "abort", "fill": "none", "cx": "\(px: x)", "cy": "\(px: y)", "r": "9"])
     }
-    return news
+    let receipts = selection.messages.flatMap(trace.events(of:)).map { trace.events[$0] }.filter {
+      $0.kind == .receive
+    }
+    for (node, own) in labels.enumerated() {
+      guard let x = layout.laneX[node] else { continue }
+      let isLeft = node == leftmostNode
+      let receiptTimes = Set(receipts.filter { $0.lane == node }.map(\.time))
+      var free = layout.top - 13
+      for label in own {
+        // Arrows arrive from above and leave downward.
+        let offset: Double = isLeft ? 2 : receiptTimes.contains(label.time) ? 10 : -2
+        let wanted = y(label.time, layout) + offset
+        guard free - wanted <= label.slack * Self.lineHeight else { continue }
+        let (y, width) = (max(wanted, free), textWidth(label.text, size: 11))
+        _ = placer.reserve(.init(x: isLeft ? x - 14 - width : x + 14, y: y - 9, width: width, height: 10))
+        svg.label(
+          "where \(label.style)", x + (isLeft ? -14 : 14), y, label.text, anchor: isLeft ? .end : .start)
+        free = y + Self.lineHeight
+      }
+    }
+  }
+
+  /// By node, in the order of time: roles and terms, other changes that belong to a drawn message, and the failure.
+  private var labels: [[Label]] {
+    let (raft, window, moment) = (trace.recording.raft, selection.window, selection.moment)
+    let (busyTimes, handlerTime) = (selection.busyTimes, trace.recording.handlerTime)
+    var labels = periods.map { own in
+      own.prefix { $0.start < window.lowerBound }.map {
+        Label(time: $0.start, text: $0.status.title, style: "b role", slack: 3)
+      }
+    }
+    var statuses = raft.statuses(after: 0)
+    for change in raft.changes.prefix(raft.changeCount(until: window.upperBound)) {
+      let (node, time, old) = (change.node, change.time, statuses[change.node])
+      statuses[node].apply(change)
+      guard time >= window.lowerBound, change.kind != .restarted else { continue }
+      if !statuses[node].hasRoleAndTerm(of: old) {
+        labels[node].append(Label(time: time, text: statuses[node].title, style: "b role", slack: 3))
+      }
+      let times = busyTimes[node] ?? []
+      let next = times.partitioningIndex { $0 >= time - handlerTime }
+      guard time == moment?.time || next < times.count && times[next] <= time + handlerTime else { continue }
+      labels[node] += statuses[node].news(since: old, among: raft.nodes).map {
+        Label(time: time, text: $0, style: "", slack: 2.5)
+      }
+    }
+    if let moment, labels.indices.contains(moment.node) {
+      let failure = Label(
+        time: moment.time, text: "failure at \(moment.time.seconds)", style: "b wrong", slack: .infinity)
+      labels[moment.node].insert(failure, at: labels[moment.node].partitioningIndex { $0.time > moment.time })
+    }
+    return labels
   }
 }

@@ -38,9 +38,9 @@ struct RaftNodeStatus: Equatable {
     return "voted for \(nodes[node].shortened(to: 16))"
   }
 
-  /// What has changed other than the role and the term, such as "log to 9:3, commit 7".
-  func news(since old: RaftNodeStatus, among nodes: [String]) -> String {
-    guard let state else { return "" }
+  /// What has changed other than the role and the term, such as "log to 9:3" and "commit 7".
+  func news(since old: RaftNodeStatus, among nodes: [String]) -> [String] {
+    guard let state else { return [] }
     var parts: [String] = []
     if state.role == .follower, state.vote != old.state?.vote || state.term != old.state?.term,
       let vote = vote(among: nodes)
@@ -53,7 +53,7 @@ struct RaftNodeStatus: Equatable {
       parts.append("log \(log.last.index < oldLog.last.index ? "cut to" : "to") \(log.last)")
     }
     if let commit = state.commit, commit != old.state?.commit ?? 0 { parts.append("commit \(commit)") }
-    return parts.joined(separator: ", ")
+    return parts
   }
 }
 

@@ -16,10 +16,10 @@ enum RaftStyle {
     figures + """
       svg.raft-logs{display:block}.first-failure .scroll{margin:10px 0 4px}\
       .raft-panel{font-size:14px;margin-bottom:8px}.raft-panel .toolbar{margin-bottom:4px}\
-      .raft-panel .scroll{max-height:32vh;overflow:auto}.raft-panel svg{margin:0}\
+      .raft-panel .scroll{max-height:32vh;overflow:auto}.raft-panel .note{font-size:12px;padding:0}\
       .raft-change{white-space:nowrap;overflow:hidden;text-overflow:ellipsis}\
-      .raft-panel~.split .diagram-canvas{height:max(360px,100vh - 450px)}\
-      .raft-panel~.split .details{max-height:max(360px,100vh - 450px)}.account .quote{white-space:pre}
+      .raft-panel~.split .diagram-canvas{height:max(360px,100vh - 460px)}\
+      .raft-panel~.split .details{max-height:max(360px,100vh - 460px)}.account .quote{white-space:pre}
 
       """
     + Theme.stylesheet { theme in

@@ -12,6 +12,7 @@ struct RaftTraffic {
   private static let leadUpLimit = 24
 
   private let trace: Trace
+  private let handlerTime: Duration
   /// By node: the time of each change, and whether the node leads after the change.
   private var changes: [[(time: Instant, leads: Bool)]]
   /// By message: the message that its sender had just received; nil if a timer sent the message.
@@ -20,6 +21,7 @@ struct RaftTraffic {
   /// - Complexity: O(changes + events).
   init(_ trace: Trace) {
     self.trace = trace
+    handlerTime = trace.recording.handlerTime
     let raft = trace.recording.raft
     changes = raft.nodes.map { _ in [] }
     var states = [RaftState?](repeating: nil, count: raft.nodes.count)
@@ -32,7 +34,7 @@ struct RaftTraffic {
     for event in trace.events {
       if event.kind == .receive { receipts[event.lane] = event }
       if event.kind == .send, let receipt = receipts[event.lane],
-        event.time - receipt.time <= raft.handlerTime
+        event.time - receipt.time <= handlerTime
       {
         prompts[event.subject] = receipt.subject
       }
@@ -104,12 +106,11 @@ struct RaftTraffic {
 
   /// Whether the sender's state changed when it sent the message, or the receiver's when the message arrived.
   private func changesState(_ message: Int) -> Bool {
-    let reach = trace.recording.raft.handlerTime
-    return trace.events(of: message).contains { index in
+    trace.events(of: message).contains { index in
       let event = trace.events[index]
       let own = changes[event.lane]
-      let next = own.partitioningIndex { $0.time >= event.time - reach }
-      return event.kind != .drop && next < own.count && own[next].time <= event.time + reach
+      let next = own.partitioningIndex { $0.time >= event.time - handlerTime }
+      return event.kind != .drop && next < own.count && own[next].time <= event.time + handlerTime
     }
   }
 
@@ -121,7 +122,13 @@ struct RaftTraffic {
   }
 }
 
-extension RaftTrace {
+extension Recording {
   /// The longest time between a receipt, a state line and a send that count as the work of one handler.
-  var handlerTime: Duration { isOrdered ? .microseconds(100) : .milliseconds(2) }
+  ///
+  /// A handler may wait for a few fsyncs, such as those of a file and its directory. O(n log n) in the fsyncs.
+  var handlerTime: Duration {
+    let syncs = NodeDisk.all(in: disks, of: nodes).flatMap(\.syncs).map { $0.end - $0.start }.sorted()
+    let work: Duration = raft.isOrdered ? .microseconds(100) : .milliseconds(2)
+    return syncs.isEmpty ? work : work + syncs[syncs.count / 2] * 3
+  }
 }

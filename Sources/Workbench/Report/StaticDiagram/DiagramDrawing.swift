@@ -30,7 +30,7 @@ struct DiagramDrawing {
     let boundaries =
       (faults.flatMap { [$0.start, $0.end] } + [trace.abort?.time]).compactMap(\.self)
       .filter { selection.window.contains($0) } + disks.times
-    let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn
+    let left = DiagramLayout.axisWidth + Double(Set(columns).count) * Self.faultColumn + (raft?.leftRoom ?? 0)
     // The legend's height depends on the width, which depends only on the lanes, so they are laid out first.
     let draft = DiagramLayout(trace, selection, boundaries: [], left: left, top: 0)
     record = RecordDrawing(trace, selection)
@@ -62,7 +62,7 @@ struct DiagramDrawing {
     disks.draw(layout, &content)
     drawEvents(&content)
     drawAbort(&content)
-    var height = layout.bottom + (selection.showsAbort ? 56 : 44)
+    var height = layout.bottom + (selection.showsAbort || raft != nil ? 56 : 44)
     if let logs = raft?.logs {
       let place = "translate(\(px: Self.padding),\(px: height))"
       content.element("g", ["class": "raft-logs", "transform": place], content: logs.draw)
