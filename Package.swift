@@ -249,6 +249,7 @@ let package = Package(
       "CheckersTests", simulator, ["EddyLinearizability", "EddyStore", "GoldenFiles", "HistoryScripts"],
       exclude: ["Transcripts"]),
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts", "GoldenFiles"], exclude: ["Transcripts"]),
+    tests("RaftLabTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("SimulationTests", simulator, ["EddyRunner", "EddyServices", "HistoryScripts", "StorageTesting"]),

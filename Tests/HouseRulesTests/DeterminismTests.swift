@@ -7,7 +7,7 @@ import Testing
   private static let deterministic = [
     "Timing", "Node", "Workloads", "Programs/Registry", "Workbench/History", "Workbench/Checkers",
     "Workbench/Verdicts", "Workbench/Linearizability", "Workbench/Transactions", "Workbench/Judges",
-    "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Workbench/Report",
+    "Workbench/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Workbench/Report",
   ].map {
     "Sources/\($0)"
   }

@@ -7,7 +7,7 @@ import EddyStore
 struct StoredRunFlags: ParsableArguments {
   @Argument(
     help: ArgumentHelp(
-      "The run: its directory, its name in the results directory, or a workload or project for its latest run.",
+      "The path or name of a stored run. The name of a workload or project selects its latest run.",
       valueName: "run"))
   var name = "latest"
 

@@ -1,0 +1,47 @@
+import Foundation
+import Testing
+
+/// A broken Raft rule has the same verdict in every mode.
+@Suite final class RaftStateTests {
+  private static let flags =
+    "-w echo --node-count 2 --rate 20 --time-limit 1 --bin \(Files.node("claiming_leader"))"
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func expect(_ command: String, _ code: Int32, _ words: String) throws {
+    let result = try output(
+      of: Files.executable("eddy"), command.split(separator: " ").map(String.init), in: directory)
+    #expect(result.code == code && result.text.contains(words), "\(command): \(result.text)")
+  }
+
+  @Test(arguments: ["simulate", "test"])
+  func twoLeadersFailARunAndItsStoredCopy(command: String) throws {
+    try expect("\(command) \(Self.flags) --junit junit.xml", 1, "FAILED  two-leaders: ")
+    #expect(
+      try String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8).contains("two-leaders"))
+    try expect("check latest", 1, "FAILED  two-leaders: ")
+    try FileManager.default.removeItem(at: directory.appending(path: "store/latest/raft.jsonl"))
+    try expect("check latest", 2, "raft.jsonl is missing")
+  }
+
+  @Test func aSweepReportsTheRule() throws {
+    try expect("simulate \(Self.flags) --seeds 1", 1, "seed 1: two-leaders: ")
+  }
+
+  @Test func theRuleComesBeforeALaterCrash() throws {
+    try expect("simulate \(Self.flags) -- crash", 1, "FAILED  two-leaders: ")
+    try expect("check latest", 1, "FAILED  two-leaders: ")
+  }
+
+  @Test func theChecksCanBeTurnedOff() throws {
+    try expect("simulate \(Self.flags) --raft off", 0, "Valid: all checks passed.\n")
+  }
+
+  @Test func servicesCanBeForbidden() throws {
+    try expect("simulate -w kafka --time-limit 2 --no-services", 1, "FAILED  service-used: ")
+    try expect("check latest", 1, "FAILED  service-used: ")
+  }
+}

@@ -1,0 +1,54 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRaftLab
+import EddyRun
+import EddySimulation
+import EddyWorkloads
+import Testing
+
+/// The built-in nodes are a correct Raft, so they must pass every schedule.
+@Suite struct BuiltInNodeTests {
+  private func plan(_ schedule: RaftSchedule, electionTimeout: Int) throws -> SimulationPlan {
+    var texts: [String: String] = [:]
+    var name = ""
+    for word in schedule.arguments(electionTimeout: electionTimeout) {
+      if word.hasPrefix("-") { name = word == "-w" ? "workload" : String(word.dropFirst(2)) }
+      texts[name] = word.hasPrefix("-") ? "yes" : word
+    }
+    var plan = try SimulationPlan(texts)
+    if plan.kills { plan.giveDisks() }
+    return plan
+  }
+
+  @Test(arguments: 0..<7)
+  func everyScheduleIsPassed(step: Int) throws {
+    for schedule in RaftStep.all[step].schedules {
+      for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {
+        var plan = try plan(schedule, electionTimeout: timeout)
+        plan.options.seed = seed
+        #expect(plan.options.conflict == nil)
+        let outcome = try #require(
+          plan.run { _ in schedule.workload == "lin-kv" ? LinKV() as any Handler : TxnListAppend() })
+        #expect(
+          outcome.results.validity == .valid || outcome.results.isIncomplete,
+          "\(plan.command)\n\(outcome.results.consoleText)")
+      }
+    }
+  }
+
+  @Test func aRetriedAppendTakesEffectOnce() throws {
+    // n1 forwards its requests, but does not learn that they are committed.
+    let plan = try SimulationPlan([
+      "workload": "txn-list-append", "node-count": "3", "concurrency": "12", "time-limit": "8", "rate": "60",
+      "latency": "20",
+      "final-reads": "yes", "client-retries": "yes", "snapshot-entries": "5", "raft": "snapshots,retry",
+      "fault": "hold n1 1..3; hold n1 4..6",
+    ])
+    let outcome = try #require(plan.run { _ in TxnListAppend() })
+    let history = outcome.run.history
+    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    #expect(
+      history.contains { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" })
+  }
+}

@@ -1,0 +1,129 @@
+import EddyCheckers
+import EddyHistory
+import HistoryScripts
+import Testing
+
+@testable import EddyRaftLab
+
+/// The words of `--raft`, with an election timeout of 300 ms.
+@Suite struct RequirementTests {
+  private static let followers = (0..<3).map { "0 n\($0) role=follower term=0 vote=-\n" }.joined()
+  private static let isolation = History([
+    .nemesis("start-partition", 100, #"{"kind":"one","isolated":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}}"#)
+  ])
+
+  private func names(_ results: Results) -> [String] { results.anomalies.map(\.name) }
+
+  @Test func aConnectedMajorityNeedsALeaderWithinTenTimeouts() {
+    #expect(names(TraceScript(Self.followers, end: 3001).results(.elections)) == ["no-leader"])
+    #expect(names(TraceScript(Self.followers, end: 3000).results(.elections)) == [])
+    let stale = TraceScript(TraceScript.election, end: 4000)
+    #expect(stale.results(.elections).validity == .valid)
+    #expect(
+      stale.results(.elections, history: Self.isolation).consoleText.hasPrefix(
+        "FAILED  no-leader: n1 and n2 had no common leader from 0.100 s"))
+  }
+
+  @Test(arguments: [
+    ("start-loss", #""20 %""#), ("kill", #"["n0","n1"]"#),
+    ("start-partition", #"{"kind":"one","isolated":{"n0":["n1"]}}"#),
+  ])
+  func noLeaderIsRequiredWhileRaftCannotGuaranteeOne(function: String, value: String) {
+    #expect(
+      names(
+        TraceScript(Self.followers, end: 9000).results(
+          .elections, history: History([.nemesis(function, 0, value)]))) == [])
+  }
+
+  @Test func aMinorityCannotGetVotes() {
+    let script = TraceScript(Self.followers + "1000 n1 term=1 vote=n0\nn0 role=leader term=1")
+    #expect(names(script.results(.elections, history: Self.isolation)) == ["leader-in-minority"])
+  }
+
+  @Test func aFollowerMustCatchUp() {
+    let script = TraceScript.election + "n0 log=3:1\nn1 log=3:1\n"
+    #expect(names(TraceScript(script + "3100 n2 log=3:1").results(.replication)) == ["follower-behind"])
+    #expect(TraceScript(script + "3000 n2 log=3:1", end: 9000).results(.replication).validity == .valid)
+  }
+
+  @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
+    #expect(TraceScript("").results(.elections).reason?.contains("logged no state line") == true)
+    #expect(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log=") == true)
+    for requirement in RaftSituations.all.map(\.situation) + [
+      .snapshots, .answers, .smallDirectory, .logFreeReads,
+    ] {
+      #expect(TraceScript(TraceScript.election).results(requirement).validity == .unknown, "\(requirement)")
+    }
+  }
+
+  @Test(arguments: [
+    (RaftRequirement.leaderChange, "n2 term=2 vote=n1\nn1 role=leader term=2 vote=n1"),
+    (.rivalCandidates, "n1 role=candidate\nn2 role=candidate"), (.truncation, "n1 log=2:1\nn1 log=1:1"),
+    (.recovery, "n1 restarts\nn1 role=follower term=1"),
+    (.installation, "n1 log=2:1\nn0 log=2:1\nn0 snapshot=2:1\nn2 snapshot=2:1"),
+  ])
+  func aSituationIsRecognized(situation: RaftRequirement, script: String) {
+    #expect(TraceScript(TraceScript.election + script).results(situation).validity == .valid)
+  }
+
+  @Test func limitsAreEnforced() {
+    let script = TraceScript(TraceScript.election, end: 2000)
+    let reads = History((0..<50).map { op("read", "[0,null]", 1000 + $0...1010 + $0) })
+    #expect(
+      script.results(.quiet, .efficient, .logFreeReads, .answers, history: reads) {
+        $0.usage.busiestLink = 40
+      }.validity == .valid)
+    #expect(names(script.results(.quiet) { $0.usage.busiestLink = 41 }) == ["too-many-messages"])
+    #expect(
+      names(script.results(.efficient, history: reads) { $0.usage.messages = 500 }) == ["too-many-messages"])
+    #expect(
+      names(script.results(.efficient, history: reads) { $0.usage.bytes = 500_000 }) == ["too-many-bytes"])
+    #expect(
+      names(script.results(.efficient, history: History(op("read", "[0,null]", 1000...1200)))) == ["too-slow"]
+    )
+    #expect(
+      names(
+        script.results(
+          .answers, history: History(op("read", "[0,null]", 1000...1900, .fail, error: "net-timeout")))) == [
+          "requests-unanswered"
+        ])
+    #expect(
+      names(script.results(.smallDirectory) { $0.usage.directorySize = 40_000 }) == ["directory-too-large"])
+    #expect(
+      names(TraceScript(TraceScript.election + "n0 log=50:1").results(.logFreeReads, history: reads)) == [
+        "reads-in-log"
+      ])
+    #expect(
+      names(TraceScript(TraceScript.election + "1500 n1 role=candidate term=2 vote=n1").results(.quiet)) == [
+        "needless-election"
+      ])
+  }
+
+  @Test func anAcknowledgedWriteNeedsACommit() {
+    let script = TraceScript(TraceScript.election + "n1 log=1:1\n200 n0 log=1:1 commit=1", end: 1000)
+    #expect(
+      names(
+        script.results(history: History(op("write", "[0,1]", 100...200), op("write", "[0,1]", 300...400))))
+        == [])
+    #expect(
+      names(script.results(history: History(op("write", "[0,1]", 100...150)))) == [
+        "acknowledged-without-commit"
+      ])
+  }
+
+  @Test func aFailedCASMustAgreeWithTheWrites() throws {
+    let write = op("write", "[0,1]", 0...10)
+    let refused = op("cas", "[0,[1,2]]", 20...30, .fail, error: "precondition-failed")
+    #expect(throws: RaftFinding.self) { try FailedCASRule.check(History(write, refused)) }
+    #expect(throws: RaftFinding.self) {
+      try FailedCASRule.check(
+        History(write, op("cas", "[0,[3,2]]", 20...30, .fail, error: "key-does-not-exist")))
+    }
+    try FailedCASRule.check(History(op("write", "[0,1]", 0...25), refused))
+    for other in [
+      op("write", "[0,3]", 25...40), op("write", "[0,3]", 2...5), op("write", "[0,3]", 0...1, .info),
+    ] {
+      try FailedCASRule.check(History(other, write, refused))
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import EddyCheckers
+import Testing
+
+@testable import EddyRaftLab
+
+@Suite struct StateLineTests {
+  private static let plain = "n0 role=leader term=3 vote=n1 log=5:1,9:3 commit=7"
+
+  @Test func aLineGivesTheState() throws {
+    let state = try #require(TraceScript(Self.plain).lastState)
+    #expect(state.leads(3) && state.vote == .node(1) && state.commit == 7)
+    #expect([5, 6, 9, 10].map { state.log?.term(at: $0) } == [1, 3, 3, nil])
+  }
+
+  @Test(arguments: [
+    "commit=7 log=9:3,5:1 vote=n1 term=3 role=leader\r",
+    "INFO:root:role=leader,term=3,vote=n1,log=5:1,9:3,commit=7",
+    "Role=Role.LEADER Term=3 Vote='n1' Log=[5:1, 9:3] Commit=7",
+    "\u{FEFF}role=:leader term=3 vote=n1 log=0:0,5:1,9:3, commit=7",
+    #"{"msg":"role=leader term=3 vote=n1 log=5:1,9:3 commit=7"}"#,
+    "\u{1B}[32mrole\u{1B}[0m=leader term=3 vote=n1 log=\"5:1,9:3\" commit=7 last_term=9 prev-term=8 m.term=1",
+  ])
+  func theStyleOfALoggerDoesNotMatter(line: String) {
+    #expect(TraceScript("n0 \(line)").lastState == TraceScript(Self.plain).lastState)
+  }
+
+  @Test func aFieldKeepsItsValueUntilARestart() {
+    let script = Self.plain + "\nn0 12:00:01 INFO [main] n0 commit=8"
+    #expect(TraceScript(script).lastState.map { $0.leads(3) && $0.commit == 8 } == true)
+    #expect(TraceScript(script + "\nn0 restarts\nn0 role=follower term=3").lastState?.log == nil)
+  }
+
+  @Test func otherLinesAreNotStates() {
+    #expect(TraceScript(Self.plain + "\nn0 rejected a request, term=2").trace.changes.count == 1)
+    #expect(TraceScript("n0 role=admin term=xterm\nn0 commit=ab12f\nn0 role=leader").trace.isEmpty)
+  }
+
+  @Test(arguments: [
+    "term=three", "vote=n7", "log=5", "commit=99999999999999999999", "snapshot=4",
+    "log=9223372036854775807:1",
+  ])
+  func anUnreadableValueMakesTheVerdictUnknown(field: String) {
+    let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()
+    #expect(
+      results.validity == .unknown && results.reason?.contains("n0 logged `role=leader \(field)`") == true)
+  }
+
+  @Test func tooManyStatesMakeTheVerdictUnknown() {
+    #expect(TraceScript(TraceScript.election, stateLimit: 3).results().validity == .unknown)
+    #expect(TraceScript(TraceScript.election, stateLimit: 4).results().validity == .valid)
+  }
+
+  @Test func theLeaderHasTheHighestTerm() {
+    #expect(TraceScript("n1 role=leader term=2\nn0 role=leader term=1").recorder.leader == 1)
+    #expect(TraceScript("n1 role=leader\nn0 role=leader").recorder.leader == 0)
+    #expect(TraceScript("n1 role=leader term=2\nn1 restarts").recorder.leader == nil)
+  }
+
+  @Test func changesAreEvents() {
+    let script =
+      "n2 vote=n0\nn0 log=2:1 commit=1\nn1 log=2:1 commit=1\nn1 snapshot=1:1\nn2 restarts\nn2 role=follower term=1 vote=n0"
+    #expect(
+      TraceScript(TraceScript.election + script).events.suffix(4) == [
+        "leader n0", "vote n2", "commit n0", "snapshot n1",
+      ])
+  }
+
+  @Test func aTraceSurvivesItsFile() {
+    let trace = TraceScript(TraceScript.election + "n0 snapshot=2:1 log=4:1 applied=2 state=a\nn1 restarts")
+      .trace
+    let changes = trace.changes.compactMap {
+      RaftTrace.Change($0.json(nodes: trace.nodes), nodes: trace.nodes)
+    }
+    #expect(RaftTrace(header: trace.header, changes: changes, nodes: trace.nodes) == trace)
+    #expect(RaftTrace(header: trace.header, changes: changes.dropLast(), nodes: trace.nodes).gap != nil)
+  }
+}
