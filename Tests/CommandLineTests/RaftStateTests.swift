@@ -31,8 +31,11 @@ import Testing
     try expect("simulate \(Self.flags) --seeds 1", 1, "seed 1: two-leaders: ")
   }
 
-  @Test func theRuleComesBeforeALaterCrash() throws {
-    try expect("simulate \(Self.flags) -- crash", 1, "FAILED  two-leaders: ")
+  @Test(arguments: ["simulate", "test"])
+  func theRuleComesBeforeALaterCrash(command: String) throws {
+    try expect("\(command) \(Self.flags) --junit junit.xml -- crash", 1, "FAILED  two-leaders: ")
+    #expect(
+      try String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8).contains("two-leaders"))
     try expect("check latest", 1, "FAILED  two-leaders: ")
   }
 

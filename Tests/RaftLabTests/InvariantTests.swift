@@ -16,6 +16,10 @@ import Testing
       "n1 restarts\nn1 role=follower term=1 vote=n2", .twoVotes,
       "for n0 at 0.020 s, and after a restart for n2"
     ),
+    (
+      "100 n2 role=candidate term=2 vote=n2\n100 n2 role=follower vote=n1", .twoVotes,
+      "n2 voted twice in term 2"
+    ),
     ("n2 role=leader", .twoLeaders, "n2 became the leader of term 1 at 0.080 s, but n0"),
     ("n1 role=leader term=2 vote=n1", .leaderWithoutVotes, "with 1 of the 2 votes"),
     ("n1 log=3:1,4:2\nn2 log=2:1,4:2", .logsDoNotMatch, "entries of term 2 start at index 3"),
@@ -28,7 +32,7 @@ import Testing
       "n1 restarted without entry 3"
     ),
     (
-      "n0 log=4:1\nn1 term=2 vote=n0\nn0 term=2\nn1 log=4:1\nn0 commit=4", .oldTermCommitted,
+      "n0 log=4:1\nn1 term=2 vote=n0\nn0 role=leader term=2\nn1 log=4:1\nn0 commit=4", .oldTermCommitted,
       "entry 4 of the earlier term 1"
     ),
     ("n2 log=2:1,3:2 commit=3", .appliedDiffers, "n2 committed entry 3 of term 2"),
@@ -65,10 +69,12 @@ import Testing
     "100 n0 term=2\n100 n0 role=follower\n100 n0 vote=-\n100 n0 vote=n1", "100 n1 log=1:1\n100 n1 log=3:1",
     // A vote that the node left behind at once still counts.
     "100 n2 term=2 vote=n1\n100 n2 term=3 vote=-\nn1 role=leader term=2 vote=n1",
+    // A leader logs a new term before it steps down, and a follower leaves out its vote.
+    "n0 role=leader term=2 vote=-\nn0 role=follower", "n1 term=2\nn1 vote=n2",
     // A restarted node may have stored more than it had logged.
     "n2 restarts\nn0 log=4:1 commit=4",
     // Every node has the entry of the earlier term.
-    "n0 log=4:1\nn1 term=2 vote=n0 log=4:1\nn2 log=4:1\nn0 term=2\nn0 commit=4",
+    "n0 log=4:1\nn1 term=2 vote=n0 log=4:1\nn2 log=4:1\nn0 role=leader term=2\nn0 commit=4",
     "n1 snapshot=3:1 log=\nn0 log=5:1\nn1 log=5:1\nn0 commit=5 snapshot=5:1",
   ])
   func correctBehaviorBreaksNoRule(script: String) {
@@ -90,7 +96,7 @@ import Testing
     #expect(
       TraceScript(script, isOrdered: false).results().conclusion.hasPrefix(
         "Valid: all checks passed. Only eddy simulate"))
-    #expect(TraceScript(script + "n0 term=2", isOrdered: false).violation?.name == "two-leaders")
+    #expect(TraceScript(script + "n0 role=leader term=2", isOrdered: false).violation?.name == "two-leaders")
   }
 
   @Test func servicesThatLogNoVotesOnlyGetAWarning() {

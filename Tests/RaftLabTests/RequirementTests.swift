@@ -106,9 +106,16 @@ import Testing
         script.results(history: History(op("write", "[0,1]", 100...200), op("write", "[0,1]", 300...400))))
         == [])
     #expect(
-      names(script.results(history: History(op("write", "[0,1]", 100...150)))) == [
+      names(script.results(history: History(op("write", "[0,1]", 300...350)))) == [
         "acknowledged-without-commit"
       ])
+  }
+
+  @Test func onlyTheFirstWriteMayBeAtIndexZero() {
+    let script = TraceScript(TraceScript.election, end: 1000)
+    let writes = [op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...400)]
+    #expect(names(script.results(history: History([writes[0]]))) == [])
+    #expect(names(script.results(history: History(writes))) == ["acknowledged-without-commit"])
   }
 
   @Test func aFailedCASMustAgreeWithTheWrites() throws {

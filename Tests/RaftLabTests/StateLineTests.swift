@@ -13,6 +13,7 @@ import Testing
   }
 
   @Test(arguments: [
+    #"role=StateLeader term=3: vote=Some("n1") log=5:1,9:3 commit=7, 2 peers"#,
     "commit=7 log=9:3,5:1 vote=n1 term=3 role=leader\r",
     "INFO:root:role=leader,term=3,vote=n1,log=5:1,9:3,commit=7",
     "Role=Role.LEADER Term=3 Vote='n1' Log=[5:1, 9:3] Commit=7",
@@ -25,13 +26,18 @@ import Testing
   }
 
   @Test func aFieldKeepsItsValueUntilARestart() {
-    let script = Self.plain + "\nn0 12:00:01 INFO [main] n0 commit=8"
+    let script = Self.plain + " [main]\nn0 12:00:01 INFO [main] n0 commit=8"
     #expect(TraceScript(script).lastState.map { $0.leads(3) && $0.commit == 8 } == true)
     #expect(TraceScript(script + "\nn0 restarts\nn0 role=follower term=3").lastState?.log == nil)
   }
 
   @Test func otherLinesAreNotStates() {
-    #expect(TraceScript(Self.plain + "\nn0 rejected a request, term=2").trace.changes.count == 1)
+    for line in [
+      "rejected a request, term=2", "[append from n1] term=1", "过期 term=1",
+      "[role=leader term=3] stale term=1",
+    ] {
+      #expect(TraceScript(Self.plain + "\nn0 \(line)").trace.changes.count == 1, "\(line)")
+    }
     #expect(TraceScript("n0 role=admin term=xterm\nn0 commit=ab12f\nn0 role=leader").trace.isEmpty)
   }
 
@@ -43,6 +49,10 @@ import Testing
     let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()
     #expect(
       results.validity == .unknown && results.reason?.contains("n0 logged `role=leader \(field)`") == true)
+  }
+
+  @Test func aLogThatNeverHasTheCommittedEntriesMakesTheVerdictUnknown() {
+    #expect(TraceScript(TraceScript.election + "n0 commit=9").results().reason?.contains("commit=9") == true)
   }
 
   @Test func tooManyStatesMakeTheVerdictUnknown() {

@@ -52,7 +52,9 @@ package struct RaftChecker {
     }
     results.raft = CheckResult(
       finding == nil ? .valid : .invalid, details: details, anomalies: finding.map { [$0.anomaly] } ?? [])
-    results.raft?.remark = coverage.remark
+    results.raft?.remark =
+      coverage.remark
+      ?? (hasClients || !options.isLab ? nil : "The run had no clients, so only Raft states were checked.")
     return results
   }
 
@@ -69,8 +71,12 @@ package struct RaftChecker {
     if finding == nil, coverage.hasAllCommits {
       do { try clients.checkAcknowledgements() } catch { finding = error }
     }
+    if !coverage.hasVotes, !options.isLab {
+      finding?.facts.append("If the nodes are not a single Raft group, pass --raft off.")
+    }
     if let line = trace.ignoredLine {
-      finding?.facts.append("Eddy ignored lines such as `\(line)`, because they have no role=.")
+      finding?.facts.append(
+        "Eddy ignored lines such as `\(line)`, because they have no role= or repeat a field.")
     }
     return finding
   }

@@ -14,7 +14,7 @@ struct RaftCoverage {
   init(_ trace: RaftTrace, _ options: RaftLabOptions) {
     let cluster = ClusterView(trace)
     let fields: [(name: String, nodes: Set<Int>, level: RaftRequirement)] = [
-      ("state line with role= and term=", trace.nodes { _ in true }, .elections),
+      ("state line, such as `role=follower term=0 vote=-`,", trace.nodes { _ in true }, .elections),
       ("vote=", trace.nodes { $0.vote != nil }, .elections),
       ("log=", trace.nodes { $0.log != nil }, .replication),
       ("commit=", trace.nodes { $0.commit != nil }, .replication),
@@ -27,7 +27,8 @@ struct RaftCoverage {
       && (missing == nil || missing?.level == .snapshots)
 
     if let gap = trace.gap {
-      let advice = options.isLab ? "" : " To skip Raft's checks, pass --raft off."
+      let advice =
+        options.isLab || gap == RaftTrace.damagedFile ? "" : " To skip Raft's checks, pass --raft off."
       addGap("Raft's invariants were not checked to the end, because \(gap).\(advice)")
     } else if let missing, missing.level != .snapshots || options.requires(.snapshots) {
       let nodes =
@@ -43,10 +44,21 @@ struct RaftCoverage {
       } else {
         remark = "Raft's invariants were not all checked, because \(cause) on standard error."
       }
+    } else if let commit = Self.commitBeyondAllLogs(in: trace) {
+      addGap(
+        "Raft's rules for logs were not checked, because a node logged commit=\(commit), but no log= ever had that entry."
+      )
     } else if !trace.isOrdered {
       remark =
         "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
     }
+  }
+
+  /// The highest commit index, if no log reaches it. A placeholder entry may account for a difference of one.
+  private static func commitBeyondAllLogs(in trace: RaftTrace) -> Int? {
+    let states = trace.changes.lazy.compactMap(\.state).filter { $0.log != nil }
+    let end = states.compactMap { $0.log?.last }.filter { $0.term > 0 }.map(\.index).max() ?? 0
+    return states.compactMap(\.commit).max().flatMap { $0 > end + 1 ? $0 : nil }
   }
 
   private mutating func addGap(_ text: String) {

@@ -53,7 +53,19 @@ extension Results {
   public init(of run: TestRun, checker: some Checker) {
     self = run.driver.results(of: run, checker: checker).includingRaft(
       run.raftTrace, run.history, run.options)
+    if case .failed(let failure) = run.phase, brokenRaftRule != nil {
+      self = ofInterruptedRun(because: "\(failure)")
+    }
+    // The built-in nodes log their Raft log only on request.
+    if !run.hasPrograms, !run.options.raft.isLab,
+      !WorkloadRegistry.functions(of: run.options.workload).isEmpty
+    {
+      raft?.remark = nil
+    }
   }
+
+  /// The broken invariant of Raft. Unlike the requirements of `--raft`, it counts even if the run was aborted later.
+  package var brokenRaftRule: Anomaly? { raft?.anomalies.first { RaftRule(rawValue: $0.name) != nil } }
 
   /// The results with the verdict on the Raft states that the nodes logged.
   package func includingRaft(_ trace: RaftTrace, _ history: History, _ options: TestOptions) -> Results {

@@ -17,7 +17,7 @@ struct Overtime {
   init(_ options: TestOptions, steps: Int) {
     // A run with lasting faults goes through both phases twice.
     let phases =
-      ((ProgressRule(options).livenessBound ?? .zero) + TestOptions.recoveryTime)
+      ((ProgressRule(options).livenessBound ?? .zero) + options.recoveryWait)
       * (options.keepsFaults ? 2 : 1)
     duration = phases + max(.seconds(120), min(options.timeLimit, .seconds(86_400)) * 10)
     earlierSteps = steps

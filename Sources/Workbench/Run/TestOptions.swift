@@ -124,6 +124,9 @@ public struct TestOptions: Sendable, Equatable {
     self.seed = seed
   }
 
+  /// The time that the nodes get to recover from the last fault.
+  package var recoveryWait: Duration { raft.isLab ? raft.patience + raft.timeout : Self.recoveryTime }
+
   /// Whether the nemesis or the script has a fault of this kind.
   package func has(_ fault: Fault) -> Bool { faults.contains(fault) || script.contains { $0.fault == fault } }
 

@@ -1,6 +1,7 @@
 public import EddyCheckers
 public import EddyHistory
 import EddyNetwork
+import EddyRaftLab
 public import EddyRun
 import EddyTiming
 
@@ -48,6 +49,10 @@ public struct SimulationOutcome {
       for byte in bytes { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }
     HistoryFile.encode(run.history) { add($0) }
+    // A test of elections may have an empty history.
+    for change in plan.options.raft.isLab ? run.raftTrace.changes : [] {
+      add("\(change.node) \(change.time.nanoseconds) \(change.state?.term ?? 0)".utf8)
+    }
     guard plan.options.isSelfDriven else { return digest }
     let record = run.testRecord
     for command in record.commands + record.endedServices {

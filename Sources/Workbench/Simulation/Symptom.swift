@@ -1,7 +1,6 @@
-package import EddyCheckers
+import EddyCheckers
 import EddyHistory
-import EddyRaftLab
-import EddyRun
+package import EddyRun
 
 /// The failure of a run, without the details that differ from run to run.
 ///
@@ -47,18 +46,16 @@ extension RunFailure.Cause {
 extension SimulationOutcome {
   /// The symptom of the run's failure; nil if it is valid, or if nobody knows whether it is (see `doubt`).
   public var symptom: Symptom? {
-    // What clients see, and even a later crash, follows from a broken Raft rule.
-    if let brokenRule { return .anomalies([brokenRule.name]) }
-    if let failure { return .failure(kind: failure.cause.kind) }
+    if let decisiveFailure { return .failure(kind: decisiveFailure.cause.kind) }
+    // What clients see follows from the finding on Raft.
+    if let finding = results.raft?.anomalies.first { return .anomalies([finding.name]) }
     guard results.validity == .invalid else { return nil }
     let names = results.anomalies.map(\.name)
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))
   }
 
-  /// The finding on Raft. Of an aborted run only a broken invariant counts, because the requirements need a whole run.
-  package var brokenRule: Anomaly? {
-    results.raft?.anomalies.first { failure == nil || RaftRule(rawValue: $0.name) != nil }
-  }
+  /// The failure that ended the run, unless a broken Raft rule came first and gives the run its verdict.
+  package var decisiveFailure: RunFailure? { results.brokenRaftRule == nil ? failure : nil }
 
   /// Why the verdict is unknown, in a sentence or two; nil for every other outcome.
   package var doubt: String? { failure == nil ? results.reason : nil }

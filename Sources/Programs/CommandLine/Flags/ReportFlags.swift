@@ -126,7 +126,7 @@ struct ReportFlags: ParsableArguments {
   func write(_ outcome: SimulationOutcome, notes: [String], _ console: Console) {
     guard !paths.isEmpty else { return }
     write(
-      outcome.results, failure: outcome.failure.map { ("\($0)", $0.node) }, notes: notes,
+      outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) }, notes: notes,
       seed: outcome.plan.options.seed,
       command: outcome.plan.command, console)
   }

@@ -60,7 +60,7 @@ struct ProgressReport {
     let duration: Duration
     switch run.phase {
     case .running: duration = run.options.timeLimit
-    case .recovering: duration = TestOptions.recoveryTime
+    case .recovering: duration = run.options.recoveryWait
     default: return phase
     }
     let left = (phaseBegan + duration - now).milliseconds / 1000

@@ -88,6 +88,13 @@ struct RunConclusion {
 
   /// Reports why a run could not be carried out, and writes the files that exist.
   func explain(_ reason: String, code: ExitCode) -> ExitCode {
+    if code == .notCarriedOut, run.hasRaftStates,
+      (results ?? Results(of: run, checker: checker)).brokenRaftRule != nil
+    {
+      var conclusion = self
+      conclusion.notes.append("The run was aborted later: \(reason)")
+      return conclusion.judge()
+    }
     var (files, recording) = writeRun()
     let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes ?? [])).joined(
       separator: "\n")
@@ -184,12 +191,6 @@ extension RunConclusion {
   /// Concludes a simulated run, whether it finished or failed.
   func conclude(_ outcome: SimulationOutcome) -> ExitCode {
     guard case .failed(let failure) = run.phase else { return judge() }
-    if outcome.brokenRule != nil {
-      var conclusion = self
-      conclusion.results = outcome.results.ofInterruptedRun(because: "\(failure)")
-      conclusion.notes.append("The run was aborted later: \(failure)")
-      return conclusion.judge()
-    }
     // A node may end because of what another one has lost.
     let suspects = failure.mayComeFromDisk ? [failure.node] + run.options.nodes : []
     let output = OutputHints(failure: "", logs: outcome.log.byNode(of: run.options.nodes.count))

@@ -220,7 +220,7 @@ struct SimulationSession {
   /// Reports a run whose directory cannot be made: the verdict does not depend on files. Returns the exit code.
   private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) -> ExitCode {
     let complaint = "error: this run was not stored: \(error)"
-    if let failure = outcome.failure {
+    if let failure = outcome.decisiveFailure {
       console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
       for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
       console.print(complaint)

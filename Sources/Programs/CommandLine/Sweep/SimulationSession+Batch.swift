@@ -84,7 +84,8 @@ extension SimulationSession {
     }
     if !outcome.results.checks.isEmpty {
       let seed = outcome.plan.options.seed
-      let checks = CheckTally.all(of: outcome.results, failure: outcome.failure.map { ("\($0)", $0.node) })
+      let checks = CheckTally.all(
+        of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
       let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
       console.pass(
         SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)

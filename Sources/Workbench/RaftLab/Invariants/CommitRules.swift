@@ -154,7 +154,8 @@ struct CommitRules {
   }
 
   private mutating func checkChecksum(_ step: Transition) throws(RaftFinding) {
-    guard let checksum = step.new.checksum else { return }
+    // Index 0 may stand for the first entry, or for no entry.
+    guard let checksum = step.new.checksum, checksum.index > 0 else { return }
     let first = checksums[checksum.index] ?? (checksum.text, step.name)
     checksums[checksum.index] = first
     guard first.text != checksum.text else { return }

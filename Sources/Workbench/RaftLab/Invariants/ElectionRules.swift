@@ -15,7 +15,7 @@ struct ElectionRules {
   private var supporters: [NodeTerm: Set<Int>] = [:]
   private var leaders: [Int: (node: Int, time: Instant)] = [:]
   private var lastCrash: [Int: Instant] = [:]
-  /// The vote in each node's last line.
+  /// The last vote that each node has logged.
   private var lastVotes: [Int: RaftState.Vote] = [:]
   /// The nodes whose votes are all in the trace.
   private var knownVoters: Set<Int>
@@ -32,20 +32,22 @@ struct ElectionRules {
         knownVoters.remove(change.node)
       }
     }
+    lastVotes = [:]
   }
 
   mutating func noteCrash(of node: Int, at time: Instant) { lastCrash[node] = time }
 
   /// Takes a state from the middle of a handler. Its vote may be left over from the previous term.
   mutating func take(intermediate step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
-    let isNewVote = step.new.vote != lastVotes[step.node] && step.new.vote != .node(step.node)
-    lastVotes[step.node] = step.new.vote
+    // A candidate may set its vote before it raises its term.
+    let isCandidacy = step.new.role == .candidate && step.new.term > step.old?.term ?? 0
+    let isNewVote =
+      step.new.vote != lastVotes[step.node] && (step.new.vote != .node(step.node) || isCandidacy)
     noteSupport(by: step.node, step.new)
     if isNewVote { try checkVote(step, cluster) }
   }
 
   mutating func check(_ step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
-    lastVotes[step.node] = step.new.vote
     noteSupport(by: step.node, step.new)
     try checkTerm(step)
     try checkVote(step, cluster)
@@ -55,7 +57,8 @@ struct ElectionRules {
   }
 
   private mutating func noteSupport(by voter: Int, _ state: RaftState) {
-    guard case .node(let candidate) = state.vote else { return }
+    lastVotes[voter] = state.vote ?? lastVotes[voter]
+    guard case .node(let candidate) = lastVotes[voter] else { return }
     supporters[NodeTerm(node: candidate, term: state.term), default: []].insert(voter)
   }
 

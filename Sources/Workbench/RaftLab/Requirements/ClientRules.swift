@@ -21,6 +21,8 @@ struct ClientRules {
     }
     let crashes = trace.changes.filter { $0.kind == .stopped }.map(\.time)
     var written: Set<String> = []
+    // If indices start at 0, the commit of the first entry is no rise.
+    var mayBeFirstEntry = true
     for span in history.spans {
       let request = history[span.invocation]
       // Writing a value again may change nothing, and then needs no entry.
@@ -34,6 +36,10 @@ struct ClientRules {
       }
       // A crash may come between a reply and its state line.
       guard !overlap(rises), !overlap(crashes) else { continue }
+      if mayBeFirstEntry, rises.first.map({ $0 > end }) ?? true {
+        mayBeFirstEntry = false
+        continue
+      }
       throw RaftFinding(
         .acknowledgedWithoutCommit,
         "\(trace.nodes[node]) acknowledged a `\(request.function)` at \(end.seconds), but no node had committed an entry since the "

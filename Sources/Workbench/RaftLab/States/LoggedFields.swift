@@ -11,7 +11,7 @@ struct LoggedFields {
   /// The state, without a log if the node logs only ``last``.
   private(set) var state = RaftState()
   private(set) var last: LogPosition?
-  private var snapshot = LogPosition.zero
+  private(set) var snapshot = LogPosition.zero
   private var ends: [LogPosition]?
   private var applied: Int?
 
@@ -22,9 +22,21 @@ struct LoggedFields {
 
   /// Takes the fields of a line. The other fields keep their values.
   mutating func update(with line: StateLine, nodes: [String]) throws(Unreadable) {
+    let old = state
     if line[.role] != nil { state.role = line.role ?? .follower }
     if let text = line[.term] { state.term = try Self.number(text, .term) }
-    if let text = line[.vote] { state.vote = try Self.vote(text, nodes) }
+    if let text = line[.vote] {
+      state.vote = try Self.vote(text, nodes)
+    } else if state.term != old.term, state.vote != .nobody {
+      // The node may or may not have voted for the same candidate again.
+      state.vote = nil
+    }
+    // A leader that has adopted a higher term may log that before it steps down.
+    if old.role == .leader, state.role == .leader, state.term > old.term,
+      line[.role] == nil || state.vote == .nobody
+    {
+      state.role = .follower
+    }
     if let text = line[.commit] { state.commit = try Self.number(text, .commit) }
     if let text = line[.last] { last = try? Self.position(text, .last) }
     if let text = line[.snapshot] { snapshot = try Self.position(text, .snapshot) }

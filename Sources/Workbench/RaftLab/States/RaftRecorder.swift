@@ -3,12 +3,19 @@ package import EddyTiming
 
 /// Turns the nodes' log lines into a ``RaftTrace`` while a run lasts, and knows which node leads.
 package struct RaftRecorder {
+  private struct Process {
+    /// The other words that all of its lines with a role have had, such as the name of a thread.
+    var prefixWords: Set<String>
+    var fields = LoggedFields()
+    var state = RaftState()
+  }
+
   package var trace: RaftTrace
   /// How often a node has become the leader.
   package private(set) var leaderCount = 0
 
   /// By node; nil until its current process has logged a role and a term.
-  private var processes: [(fields: LoggedFields, state: RaftState)?]
+  private var processes: [Process?]
   /// The nodes whose last role is `leader`, in the order of their last lines. Programs other than Raft log no term.
   private var claims: [(node: Int, term: Int?)] = []
   /// By term: the entries before that term in the log of its leader. Only for nodes that log `last` instead of `log`.
@@ -40,39 +47,51 @@ package struct RaftRecorder {
       noteOmission(in: bytes, of: node)
       return []
     }
-    var text: String { String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200) }
-    let old = processes[node]
-    if line[.role] != nil {
+    let old = processes[node]?.state
+    let new = read(line, from: node) {
+      String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200)
+    }
+    if new != nil || line[.role] != nil {
       noteRole(
-        of: node, isLeader: line.role == .leader, term: line[.term].flatMap { Int($0) } ?? old?.state.term)
+        of: node, isLeader: new?.role ?? line.role == .leader,
+        term: (new ?? old)?.term ?? line[.term].flatMap { Int($0) })
     }
-    guard old != nil || line[.term] != nil && (line.role != nil || line[.role] != nil && line[.vote] != nil)
-    else { return [] }
-    guard line[.role] != nil || line.hasOnlyLoggerPrefix(node: trace.nodes[node]) else {
-      // Debug output often quotes a term or a commit index, but seldom these fields.
-      if line[.vote] ?? line[.log] != nil { trace.ignoredLine = trace.ignoredLine ?? text }
-      return []
-    }
-    var fields = old?.fields ?? LoggedFields()
-    do {
-      try fields.update(with: line, nodes: trace.nodes)
-    } catch {
-      stop(because: "\(trace.nodes[node]) logged `\(text)`, but \(error.field)= must be \(error.expected)")
-      return []
-    }
-    var state = fields.state
-    if state.log == nil, let last = fields.last {
-      state.log = inferLog(endingAt: last, of: state, after: old?.state.log)
-    }
-    processes[node] = (fields, state)
-    guard state != old?.state else { return [] }
+    guard let state = new, state != old else { return [] }
     append(.state(state), of: node, at: time)
     // The line was printed before the node was killed.
     guard !down.contains(node) else {
       noteStop(of: node, at: time)
       return []
     }
-    return RaftTrigger.allCases.filter { $0.occurs(from: old?.state, to: state, on: node) }
+    return RaftTrigger.allCases.filter { $0.occurs(from: old, to: state, on: node) }
+  }
+
+  /// Returns the node's state after a line; nil if the line is not a readable state line.
+  private mutating func read(_ line: StateLine, from node: Int, text: () -> String) -> RaftState? {
+    guard processes[node] != nil || line.role != nil && line[.term] != nil else { return nil }
+    var process = processes[node] ?? Process(prefixWords: line.otherWords)
+    let name = trace.nodes[node]
+    guard !line.isAmbiguous,
+      line[.role] != nil || line.otherWords.isSubset(of: process.prefixWords.union([name.lowercased()]))
+    else {
+      // Debug output often quotes a term or a commit index, but seldom these fields.
+      if line[.vote] ?? line[.log] != nil { trace.ignoredLine = trace.ignoredLine ?? text() }
+      return nil
+    }
+    if line[.role] != nil, !process.prefixWords.isEmpty {
+      process.prefixWords.formIntersection(line.otherWords)
+    }
+    let previousLast = process.fields.last
+    do {
+      try process.fields.update(with: line, nodes: trace.nodes)
+    } catch {
+      stop(because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)")
+      return nil
+    }
+    process.state = process.fields.state
+    process.state.log = process.state.log ?? inferLog(from: process.fields, after: previousLast)
+    processes[node] = process
+    return process.state
   }
 
   package mutating func noteStop(of node: Int, at time: Instant) {
@@ -112,11 +131,12 @@ package struct RaftRecorder {
   }
 
   /// By Raft's Log Matching Property, a log that ends in some term is a prefix of the log of that term's leader.
-  private mutating func inferLog(endingAt last: LogPosition, of state: RaftState, after old: LogOutline?)
-    -> LogOutline?
-  {
-    if state.leads(last.term), prefixes[last.term] == nil { prefixes[last.term] = old?.spans.map(\.last) }
-    let log = prefixes[last.term].map { LogOutline(ends: $0 + [last]) }
+  private mutating func inferLog(from fields: LoggedFields, after previous: LogPosition?) -> LogOutline? {
+    guard let last = fields.last else { return nil }
+    if fields.state.leads(last.term), prefixes[last.term] == nil, let previous {
+      prefixes[last.term] = prefixes[previous.term].map { $0 + [previous] }
+    }
+    let log = prefixes[last.term].map { LogOutline(snapshot: fields.snapshot, ends: $0 + [last]) }
     return log?.last == last ? log : nil
   }
 

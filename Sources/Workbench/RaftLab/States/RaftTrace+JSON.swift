@@ -5,6 +5,8 @@ package import EddyWire
 // A trace in a stored run: the changes are the lines of `raft.jsonl`, and the rest is a field of `options.json`.
 
 extension RaftTrace {
+  static let damagedFile = "raft.jsonl is missing, truncated or damaged"
+
   /// Everything but the changes, which it only counts.
   package var header: JSONValue {
     var object: JSONObject = [
@@ -30,7 +32,7 @@ extension RaftTrace {
     ignoredLine = header["ignored-line"]?.text
     gap =
       header["changes"]?.integer == changes.count
-      ? header["gap"]?.text : "raft.jsonl is missing, truncated or damaged"
+      ? header["gap"]?.text : Self.damagedFile
     usage = Usage(
       messages: header["messages"]?.count ?? 0, bytes: header["bytes"]?.count ?? 0,
       busiestLink: header["busiest-link"]?.count ?? 0, retries: header["retries"]?.count ?? 0,

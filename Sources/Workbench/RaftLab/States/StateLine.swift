@@ -21,7 +21,7 @@ struct StateLine {
         position = equals + 1
         continue
       }
-      let value = Self.value(atStartOf: bytes[(equals + 1)...])
+      let value = Self.value(atStartOf: bytes[(equals + 1)...], isList: field == .log || field == .state)
       fields.append((field, String(decoding: value, as: UTF8.self)))
       rest += bytes[position..<start]
       position = value.endIndex
@@ -32,23 +32,22 @@ struct StateLine {
 
   subscript(field: Field) -> String? { fields.last { $0.field == field }?.value }
 
-  /// The role; nil if the line has none, or a role that Raft does not have. `Role.LEADER` and `:leader` are leaders too.
+  /// Whether a field has two values, as when a line shows the node's term and the term of a message.
+  var isAmbiguous: Bool { fields.count > 64 || fields.contains { self[$0.field] != $0.value } }
+
+  /// The role; nil if the line has none, or a role that Raft does not have. `Role.LEADER` and `StateLeader` are leaders too.
   var role: RaftState.Role? {
-    self[.role]?.split { $0 == "." || $0 == ":" }.last.flatMap { RaftState.Role(rawValue: $0.lowercased()) }
+    guard let text = self[.role] else { return nil }
+    if let role = RaftState.Role(rawValue: text) { return role }
+    let name = text.lowercased().split { $0 == "." || $0 == ":" }.last ?? ""
+    return RaftState.Role(
+      rawValue: String(name.trimmingPrefix("state").trimmingPrefix("role").trimmingPrefix("_")))
   }
 
-  /// Whether the rest of the line could come from a logger, as in `12:00:01 INFO [main] n1 commit=7`.
-  func hasOnlyLoggerPrefix(node: String) -> Bool {
-    var depth = 0
-    let unbracketed = rest.filter { byte in
-      if byte == UInt8(ascii: "[") { depth += 1 }
-      if byte == UInt8(ascii: "]"), depth > 0 { depth -= 1 }
-      return depth == 0
-    }
-    return unbracketed.split { !$0.isInName }.allSatisfy { bytes in
-      let word = String(decoding: bytes, as: UTF8.self)
-      return word == node || word.first?.isLetter != true || Self.loggerWords.contains(word.lowercased())
-    }
+  /// The words outside of the fields, without numbers and without the words that loggers add, such as `INFO`.
+  var otherWords: Set<String> {
+    let words = rest.split { !$0.isInWord }.filter { $0.first.map { $0.isLetter || $0 >= 0x80 } == true }
+    return Set(words.map { String(decoding: $0, as: UTF8.self).lowercased() }).subtracting(Self.loggerWords)
   }
 
   private static let loggerWords: Set = [
@@ -63,7 +62,9 @@ struct StateLine {
   }
 
   /// A value in quotes or brackets, or else up to the next separator. A comma before a digit continues a list.
-  private static func value(atStartOf bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+  private static func value(atStartOf bytes: ArraySlice<UInt8>, isList: Bool) -> ArraySlice<UInt8> {
+    // As Rust prints an optional value.
+    let bytes = bytes.starts(with: "Some(".utf8) ? bytes.dropFirst(5) : bytes
     if let first = bytes.first, "\"'[".utf8.contains(first) {
       let closing = first == UInt8(ascii: "[") ? UInt8(ascii: "]") : first
       return bytes.dropFirst().prefix { $0 != closing }
@@ -72,11 +73,13 @@ struct StateLine {
     while end < bytes.endIndex, !bytes[end].endsValue {
       if bytes[end] == UInt8(ascii: ",") {
         let next = bytes[(end + 1)...].drop { $0 == UInt8(ascii: " ") }
-        guard next.first?.isDigit == true else { break }
+        guard isList, next.first?.isDigit == true else { break }
         end = next.startIndex
       }
       end += 1
     }
+    // The value may end a sentence or a prefix.
+    if end > bytes.startIndex, ":.".utf8.contains(bytes[end - 1]) { end -= 1 }
     return bytes[..<end]
   }
 
@@ -94,6 +97,7 @@ struct StateLine {
 extension UInt8 {
   fileprivate var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
   fileprivate var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 }
+  fileprivate var isInWord: Bool { isInName || self >= 0x80 }
 
   /// So `last_term=`, `prev-term=` and `message.term=` are not the field `term`.
   fileprivate var isInName: Bool { isLetter || isDigit || "_-.".utf8.contains(self) }

@@ -28,7 +28,10 @@ extension ScriptedFault {
   /// Reads a fault. Any number of spaces may be between words and beside `,`, `|` and `>`.
   public init(parsing text: String) throws(Refusal) {
     var (trigger, words) = try Self.splitTrigger(from: text)
-    guard let kind = words.first else { throw Refusal("must specify a fault, such as \(Self.example)") }
+    guard let kind = words.first else {
+      throw Refusal(
+        "must specify a fault, such as \(trigger == nil ? Self.example : "on leader: kill it for 1..2")")
+    }
     guard let fault = Fault.scriptable.first(where: { $0.rawValue == kind }) else {
       throw Refusal(
         "\"\(kind)\" in \"\(text)\" is not a fault. Use one of "

@@ -167,7 +167,9 @@ extension ScriptedFault {
     var partition = Partition(nodes: nodes.count)
     for (from, senders) in members.enumerated() {
       for (to, receivers) in members.enumerated() where isOneWay ? from < to : from != to {
-        for sender in senders { for receiver in receivers { partition.drop(from: sender, to: receiver) } }
+        for sender in senders {
+          for receiver in receivers where receiver != sender { partition.drop(from: sender, to: receiver) }
+        }
       }
     }
     return FaultRecord(fault, links: CutLinks(CutLinks.scripted, partition, of: nodes))

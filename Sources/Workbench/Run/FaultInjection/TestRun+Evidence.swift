@@ -150,6 +150,8 @@ extension TestRun {
           reason
         } else if !hasRaftStates {
           "no node logged a Raft state line, such as role=leader term=1"
+        } else if rule.eventCount == 0, !hasPrograms, options.raft.announcedTimeout == nil {
+          "no node logged a \(event) event. The built-in nodes log commits and snapshots only with --raft or --election-timeout"
         } else if rule.eventCount == 0 {
           "no \(event) event occurred before the time limit"
         } else {

@@ -14,7 +14,8 @@ extension TestRun {
     switch directive {
     case .setPartition(let partition): context.network.partition = partition
     case .setShare(.lost, let share): context.network.loss = share
-    case .setShare(_, let share): context.network.duplication = share
+    case .setShare(.duplicated, let share): context.network.duplication = share
+    case .setShare(.late, _): preconditionFailure("late messages have a delay too")
     case .setLateness(let faults): context.network.lateness = faults
     case .setHeld(let nodes): context.network.heldNodes = nodes
     case .release(let node): context.network.release(node, at: now)

@@ -90,7 +90,7 @@ extension WorkloadDriver {
     requiredNodes = Array(run.options.nodes.indices)
     probeGroups = [Array(run.options.nodes.indices)]
     run.phase = .recovering
-    run.context.schedule(.endOfSilence, at: run.now + run.options.raft.patience + run.options.raft.timeout)
+    run.context.schedule(.endOfSilence, at: run.now + run.options.recoveryWait)
   }
 
   /// Ends the faults that do not last, records what is left of the cluster, and plans the checks of progress.
