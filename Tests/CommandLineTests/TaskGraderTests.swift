@@ -13,7 +13,7 @@ import Testing
     isRealTime: false)
   private static let timeout = Job.End(wasStopped: true, excess: "stopped", isTimedOut: true)
 
-  private func step(_ fields: String = "", plan: String = #""runs": 2"#) throws -> GradePlan.Step {
+  private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradePlan.Step {
     let plan = try GradePlan(#"{\#(plan), "challenges": [{"challenge": "raft-1", "points": 10\#(fields)}]}"#)
     return try #require(plan.steps.first)
   }
@@ -69,6 +69,21 @@ import Testing
     #expect(try grade(step(), inLimits: false, [gaps[0]])[0].problem == nil)
     let problem = try #require(try grade(step(), inLimits: false, gaps)[0].problem)
     #expect(problem.hasPrefix("The result is unknown: ") && problem.ranges(of: "no rivals").count == 1)
+  }
+
+  @Test(arguments: [(SweepFinding.Kind.incomplete, "passed", 3), (.undecided, "unknown", 1)])
+  func spareSeedsRunOnlyIfTheyCanHelp(kind: SweepFinding.Kind, status: String, count: UInt64) throws {
+    let sweep = ScheduleSweep(RaftStep.all[0].schedules[0], seeds: [1], spareSeeds: [2, 3, 4], arguments: [])
+    var seed: UInt64 = 0
+    while let job = sweep.nextJob(flags: [], bounds: nil, then: {}) {
+      seed += 1
+      let findings = seed < 3 ? [SweepFinding(seed: seed, kind: kind, text: "a gap").json] : []
+      for line in findings + [SeedSweep.receipt(for: seed)] {
+        job.reported(try #require(JSONFields(line.utf8)))
+      }
+      job.ended(Job.End())
+    }
+    #expect(seed == count && sweep.line.hasPrefix(status))
   }
 
   @Test func aHangingSubmissionDoesNotRunEverySeed() throws {

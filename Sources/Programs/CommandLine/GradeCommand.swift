@@ -149,9 +149,11 @@ struct GradeCommand: ParsableCommand {
       try check(Array(command.dropFirst()), of: task.name, workload: task.workload, nodeArguments: arguments)
     case .step(let step):
       if realTime { throw FileProblem("\(plan): \(step.name) runs only in virtual time. Remove --real-time") }
-      for schedule in step.lab.schedules {
+      // Parsing takes time, and the schedules as they are suit a cluster of one program.
+      let isPlain = step.addedFlags.isEmpty && bin.count == 1 && Program.assignment(bin[0]).nodes.isEmpty
+      for schedule in step.lab.schedules.prefix(isPlain ? 1 : .max) {
         // A schedule runs as a sweep, and its failing seed runs alone.
-        for seed in ["--seeds", "--seed"] {
+        for seed in isPlain ? ["--seed"] : ["--seeds", "--seed"] {
           try check(
             [seed, "1"] + step.flags(of: schedule), of: step.name, workload: schedule.workload,
             nodeArguments: step.lab.nodeArguments(arguments))

@@ -90,13 +90,17 @@ extension GradePlan {
         throw Problem(
           "\(place): \"election-timeout\" must be from \(range.lowerBound) to \(range.upperBound) ms")
       }
-      return Step(
+      var result = Step(
         name: name ?? step.name, lab: step, points: points, limitPoints: limitPoints,
-        electionTimeout: timeout,
-        addedFlags: flags ?? [],
-        seeds: step.schedules.map {
-          file.seeds(of: "\(step.name) \($0.name)", runs ?? $0.seedCount).uniqued()
-        })
+        electionTimeout: timeout, addedFlags: flags ?? [])
+      for schedule in step.schedules {
+        let count = runs ?? schedule.seedCount
+        let seeds = file.seeds(of: "\(step.name) \(schedule.name)", count + ScheduleSweep.spareSeedCount)
+          .uniqued()
+        result.seeds.append(Array(seeds.prefix(count)))
+        result.spareSeeds.append(Array(seeds.dropFirst(count)))
+      }
+      return result
     }
 
     private func tasks(of file: File, runs: Int) throws(Problem) -> [Task] {

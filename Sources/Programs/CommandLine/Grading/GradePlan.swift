@@ -56,7 +56,9 @@ struct GradePlan {
     var electionTimeout: Int
     var addedFlags: [String]
     /// The seeds of each schedule.
-    var seeds: [[UInt64]]
+    var seeds: [[UInt64]] = []
+    /// For each schedule, the seeds that run only while a required situation has not occurred.
+    var spareSeeds: [[UInt64]] = []
 
     func flags(of schedule: RaftSchedule) -> [String] {
       schedule.arguments(electionTimeout: electionTimeout) + addedFlags

@@ -28,9 +28,9 @@ final class StepGrader: TaskGrader {
     (self.step, self.setup) = (step, setup)
     let program = NodeCommand(
       bins: setup.program.bins, arguments: step.lab.nodeArguments(setup.program.arguments))
-    let schedules = zip(step.lab.schedules, step.seeds).map { schedule, seeds in
+    let schedules = step.lab.schedules.enumerated().map { index, schedule in
       ScheduleSweep(
-        schedule, seeds: seeds,
+        schedule, seeds: step.seeds[index], spareSeeds: step.spareSeeds[index],
         arguments: step.flags(of: schedule) + program.replacing("{workload}", with: schedule.workload).words,
         isSeparate: schedule.isLimit && step.limitPoints != nil)
     }

@@ -22,7 +22,12 @@ extension [Grade] {
     let rows = map { grade in [cell(grade.submission), grade.score] + names.map { grade.tally(of: $0).text } }
     let table = ([head, head.map { _ in "---" }] + rows).map { "| \($0.joined(separator: " | ")) |" }
     let problems = flatMap { grade in
-      grade.runs.filter { $0.problem != nil }.prefix(10).map { run in
+      // One failure can cost both parts of a Raft step, or all steps.
+      var shown: Set<String?> = []
+      let failed = grade.runs.filter {
+        $0.problem != nil && ($0.seed != nil || shown.insert($0.problem).inserted)
+      }
+      return failed.prefix(10).map { run in
         let reason = (run.problem ?? "").withInlineReason.shortened(to: 400)
         return "- \(literal(grade.submission)), \(literal(run.title)): \(literal(reason))"
       }

@@ -75,7 +75,9 @@ struct RaftChallenge {
     console.report("Challenge \(step.name): \(step.title)")
     let sweep = StepSweep(
       schedules(of: step).map {
-        ScheduleSweep($0, seeds: Array(seeds(of: $0)), arguments: arguments(of: $0, in: step))
+        ScheduleSweep(
+          $0, seeds: Array(seeds(of: $0)), spareSeeds: spareSeeds(of: $0),
+          arguments: arguments(of: $0, in: step))
       })
     sweep.finished = { if !$0.isSkipped, $0.abortReason == nil { console.report($0.line) } }
     let queue = try JobQueue(atOnce: System.processorCount) { slot in
@@ -123,7 +125,7 @@ struct RaftChallenge {
       Challenge \(step.name) is not solved: the schedule \(sweep.schedule.name) failed with seed \(seed).
       Read: \(step.chapter)
       Next: run 'eddy open' to inspect the run, and fix your node.
-      Then: \(commandLine(for: step))
+      Then: \(commandLine(for: step, seeds: command.seeds))
       """)
     return code
   }
@@ -151,6 +153,10 @@ struct RaftChallenge {
     command.seeds ?? 1...UInt64(schedule.seedCount)
   }
 
+  private func spareSeeds(of schedule: RaftSchedule) -> [UInt64] {
+    command.seeds == nil ? (1...ScheduleSweep.spareSeedCount).map { UInt64(schedule.seedCount + $0) } : []
+  }
+
   private func arguments(of schedule: RaftSchedule, in step: RaftStep) -> [String] {
     let program = command.bin.map {
       NodeCommand(bins: [$0], arguments: step.nodeArguments(command.arguments))
@@ -160,9 +166,9 @@ struct RaftChallenge {
   }
 
   /// The command that runs a whole step with this command's program.
-  private func commandLine(for step: RaftStep) -> String {
+  private func commandLine(for step: RaftStep, seeds: ClosedRange<UInt64>? = nil) -> String {
     let timeout = command.electionTimeout.map { ["--election-timeout", "\($0)"] } ?? []
-    let seeds = command.seeds.map { ["--seeds", "\($0.lowerBound)..\($0.upperBound)"] } ?? []
+    let seeds = seeds.map { ["--seeds", "\($0.lowerBound)..\($0.upperBound)"] } ?? []
     let program = NodeCommand(bins: [command.bin].compactMap(\.self), arguments: command.arguments)
     let flags = timeout + seeds + command.storeFlags
     return ThisProgram.command(["challenge", step.name] + flags + program.words)

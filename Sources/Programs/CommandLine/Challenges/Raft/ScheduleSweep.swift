@@ -26,10 +26,15 @@ final class ScheduleSweep {
     }
   }
 
+  /// The number of spare seeds that a schedule gets, unless the user has chosen its seeds.
+  static let spareSeedCount = 20
+
   let schedule: RaftSchedule
   /// Whether a missed limit costs only separate points. Later seeds then still run, because they may break a safety rule.
   let isSeparate: Bool
-  private let seeds: [UInt64]
+  private var seeds: [UInt64]
+  /// Added one at a time while a required situation has not occurred, so that a correct node does not fail by chance.
+  private var spareSeeds: ArraySlice<UInt64>
   /// The flags of `eddy simulate` without a seed, and the program.
   private let arguments: [String]
 
@@ -48,8 +53,12 @@ final class ScheduleSweep {
   /// Whether an earlier schedule has failed, so that this schedule has no result.
   var isSkipped = false
 
-  init(_ schedule: RaftSchedule, seeds: [UInt64], arguments: [String], isSeparate: Bool = false) {
+  init(
+    _ schedule: RaftSchedule, seeds: [UInt64], spareSeeds: [UInt64], arguments: [String],
+    isSeparate: Bool = false
+  ) {
     (self.schedule, self.seeds, self.arguments, self.isSeparate) = (schedule, seeds, arguments, isSeparate)
+    self.spareSeeds = spareSeeds[...]
   }
 
   // MARK: Running
@@ -78,6 +87,7 @@ final class ScheduleSweep {
         guard !end.wasCanceled else { return }
         self.running.remove(index)
         self.take(reports, end, at: index)
+        self.addSpareSeedIfNeeded()
         then()
       })
   }
@@ -98,6 +108,11 @@ final class ScheduleSweep {
     problemsByIndex[index] = problem
     if finding.kind.isUnknown || isSeparate && problem.isMissedLimit { return }
     stopIndex = min(index, stopIndex ?? index)
+  }
+
+  private func addSpareSeedIfNeeded() {
+    guard isOver, verdict == .unknown, lastingGap == nil, let seed = spareSeeds.popFirst() else { return }
+    seeds.append(seed)
   }
 
   // MARK: The result, once the sweep is over
@@ -122,14 +137,15 @@ final class ScheduleSweep {
       ?? problems.first { $0.finding.kind == .undecided } ?? problems.first
   }
 
-  /// Why the verdict is Unknown; empty for any other verdict.
+  /// The first reason for an Unknown verdict that no other seed can remove, such as missing state lines.
+  private var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
+
+  /// Why the verdict is Unknown; empty for any other verdict. A lasting gap hides the others, which it usually causes.
   var gaps: [String] {
     guard verdict == .unknown else { return [] }
     let gaps = checks.evidence.gaps(isWhole: true, needsCatalog: false)
-    guard let finding = problem?.finding, gaps.isEmpty || finding.kind == .undecided,
-      !gaps.contains(where: { $0.dropFirst().contains(finding.text.dropFirst().prefix(40)) })
-    else { return gaps }
-    return ["in seed \(finding.seed), \(finding.text)"] + gaps
+    guard let finding = lastingGap ?? (gaps.isEmpty ? problem?.finding : nil) else { return gaps }
+    return ["in seed \(finding.seed), \(finding.text.prefix { !$0.isNewline })"]
   }
 
   /// Such as `passed   churn (10 seeds)`.
