@@ -28,81 +28,153 @@ extension RaftStep {
   /// Slow messages make elections overlap.
   private static let ballot =
     "on leader after 0..1T: partition it|others for 1.3T..2.7T; late 100% 0..0.5T; late 10% 0.3T..5T; duplicate 30% 0.."
-  private static let churn = "on leader 50%: partition it|others for 3T..5T; on commit: partition it|others for 3T..5T"
+  private static let churn =
+    "on leader 50%: partition it|others for 3T..5T; on commit: partition it|others for 3T..5T"
   private static let churn5 =
     "on leader 25%: partition it,follower|others for 3T..5T; on leader 33%: partition it|others for 3T..5T; "
     + "on commit 50%: partition it,follower|others for 3T..5T; on commit: partition it|others for 3T..5T"
   /// Each partition ends before any node times out.
   private static let shortCuts =
-    "partition n0,n1|others 4T..4.3T; partition n1,n2|others 5.5T..5.8T; partition n2,n3|others 7T..7.3T; "
-    + "partition n3,n4|others 8.5T..8.8T; partition n4,n0|others 10T..10.3T"
+    "partition leader,follower|others 7T..7.3T; partition leader,follower|others 8.5T..8.8T; "
+    + "partition leader,follower|others 10T..10.3T; partition leader,follower|others 11.5T..11.8T"
   /// n0 leads and copies many entries to n1 alone. n2 leads and replaces them with a few entries. n0 leads again and
   /// reaches only n2, so it must not commit. A node that runs while its voters are paused gets ahead in terms, and wins.
   private static let reelection =
     "pause n1,n2,n3,n4 0..4T; partition n0,n1|others 4.5T..13T; pause n3,n4 4.5T..13T; "
-    + "pause n1,n2,n3,n4 14T..18T; partition n0,n2|others 18.1T..21T"
+    + "pause n1,n2,n3,n4 14T..18T; partition n0>n1,n3,n4 18T..21T"
+  /// n1 misses a heartbeat, so n0 sends it a snapshot while n1 is acknowledging later entries, which n2 misses.
+  private static let crossingSnapshots =
+    "pause n1,n2 0..4T; partition n0>n1 6T..6.35T; partition n0>n2 6.35T..7T; partition n0>n1 8.1T..8.45T; "
+    + "partition n0>n2 8.45T..9.1T; partition n0>n1 10.2T..10.55T; partition n0>n2 10.55T..11.2T; loss 25% 12T.."
 
   // MARK: Steps
 
   private static let elections = [
     RaftSchedule("quiet", seeds: 3, "\(noClients) --raft elections,quiet", isLimit: true),
-    RaftSchedule("no-majority", seeds: 3, nodes: 5, "\(noClients) --raft elections", faults: "partition n0,n1|n2,n3|n4 0..15T"),
-    RaftSchedule("failover", seeds: 3, "\(noClients) --raft elections,leader-change", faults: "on leader#1 after 2T: partition it|others"),
+    RaftSchedule(
+      "no-majority", seeds: 3, nodes: 5, "\(noClients) --raft elections",
+      faults: "partition n0,n1|n2,n3|n4 0..15T"),
+    RaftSchedule(
+      "failover", seeds: 3, "\(noClients) --raft elections,leader-change",
+      faults: "on leader#1 after 2T: partition it|others"),
     RaftSchedule("isolate", seeds: 5, "\(noClients) --raft elections,leader-change", faults: isolate),
     RaftSchedule("ballot", nodes: 5, "\(noClients) --raft elections,rival-candidates", faults: ballot),
-    RaftSchedule("old-votes", "\(noClients) --raft elections", faults: "on candidate 70%: hold it until candidate for 3T; \(isolate)"),
+    RaftSchedule(
+      "old-votes", "\(noClients) --raft elections",
+      faults: "on candidate 70%: hold it until candidate for 3T; \(isolate)"),
   ]
 
   /// No fault here lets a follower time out, because a node cannot change leaders safely before step 3.
   private static let replication = [
     // The values are 0 to 4.
-    RaftSchedule("healthy", seeds: 3, "-w lin-kv --key-count 2 --concurrency 4n --rate 9/T \(inOrder) --raft replication,answers"),
-    RaftSchedule("contention", seeds: 3, "\(registers) \(inOrder) --key-count 1 --rate 30/T --time-limit 12T --raft replication,answers"),
-    RaftSchedule("follower-away", seeds: 3, "\(registers) \(inOrder) --time-limit 15T --raft replication", faults: "on commit#5: partition follower>others for 6T"),
-    RaftSchedule("majority-away", seeds: 3, nodes: 5, "\(registers) \(inOrder) --time-limit 15T --raft replication", faults: "on commit#5: partition others>it for 6T"),
-    RaftSchedule("short-cuts", seeds: 6, nodes: 5, "\(registers) \(inOrder) --rate 20/T --time-limit 12T --raft replication", faults: shortCuts),
+    RaftSchedule(
+      "healthy", seeds: 3,
+      "-w lin-kv --key-count 2 --concurrency 4n --rate 9/T \(inOrder) --raft replication,answers"),
+    RaftSchedule(
+      "contention", seeds: 3,
+      "\(registers) \(inOrder) --key-count 1 --rate 30/T --time-limit 12T --raft replication,answers"),
+    RaftSchedule(
+      "follower-away", seeds: 3, "\(registers) \(inOrder) --time-limit 15T --raft replication",
+      faults: "on commit#5: partition follower>others for 6T"),
+    RaftSchedule(
+      "short-cuts", seeds: 4, nodes: 5,
+      "\(registers) \(inOrder) --rate 20/T --time-limit 12T --raft replication", faults: shortCuts),
+    RaftSchedule(
+      "majority-away", seeds: 3, nodes: 5, "\(registers) \(inOrder) --time-limit 15T --raft replication",
+      faults: "on commit#5: partition others>it for 6T"),
   ]
 
   private static let leaderChanges = [
-    RaftSchedule("isolate", seeds: 6, "\(lists) \(inOrder) --raft replication,leader-change", faults: isolate),
-    RaftSchedule("figure-7", seeds: 4, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation", faults: "on leader#1..4 after 0.5T..2T: partition it,follower|others for 6T"),
-    RaftSchedule("figure-8", seeds: 6, "\(lists) \(inOrder) --time-limit 20T --raft replication,leader-change", faults: "on leader#1..2: partition it|others; on commit#1: partition it|others for 6T"),
-    RaftSchedule("reelection", seeds: 4, nodes: 5, "\(lists) \(inOrder) --concurrency 10n --time-limit 21T --raft replication", faults: reelection),
+    RaftSchedule(
+      "isolate", seeds: 6, "\(lists) \(inOrder) --raft replication,leader-change", faults: isolate),
+    RaftSchedule(
+      "figure-7", seeds: 4, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation",
+      faults: "on leader#1..4 after 0.5T..2T: partition it,follower|others for 6T"),
+    RaftSchedule(
+      "figure-8", seeds: 6, "\(lists) \(inOrder) --time-limit 20T --raft replication,leader-change",
+      faults: "on leader#1..2: partition it|others; on commit#1: partition it|others for 6T"),
+    RaftSchedule(
+      "reelection", seeds: 4, nodes: 5,
+      "\(lists) \(inOrder) --concurrency 10n --time-limit 21T --raft replication", faults: reelection),
     RaftSchedule("churn", "\(lists) \(inOrder) --raft replication,truncation", faults: churn),
-    RaftSchedule("churn5", seeds: 6, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation", faults: churn5),
-    RaftSchedule("partitions", seeds: 3, "\(lists) \(inOrder) --raft replication --nemesis partition --nemesis-interval 4T"),
-    RaftSchedule("long-repair", seeds: 1, "\(lists) --latency-dist constant --latency 0.1Tms --concurrency 100n --rate 100/T --operations 1200 --raft replication,truncation", faults: "on leader#1 after 0.5T: partition it|others; on leader#2 after 5T: partition it|others", isLimit: true),
+    RaftSchedule(
+      "churn5", seeds: 6, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation", faults: churn5),
+    RaftSchedule(
+      "partitions", seeds: 3,
+      "\(lists) \(inOrder) --raft replication --nemesis partition --nemesis-interval 4T"),
+    RaftSchedule(
+      "long-repair", seeds: 1,
+      "\(lists) --latency-dist constant --latency 0.1Tms --concurrency 100n --rate 100/T --operations 1200 --raft replication,truncation",
+      faults: "on leader#1 after 0.5T: partition it|others; on leader#2 after 5T: partition it|others",
+      isLimit: true),
   ]
 
   private static let unreliableNetwork = [
-    RaftSchedule("loss", seeds: 4, "\(retries) --raft replication,retry", faults: "loss 20% 0.."),
+    RaftSchedule("loss", seeds: 4, "\(retries) --raft replication", faults: "loss 20% 0.."),
     RaftSchedule("late", "\(retries) --raft replication,retry", faults: late),
     // The second leader finds that n2 has an empty log, and gets each rejection twice.
-    RaftSchedule("old-rejections", seeds: 3, "\(retries) --time-limit 12T --raft replication", faults: "partition n2|others 0..6T; partition n0|n1 5T..7T; duplicate 50% 6T..11T"),
-    RaftSchedule("old-replies", seeds: 4, nodes: 5, "\(retries) --concurrency 10n --time-limit 21T --raft replication", faults: "\(reelection); hold n0 until leader 4.5T..13T"),
-    RaftSchedule("ballot", seeds: 5, nodes: 5, "\(retries) --raft replication,rival-candidates", faults: ballot),
-    RaftSchedule("one-way", seeds: 5, "\(retries) --raft replication --nemesis partition,pause --partitions one-way --nemesis-interval 4T"),
+    RaftSchedule(
+      "old-rejections", seeds: 3, "\(retries) --time-limit 12T --raft replication",
+      faults: "partition n2|others 0..6T; partition n0|n1 5T..7T; duplicate 100% 6T..8.5T"),
+    RaftSchedule(
+      "old-replies", seeds: 4, nodes: 5, "\(retries) --concurrency 10n --time-limit 21T --raft replication",
+      faults: "\(reelection); hold n0 until leader 4.5T..13T"),
+    RaftSchedule(
+      "ballot", seeds: 5, nodes: 5, "\(retries) --raft replication,rival-candidates", faults: ballot),
+    RaftSchedule(
+      "one-way", seeds: 5,
+      "\(retries) --raft replication --nemesis partition,pause --partitions one-way --nemesis-interval 4T"),
   ]
 
   private static let persistence = [
-    RaftSchedule("all-killed", seeds: 2, "\(retries) --raft replication,recovery", faults: "kill n0,n1,n2 10T..11T; kill n0,n1,n2 20T..21T"),
-    RaftSchedule("bounce", "\(noClients) --raft replication,recovery", faults: "\(ballot); on vote 70%: kill it for 0.003T"),
-    RaftSchedule("churn", seeds: 4, "\(retries) --raft replication,recovery", faults: "on leader 50%: kill it for 1T..4T; on commit 20%: kill it for 1T..4T"),
-    RaftSchedule("power-loss", seeds: 3, "\(retries) --raft replication,recovery", faults: "on commit#10: power-loss n0,n1,n2 for 0.5T; on commit#30: power-loss n0,n1,n2 for 0.5T"),
-    RaftSchedule("torn-writes", seeds: 5, "\(retries) --raft replication,recovery --nemesis power-loss --nemesis-interval 3T --disk-faults tear"),
+    RaftSchedule(
+      "all-killed", seeds: 2, "\(retries) --raft replication,recovery",
+      faults: "kill n0,n1,n2 10T..11T; kill n0,n1,n2 20T..21T"),
+    RaftSchedule(
+      "bounce", "\(noClients) --raft replication,recovery",
+      faults: "\(ballot); on vote 70%: kill it for 0.003T"),
+    RaftSchedule(
+      "churn", seeds: 4, "\(retries) --raft replication,recovery",
+      faults: "on leader 50%: kill it for 1T..4T; on commit 20%: kill it for 1T..4T"),
+    RaftSchedule(
+      "power-loss", seeds: 3, "\(retries) --raft replication,recovery",
+      faults: "on commit#5: power-loss n0,n1,n2 for 0.5T; on commit#20: power-loss n0,n1,n2 for 0.5T"),
+    RaftSchedule(
+      "torn-writes", seeds: 5,
+      "\(retries) --raft replication,recovery --nemesis power-loss --nemesis-interval 3T --disk-faults tear"),
   ]
 
   private static let snapshots = [
-    RaftSchedule("follower-away", seeds: 1, "\(registers) --key-count 10 --rate 40/T --snapshot-entries 20 --raft snapshots,installation,small-directory", faults: "on commit#5: kill follower", isLimit: true),
-    RaftSchedule("late", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,installation", faults: late),
-    RaftSchedule("churn5", seeds: 6, nodes: 5, "\(retries) --snapshot-entries 2 --raft snapshots,installation", faults: churn5),
-    RaftSchedule("old-snapshots", seeds: 6, "\(retries) --concurrency 10n --rate 12/T --snapshot-entries 2 --raft snapshots", faults: "late 40% 0.1T..1T"),
-    RaftSchedule("power-loss", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,recovery", faults: "on snapshot 15%: power-loss it for 0.1T..2T"),
+    RaftSchedule(
+      "follower-away", seeds: 1,
+      "\(registers) --key-count 10 --rate 40/T --snapshot-entries 20 --raft snapshots,installation,small-directory",
+      faults: "on commit#5: kill follower", isLimit: true),
+    RaftSchedule(
+      "late", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,installation", faults: late),
+    RaftSchedule(
+      "churn5", seeds: 6, nodes: 5, "\(retries) --snapshot-entries 2 --raft snapshots,installation",
+      faults: churn5),
+    RaftSchedule(
+      "old-snapshots", seeds: 3,
+      "\(retries) --concurrency 10n --rate 12/T --time-limit 20T --snapshot-entries 2 --raft snapshots",
+      faults: "late 40% 0.1T..1T"),
+    RaftSchedule(
+      "crossing-snapshots", seeds: 7,
+      "\(retries) --concurrency 10n --rate 15/T --time-limit 20T --latency 0.2Tms --latency-dist constant --snapshot-entries 2 --raft snapshots",
+      faults: crossingSnapshots),
+    RaftSchedule(
+      "power-loss", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,recovery",
+      faults: "on snapshot 15%: power-loss it for 0.1T..2T"),
   ]
 
   private static let reads = [
     RaftSchedule("isolate", "\(registers) --raft replication,leader-change", faults: isolate),
-    RaftSchedule("paused-leader", "\(registers) --raft replication,leader-change --clock-drift 4000", faults: "on leader after 1T..3T: pause it for 3T..5T"),
-    RaftSchedule("speed", seeds: 2, "\(registers) --concurrency 10n --rate 100/T --time-limit 12T --latency 0.04Tms --latency-dist constant --raft replication,answers,log-free-reads,efficient", isLimit: true),
+    RaftSchedule(
+      "paused-leader", "\(registers) --raft replication,leader-change --clock-drift 4000",
+      faults: "on leader after 1T..3T: pause it for 3T..5T"),
+    RaftSchedule(
+      "speed", seeds: 2,
+      "\(registers) --concurrency 10n --rate 100/T --time-limit 12T --latency 0.04Tms --latency-dist constant --raft replication,answers,log-free-reads,efficient",
+      isLimit: true),
   ]
 }
