@@ -198,8 +198,8 @@ let package = Package(
       "CommandLine", in: "Programs/", simulator, system,
       [
         "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
-        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualKernel", "EddyVirtualProcesses",
-        argumentParser,
+        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel",
+        "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
 
@@ -249,6 +249,7 @@ let package = Package(
       "CheckersTests", simulator, ["EddyLinearizability", "EddyStore", "GoldenFiles", "HistoryScripts"],
       exclude: ["Transcripts"]),
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts", "GoldenFiles"], exclude: ["Transcripts"]),
+    tests("RaftLabTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("NetworkTests", histories, ["EddyNetwork", "EddyNode"]),
     tests("RunTests", simulator, ["EddyWorkloads", "HistoryScripts"]),
     tests("SimulationTests", simulator, ["EddyRunner", "EddyServices", "HistoryScripts", "StorageTesting"]),

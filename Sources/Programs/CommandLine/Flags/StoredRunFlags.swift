@@ -7,7 +7,7 @@ import EddyStore
 struct StoredRunFlags: ParsableArguments {
   @Argument(
     help: ArgumentHelp(
-      "The run: its directory, its name in the results directory, or a workload or project for its latest run.",
+      "The path or name of a stored run. The name of a workload or project selects its latest run.",
       valueName: "run"))
   var name = "latest"
 
@@ -28,7 +28,9 @@ struct StoredRunFlags: ParsableArguments {
 }
 
 extension StoredRun {
-  var failurePoint: FailurePoint? { recording.failurePoint(operations: anomalies.first ?? []) }
+  var failurePoint: FailurePoint? {
+    recording.failurePoint(operations: anomalies.first ?? [], moment: proof?.moment)
+  }
 
   /// The index of a node or service that a flag specifies.
   func node(named name: String, flag: String) throws(FileProblem) -> Int {
