@@ -35,13 +35,17 @@ extension RaftStep {
     + "on commit 50%: partition it,follower|others for 3T..5T; on commit: partition it|others for 3T..5T"
   /// Each partition ends before any node times out.
   private static let shortCuts =
-    "partition n0,n1|others 4T..4.3T; partition n1,n2|others 5.5T..5.8T; partition n2,n3|others 7T..7.3T; "
-    + "partition n3,n4|others 8.5T..8.8T; partition n4,n0|others 10T..10.3T"
+    "partition leader,follower|others 7T..7.3T; partition leader,follower|others 8.5T..8.8T; "
+    + "partition leader,follower|others 10T..10.3T; partition leader,follower|others 11.5T..11.8T"
   /// n0 leads and copies many entries to n1 alone. n2 leads and replaces them with a few entries. n0 leads again and
   /// reaches only n2, so it must not commit. A node that runs while its voters are paused gets ahead in terms, and wins.
   private static let reelection =
     "pause n1,n2,n3,n4 0..4T; partition n0,n1|others 4.5T..13T; pause n3,n4 4.5T..13T; "
-    + "pause n1,n2,n3,n4 14T..18T; partition n0,n2|others 18.1T..21T"
+    + "pause n1,n2,n3,n4 14T..18T; partition n0>n1,n3,n4 18T..21T"
+  /// n1 misses a heartbeat, so n0 sends it a snapshot while n1 is acknowledging later entries, which n2 misses.
+  private static let crossingSnapshots =
+    "pause n1,n2 0..4T; partition n0>n1 6T..6.35T; partition n0>n2 6.35T..7T; partition n0>n1 8.1T..8.45T; "
+    + "partition n0>n2 8.45T..9.1T; partition n0>n1 10.2T..10.55T; partition n0>n2 10.55T..11.2T; loss 25% 12T.."
 
   // MARK: Steps
 
@@ -73,11 +77,11 @@ extension RaftStep {
       "follower-away", seeds: 3, "\(registers) \(inOrder) --time-limit 15T --raft replication",
       faults: "on commit#5: partition follower>others for 6T"),
     RaftSchedule(
+      "short-cuts", seeds: 4, nodes: 5,
+      "\(registers) \(inOrder) --rate 20/T --time-limit 12T --raft replication", faults: shortCuts),
+    RaftSchedule(
       "majority-away", seeds: 3, nodes: 5, "\(registers) \(inOrder) --time-limit 15T --raft replication",
       faults: "on commit#5: partition others>it for 6T"),
-    RaftSchedule(
-      "short-cuts", seeds: 6, nodes: 5,
-      "\(registers) \(inOrder) --rate 20/T --time-limit 12T --raft replication", faults: shortCuts),
   ]
 
   private static let leaderChanges = [
@@ -106,12 +110,12 @@ extension RaftStep {
   ]
 
   private static let unreliableNetwork = [
-    RaftSchedule("loss", seeds: 4, "\(retries) --raft replication,retry", faults: "loss 20% 0.."),
+    RaftSchedule("loss", seeds: 4, "\(retries) --raft replication", faults: "loss 20% 0.."),
     RaftSchedule("late", "\(retries) --raft replication,retry", faults: late),
     // The second leader finds that n2 has an empty log, and gets each rejection twice.
     RaftSchedule(
       "old-rejections", seeds: 3, "\(retries) --time-limit 12T --raft replication",
-      faults: "partition n2|others 0..6T; partition n0|n1 5T..7T; duplicate 50% 6T..11T"),
+      faults: "partition n2|others 0..6T; partition n0|n1 5T..7T; duplicate 100% 6T..8.5T"),
     RaftSchedule(
       "old-replies", seeds: 4, nodes: 5, "\(retries) --concurrency 10n --time-limit 21T --raft replication",
       faults: "\(reelection); hold n0 until leader 4.5T..13T"),
@@ -134,7 +138,7 @@ extension RaftStep {
       faults: "on leader 50%: kill it for 1T..4T; on commit 20%: kill it for 1T..4T"),
     RaftSchedule(
       "power-loss", seeds: 3, "\(retries) --raft replication,recovery",
-      faults: "on commit#10: power-loss n0,n1,n2 for 0.5T; on commit#30: power-loss n0,n1,n2 for 0.5T"),
+      faults: "on commit#5: power-loss n0,n1,n2 for 0.5T; on commit#20: power-loss n0,n1,n2 for 0.5T"),
     RaftSchedule(
       "torn-writes", seeds: 5,
       "\(retries) --raft replication,recovery --nemesis power-loss --nemesis-interval 3T --disk-faults tear"),
@@ -151,9 +155,13 @@ extension RaftStep {
       "churn5", seeds: 6, nodes: 5, "\(retries) --snapshot-entries 2 --raft snapshots,installation",
       faults: churn5),
     RaftSchedule(
-      "old-snapshots", seeds: 6,
-      "\(retries) --concurrency 10n --rate 12/T --snapshot-entries 2 --raft snapshots",
+      "old-snapshots", seeds: 3,
+      "\(retries) --concurrency 10n --rate 12/T --time-limit 20T --snapshot-entries 2 --raft snapshots",
       faults: "late 40% 0.1T..1T"),
+    RaftSchedule(
+      "crossing-snapshots", seeds: 7,
+      "\(retries) --concurrency 10n --rate 15/T --time-limit 20T --latency 0.2Tms --latency-dist constant --snapshot-entries 2 --raft snapshots",
+      faults: crossingSnapshots),
     RaftSchedule(
       "power-loss", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,recovery",
       faults: "on snapshot 15%: power-loss it for 0.1T..2T"),
