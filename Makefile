@@ -197,10 +197,11 @@ page-walks: build
 transcripts: test-build
 	UPDATE_TRANSCRIPTS=1 $(run_tests) --filter Transcript
 
-## tutorial: runs docs/tutorials/maelstrom and compares the output; UPDATE=--update rewrites the quoted output
+## tutorial: runs the Maelstrom and Raft tutorials and compares the output; UPDATE=--update rewrites the quoted output
 .PHONY: tutorial
 tutorial: build
 	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/Documents/tutorial.py $(UPDATE)
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/Documents/raft_tutorial.py $(UPDATE)
 
 ## doc-tests: runs the commands of the other documents, or of DOCUMENTS, and checks exit codes and quoted output
 .PHONY: doc-tests
