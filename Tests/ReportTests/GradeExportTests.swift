@@ -24,6 +24,10 @@ import Testing
     #expect([grade(problem: output)].markdown.hasSuffix("\n- ada, raft-1: \(expected)\n"))
   }
 
+  @Test func aSummaryLeavesOutTheTableOfABrokenRule() {
+    #expect([grade(problem: "no-leader: Why?\n| n0  follower")].consoleText.hasSuffix(": no-leader: Why?\n"))
+  }
+
   @Test func aNameStaysInItsCell() {
     #expect(
       [grade(#"a|b\|@c"#)].markdown.contains(#"| `a\|b\x5c\|@c` | 12.5 of 12.5 | 1 of 1 runs | passed |"#))

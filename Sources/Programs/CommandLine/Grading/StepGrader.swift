@@ -96,6 +96,10 @@ final class StepGrader: TaskGrader {
     guard let replay else {
       return problem.end.excess ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
     }
+    if let anomaly = replay.figures?.summary.anomalies.first, let explanation = anomaly.explanation {
+      let causes = (replay.figures?.summary.likelyCauses ?? []).map { "Likely cause: \($0)" }
+      return (["\(anomaly.name): \(explanation)"] + causes).joined(separator: "\n")
+    }
     return replay.problem
       ?? "The run failed (\(problem.symptom)), but passed when it was replayed. It depends on more than its seed."
   }
