@@ -263,6 +263,16 @@ raft-campaign: test-build
 raft-mistakes:
 	Tests/RaftTests/mistakes.py
 
+## raft-lab-tests: checks that the Raft lab finds each planted bug, and that correct nodes pass its schedules
+.PHONY: raft-lab-tests
+raft-lab-tests: build
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/RaftLab/run.py
+
+## raft-lab-figures: measures how often the Raft lab finds each planted bug, into docs/internals/benchmarks/raft-lab.md
+.PHONY: raft-lab-figures
+raft-lab-figures: build
+	PATH="$(CURDIR)/.build/release:$$PATH" python3 Benchmarks/raft_lab.py
+
 FUZZ_BUILD   = .build/fuzz
 ## fuzz-build: the fuzzers, with the address sanitizer
 .PHONY: fuzz-build

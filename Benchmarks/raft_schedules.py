@@ -1,0 +1,51 @@
+"""Runs the schedules of the Raft lab on the reference node, with the `eddy` on PATH."""
+
+import functools
+import json
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parent.parent
+REFERENCE = ROOT / "Tests/RaftLab/reference.py"
+STEPS = range(1, 8)
+FIRST_STEP_WITH_DIRECTORY = 5
+
+
+class Schedule(NamedTuple):
+    step: int
+    name: str
+    seed_count: int
+    command: list[str]
+
+    def run(self, switches: list[str], first_seed: int, count: int) -> list[str | None]:
+        """Returns, for each seed, the first anomaly or the reason for an Unknown verdict; None if there is neither."""
+        seeds = range(first_seed, first_seed + count)
+        directory = ["{dir}"] if self.step >= FIRST_STEP_WITH_DIRECTORY else []
+        # `python3` may be a version manager's shim, which takes longer to start than the node.
+        command = [
+            *self.command, "--batch", "--seeds", f"{seeds[0]}..{seeds[-1]}",
+            "--bin", sys.executable, "--", str(REFERENCE), *switches, *directory,
+        ]
+        result = subprocess.run(command, capture_output=True, text=True)
+        lines = [json.loads(line) for line in result.stdout.splitlines()]
+        if [line["ran"] for line in lines if "ran" in line] != list(seeds):
+            raise RuntimeError(f"Not all seeds ran: {shlex.join(command)}\n{result.stderr}")
+        findings = {line["seed"]: describe(line["kind"], line["text"]) for line in lines if "kind" in line}
+        return [findings.get(seed) for seed in seeds]
+
+
+def describe(kind: str, text: str) -> str:
+    if kind != "failing":
+        return f"{kind}: {text}"
+    return text.split(", ")[0].removeprefix("ended early (").removesuffix(")")
+
+
+@functools.cache
+def schedules(step: int) -> dict[str, Schedule]:
+    """The schedules of a step by name, in the order in which they run."""
+    listing = subprocess.check_output(["eddy", "challenge", f"raft-{step}", "--list"], text=True)
+    rows = (line.split("\t") for line in listing.splitlines())
+    return {name: Schedule(step, name, int(count), shlex.split(command)) for name, count, command in rows}
