@@ -8,7 +8,6 @@ import argparse
 import os
 import re
 import shlex
-import shutil
 import sys
 import tempfile
 from dataclasses import dataclass
@@ -30,16 +29,18 @@ class Bug:
     switch: str
     anomaly: str
     seed: int
+    # The flags of `eddy diagram` that select the messages which show the bug.
+    diagram: str = ""
 
 
 BUGS = {
-    1: Bug("vote-counted-twice", "leader-without-votes", seed=1),
-    2: Bug("match-is-log-end", "committed-without-majority", seed=1),
-    3: Bug("longer-log-wins", "leader-lacks-committed", seed=1),
-    4: Bug("always-truncates", "committed-without-majority", seed=1),
-    5: Bug("vote-not-saved", "two-votes", seed=1),
-    6: Bug("snapshot-has-current-term", "applied-differs", seed=1),
-    7: Bug("local-read", "deposed-leader-answered", seed=1),
+    1: Bug("vote-counted-twice", "leader-without-votes", 1, "--from 3 --to 3.116 --types request_vote,vote --nodes n0,n2"),
+    2: Bug("match-is-log-end", "committed-without-majority", 1, "--from 0.55 --to 0.565 --types append,appended"),
+    3: Bug("longer-log-wins", "leader-lacks-committed", 1),
+    4: Bug("always-truncates", "committed-without-majority", 1),
+    5: Bug("vote-not-saved", "two-votes", 1),
+    6: Bug("snapshot-has-current-term", "applied-differs", 1),
+    7: Bug("local-read", "deposed-leader-answered", 1, "--limit 10"),
 }
 FIRST_STEP_WITH_FILES = 5
 
@@ -67,7 +68,10 @@ def check(step: int, chapter: Path, folder: Path, update: bool) -> str | None:
         return f"{BUGS[step]} no longer causes its anomaly. Choose another seed. The run prints:\n{output}"
     if update:
         chapter.write_text(text[:quote.start("excerpt")] + shorten(explanation[0]) + text[quote.end("excerpt"):])
-        shutil.copyfile(folder / "store" / "latest" / "messages.svg", IMAGES / f"raft-{step}.svg")
+        image = shlex.quote(str(IMAGES / f"raft-{step}.svg"))
+        result = run(f"eddy diagram latest {BUGS[step].diagram} -o {image}", folder)
+        if result.code:
+            return f"Its diagram cannot be drawn:\n{result.output}"
     elif not is_excerpt(quote["excerpt"], output):
         return f"It says:\n{quote['excerpt']}\nand the run prints:\n{output}"
     return None
