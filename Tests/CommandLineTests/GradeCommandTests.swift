@@ -155,7 +155,8 @@ import Testing
     let shared = URL(filePath: try write("shared/kept", Data())).deletingLastPathComponent().path
     let program = """
       import os, sys
-      open("\(shared)/kept", "a").close()
+      open("\(shared)/kept.new", "w").close()
+      os.rename("\(shared)/kept.new", "\(shared)/kept")
       for number in range(50):
           path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
           with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))
@@ -173,6 +174,21 @@ import Testing
     // The run may be stopped between a rename and its report.
     let left = try FileManager.default.contentsOfDirectory(atPath: shared)
     #expect(left.contains("kept") && left.count <= 2, "\(left)")
+  }
+
+  @Test(arguments: [1, 3])
+  func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
+    let program = """
+      import os
+      os.chdir("\(directory.path)")
+      if not os.path.exists("cache"):
+          os.mkdir("new")
+          with open("new/data", "wb") as file: file.write(os.urandom(\(megabytes)_200_000))
+          os.rename("new", "cache")
+      """
+    let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
+    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("caching", program) + "/node.py")
+    #expect(FileManager.default.fileExists(atPath: directory.path + "/cache/data") == (megabytes == 1))
   }
 
   @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])

@@ -17,10 +17,13 @@ import Testing
   }
 
   @Test func onlyAWholeStepCountsAsSolved() throws {
+    let node = "--bin \(Files.executable("eddy-node")) -- lin-kv"
+    let few = try run("challenge raft-2 --seeds 1 \(node)")
+    #expect(few.code == 0 && few.text.contains("\nAll seeds passed."), "\(few.text)")
     let part = try run("challenge raft-2 --seeds 1 --schedule healthy --bin", Self.reference)
     #expect(part.code == 0 && part.text.contains("\nSchedule healthy passed."), "\(part.text)")
     #expect(try run("challenge").text.contains(/\nraft-2 .*  not run\n/))
-    let whole = try run("challenge raft-2 --seeds 1 --bin", Self.reference)
+    let whole = try run("challenge raft-2 \(node)")
     #expect(whole.code == 0 && whole.text.contains("\nChallenge raft-2 is solved.\n"), "\(whole.text)")
     #expect(whole.text.contains("\nNext: eddy challenge raft-3 "))
     #expect(try run("challenge").text.contains(/\nraft-2 .*  solved\n/))

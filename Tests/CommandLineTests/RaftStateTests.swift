@@ -21,7 +21,8 @@ import Testing
   func twoLeadersFailARunAndItsStoredCopy(command: String) throws {
     try expect("\(command) \(Self.flags) --junit junit.xml", 1, "FAILED  two-leaders: ")
     #expect(
-      try String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8).contains("two-leaders"))
+      try String(contentsOf: directory.appending(path: "junit.xml"), encoding: .utf8).contains(
+        /message="[^"]*at [0-9.-]+ s[.]"/))
     try expect("check latest", 1, "FAILED  two-leaders: ")
     try FileManager.default.removeItem(at: directory.appending(path: "store/latest/raft.jsonl"))
     try expect("check latest", 2, "raft.jsonl is missing")

@@ -8,9 +8,11 @@ import Testing
 
 /// How the results of jobs become points. No process runs: the tests play the jobs.
 @Suite struct TaskGraderTests {
-  private static let setup = GradingSetup(
-    program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),
-    isRealTime: false)
+  private static var setup: GradingSetup {
+    GradingSetup(
+      program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),
+      isRealTime: false)
+  }
   private static let timeout = Job.End(wasStopped: true, excess: "stopped", isTimedOut: true)
 
   private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradePlan.Step {
@@ -61,7 +63,12 @@ import Testing
     #expect(
       results[0].figures.filter { $0.hasPrefix("failed") } == ["failed   \(first.name) (seed 1): two-votes"])
     #expect(results[0].command.hasSuffix("--bin ./lin-kv"))
-    #expect(results[1].problem == nil)
+    #expect(results[1].problem == results[0].problem)
+  }
+
+  @Test func anUncheckedLimitScheduleCostsTheStep() throws {
+    let gap = SweepFinding(seed: 1, kind: .undecided, text: "a state line is unreadable.")
+    #expect(try grade(step(#", "limit-points": 2"#), inLimits: true, [gap]).allSatisfy { $0.problem != nil })
   }
 
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
@@ -128,12 +135,12 @@ import Testing
     #expect(plan.hasExampleSecret)
   }
 
-  @Test func linKVForbidsServicesAndKeepsItsDigest() throws {
+  @Test func linKVForbidsServicesAndSoIsAnotherPlan() throws {
     let plan = try GradePlan(
       #"{"runs":1,"challenges":[{"challenge":"lin-kv","points":2},{"challenge":"3d","points":1}]}"#)
     #expect(
       plan.tasks.map { $0.command(seed: 1, isRealTime: false).contains("--no-services") } == [true, false])
-    #expect(plan.digest == "91c41f84aea28ec6")
+    #expect(plan.digest != "91c41f84aea28ec6", "the digest of this plan when services were allowed")
   }
 }
 

@@ -119,7 +119,9 @@ struct GradeCommand: ParsableCommand {
   private var jobCount: Int { realTime ? 1 : System.processorCount }
 
   private func setup(of submission: Submission, within bounds: Job.Bounds) -> GradingSetup {
-    GradingSetup(
+    var bounds = bounds
+    bounds.leftovers = JobFiles.Created()
+    return GradingSetup(
       program: NodeCommand(bins: bin, arguments: arguments).replacing(
         Self.submissionWord, with: submission.path),
       store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime)

@@ -14,8 +14,22 @@ package struct NewFiles {
     named(file, path)
   }
 
+  /// Whether a path leads to a file that the run did not create.
+  func isOldFile(_ path: String) -> Bool {
+    Self.observer != nil && FileStatus(path).map { !$0.isDirectory && !files.contains($0.id) } == true
+  }
+
+  /// Treats a file as old, because it has replaced an old file.
+  mutating func keep(_ file: FileStatus) { files.remove(file.id) }
+
   /// Takes a path that was renamed or linked. Files that existed before the run are ignored.
   func named(_ file: FileStatus, _ path: String) {
+    if file.isDirectory, !files.isEmpty {
+      for entry in FileSystem.files(below: path, limit: 100_000, skips: { _, _ in false }).files
+      where entry.info.isRegular {
+        named(entry.info, entry.path)
+      }
+    }
     // On the host, a path in a node's private mount leads to another file, or to none.
     guard files.contains(file.id), let real = Paths.real(path), FileStatus(real)?.id == file.id else {
       return

@@ -74,10 +74,7 @@ package struct RaftChecker {
     if !coverage.hasVotes, !options.isLab {
       finding?.facts.append("If the nodes are not a single Raft group, pass --raft off.")
     }
-    if let line = trace.ignoredLine {
-      finding?.facts.append(
-        "Eddy ignored lines such as `\(line)`, because they have no role= or repeat a field.")
-    }
+    if let note = trace.noteOnIgnoredLines { finding?.facts.append(note) }
     return finding
   }
 

@@ -37,7 +37,8 @@ struct RaftCoverage {
       let cause = "\(nodes) logged no \(missing.name)"
       if options.requires(missing.level) {
         addGap(
-          "Raft's invariants were not all checked, because \(cause) on standard error. See docs/reference/raft-lab.md."
+          "Raft's invariants were not all checked, because \(cause) on standard error. "
+            + (trace.noteOnIgnoredLines ?? "See docs/reference/raft-lab.md.")
         )
       } else if missing.level == .replication {
         remark = "Raft's rules for logs were not all checked, because \(cause) field."

@@ -30,7 +30,7 @@ struct GradePlan {
     var pointsPerRun: Double
     /// The workload, for `{workload}`.
     var workload: String
-    /// See ``Challenge/restrictions``. They are not part of the digest.
+    /// See ``Challenge/restrictions``.
     var restrictions: [String] = []
 
     /// The arguments of a run, without its programs and its store.
@@ -41,7 +41,7 @@ struct GradePlan {
 
     fileprivate var digestWords: [String] {
       let limits = Challenge.Figure.allCases.map { figure in self.limits[figure]?.bound.shortest ?? "" }
-      return [name, "\(pointsPerRun)"] + flags + limits + seeds.map { "\($0)" }
+      return [name, "\(pointsPerRun)"] + flags + restrictions + limits + seeds.map { "\($0)" }
     }
   }
 

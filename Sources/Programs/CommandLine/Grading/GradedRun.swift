@@ -9,7 +9,10 @@ import EddyTiming
 /// A run of a submission that has ended, and what it has stored.
 struct GradedRun {
   /// The entries of a stored run whose size the nodes decide. The HTML report does not need them.
-  private static let bulkyEntries = ["node-logs", "logs.jsonl", "messages.jsonl", "node-data"]
+  private static let bulkyEntries = [
+    "node-logs", "logs.jsonl", "messages.jsonl", "node-data", "history.jsonl", "results.json", "raft.jsonl",
+    "events.jsonl", "disks.jsonl",
+  ]
   /// Each of them is kept if this many of its size fit into the bound on disk space.
   private static let entriesPerBound = 20
 

@@ -53,9 +53,15 @@ final class StepGrader: TaskGrader {
 
   private var parts: [Part] {
     // A schedule with separate points stops only at a failure that is more than a missed limit.
-    let required = sweep.schedules.filter { !$0.isSeparate || $0.hasStopped && !$0.isSkipped }
+    let required = sweep.schedules.filter {
+      !$0.isSeparate || $0.hasStopped && !$0.isSkipped || $0.verdict == .unknown
+    }
+    // A node that is fast because it is wrong earns nothing.
+    let isSafe = required.allSatisfy { $0.verdict == .valid }
     let limits = step.limitPoints.map {
-      Part(name: "\(step.name) limits", points: $0, schedules: sweep.schedules.filter(\.isSeparate))
+      Part(
+        name: "\(step.name) limits", points: $0,
+        schedules: isSafe ? sweep.schedules.filter(\.isSeparate) : required)
     }
     return [Part(name: step.name, points: step.points, schedules: required)] + [limits].compactMap(\.self)
   }
@@ -90,9 +96,7 @@ final class StepGrader: TaskGrader {
     if cause.verdict == .unknown {
       return "The result is unknown: " + part.schedules.gaps.map(\.line).joined(separator: "\n")
     }
-    guard let problem = cause.problem else {
-      return "Not run, because an earlier run exceeded a resource limit."
-    }
+    guard let problem = cause.problem else { return "Not run, because an earlier schedule failed." }
     guard let replay else {
       return problem.end.excess ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
     }

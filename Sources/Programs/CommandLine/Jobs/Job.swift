@@ -15,6 +15,8 @@ struct Job {
     var processes = 500
     /// In bytes, for the files of its nodes: see ``JobFiles``.
     var disk = 1_000_000_000
+    /// The files that the jobs with these bounds have left behind. They count for ``disk`` in each of the jobs.
+    var leftovers = JobFiles.Created()
   }
 
   struct End {
@@ -51,8 +53,6 @@ final class RunningJob {
   private static let interval = Duration.milliseconds(100)
   /// The time that it has to end its nodes, and that its descendants have to close its output.
   private static let grace = Duration.seconds(5)
-  /// The bytes of new files that its nodes may leave behind, such as a cache.
-  private static let leftoverLimit = 1_000_000
   /// The bytes of memory that its own process may use, however low the bound for its nodes is.
   private static let ownMemoryLimit = 2_000_000_000
   /// The most lines in ``Job/End/lines``.
@@ -65,7 +65,7 @@ final class RunningJob {
   /// The time from which its bound counts; nil while no nodes run.
   private var nodesStart: Instant? = System.monotonicNow
   private var end = Job.End()
-  private var files = JobFiles()
+  private var files: JobFiles
   private var nextMeasurement = System.monotonicNow
   /// Nil once all is read.
   private var output: LineInput?
@@ -75,6 +75,7 @@ final class RunningJob {
   /// - Parameter then: Called after ``Job/ended``.
   init(_ job: Job, on loop: EventLoop, then: @escaping () -> Void) throws(Errno) {
     (self.loop, self.job, self.then) = (loop, job, then)
+    files = JobFiles(job.bounds?.leftovers ?? .init())
     let pipe = try Pipe()
     let input = try FileSystem.open("/dev/null", for: .read)
     let errors = try Descriptor(duplicating: job.bounds == nil ? 2 : pipe.writeEnd.number)
@@ -134,7 +135,8 @@ final class RunningJob {
     if let bounds = job.bounds {
       let size = files.leftoverSize
       if !end.wasStopped, size > bounds.disk { end.excess = Self.diskExcess(over: bounds) }
-      if end.excess != nil || size > Self.leftoverLimit { files.removeLeftovers() }
+      // Otherwise the files stay: later runs may need them, as they need a build cache.
+      if end.excess == Self.diskExcess(over: bounds) || size > bounds.disk { files.removeLeftovers() }
     }
     job.ended(end)
     then.take()?()

@@ -11,15 +11,21 @@ struct JobFiles {
     init(_ file: FileStatus) { (device, inode) = (file.device, file.inode) }
   }
 
+  /// The inodes of the files that nodes have created outside of their directories, by path.
+  final class Created {
+    fileprivate var inodes: [String: UInt64] = [:]
+  }
+
   /// What an empty file counts, in bytes: a disk can run out of inodes too.
   private static let smallestSize = 4_096
   /// The directories in memory that each node has to itself in virtual time.
   private static let privateDirectories = ["/tmp/eddy-node", "/tmp/eddy-output", "/dev/shm"]
 
-  /// The inodes of the files that the nodes have created outside of their directories, by path.
-  private var created: [String: UInt64] = [:]
+  private let created: Created
   /// The files that a node was seen to have open for writing, with their first and latest sizes.
   private var opened: [Identity: (path: String, first: Int, latest: Int)] = [:]
+
+  init(_ created: Created) { self.created = created }
 
   /// Makes this process, which is a job, print the lines that ``take(_:)`` reads.
   static func startReporting(to console: Console) {
@@ -30,15 +36,17 @@ struct JobFiles {
   }
 
   /// Returns whether the line reports a new file.
-  mutating func take(_ fields: JSONFields) -> Bool {
+  func take(_ fields: JSONFields) -> Bool {
     guard let path = fields.text("created"), let inode = fields.number("inode") else { return false }
-    created[path] = inode
+    created.inodes[path] = inode
     return true
   }
 
   /// The created files that still exist.
   private var leftovers: [(path: String, status: FileStatus)] {
-    created.compactMap { path, inode in FileStatus(path).flatMap { $0.inode == inode ? (path, $0) : nil } }
+    created.inodes.compactMap { path, inode in
+      FileStatus(path).flatMap { $0.inode == inode ? (path, $0) : nil }
+    }
   }
 
   /// The bytes that would remain after the job.

@@ -51,7 +51,7 @@ package struct RaftRecorder {
     let new = read(line, from: node) {
       String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200)
     }
-    if new != nil || line[.role] != nil {
+    if new != nil || line[.role] != nil && (old == nil || !line.isAmbiguous) {
       noteRole(
         of: node, isLeader: new?.role ?? line.role == .leader,
         term: (new ?? old)?.term ?? line[.term].flatMap { Int($0) })

@@ -53,6 +53,10 @@ package struct RaftTrace: Equatable, Sendable {
   /// Whether there is nothing to check or to store.
   package var isEmpty: Bool { changes.isEmpty && gap == nil && usage == Usage() }
 
+  var noteOnIgnoredLines: String? {
+    ignoredLine.map { "Eddy ignored lines such as `\($0)`, because they have no role= or repeat a field." }
+  }
+
   /// The same trace, with times that count from `origin`.
   package func since(_ origin: Instant) -> RaftTrace {
     var trace = self

@@ -28,7 +28,7 @@ extension [Grade] {
         $0.problem != nil && ($0.seed != nil || shown.insert($0.problem).inserted)
       }
       return failed.prefix(10).map { run in
-        let reason = (run.briefProblem ?? "").withInlineReason.shortened(to: 400)
+        let reason = (run.problem ?? "").withInlineReason.shortened(to: 400)
         return "- \(literal(grade.submission)), \(literal(run.title)): \(literal(reason))"
       }
     }

@@ -30,13 +30,6 @@ package struct Grade {
     package var title: String { challenge + (seed.map { ", seed \($0)" } ?? "") }
 
     package var status: String { problem == nil ? "passed" : "failed" }
-
-    /// The problem for a summary. A step's problem that begins with an anomaly's name quotes a table of the nodes, whose
-    /// last row must not be taken for a program's last words.
-    var briefProblem: String? {
-      let isAnomaly = seed == nil && problem?.prefix { $0 != " " }.last == ":"
-      return isAnomaly ? problem?.withoutQuotedLines : problem
-    }
   }
 
   package let submission: String
@@ -103,7 +96,7 @@ extension [Grade] {
       let cases = grade.runs.map { run in
         JUnitFile.Case(
           name: run.title, className: grade.submission, seconds: run.seconds,
-          problem: run.briefProblem.map { (.failure, "\($0)\n\(run.command)") })
+          problem: run.problem.map { (.failure, "\($0)\n\(run.command)") })
       }
       return (grade.submission, cases)
     }

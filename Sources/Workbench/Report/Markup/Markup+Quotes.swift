@@ -47,8 +47,15 @@ extension String {
     TextBlock.all(in: self).filter { !$0.isQuote }.map(\.text).joined(separator: "\n")
   }
 
+  /// Whether the quoted lines are the table of a finding on Raft, which follows a question, and not a program's output.
+  private var quotesRaftTable: Bool {
+    let sentences = TextBlock.all(in: self).first { !$0.isQuote }?.text.factLines ?? []
+    return sentences.last?.hasSuffix(":") == false && sentences.suffix(2).contains { $0.hasSuffix("?") }
+  }
+
   /// The panic or exception in the first quote, or else its last line; nil if there is no quote.
   private var quotedReason: String? {
+    guard !quotesRaftTable else { return nil }
     let quote = TextBlock.all(in: self).first(where: \.isQuote)
     let lines = quote?.crashReason ?? quote?.text.split(separator: "\n").suffix(1).map(String.init) ?? []
     return lines.isEmpty
@@ -62,7 +69,7 @@ extension String {
 
   /// All of Eddy's sentences on one line, with the reason that the quoted output gives instead of the quotes.
   var withInlineReason: String {
-    guard let quotedReason else { return self }
+    guard let quotedReason else { return quotesRaftTable ? withoutQuotedLines : self }
     let sentences = withoutQuotedLines.factLines.filter { !$0.hasSuffix(":") }
     return (sentences.map(\.asSentence) + [quotedReason]).joined(separator: " ")
   }

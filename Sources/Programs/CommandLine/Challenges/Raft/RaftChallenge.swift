@@ -49,6 +49,8 @@ struct RaftChallenge {
       } else if let name = command.schedule {
         console.report("\nSchedule \(name) passed. To solve \(step.name), run all of its schedules.")
         return console.report("Next: \(commandLine(for: step))")
+      } else if !isWhole(step) {
+        console.report("\nAll seeds passed. To solve \(step.name), run it without --seeds.")
       } else {
         console.report("\nChallenge \(step.name) is solved.")
       }
@@ -93,9 +95,14 @@ struct RaftChallenge {
     return sweep.schedules
   }
 
+  /// Whether every schedule of a step runs, with at least its usual number of seeds.
+  private func isWhole(_ step: RaftStep) -> Bool {
+    command.schedule == nil && step.schedules.allSatisfy { seeds(of: $0).count >= $0.seedCount }
+  }
+
   private func record(_ verdict: Validity, of step: RaftStep) {
-    // A single schedule can only show that the step is not solved.
-    guard command.schedule == nil || verdict == .invalid else { return }
+    // A part of a step can only show that the step is not solved.
+    guard isWhole(step) || verdict == .invalid else { return }
     do {
       try RaftProgress(store: command.store).record(verdict, of: step)
     } catch {

@@ -31,17 +31,9 @@ final class StepSweep {
   }
 
   private func advance() {
-    for (index, failed) in schedules.enumerated() where failed.hasStopped {
-      // A schedule with separate points can still earn them.
-      for later in schedules[(index + 1)...] where failed.isSeparate || !later.isSeparate {
-        later.isSkipped = true
-      }
-    }
+    for later in schedules.drop(while: { !$0.hasStopped }).dropFirst() { later.isSkipped = true }
     while let schedule = current, schedule.isOver {
       finishedCount += 1
-      if schedule.problem?.end.excess != nil {
-        for later in schedules[finishedCount...] { later.isSkipped = true }
-      }
       finished(schedule)
     }
   }
