@@ -93,6 +93,11 @@ extension RaftStep {
     RaftSchedule(
       "figure-8", seeds: 6, "\(lists) \(inOrder) --time-limit 20T --raft replication,leader-change",
       faults: "on leader#1..2: partition it|others; on commit#1: partition it|others for 6T"),
+    // Figure 8 for a node that starts its term with an empty entry: the old entries may not fit into one message.
+    RaftSchedule(
+      "backlog", seeds: 2,
+      "\(lists) \(inOrder) --concurrency 200n --rate 250/T --operations 1000 --time-limit 14T --raft replication",
+      faults: "partition n2|others 0..; on leader#1: partition it|others for 4T"),
     RaftSchedule(
       "reelection", seeds: 4, nodes: 5,
       "\(lists) \(inOrder) --concurrency 10n --time-limit 21T --raft replication", faults: reelection),
