@@ -110,7 +110,10 @@ struct CommitRules {
   {
     let (verb, question) =
       if step.isRestart {
-        ("restarted without", "Are entries on disk, with fsync, before the node acknowledges them?")
+        (
+          "restarted without",
+          "Are entries on disk, with fsync of the file and of a changed directory, before the node acknowledges them?"
+        )
       } else if step.new.log?.snapshot != step.old?.log?.snapshot {
         (
           "replaced its snapshot and dropped",
@@ -164,7 +167,7 @@ struct CommitRules {
       "\(step.name) had `state=\(checksum.text)` after entry \(checksum.index) at \(step.time.seconds), but \(first.name) had "
         + "`state=\(first.text)` after the same entry.",
       question:
-        "Does a snapshot hold the whole state machine, and does the checksum depend on nothing else, such as the order of a hash map?"
+        "Does a snapshot hold the whole state machine with its client sessions, and does the checksum depend on nothing else, such as the order of a hash map?"
     )
   }
 }

@@ -68,7 +68,7 @@ struct ElectionRules {
       .termWentBack,
       "\(step.name) went back from term \(old.term) to term \(step.new.term) at \(step.time.seconds)\(step.isRestart ? ", after a restart" : "").",
       question: step.isRestart
-        ? "Is the term on disk, with fsync, before the node logs it or sends a message?"
+        ? "Is the term on disk, with fsync of the file and of a changed directory, before the node logs it or sends a message?"
         : "What does the node do with a message from an older term?")
   }
 

@@ -74,13 +74,18 @@ struct LimitRules {
       let requests = operations.filter { history[$0.invocation].node == name }
       let unanswered = requests.filter { $0.outcome != .ok && $0.completion.map(legal.contains) != true }
       guard unanswered.count * 100 > requests.count, let first = unanswered.first else { continue }
-      let error = first.completion.flatMap(history.error)?.name ?? "net-timeout"
+      let error = first.completion.flatMap(history.error) ?? OperationError(name: "net-timeout")
+      let fate =
+        error.name == "net-timeout"
+        ? "got no reply" : "failed with `\(error.description.visible(limit: 200))`"
       throw RaftFinding(
         "requests-unanswered",
         "\(name) did not complete \(unanswered.count) of its \(requests.count.counted("request")), although a leader had been elected and there was no fault.",
-        "The first such request arrived at \(first.start.seconds), and \(error == "net-timeout" ? "got no reply" : "failed with \(error)").",
+        "The first such request arrived at \(first.start.seconds), and \(fate).",
         question:
-          "Does the leader reply when it applies an entry, and does a follower forward both the request and the reply?"
+          error.name == OperationError.malformedReply
+          ? "Does the reply have exactly the fields of its type, even if a value is 0?"
+          : "Does the leader reply when it applies an entry, and does a follower forward both the request and the reply?"
       ).at(first.end ?? first.start, on: node, in: trace).citing([first.completion ?? first.invocation])
     }
   }

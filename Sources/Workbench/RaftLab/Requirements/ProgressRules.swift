@@ -98,7 +98,7 @@ struct ProgressRules {
       } else {
         (
           "There were candidates in \(terms.counted("term")).",
-          "Do nodes grant and count votes, and does a node choose a new random timeout for each election?"
+          "Do nodes grant and count votes, and do the random timeouts differ from node to node and from election to election?"
         )
       }
     return RaftFinding(
