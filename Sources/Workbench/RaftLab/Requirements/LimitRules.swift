@@ -83,7 +83,7 @@ struct LimitRules {
         "\(name) did not complete \(unanswered.count) of its \(requests.count.counted("request")), although a leader had been elected and there was no fault.",
         "The first such request arrived at \(first.start.seconds), and \(fate).",
         question:
-          error.name == OperationError.malformedReply
+          history[first.completion ?? first.invocation].isReplyMalformed
           ? "Does the reply have exactly the fields of its type, even if a value is 0?"
           : "Does the leader reply when it applies an entry, and does a follower forward both the request and the reply?"
       ).at(first.end ?? first.start, on: node, in: trace).citing([first.completion ?? first.invocation])
