@@ -60,7 +60,8 @@ Each bug is a switch of the reference node, and runs on the schedule that aims a
 
 - The samples are small, so the estimates are rough. For more seeds, pass `--bug-seeds` and `--variant-seeds` to
   `Benchmarks/raft_lab.py`.
-- The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find.
+- The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find. For
+  example, `reelection` and `old-replies` choose the leader by pausing its voters, which does not work with pre-vote.
 - A run counts as passed even if a required situation did not occur in it, because a step needs each situation in only
   one seed.
 """
@@ -112,7 +113,8 @@ def bug_rows(seeds: int) -> Iterator[list[object]]:
         chance = 1 - (1 - findings.count(bug.anomaly) / seeds) ** schedule.seed_count
         yield [
             bug.step, f"`{bug.switch}`", bug.description, f"`{bug.anomaly}`", f"`{bug.schedule}`",
-            tally(findings, bug.anomaly), schedule.seed_count, f"{chance:.0%}", first_failure(bug.step, bug.switch, bug.anomaly),
+            tally(findings, bug.anomaly), schedule.seed_count, ">99%" if chance > 0.99 else f"{chance:.0%}",
+            first_failure(bug.step, bug.switch, bug.anomaly),
         ]
 
 
@@ -126,7 +128,7 @@ def table(rows: Iterable[list[object]]) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bug-seeds", type=int, default=12, help="seeds per bug (default: %(default)s)")
+    parser.add_argument("--bug-seeds", type=int, default=10, help="seeds per bug (default: %(default)s)")
     parser.add_argument("--variant-seeds", type=int, default=2, help="seeds per variant and schedule (default: %(default)s)")
     options = parser.parse_args()
     PAGE.write_text(TEXT.format(
