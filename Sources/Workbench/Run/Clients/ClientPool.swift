@@ -166,11 +166,13 @@ extension ClientPool {
   }
 
   /// The node that gets a worker's current request. Each retry goes to the next node.
+  @inline(__always)
   private func node(of worker: Int, in context: borrowing RunContext) -> Int {
     guard let count = retries?.count(of: worker) else { return workers[worker].node }
     return (workers[worker].node + count) % context.options.nodes.count
   }
 
+  @inline(__always)
   private mutating func send(
     _ request: Request, _ invocation: Invocation, _ worker: Int, in context: inout RunContext
   ) {
