@@ -184,7 +184,7 @@ public struct RunDirectory: Sendable {
     var facts: JSONObject = ["checked": .string(path)]
     facts[RecordFile.lengthOption] = record.isEmpty ? nil : .integer(RecordFile.length(of: record))
     facts["evidence"] = recording.evidence.map { .object($0.json) }
-    facts[RaftFile.headerOption] = recording.raft.isEmpty ? nil : recording.raft.header
+    if !recording.raft.isEmpty { facts[RaftFile.headerOption] = recording.raft.header }
     try write(recording.raft)
     try write(recording.history)
     try write(record, of: options.nodes)

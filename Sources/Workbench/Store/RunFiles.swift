@@ -97,7 +97,7 @@ public struct RunFiles {
     let numbers = run.faultNumbers.map { $0.map(JSONValue.integer) ?? .null }
     facts["fault-numbers"] = numbers.isEmpty ? nil : .array(numbers)
     let trace = run.raftTrace
-    facts[RaftFile.headerOption] = trace.isEmpty ? nil : trace.header
+    if !trace.isEmpty { facts[RaftFile.headerOption] = trace.header }
     write { [run] (directory) throws(StoreError) in try directory.write(run.options, with: facts) }
     write { (directory) throws(StoreError) in try directory.write(trace) }
   }

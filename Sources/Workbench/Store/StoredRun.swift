@@ -185,7 +185,7 @@ public struct StoredRun: Sendable {
   /// Why a run ended before its end, in a sentence; nil if it did not.
   private static func interruption(_ options: JSONValue?, _ results: RunSummary?) -> String? {
     if let failure = results?.failure { return failure }
-    if options?["aborted"] != nil { return "The run was aborted." }
+    if instant(options?["aborted"]) != nil { return "The run was aborted." }
     // The options are written again, with the start of operations, when a run is over.
     let isOver = results != nil || options == nil || options?["origin"] != nil
     return isOver ? nil : "The Eddy process was killed."
