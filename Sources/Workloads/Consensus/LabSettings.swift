@@ -20,7 +20,7 @@ struct LabSettings {
   func apply(to options: inout RaftOptions) {
     if let snapshotEntries { options.compactionThreshold = snapshotEntries * Self.bytesPerEntry }
     guard let timeout = electionTimeout else { return }
-    options.window = min(options.window, timeout / 5)
+    options.window = timeout / 5
     options.electionLease = timeout
     options.readLease = timeout * 6 / 5
     options.quorumTimeout = timeout * 4
