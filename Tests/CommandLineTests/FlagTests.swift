@@ -43,7 +43,7 @@ import Testing
     let taken = flags(in: EddyCommand.helpMessage(for: TestCommand.self, includeHidden: true)[...])
     let simulated = flags(in: EddyCommand.helpMessage(for: SimulateCommand.self, includeHidden: true)[...])
     #expect(named.subtracting(taken).subtracting(simulated) == [])
-    #expect(taken.subtracting(named) == ["--batch", "--help", "--node-flag", "--version"])
+    #expect(taken.subtracting(named) == ["--batch", "--batch-files", "--help", "--node-flag", "--version"])
     // Rows elsewhere name flags of these commands.
     #expect(flags(in: document[...]).subtracting(taken).subtracting(simulated) == [])
   }

@@ -82,7 +82,7 @@ import Testing
   }
 
   @Test(arguments: ["1:0", ""])
-  func aLogMayStartWithAPlaceholder(first: String) {
+  func aLogMayStartWithASentinel(first: String) {
     let start = (0..<3).map { "n\($0) role=follower term=0 log=\(first) commit=1\n" }.joined()
     let script = start + "n0 role=leader term=1 log=\(first),2:1\n"
     #expect(TraceScript(script).violation?.facts == nil)

@@ -55,7 +55,7 @@ struct RaftCoverage {
     }
   }
 
-  /// The highest commit index, if no log reaches it. A placeholder entry may account for a difference of one.
+  /// The highest commit index, if no log reaches it. A sentinel entry may account for a difference of one.
   private static func commitBeyondAllLogs(in trace: RaftTrace) -> Int? {
     let states = trace.changes.lazy.compactMap(\.state).filter { $0.log != nil }
     let end = states.compactMap { $0.log?.last }.filter { $0.term > 0 }.map(\.index).max() ?? 0

@@ -6,10 +6,10 @@ struct NodeCommand {
 
   var words: [String] { bins.flatMap { ["--bin", $0] } + (arguments.isEmpty ? [] : ["--"] + arguments) }
 
-  /// Fills in a placeholder such as `{workload}`.
-  func replacing(_ placeholder: String, with value: String) -> NodeCommand {
+  /// Fills in a variable such as `{workload}`.
+  func replacing(_ variable: String, with value: String) -> NodeCommand {
     NodeCommand(
-      bins: bins.map { $0.replacing(placeholder, with: value) },
-      arguments: arguments.map { $0.replacing(placeholder, with: value) })
+      bins: bins.map { $0.replacing(variable, with: value) },
+      arguments: arguments.map { $0.replacing(variable, with: value) })
   }
 }

@@ -15,8 +15,8 @@ struct CommitRules {
   init(_ trace: RaftTrace) {
     isOrdered = trace.isOrdered
     nodesWithLogs = trace.nodes { $0.log != nil }
-    let hasPlaceholder = trace.changes.contains { $0.state?.term == 0 && $0.state?.commit == 1 }
-    committed = CommittedLog(after: hasPlaceholder ? 1 : 0)
+    let hasSentinel = trace.changes.contains { $0.state?.term == 0 && $0.state?.commit == 1 }
+    committed = CommittedLog(after: hasSentinel ? 1 : 0)
   }
 
   /// Checks the term of a new snapshot. A wrong term would otherwise be reported as a mismatch of logs.

@@ -18,7 +18,7 @@ struct CommittedLog {
   /// The last committed index.
   private(set) var end: Int
 
-  /// - Parameter start: The index of a placeholder that every log starts with.
+  /// - Parameter start: The index of a sentinel that every log starts with.
   init(after start: Int) { end = start }
 
   /// Adds the entries that a node is the first to commit. Returns whether there are any.

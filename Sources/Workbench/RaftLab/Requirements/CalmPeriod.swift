@@ -11,7 +11,7 @@ struct CalmPeriod {
   /// The calm periods of a run that last for at least `minimum`, in order.
   static func all(of trace: RaftTrace, _ history: History, atLeast minimum: Duration) -> [CalmPeriod] {
     let faults = history.faults.filter { $0.fault != .duplicate }
-    let times = Set(faults.flatMap { [$0.start, $0.end ?? trace.end] } + [.zero, trace.end]).sorted()
+    let times = (faults.flatMap { [$0.start, $0.end ?? trace.end] } + [.zero, trace.end]).uniqued().sorted()
     var upcoming = faults[...]
     var active: [FaultInterval] = []
     return zip(times, times.dropFirst()).compactMap { start, end in

@@ -136,7 +136,7 @@ struct LimitRules {
     let states = trace.changes.lazy.compactMap(\.state)
     let length = states.compactMap { $0.log?.last.index }.max() ?? 0
     let leaders = Set(states.filter { $0.role == .leader }.map(\.term)).count
-    // A leader may append an empty entry, and a log may start with a placeholder.
+    // A leader may append an empty entry, and a log may start with a sentinel.
     guard length > writes + trace.usage.retries + 2 * leaders + 1 else { return }
     throw RaftFinding(
       "reads-in-log",

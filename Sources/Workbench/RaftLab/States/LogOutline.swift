@@ -51,7 +51,7 @@ package struct LogOutline: Equatable, Sendable {
     return index > last.index ? nil : spans.last { $0.indices.lowerBound <= index }?.term
   }
 
-  /// Whether the log or its snapshot contains an entry. Entries of term 0 are placeholders, which every log contains.
+  /// Whether the log or its snapshot contains an entry. Entries of term 0 are sentinels, which every log contains.
   func contains(_ entry: LogPosition) -> Bool {
     entry.term == 0 || entry.index < snapshot.index || term(at: entry.index) == entry.term
   }

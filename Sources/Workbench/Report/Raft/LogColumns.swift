@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyRaftLab
 
 /// Chooses the columns in which logs are drawn side by side. A column of several indexes is drawn as "…".
@@ -11,7 +12,8 @@ enum LogColumns {
     let logs = states.compactMap(\.log)
     let last = logs.map(\.last.index).max() ?? 0
     guard last > limit else { return (0..<max(0, last)).map { $0 + 1...$0 + 1 } }
-    let edges = Set(logs.flatMap(\.spans).flatMap { [$0.indices.lowerBound, $0.indices.upperBound] }).sorted()
+    let spans = logs.flatMap(\.spans)
+    let edges = spans.flatMap { [$0.indices.lowerBound, $0.indices.upperBound] }.uniqued().sorted()
     let conflict = edges.first { index in Set(logs.compactMap { $0.term(at: index) }).count > 1 } ?? 0
     let byImportance: [[Int]] = [
       [last, conflict], logs.map(\.last.index), states.map(\.committedIndex), logs.map(\.snapshot.index),

@@ -117,8 +117,8 @@ extension ScriptedFault {
     nodes.contains(name) || [leader, follower, subject, others].contains(name)
   }
 
-  private func uses(_ placeholder: String, among nodes: [String]) -> Bool {
-    self.nodes.contains(placeholder) && !nodes.contains(placeholder)
+  private func uses(_ alias: String, among nodes: [String]) -> Bool {
+    self.nodes.contains(alias) && !nodes.contains(alias)
   }
 
   /// Whether the fault's nodes depend on which node leads.
@@ -131,13 +131,13 @@ extension ScriptedFault {
     trigger == nil && uses(Self.subject, among: nodes)
   }
 
-  /// A fault at a fixed time with nodes instead of placeholders; nil if a placeholder stands for no node.
+  /// A fault at a fixed time with nodes instead of aliases; nil if an alias stands for no node.
   func record(among nodes: [String], leader: String?, seed: UInt64 = 0) -> FaultRecord? {
     var random = generator(seed: seed)
     return record(among: nodes, leader: leader, subject: nil, random: &random)
   }
 
-  /// The fault with nodes instead of placeholders; nil if a placeholder stands for no node.
+  /// The fault with nodes instead of aliases; nil if an alias stands for no node.
   ///
   /// - Parameter subject: The node that logged the fault's event.
   func record(among nodes: [String], leader: String?, subject: String?, random: inout SeededGenerator)
