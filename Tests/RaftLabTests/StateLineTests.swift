@@ -31,6 +31,15 @@ import Testing
     #expect(TraceScript(script + "\nn0 restarts\nn0 role=follower term=3").lastState?.log == nil)
   }
 
+  @Test func anyThreadMayLogAField() {
+    #expect(TraceScript(Self.plain + "\nn0 INFO [Thread-2] commit=8").lastState?.commit == 8)
+    #expect(TraceScript(Self.plain + "\nn0 [apply] commit=8").trace.ignoredLine == "[apply] commit=8")
+  }
+
+  @Test func theFirstLineMayHaveAnotherRole() {
+    #expect(TraceScript("n0 role=recovering term=3 vote=n1").lastState?.term == 3)
+  }
+
   @Test func otherLinesAreNotStates() {
     for line in [
       "rejected a request, term=2", "[append from n1] term=1", "过期 term=1",

@@ -68,14 +68,16 @@ package struct RaftRecorder {
 
   /// Returns the node's state after a line; nil if the line is not a readable state line.
   private mutating func read(_ line: StateLine, from node: Int, text: () -> String) -> RaftState? {
-    guard processes[node] != nil || line.role != nil && line[.term] != nil else { return nil }
+    guard processes[node] != nil || line.canStartState else { return nil }
     var process = processes[node] ?? Process(prefixWords: line.otherWords)
     let name = trace.nodes[node]
     guard !line.isAmbiguous,
       line[.role] != nil || line.otherWords.isSubset(of: process.prefixWords.union([name.lowercased()]))
     else {
-      // Debug output often quotes a term or a commit index, but seldom these fields.
-      if line[.vote] ?? line[.log] != nil { trace.ignoredLine = trace.ignoredLine ?? text() }
+      // Debug output often quotes a term, but seldom these fields.
+      if [.vote, .log, .commit].contains(where: { line[$0] != nil }) {
+        trace.ignoredLine = trace.ignoredLine ?? text()
+      }
       return nil
     }
     if line[.role] != nil, !process.prefixWords.isEmpty {

@@ -44,10 +44,14 @@ struct StateLine {
       rawValue: String(name.trimmingPrefix("state").trimmingPrefix("role").trimmingPrefix("_")))
   }
 
-  /// The words outside of the fields, without numbers and without the words that loggers add, such as `INFO`.
+  /// Whether the line can be a node's first state line. `role=admin term=xterm` is not about Raft.
+  var canStartState: Bool { self[.term] != nil && (role != nil || self[.role] != nil && self[.vote] != nil) }
+
+  /// The words outside of the fields, without numbers and without the words that loggers add, such as `INFO` and `Thread-2`.
   var otherWords: Set<String> {
     let words = rest.split { !$0.isInWord }.filter { $0.first.map { $0.isLetter || $0 >= 0x80 } == true }
     return Set(words.map { String(decoding: $0, as: UTF8.self).lowercased() }).subtracting(Self.loggerWords)
+      .filter { !$0.contains("thread") }
   }
 
   private static let loggerWords: Set = [
