@@ -157,6 +157,8 @@ import Testing
       import os, sys
       open("\(shared)/kept.new", "w").close()
       os.rename("\(shared)/kept.new", "\(shared)/kept")
+      os.unlink("\(shared)/kept")
+      open("\(shared)/kept", "w").close()
       for number in range(50):
           path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
           with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))

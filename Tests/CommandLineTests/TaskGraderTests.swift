@@ -71,6 +71,20 @@ import Testing
     #expect(try grade(step(#", "limit-points": 2"#), inLimits: true, [gap]).allSatisfy { $0.problem != nil })
   }
 
+  @Test func aMissedLimitDoesNotHideAnUncheckedSeed() throws {
+    let findings = failures(["too-slow"]) + [SweepFinding(seed: 2, kind: .undecided, text: "unreadable.")]
+    #expect(try grade(step(#", "limit-points": 2"#), inLimits: true, findings)[0].problem != nil)
+  }
+
+  @Test func theFilesOfARunningJobDoNotCountForOtherJobs() throws {
+    let shared = JobFiles.Created()
+    let (writer, other) = (JobFiles(shared), JobFiles(shared))
+    let path: String = #filePath
+    let inode = try #require(FileStatus(path)).inode
+    let report = try #require(JSONFields(#"{"created": "\#(path)", "inode": \#(inode)}"#.utf8))
+    #expect(writer.take(report) && writer.leftoverSize > 0 && other.leftoverSize == 0)
+  }
+
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
     let gaps = [1, 2].map { SweepFinding(seed: $0, kind: .incomplete, text: "no rivals.") }
     #expect(try grade(step(), inLimits: false, [gaps[0]])[0].problem == nil)

@@ -95,12 +95,12 @@ package final class FileTimes {
       return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
     case .changeEntries(let names, _):
       let paths = names.compactMap { path($0) }
-      let replacesOldFile = paths.count == 2 && paths.contains(where: newFiles.isOldFile)
+      for path in paths { newFiles.willChange(path) }
       // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
       return onSuccess { [self] _ in
         for path in paths {
           let file = FileStatus(path)
-          if let file, replacesOldFile { newFiles.keep(file) } else if let file { newFiles.named(file, path) }
+          if let file { newFiles.named(file, path) }
           update(file, at: now)
           modified(directory(of: path), at: now)
         }

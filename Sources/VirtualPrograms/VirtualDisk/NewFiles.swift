@@ -7,6 +7,8 @@ package struct NewFiles {
   nonisolated(unsafe) package static var observer: ((_ path: String, _ inode: UInt64) -> Void)?
 
   private var files: Set<FileID> = []
+  /// The real paths of old files that the run has tried to remove or rename. A new file at such a path replaces an old file.
+  private var oldPaths: Set<String> = []
 
   mutating func created(_ file: FileStatus, at path: String) {
     guard Self.observer != nil else { return }
@@ -14,13 +16,13 @@ package struct NewFiles {
     named(file, path)
   }
 
-  /// Whether a path leads to a file that the run did not create.
-  func isOldFile(_ path: String) -> Bool {
-    Self.observer != nil && FileStatus(path).map { !$0.isDirectory && !files.contains($0.id) } == true
+  /// Takes a path that is about to be removed, renamed or replaced.
+  mutating func willChange(_ path: String) {
+    guard Self.observer != nil, let file = FileStatus(path), file.isRegular, !files.contains(file.id),
+      let real = Paths.real(path)
+    else { return }
+    oldPaths.insert(real)
   }
-
-  /// Treats a file as old, because it has replaced an old file.
-  mutating func keep(_ file: FileStatus) { files.remove(file.id) }
 
   /// Takes a path that was renamed or linked. Files that existed before the run are ignored.
   func named(_ file: FileStatus, _ path: String) {
@@ -34,6 +36,6 @@ package struct NewFiles {
     guard files.contains(file.id), let real = Paths.real(path), FileStatus(real)?.id == file.id else {
       return
     }
-    Self.observer?(real, file.inode)
+    if !oldPaths.contains(real) { Self.observer?(real, file.inode) }
   }
 }

@@ -54,7 +54,7 @@ final class StepGrader: TaskGrader {
   private var parts: [Part] {
     // A schedule with separate points stops only at a failure that is more than a missed limit.
     let required = sweep.schedules.filter {
-      !$0.isSeparate || $0.hasStopped && !$0.isSkipped || $0.verdict == .unknown
+      !$0.isSeparate || ($0.hasStopped || $0.lastingGap != nil) && !$0.isSkipped || $0.verdict == .unknown
     }
     // A node that is fast because it is wrong earns nothing.
     let isSafe = required.allSatisfy { $0.verdict == .valid }

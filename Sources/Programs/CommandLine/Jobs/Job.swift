@@ -133,6 +133,7 @@ final class RunningJob {
     output.take()?.close()
     (end.exit, end.duration) = (child.exit ?? .unknown, System.monotonicNow - start)
     if let bounds = job.bounds {
+      files.finish()
       let size = files.leftoverSize
       if !end.wasStopped, size > bounds.disk { end.excess = Self.diskExcess(over: bounds) }
       // Otherwise the files stay: later runs may need them, as they need a build cache.

@@ -21,11 +21,13 @@ struct JobFiles {
   /// The directories in memory that each node has to itself in virtual time.
   private static let privateDirectories = ["/tmp/eddy-node", "/tmp/eddy-output", "/dev/shm"]
 
-  private let created: Created
+  /// The files of the jobs that have ended. Temporary files of running jobs do not count for this job.
+  private let earlier: Created
+  private let created = Created()
   /// The files that a node was seen to have open for writing, with their first and latest sizes.
   private var opened: [Identity: (path: String, first: Int, latest: Int)] = [:]
 
-  init(_ created: Created) { self.created = created }
+  init(_ earlier: Created) { self.earlier = earlier }
 
   /// Makes this process, which is a job, print the lines that ``take(_:)`` reads.
   static func startReporting(to console: Console) {
@@ -44,10 +46,13 @@ struct JobFiles {
 
   /// The created files that still exist.
   private var leftovers: [(path: String, status: FileStatus)] {
-    created.inodes.compactMap { path, inode in
+    earlier.inodes.merging(created.inodes) { $1 }.compactMap { path, inode in
       FileStatus(path).flatMap { $0.inode == inode ? (path, $0) : nil }
     }
   }
+
+  /// Makes the remaining files count for later jobs.
+  func finish() { earlier.inodes = leftovers.reduce(into: [:]) { $0[$1.path] = $1.status.inode } }
 
   /// The bytes that would remain after the job.
   var leftoverSize: Int { leftovers.reduce(0) { $0 + Self.size(of: $1.status) } }

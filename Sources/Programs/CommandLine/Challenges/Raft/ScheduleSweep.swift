@@ -138,7 +138,7 @@ final class ScheduleSweep {
   }
 
   /// The first reason for an Unknown verdict that no other seed can remove, such as missing state lines.
-  private var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
+  var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
 
   /// Why the verdict is Unknown; empty for any other verdict. A lasting gap hides the others, which it usually causes.
   var gaps: [String] {
