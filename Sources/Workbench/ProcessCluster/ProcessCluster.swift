@@ -323,8 +323,9 @@ extension ProcessCluster {
   private func readLog(of node: Int) {
     guard !tails.isEmpty else { return }
     let tail = tails[node]
+    func isSearching() -> Bool { run.hasRaftStates || tail.offset < Self.searchedLogLength }
     do throws(Errno) {
-      try tail.read(while: { run.hasRaftStates || tail.offset < Self.searchedLogLength }) {
+      try tail.read(while: isSearching) {
         run.noteLogLine($0, of: node, at: loop.now)
       }
     } catch {
