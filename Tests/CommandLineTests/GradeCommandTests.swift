@@ -193,6 +193,26 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: directory.path + "/cache/data") == (megabytes == 1))
   }
 
+  @Test(arguments: [true, false])
+  func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
+    if isUsers { _ = try write("cache", Data()) }
+    let program = """
+      import os
+      os.chdir("\(directory.path)")
+      if os.path.exists("cache"):
+          with open("new", "wb") as file: file.write(b"x")
+          os.rename("new", "cache")
+          with open("cache", "ab") as file: file.write(os.urandom(3_200_000))
+      else:
+          open("cache", "w").close()
+      """
+    let challenges = #"[{"challenge": "1", "points": 1}, {"challenge": "2", "points": 1}]"#
+    let plan = #"{"runs": 2, "disk": 2, "challenges": \#(challenges)}"#
+    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("caching", program) + "/node.py")
+    let size = (try? Data(contentsOf: directory.appending(path: "cache")))?.count ?? 0
+    #expect((size > 2_000_000) == isUsers)
+  }
+
   @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))

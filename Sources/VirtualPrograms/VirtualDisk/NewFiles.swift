@@ -3,8 +3,11 @@ import EddyVirtualKernel
 
 /// Reports the regular files that the programs of a run create on the host file system.
 package struct NewFiles {
-  /// Gets each real path that such a file is given. Set before the first run, and never again.
-  nonisolated(unsafe) package static var observer: ((_ path: String, _ inode: UInt64) -> Void)?
+  /// Gets each real path that such a file is given, and whether a file from before the run had that path.
+  package typealias Observer = (_ path: String, _ inode: UInt64, _ isReplacement: Bool) -> Void
+
+  /// Set before the first run, and never again.
+  nonisolated(unsafe) package static var observer: Observer?
 
   private var files: Set<FileID> = []
   /// The real paths of old files that the run has tried to remove or rename. A new file at such a path replaces an old file.
@@ -36,6 +39,6 @@ package struct NewFiles {
     guard files.contains(file.id), let real = Paths.real(path), FileStatus(real)?.id == file.id else {
       return
     }
-    if !oldPaths.contains(real) { Self.observer?(real, file.inode) }
+    Self.observer?(real, file.inode, oldPaths.contains(real))
   }
 }

@@ -14,6 +14,8 @@ struct JobFiles {
   /// The inodes of the files that nodes have created outside of their directories, by path.
   final class Created {
     fileprivate var inodes: [String: UInt64] = [:]
+    /// The paths at which no file existed before a node created it, including the paths of running jobs.
+    fileprivate var newPaths: Set<String> = []
   }
 
   /// What an empty file counts, in bytes: a disk can run out of inodes too.
@@ -31,9 +33,9 @@ struct JobFiles {
 
   /// Makes this process, which is a job, print the lines that ``take(_:)`` reads.
   static func startReporting(to console: Console) {
-    NewFiles.observer = { path, inode in
+    NewFiles.observer = { path, inode, isReplacement in
       guard !path.hasPrefix(Runner.dataDirectoryPrefix) else { return }
-      console.pass("{\"created\":\(RawJSON(string: path)),\"inode\":\(inode)}")
+      console.pass("{\"created\":\(RawJSON(string: path)),\"inode\":\(inode),\"replaces\":\(isReplacement)}")
     }
   }
 
@@ -41,13 +43,15 @@ struct JobFiles {
   func take(_ fields: JSONFields) -> Bool {
     guard let path = fields.text("created"), let inode = fields.number("inode") else { return false }
     created.inodes[path] = inode
+    if fields.value("replaces") != true { earlier.newPaths.insert(path) }
     return true
   }
 
-  /// The created files that still exist.
+  /// The created files that still exist. A file that has replaced a file of the user is the user's.
   private var leftovers: [(path: String, status: FileStatus)] {
     earlier.inodes.merging(created.inodes) { $1 }.compactMap { path, inode in
-      FileStatus(path).flatMap { $0.inode == inode ? (path, $0) : nil }
+      guard earlier.newPaths.contains(path), let status = FileStatus(path) else { return nil }
+      return status.inode == inode ? (path, status) : nil
     }
   }
 
