@@ -12,7 +12,7 @@ import Testing
 
   private func becomeReadable(_ descriptor: Int32) {
     fixture.machine.descriptors[descriptor]?.found = POLLIN
-    fixture.kernel.recheck(fixture.process)
+    fixture.kernel.recheck([fixture.process])
   }
 
   // MARK: Reading
@@ -37,7 +37,7 @@ import Testing
   @Test func aReadOfAnEmptyPipeWaits() {
     open(0)
     #expect(fixture.call(.read, 0, 0x2000, 10) == .block)
-    fixture.kernel.recheck(fixture.process)
+    fixture.kernel.recheck([fixture.process])
     #expect(fixture.takeWoken().isEmpty)
     becomeReadable(0)
     #expect(fixture.takeWoken().map(\.resumption) == [.decide])
@@ -122,7 +122,7 @@ import Testing
     open(0)
     #expect(fixture.call(.read, 0, 0x2000, 10) == .block)
     fixture.machine.descriptors[0]?.found = POLLIN
-    fixture.kernel.recheck(fixture.process, besides: fixture.main)
+    fixture.kernel.recheck([fixture.process], besides: fixture.main)
     #expect(fixture.takeWoken().isEmpty)
   }
 

@@ -74,11 +74,16 @@ extension Kernel {
     }
   }
 
-  /// Resumes the threads of a process whose descriptors may be ready, so that their calls are decided again.
+  /// Resumes the threads whose descriptors may be ready, so that their calls are decided again. One poll covers all processes.
   ///
   /// - Parameter last: A thread that has polled its descriptors since the last change.
-  package func recheck(_ process: VirtualProcess, besides last: VirtualThread? = nil) {
-    let waiting = process.threads.filter { $0.blocked?.cause == .descriptors && !$0.isQueued && $0 !== last }
+  package func recheck(_ processes: [VirtualProcess], besides last: VirtualThread? = nil) {
+    var waiting: [VirtualThread] = []
+    for process in processes {
+      for thread in process.threads where thread.blocked?.cause == .descriptors {
+        if !thread.isQueued, thread !== last { waiting.append(thread) }
+      }
+    }
     guard !waiting.isEmpty else { return }
     for (thread, isReady) in zip(waiting, host.areReady(waiting)) where isReady { resume(thread, .decide) }
   }

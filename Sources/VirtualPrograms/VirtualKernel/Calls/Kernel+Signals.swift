@@ -67,7 +67,7 @@ extension Kernel {
       // If the call has a signal mask, only Linux can install the mask and run the handler.
       resume(thread, blocked.signalMask != nil ? .passThrough : interrupt(thread, blocked, by: signal))
     }
-    if process.hasSignalfd { recheck(process) }
+    if process.hasSignalfd { recheck([process]) }
   }
 
   /// The signal mask that a call installs while it waits.

@@ -229,7 +229,7 @@ extension Kernel {
     if timerfd.expirations == 0, count > 0 { host.setTimer(fd, of: process, isDue: true) }
     timerfd.expirations += count
     process.timerfds[fd] = timerfd
-    recheck(process)
+    recheck([process])
   }
 
   /// Reads the number of expirations. Nil if there are none, or if the timer was set through a duplicate of the descriptor.

@@ -85,7 +85,7 @@ final class WakeUps {
 
   /// - Parameter last: A thread that has polled its descriptors since the last change.
   func checkDescriptors(besides last: VirtualThread? = nil) {
-    for process in table.processes { kernel.recheck(process, besides: last) }
+    kernel.recheck(table.processes, besides: last)
   }
 
   private func retryBlockedCalls() {
