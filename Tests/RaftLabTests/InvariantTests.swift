@@ -20,7 +20,8 @@ import Testing
       "100 n2 role=candidate term=2 vote=n2\n100 n2 role=follower vote=n1", .twoVotes,
       "n2 voted twice in term 2"
     ),
-    ("n2 role=leader", .twoLeaders, "n2 became the leader of term 1 at 0.080 s, but n0"),
+    ("n1 restarts\nn2 role=leader", .twoLeaders, "n2 became the leader of term 1 at 0.090 s, but n0"),
+    ("n2 role=leader", .twoLeaders, "at 0.080 s with 1 of the 2 votes that it needs, but n0"),
     ("n1 role=leader term=2 vote=n1", .leaderWithoutVotes, "with 1 of the 2 votes"),
     ("n1 log=3:1,4:2\nn2 log=2:1,4:2", .logsDoNotMatch, "entries of term 2 start at index 3"),
     ("n2 log=9:1,5:2", .logsDoNotMatch, "entries of term 1 start at index 6"),

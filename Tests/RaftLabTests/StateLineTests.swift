@@ -25,6 +25,49 @@ import Testing
     #expect(TraceScript("n0 \(line)").lastState == TraceScript(Self.plain).lastState)
   }
 
+  @Test(arguments: ["}", #","node":"n0"}"#, ""])
+  func theLastFieldOfAQuotedMessageMayBeEmpty(end: String) {
+    for fields in ["vote=- log=", "log=- vote="] {
+      #expect(
+        TraceScript(#"n0 {"msg":"role=follower term=1 \#(fields)"\#(end)"#).lastState
+          == TraceScript("n0 role=follower term=1 vote=- log=-").lastState)
+    }
+  }
+
+  @Test(arguments: [#"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)"])
+  func aStateMachineIsComparedAsAWhole(text: String) {
+    func violation(_ other: String) -> String? {
+      let lines = [("n0", "7"), ("n1", other)].map {
+        "\($0) applied=1 state=\(text.replacing("X", with: $1)) role=\($0 == "n0" ? "leader" : "follower")\n"
+      }
+      return TraceScript(TraceScript.election + lines.joined()).violation?.name
+    }
+    #expect(violation("7") == nil && violation("8") == "applied-differs")
+  }
+
+  @Test(arguments: [true, false], [true, false])
+  func appliedAndStateMayHaveSeparateLines(isStateFirst: Bool, isOrdered: Bool) {
+    func violation(lastState: String) -> String? {
+      // n1 applies two entries in separate handlers at the same time.
+      let steps = [(100, "n0", 1, "a"), (110, "n0", 3, "c"), (120, "n1", 1, "a"), (120, "n1", 2, "b")]
+      let script = (steps + [(130, "n1", 3, lastState)]).flatMap { time, node, index, state in
+        let lines = ["\(time) \(node) state=\(state)\n", "\(time) \(node) applied=\(index)\n"]
+        return isStateFirst ? lines : lines.reversed()
+      }
+      return TraceScript(TraceScript.election + script.joined(), isOrdered: isOrdered).violation?.name
+    }
+    #expect(violation(lastState: "c") == nil && violation(lastState: "d") == "applied-differs")
+  }
+
+  @Test func aVerdictSaysThatInferredLogsWereNotCompared() {
+    let script = TraceScript.election + "n0 log=1:1"
+    let inferred = TraceScript(script.replacing("log=", with: "last="))
+    #expect(inferred.results().conclusion.contains("logs-do-not-match was not checked"))
+    #expect(!TraceScript(script).results().conclusion.contains("logs-do-not-match"))
+    let trace = inferred.trace
+    #expect(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes) == trace)
+  }
+
   @Test func aFieldKeepsItsValueUntilARestart() {
     let script = Self.plain + " [main]\nn0 12:00:01 INFO [main] n0 commit=8"
     #expect(TraceScript(script).lastState.map { $0.leads(3) && $0.commit == 8 } == true)
@@ -52,7 +95,7 @@ import Testing
 
   @Test(arguments: [
     "term=three", "vote=n7", "log=5", "commit=99999999999999999999", "snapshot=4",
-    "log=9223372036854775807:1",
+    "log=9223372036854775807:1", "applied=1 state={1: 2",
   ])
   func anUnreadableValueMakesTheVerdictUnknown(field: String) {
     let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()

@@ -53,6 +53,11 @@ struct RaftCoverage {
       remark =
         "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
     }
+    if trace.hasInferredLogs, gaps.isEmpty {
+      let rule = RaftRule.logsDoNotMatch.rawValue
+      let sentence = "The Raft rule \(rule) was not checked, because a node logged last= instead of log=."
+      remark = remark.map { "\($0) \(sentence)" } ?? sentence
+    }
   }
 
   /// The highest commit index, if no log reaches it. A sentinel entry may account for a difference of one.

@@ -93,27 +93,39 @@ struct ElectionRules {
     let first = leaders[step.new.term] ?? (step.node, step.time)
     leaders[step.new.term] = first
     guard first.node != step.node else { return }
+    let missing = missingVotes(step, cluster)
     throw RaftFinding(
       .twoLeaders,
-      "\(step.name) became the leader of term \(step.new.term) at \(step.time.seconds), but \(cluster.names[first.node]) "
-        + "had become the leader of that term at \(first.time.seconds).",
-      question:
-        "Does each node vote only once per term, and does a candidate count each vote of its current term only once?"
+      "\(step.name) became the leader of term \(step.new.term) at \(step.time.seconds)\(missing?.phrase ?? ""), "
+        + "but \(cluster.names[first.node]) had become the leader of that term at \(first.time.seconds).",
+      missing?.voters,
+      question: missing != nil
+        ? Self.questionOnCounting
+        : "Does each node vote only once per term, and does a candidate count each vote of its current term only once?"
     )
   }
 
   private func checkMajority(_ step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
+    guard let missing = missingVotes(step, cluster) else { return }
+    throw RaftFinding(
+      .leaderWithoutVotes,
+      "\(step.name) became the leader of term \(step.new.term) at \(step.time.seconds)\(missing.phrase).",
+      missing.voters, question: Self.questionOnCounting)
+  }
+
+  private static let questionOnCounting =
+    "What does a candidate do with a vote that arrives twice, or with a vote from an earlier term?"
+
+  /// Describes the votes for a new leader; nil if a majority may have voted for it.
+  private func missingVotes(_ step: Transition, _ cluster: ClusterView) -> (phrase: String, voters: String)? {
     let logged = supporters[NodeTerm(node: step.node, term: step.new.term), default: []]
     let voters = cluster.group.filter {
       $0 == step.node || logged.contains($0) || !knownVoters.contains($0) || cluster.members[$0].hasRestarted
     }
-    guard voters.count < cluster.majority else { return }
-    throw RaftFinding(
-      .leaderWithoutVotes,
-      "\(step.name) became the leader of term \(step.new.term) at \(step.time.seconds) with \(voters.count) of the "
-        + "\(cluster.majority) votes that it needs.",
-      "Only \(cluster.list(voters)) had voted for \(step.name) in term \(step.new.term).",
-      question:
-        "What does a candidate do with a vote that arrives twice, or with a vote from an earlier term?")
+    guard voters.count < cluster.majority else { return nil }
+    return (
+      " with \(voters.count) of the \(cluster.majority) votes that it needs",
+      "Only \(cluster.list(voters)) had voted for \(step.name) in term \(step.new.term)."
+    )
   }
 }

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyTiming
 
 /// The latest value of each field that a node's current process has logged.
 struct LoggedFields {
@@ -14,6 +15,10 @@ struct LoggedFields {
   private(set) var snapshot = LogPosition.zero
   private var ends: [LogPosition]?
   private var applied: Int?
+  /// The time of a line with a new `applied=` that no `state=` has followed yet.
+  private var loneAppliedTime: Instant?
+  /// The time of a line with `state=` but without `applied=`, and whether it completed the preceding `applied=`.
+  private var loneState: (text: String, time: Instant, followsApplied: Bool)?
 
   /// Larger numbers are rejected, so that no arithmetic on indices overflows.
   static let largestNumber = 1 << 62
@@ -21,7 +26,7 @@ struct LoggedFields {
   private static let absent: Set = ["", "-", "none", "null", "nil", "<nil>", "undefined", "-1"]
 
   /// Takes the fields of a line. The other fields keep their values.
-  mutating func update(with line: StateLine, nodes: [String]) throws(Unreadable) {
+  mutating func update(with line: StateLine, at time: Instant, nodes: [String]) throws(Unreadable) {
     let old = state
     if line[.role] != nil { state.role = line.role ?? .follower }
     if let text = line[.term] { state.term = try Self.number(text, .term) }
@@ -41,12 +46,29 @@ struct LoggedFields {
     if let text = line[.last] { last = try? Self.position(text, .last) }
     if let text = line[.snapshot] { snapshot = try Self.position(text, .snapshot) }
     if let text = line[.log] { ends = try Self.log(text) }
-    if let text = line[.applied] { applied = try Self.number(text, .applied) }
-    if let text = line[.state], let applied {
-      state.checksum = RaftState.Checksum(index: applied, text: Self.shortened(checksum: text))
-    }
+    try updateChecksum(with: line, at: time)
     if let ends, line[.log] ?? line[.snapshot] != nil {
       state.log = LogOutline(snapshot: snapshot, ends: ends)
+    }
+  }
+
+  /// Pairs `state=` with `applied=`. A handler may print the two fields on separate lines, in either order.
+  private mutating func updateChecksum(with line: StateLine, at time: Instant) throws(Unreadable) {
+    let previous = applied
+    if let text = line[.applied] { applied = try Self.number(text, .applied) }
+    if let text = line[.state].map(Self.shortened) {
+      if let applied {
+        if line.hasIncompleteState { throw Unreadable(field: .state, expected: "a value on one line") }
+        state.checksum = RaftState.Checksum(index: applied, text: text)
+      }
+      loneState = line[.applied] == nil ? (text, time, loneAppliedTime == time) : nil
+      loneAppliedTime = nil
+    } else if let applied, applied != previous {
+      loneAppliedTime = time
+      guard let lone = loneState.take(), lone.time == time else { return }
+      // A state between two new indexes could belong to either index.
+      state.checksum = lone.followsApplied ? nil : RaftState.Checksum(index: applied, text: lone.text)
+      if !lone.followsApplied { loneAppliedTime = nil }
     }
   }
 

@@ -48,7 +48,7 @@ package struct RaftRecorder {
       return []
     }
     let old = processes[node]?.state
-    let new = read(line, from: node) {
+    let new = read(line, from: node, at: time) {
       String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200)
     }
     if new != nil || line[.role] != nil && (old == nil || !line.isAmbiguous) {
@@ -67,7 +67,9 @@ package struct RaftRecorder {
   }
 
   /// Returns the node's state after a line; nil if the line is not a readable state line.
-  private mutating func read(_ line: StateLine, from node: Int, text: () -> String) -> RaftState? {
+  private mutating func read(_ line: StateLine, from node: Int, at time: Instant, text: () -> String)
+    -> RaftState?
+  {
     guard processes[node] != nil || line.canStartState else { return nil }
     var process = processes[node] ?? Process(prefixWords: line.otherWords)
     let name = trace.nodes[node]
@@ -85,13 +87,16 @@ package struct RaftRecorder {
     }
     let previousLast = process.fields.last
     do {
-      try process.fields.update(with: line, nodes: trace.nodes)
+      try process.fields.update(with: line, at: time, nodes: trace.nodes)
     } catch {
       stop(because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)")
       return nil
     }
     process.state = process.fields.state
-    process.state.log = process.state.log ?? inferLog(from: process.fields, after: previousLast)
+    if process.state.log == nil, let log = inferLog(from: process.fields, after: previousLast) {
+      process.state.log = log
+      trace.hasInferredLogs = true
+    }
     processes[node] = process
     return process.state
   }

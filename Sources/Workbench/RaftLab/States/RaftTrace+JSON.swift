@@ -15,6 +15,7 @@ extension RaftTrace {
       "bytes": JSONValue(usage.bytes),
       "busiest-link": JSONValue(usage.busiestLink), "retries": JSONValue(usage.retries),
     ]
+    if hasInferredLogs { object["inferred-logs"] = true }
     object["directory-size"] = usage.directorySize.map { JSONValue($0) }
     object["service-call"] = usage.serviceCall.map { .string($0) }
     object["gap"] = gap.map { .string($0) }
@@ -28,6 +29,7 @@ extension RaftTrace {
     self.changes = changes
     isOrdered = header["ordered"] == true
     hasServices = header["services"] == true
+    hasInferredLogs = header["inferred-logs"] == true
     end = header["end"]?.instant ?? .zero
     ignoredLine = header["ignored-line"]?.text
     gap =

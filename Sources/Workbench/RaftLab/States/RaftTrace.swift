@@ -40,6 +40,8 @@ package struct RaftTrace: Equatable, Sendable {
   package var isOrdered = false
   /// Whether the nodes are services, of which only some may belong to the Raft cluster.
   package var hasServices = false
+  /// Whether a node logged only its last entry, so that the earlier entries of its log are inferred.
+  package var hasInferredLogs = false
   /// When the run ended.
   package var end = Instant.zero
   /// Why ``changes`` ends before the run does; nil if it is complete.

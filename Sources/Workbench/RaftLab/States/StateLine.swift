@@ -8,6 +8,8 @@ struct StateLine {
   private var fields: [(field: Field, value: String)] = []
   /// The rest of the line.
   private var rest: [UInt8] = []
+  /// Whether the value of `state=` opens a bracket that the line does not close, as a value of several lines does.
+  private(set) var hasIncompleteState = false
 
   /// Nil if the line has no such field. O(length).
   init?(_ line: UnsafeRawBufferPointer) {
@@ -21,7 +23,14 @@ struct StateLine {
         position = equals + 1
         continue
       }
-      let value = Self.value(atStartOf: bytes[(equals + 1)...], isList: field == .log || field == .state)
+      let text = bytes[(equals + 1)...]
+      let value: ArraySlice<UInt8>
+      if field == .state, let collection = Self.collection(in: text) {
+        hasIncompleteState = collection.endOfBrackets == nil
+        value = text[..<(collection.endOfBrackets ?? text.endIndex)]
+      } else {
+        value = Self.value(atStartOf: text, isList: field == .log || field == .state)
+      }
       fields.append((field, String(decoding: value, as: UTF8.self)))
       rest += bytes[position..<start]
       position = value.endIndex
@@ -71,6 +80,8 @@ struct StateLine {
     let bytes = bytes.starts(with: "Some(".utf8) ? bytes.dropFirst(5) : bytes
     if let first = bytes.first, "\"'[".utf8.contains(first) {
       let closing = first == UInt8(ascii: "[") ? UInt8(ascii: "]") : first
+      // The quote ends the JSON string that holds the fields.
+      if closing == first, bytes.dropFirst().first.map("},".utf8.contains) ?? true { return bytes.prefix(0) }
       return bytes.dropFirst().prefix { $0 != closing }
     }
     var end = bytes.startIndex
@@ -87,6 +98,12 @@ struct StateLine {
     return bytes[..<end]
   }
 
+  /// The text from the opening bracket on, if the text starts with a collection such as `{"k": [1, 2]}` or `map[k:1]`.
+  private static func collection(in text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    let afterName = text.drop { $0.isInName || $0 == UInt8(ascii: "&") }
+    return afterName.first.map("{[(".utf8.contains) == true ? afterName : nil
+  }
+
   /// The line without ANSI color sequences.
   private static func withoutColors(_ line: UnsafeRawBufferPointer) -> [UInt8] {
     var isInSequence = false
@@ -95,6 +112,18 @@ struct StateLine {
       isInSequence = isDropped && !byte.isLetter
       return !isDropped
     }
+  }
+}
+
+extension ArraySlice<UInt8> {
+  /// The index after the bracket that closes the first byte; nil if no bracket does.
+  fileprivate var endOfBrackets: Int? {
+    var depth = 0
+    return firstIndex { byte in
+      if "{[(".utf8.contains(byte) { depth += 1 }
+      if "}])".utf8.contains(byte) { depth -= 1 }
+      return depth == 0
+    }.map { $0 + 1 }
   }
 }
 
