@@ -47,6 +47,30 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: "\(directory.path)/grades/raft/\(link.1)"))
   }
 
+  @Test(arguments: [("empty-entry", 0, "Valid"), ("fixed-timeout", 1, "FAILED  no-leader: ")])
+  func aRunWithoutClientsCanBeCheckedAgain(variant: String, code: Int32, words: String) throws {
+    let flags = "-w lin-kv --node-count 3 --rate 0 --time-limit 4 --raft elections --election-timeout 300"
+    #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", variant).code == code)
+    let again = try run("check latest")
+    #expect(again.code == code && again.text.contains(words), "\(again.text)")
+  }
+
+  @Test func aRunIsCheckedAgainWithItsRequirements() throws {
+    let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --raft log-free-reads"
+    #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", "reads-in-log").code == 1)
+    let again = try run("check latest")
+    #expect(again.code == 1 && again.text.contains("FAILED  reads-in-log: "), "\(again.text)")
+  }
+
+  /// The grader gives the points of a step to a node whose only symptoms are missed limits.
+  @Test func aMissedLimitDoesNotHideOtherAnomalies() throws {
+    let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --election-timeout 300"
+    let result = try run(
+      "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",
+      Self.reference, "--", "reads-in-log")
+    #expect(result.text.contains(#""text":"reads-in-log, unavailable"#), "\(result.text)")
+  }
+
   @Test func theListHasALineForEachSchedule() throws {
     let rows = try run("challenge raft-5 --list --election-timeout 600").text.split(separator: "\n")
     let schedules = RaftStep.all[4].schedules

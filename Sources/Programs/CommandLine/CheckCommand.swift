@@ -5,6 +5,7 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyProcess
+import EddyRaftLab
 import EddyReport
 import EddyRun
 import EddySimulation
@@ -106,7 +107,8 @@ struct CheckCommand: ParsableCommand {
     }
     let history = stored.recording.history
     try rejectOtherWorkloads(options, history)
-    guard options.isSelfDriven || history.clientEntries.contains(where: { _ in true }) else {
+    let needsOperations = !options.isSelfDriven && !options.raft.isLab
+    guard !needsOperations || history.clientEntries.contains(where: { _ in true }) else {
       let reason = stored.interruption.map { " The run was aborted: \($0)" } ?? ""
       console.report(
         "Unknown: \(path) has no client operations, so there is nothing to check.\(reason)")

@@ -26,6 +26,12 @@ struct RaftFinding: Error {
     self.question = "\(question) See section \(rule.section) of the Raft paper."
   }
 
+  init(_ limit: RaftLimit, _ facts: String?..., question: String) {
+    name = limit.rawValue
+    self.facts = facts.compactMap(\.self)
+    self.question = question
+  }
+
   /// The same finding at a time of a run, with the nodes' states at that time.
   func at(_ time: Instant, on node: Int, in trace: RaftTrace) -> RaftFinding {
     var finding = self

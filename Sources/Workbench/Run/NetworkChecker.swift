@@ -67,6 +67,9 @@ extension Results {
   /// The broken invariant of Raft. Unlike the requirements of `--raft`, it counts even if the run was aborted later.
   package var brokenRaftRule: Anomaly? { raft?.anomalies.first { RaftRule(rawValue: $0.name) != nil } }
 
+  /// The finding on Raft from which the other anomalies follow. A missed limit causes no other anomaly.
+  package var raftCause: Anomaly? { raft?.anomalies.first { RaftLimit(rawValue: $0.name) == nil } }
+
   /// The results with the verdict on the Raft states that the nodes logged.
   package func includingRaft(_ trace: RaftTrace, _ history: History, _ options: TestOptions) -> Results {
     RaftChecker(trace, history, options.raft).adding(to: self, hasClients: options.rate > 0)

@@ -47,8 +47,7 @@ extension SimulationOutcome {
   /// The symptom of the run's failure; nil if it is valid, or if nobody knows whether it is (see `doubt`).
   public var symptom: Symptom? {
     if let decisiveFailure { return .failure(kind: decisiveFailure.cause.kind) }
-    // What clients see follows from the finding on Raft.
-    if let finding = results.raft?.anomalies.first { return .anomalies([finding.name]) }
+    if let cause = results.raftCause { return .anomalies([cause.name]) }
     guard results.validity == .invalid else { return nil }
     let names = results.anomalies.map(\.name)
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))

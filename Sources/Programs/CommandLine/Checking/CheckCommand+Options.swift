@@ -26,10 +26,11 @@ extension CheckCommand {
     let needsAdapter = workload == nil || stored.isImported || hasParameters
     do throws(OptionError) {
       // Only the options that affect the verdict are read; the others may be Maelstrom's.
-      let deciding = ([PlanOption.consistencyModels, .availability, .latency] + PlanOption.ofCheckers).map(
-        \.name)
+      var deciding = [PlanOption.consistencyModels, .availability, .latency] + PlanOption.ofCheckers
+      if stored.options[PlanOption.raft.name] != nil { deciding += PlanOption.ofRaft + [.rate] }
+      let names = deciding.map(\.name)
       var plan = try SimulationPlan(
-        json: JSONObject(stored.options.filter { deciding.contains($0.key) }.map { ($0.key, $0.value) }))
+        json: JSONObject(stored.options.filter { names.contains($0.key) }.map { ($0.key, $0.value) }))
       try plan.apply(PlanArgument.texts(of: self))
       try plan.apply(checker.texts)
       plan.options.check.name = needsAdapter ? name.flatMap(CheckerRegistry.mainName) : nil

@@ -95,7 +95,7 @@ struct LimitRules {
     let term = ClusterView(trace, at: settled.lowerBound).members.compactMap { $0.state?.term }.max() ?? 0
     if let change = trace.changes.first(where: { settled.contains($0.time) && $0.state?.term ?? 0 > term }) {
       throw RaftFinding(
-        "needless-election",
+        .needlessElection,
         "\(trace.nodes[change.node]) started an election at \(change.time.seconds), although a leader had been elected and there was no fault.",
         question:
           "Does the leader send heartbeats several times per election timeout, and does a heartbeat reset the follower's timer?"
@@ -105,7 +105,7 @@ struct LimitRules {
     let limit = Self.messagesPerTimeout * 1000 / options.timeout.milliseconds
     guard rate > limit else { return }
     throw RaftFinding(
-      "too-many-messages",
+      .tooManyMessages,
       "A node sent another node \(rate.short(1)) messages per second, and the limit is \(limit.short(1)).",
       question:
         "How often does the leader send heartbeats, and does a reply to a heartbeat cause another message?")
@@ -114,7 +114,7 @@ struct LimitRules {
   private func checkDirectory() throws(RaftFinding) {
     guard let size = trace.usage.directorySize, size > Self.directoryLimit else { return }
     throw RaftFinding(
-      "directory-too-large",
+      .directoryTooLarge,
       "A node's directory held \(size.grouped) bytes at the end, and the limit is \(Self.directoryLimit.grouped).",
       question:
         "Does the node take snapshots, and then delete the entries and the older snapshots that it no longer needs?"
@@ -139,7 +139,7 @@ struct LimitRules {
     // A leader may append an empty entry, and a log may start with a sentinel.
     guard length > writes + trace.usage.retries + 2 * leaders + 1 else { return }
     throw RaftFinding(
-      "reads-in-log",
+      .readsInLog,
       "The log grew to \(length.grouped) entries for \(writes.counted("write")) and \(readCount.counted("read")).",
       question:
         "How can a leader confirm that it still leads, without appending an entry? See section 8 of the Raft paper."
@@ -149,19 +149,19 @@ struct LimitRules {
   private func checkEfficiency() throws(RaftFinding) {
     if let messages = perOperation(trace.usage.messages), messages > Self.messagesPerOperation {
       throw RaftFinding(
-        "too-many-messages",
+        .tooManyMessages,
         "The nodes sent each other \(messages.short(2)) messages per operation, and the limit is \(Self.messagesPerOperation.shortest).",
         question: "Can one round of messages carry all requests that arrived since the previous round?")
     }
     if let bytes = perOperation(trace.usage.bytes), bytes > Self.bytesPerOperation {
       throw RaftFinding(
-        "too-many-bytes",
+        .tooManyBytes,
         "The nodes sent each other \(bytes.short(0)) bytes per operation, and the limit is \(Self.bytesPerOperation.shortest).",
         question: "Does the leader send entries that a follower already has, or that are still in flight?")
     }
     guard let latency, latency > options.timeout * Self.medianLatency else { return }
     throw RaftFinding(
-      "too-slow",
+      .tooSlow,
       "The median latency was \(latency.short), and the limit is \((options.timeout * Self.medianLatency).short).",
       question: "Does a request wait for the next heartbeat, even if no round of messages is under way?")
   }

@@ -67,7 +67,7 @@ struct ProgressRules {
       guard let debt = debts[node], time - debt.since > options.patience else { continue }
       let (name, deadline) = (trace.nodes[node], debt.since + options.patience)
       throw RaftFinding(
-        "follower-behind",
+        .followerBehind,
         "\(name) did not catch up with the leader \(trace.nodes[debt.leader]) within \(options.patience.short).",
         "The leader had entry \(debt.entry.index) of term \(debt.entry.term) at \(debt.since.seconds).",
         "\(name) still lacked the entry at \(deadline.seconds), although the two nodes were connected.",

@@ -3,7 +3,7 @@ import EddyRaftLab
 // The options of the Raft lab.
 
 extension PlanOption {
-  static let ofRaft = [raft, electionTimeout, snapshotEntries, clientRetries, noServices]
+  package static let ofRaft = [raft, electionTimeout, snapshotEntries, clientRetries, noServices]
 
   private static let requirements = OptionFormat<[RaftRequirement]>.list(of: .choice)
 

@@ -12,17 +12,13 @@ final class ScheduleSweep {
     var finding: SweepFinding
     var end: Job.End
 
-    private static let limitAnomalies: Set<Substring> = [
-      "needless-election", "too-many-messages", "too-many-bytes", "too-slow", "reads-in-log",
-      "directory-too-large", "follower-behind",
-    ]
-
     /// The names of a failure's anomalies, without the notes that follow them.
     var symptom: Substring { finding.text.prefix { $0 != ";" } }
 
     /// Whether the node was only too slow or too wasteful.
     var isMissedLimit: Bool {
-      finding.kind == .failing && symptom.split(separator: ", ").allSatisfy(Self.limitAnomalies.contains)
+      finding.kind == .failing
+        && symptom.split(separator: ", ").allSatisfy { RaftLimit(rawValue: String($0)) != nil }
     }
   }
 
