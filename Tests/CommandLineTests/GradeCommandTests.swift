@@ -213,6 +213,24 @@ import Testing
     #expect((size > 2_000_000) == isUsers)
   }
 
+  @Test(arguments: [true, false])
+  func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
+    if isUsers { _ = try write("log", Data()) }
+    let program = """
+      import os
+      os.chdir("\(directory.path)")
+      if os.path.exists("log") and not os.path.exists("log.1"):
+          os.rename("log", "log.1")
+          with open("big", "wb") as file: file.write(os.urandom(3_200_000))
+      else:
+          open("log", "w").close()
+      """
+    let challenges = #"[{"challenge": "1", "points": 1}]"#
+    let plan = #"{"runs": 2, "disk": 2, "challenges": \#(challenges)}"#
+    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("rotating", program) + "/node.py")
+    #expect(FileManager.default.fileExists(atPath: directory.path + "/log.1") == isUsers)
+  }
+
   @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))

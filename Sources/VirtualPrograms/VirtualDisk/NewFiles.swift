@@ -1,17 +1,26 @@
 import EddyProcess
 import EddyVirtualKernel
 
-/// Reports the regular files that the programs of a run create on the host file system.
+/// Reports the regular files that the programs of a run create or rename on the host file system.
 package struct NewFiles {
-  /// Gets each real path that such a file is given, and whether a file from before the run had that path.
-  package typealias Observer = (_ path: String, _ inode: UInt64, _ isReplacement: Bool) -> Void
+  /// A path that a file has been given.
+  package struct Name {
+    package let path: String
+    package let inode: UInt64
+    /// Whether a file from before the run had this path.
+    package let isReplacement: Bool
+    /// The previous path of a file from before the run; nil if the run has created the file.
+    package let origin: String?
+  }
 
   /// Set before the first run, and never again.
-  nonisolated(unsafe) package static var observer: Observer?
+  nonisolated(unsafe) package static var observer: ((Name) -> Void)?
 
   private var files: Set<FileID> = []
   /// The real paths of old files that the run has tried to remove or rename. A new file at such a path replaces an old file.
   private var oldPaths: Set<String> = []
+  /// The path at which each such old file was last seen.
+  private var origins: [FileID: String] = [:]
 
   mutating func created(_ file: FileStatus, at path: String) {
     guard Self.observer != nil else { return }
@@ -25,9 +34,10 @@ package struct NewFiles {
       let real = Paths.real(path)
     else { return }
     oldPaths.insert(real)
+    origins[file.id] = real
   }
 
-  /// Takes a path that was renamed or linked. Files that existed before the run are ignored.
+  /// Takes a path that was renamed or linked.
   func named(_ file: FileStatus, _ path: String) {
     if file.isDirectory, !files.isEmpty {
       for entry in FileSystem.files(below: path, limit: 100_000, skips: { _, _ in false }).files
@@ -35,10 +45,12 @@ package struct NewFiles {
         named(entry.info, entry.path)
       }
     }
+    let isNew = files.contains(file.id)
     // On the host, a path in a node's private mount leads to another file, or to none.
-    guard files.contains(file.id), let real = Paths.real(path), FileStatus(real)?.id == file.id else {
-      return
-    }
-    Self.observer?(real, file.inode, oldPaths.contains(real))
+    guard isNew || origins[file.id] != nil, let real = Paths.real(path), FileStatus(real)?.id == file.id
+    else { return }
+    let origin = isNew ? nil : origins[file.id]
+    Self.observer?(
+      Name(path: real, inode: file.inode, isReplacement: oldPaths.contains(real), origin: origin))
   }
 }

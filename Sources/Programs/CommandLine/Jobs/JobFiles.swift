@@ -33,15 +33,23 @@ struct JobFiles {
 
   /// Makes this process, which is a job, print the lines that ``take(_:)`` reads.
   static func startReporting(to console: Console) {
-    NewFiles.observer = { path, inode, isReplacement in
-      guard !path.hasPrefix(Runner.dataDirectoryPrefix) else { return }
-      console.pass("{\"created\":\(RawJSON(string: path)),\"inode\":\(inode),\"replaces\":\(isReplacement)}")
+    NewFiles.observer = { name in
+      guard !name.path.hasPrefix(Runner.dataDirectoryPrefix) else { return }
+      let origin = name.origin.map { ",\"origin\":\(RawJSON(string: $0))" } ?? ""
+      console.pass(
+        "{\"created\":\(RawJSON(string: name.path)),\"inode\":\(name.inode),\"replaces\":\(name.isReplacement)\(origin)}"
+      )
     }
   }
 
-  /// Returns whether the line reports a new file.
+  /// Returns whether the line reports a new or renamed file.
   func take(_ fields: JSONFields) -> Bool {
     guard let path = fields.text("created"), let inode = fields.number("inode") else { return false }
+    if let origin = fields.text("origin") {
+      // A file of the user stays the user's under another name.
+      let known = created.inodes[origin] ?? earlier.inodes[origin]
+      guard known == inode, earlier.newPaths.contains(origin) else { return true }
+    }
     created.inodes[path] = inode
     if fields.value("replaces") != true { earlier.newPaths.insert(path) }
     return true

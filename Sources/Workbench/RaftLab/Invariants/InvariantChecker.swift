@@ -76,16 +76,9 @@ struct InvariantChecker {
 
   /// Whether a state that the node replaced at once may be from the middle of a handler.
   ///
-  /// In real time, Eddy reads many lines at once. Only the steps that handlers usually split count there: a new term, a
-  /// new snapshot, and the two halves of a checksum.
+  /// In real time, Eddy reads many lines at once. Only the steps that handlers usually split count there: a new term, and a new snapshot.
   private func isIntermediate(_ step: Transition, before next: RaftState) -> Bool {
     trace.isOrdered || step.new.term != step.old?.term && step.new.term == next.term
       || step.new.log?.snapshot != next.log?.snapshot || step.isRestart && step.new.term == 0
-      || isHalfUpdated(step.new.checksum, before: next.checksum)
-  }
-
-  private func isHalfUpdated(_ checksum: RaftState.Checksum?, before next: RaftState.Checksum?) -> Bool {
-    guard let checksum, checksum != next else { return false }
-    return next == nil || next?.index == checksum.index || next?.text == checksum.text
   }
 }
