@@ -46,6 +46,11 @@ import Testing
     #expect(TraceScript(script + "3000 n2 log=3:1", end: 9000).results(.replication).validity == .valid)
   }
 
+  @Test func aSlowFollowerDoesNotHideAMissingLeader() {
+    let script = TraceScript(TraceScript.election + "n0 log=3:1\n4000 n0 role=follower", end: 9000)
+    #expect(names(script.results(.replication)) == ["follower-behind", "no-leader"])
+  }
+
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
     #expect(TraceScript("").results(.elections).reason?.contains("logged no state line") == true)
     #expect(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log=") == true)

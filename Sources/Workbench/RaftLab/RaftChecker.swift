@@ -30,9 +30,9 @@ package struct RaftChecker {
     }
     guard !options.isOff, options.isLab || !trace.changes.isEmpty || trace.gap != nil else { return results }
     let coverage = RaftCoverage(trace, options)
-    var finding = brokenRule(coverage)
+    var findings = brokenRule(coverage).map { [$0] } ?? []
     guard !trace.hasServices || options.isLab || coverage.hasVotes else {
-      results.evidence.warnings += (finding.map { [$0] } ?? []).map {
+      results.evidence.warnings += findings.map {
         "If the services are one Raft group, they broke a rule (\($0.name)): \($0.facts[0]) To make this a failure, log vote= too."
       }
       return results
@@ -46,12 +46,12 @@ package struct RaftChecker {
       details["situations"] = .object(
         JSONObject(RaftSituations.all.map { ($0.situation.rawValue, JSONValue(situations[$0.situation])) }))
       if coverage.gaps.isEmpty {
-        finding = finding ?? missedRequirement(limits, results.workload)
+        if findings.isEmpty { findings = missedRequirements(limits, results.workload) }
         for item in limits.gaps + situations.evidence(for: options) { results.evidence.add(item) }
       }
     }
     results.raft = CheckResult(
-      finding == nil ? .valid : .invalid, details: details, anomalies: finding.map { [$0.anomaly] } ?? [])
+      findings.isEmpty ? .valid : .invalid, details: details, anomalies: findings.map(\.anomaly))
     results.raft?.remark =
       coverage.remark
       ?? (hasClients || !options.isLab ? nil : "The run had no clients, so only Raft states were checked.")
@@ -78,22 +78,23 @@ package struct RaftChecker {
     return finding
   }
 
-  private func missedRequirement(_ limits: LimitRules, _ workload: CheckResult) -> RaftFinding? {
-    do {
-      if options.requires(.replication) {
-        let examples = workload.anomalies.flatMap(\.examples)
-        if trace.isOrdered, let finding = examples.lazy.compactMap(clients.deposedLeader).first {
-          return finding
-        }
-        try FailedCASRule.check(history)
+  private func missedRequirements(_ limits: LimitRules, _ workload: CheckResult) -> [RaftFinding] {
+    if options.requires(.replication) {
+      let examples = workload.anomalies.flatMap(\.examples)
+      if trace.isOrdered, let finding = examples.lazy.compactMap(clients.deposedLeader).first {
+        return [finding]
       }
-      // A wrong answer matters more than a late one.
-      guard workload.validity != .invalid else { return nil }
-      try ProgressRules.check(trace, history, options)
+      do { try FailedCASRule.check(history) } catch { return [error] }
+    }
+    // A wrong answer matters more than a late one.
+    guard workload.validity != .invalid else { return [] }
+    let progress = ProgressRules.findings(trace, history, options)
+    guard progress.allSatisfy(\.isMissedLimit) else { return progress }
+    do {
       try limits.check()
-      return nil
+      return progress
     } catch {
-      return error
+      return progress + [error]
     }
   }
 }

@@ -32,6 +32,8 @@ struct RaftFinding: Error {
     self.question = question
   }
 
+  var isMissedLimit: Bool { RaftLimit(rawValue: name) != nil }
+
   /// The same finding at a time of a run, with the nodes' states at that time.
   func at(_ time: Instant, on node: Int, in trace: RaftTrace) -> RaftFinding {
     var finding = self

@@ -12,10 +12,19 @@ struct ProgressRules {
   private var leaderlessSince: Instant?
   /// By follower: an entry of the leader that the follower has lacked since a time.
   private var debts: [(entry: LogPosition, leader: Int, term: Int, since: Instant)?] = []
+  /// A follower that is too slow only misses a limit, so the check goes on after it.
+  private var slowFollower: RaftFinding?
 
-  static func check(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions) throws(RaftFinding) {
+  /// The first slow follower, and then the first other finding.
+  static func findings(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions) -> [RaftFinding] {
     var rules = ProgressRules(trace, options)
-    for period in CalmPeriod.all(of: trace, history, atLeast: options.timeout) { try rules.check(period) }
+    var failure: RaftFinding?
+    do {
+      for period in CalmPeriod.all(of: trace, history, atLeast: options.timeout) { try rules.check(period) }
+    } catch {
+      failure = error
+    }
+    return [rules.slowFollower, failure].compactMap(\.self)
   }
 
   private init(_ trace: RaftTrace, _ options: RaftLabOptions) {
@@ -59,14 +68,14 @@ struct ProgressRules {
     }
   }
 
-  private func checkDeadlines(of majority: [Int], at time: Instant) throws(RaftFinding) {
+  private mutating func checkDeadlines(of majority: [Int], at time: Instant) throws(RaftFinding) {
     if let since = leaderlessSince, time - since > options.patience {
       throw missingLeader(of: majority, since: since)
     }
-    for node in majority {
+    for node in majority where slowFollower == nil {
       guard let debt = debts[node], time - debt.since > options.patience else { continue }
       let (name, deadline) = (trace.nodes[node], debt.since + options.patience)
-      throw RaftFinding(
+      slowFollower = RaftFinding(
         .followerBehind,
         "\(name) did not catch up with the leader \(trace.nodes[debt.leader]) within \(options.patience.short).",
         "The leader had entry \(debt.entry.index) of term \(debt.entry.term) at \(debt.since.seconds).",
