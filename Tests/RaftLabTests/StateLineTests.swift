@@ -34,7 +34,10 @@ import Testing
     }
   }
 
-  @Test(arguments: [#"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)"])
+  @Test(arguments: [
+    #"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)", #""{\"k\": X}""#,
+    "Store { k: X }", "Map(1) { 1 => X }", #"{"k": ":(", "v": X}"#, "{'k': ':)', 'v': X}", "map[it's:X]",
+  ])
   func aStateMachineIsComparedAsAWhole(text: String) {
     func violation(_ other: String) -> String? {
       let lines = [("n0", "7"), ("n1", other)].map {
@@ -45,8 +48,8 @@ import Testing
     #expect(violation("7") == nil && violation("8") == "applied-differs")
   }
 
-  @Test(arguments: [true, false], [true, false])
-  func appliedAndStateMayHaveSeparateLines(isStateFirst: Bool, isOrdered: Bool) {
+  @Test(arguments: [true, false])
+  func appliedAndStateMayHaveSeparateLines(isStateFirst: Bool) {
     func violation(lastState: String) -> String? {
       // n1 applies two entries in separate handlers at the same time.
       let steps = [(100, "n0", 1, "a"), (110, "n0", 3, "c"), (120, "n1", 1, "a"), (120, "n1", 2, "b")]
@@ -54,9 +57,24 @@ import Testing
         let lines = ["\(time) \(node) state=\(state)\n", "\(time) \(node) applied=\(index)\n"]
         return isStateFirst ? lines : lines.reversed()
       }
-      return TraceScript(TraceScript.election + script.joined(), isOrdered: isOrdered).violation?.name
+      return TraceScript(TraceScript.election + script.joined()).violation?.name
     }
     #expect(violation(lastState: "c") == nil && violation(lastState: "d") == "applied-differs")
+  }
+
+  @Test func aLoggersSuffixIsNotPartOfTheChecksum() {
+    let lines = ["n0", "n1"].map { #"\#($0) role=follower applied=1 state=Beef {"node": "\#($0)"}"# + "\n" }
+    #expect(TraceScript(TraceScript.election + lines.joined()).violation == nil)
+  }
+
+  /// In real time, lines have the same time if Eddy reads them at once, even if they come from different handlers.
+  @Test func inRealTimeSeparateLinesAreNotPaired() {
+    let lines = "100 n0 applied=1\n110 n0 state=a\n110 n0 applied=2\n120 n0 state=b\n"
+    let script = TraceScript(TraceScript.election + lines, isOrdered: false)
+    #expect(script.results().validity == .valid)
+    #expect(script.results().conclusion.contains("state= was not compared"))
+    let trace = script.trace
+    #expect(RaftTrace(header: trace.header, changes: trace.changes, nodes: trace.nodes) == trace)
   }
 
   @Test func aVerdictSaysThatInferredLogsWereNotCompared() {

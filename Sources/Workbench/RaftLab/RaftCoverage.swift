@@ -18,7 +18,7 @@ struct RaftCoverage {
       ("vote=", trace.nodes { $0.vote != nil }, .elections),
       ("log=", trace.nodes { $0.log != nil }, .replication),
       ("commit=", trace.nodes { $0.commit != nil }, .replication),
-      ("applied= and state=", trace.nodes { $0.checksum != nil }, .snapshots),
+      ("line with applied= and state=", trace.nodes { $0.checksum != nil }, .snapshots),
     ]
     let missing = fields.first { $0.nodes.count < cluster.group.count }
     hasVotes = !fields[1].nodes.isEmpty
@@ -53,11 +53,17 @@ struct RaftCoverage {
       remark =
         "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
     }
-    if trace.hasInferredLogs, gaps.isEmpty {
+    if trace.hasInferredLogs {
       let rule = RaftRule.logsDoNotMatch.rawValue
-      let sentence = "The Raft rule \(rule) was not checked, because a node logged last= instead of log=."
-      remark = remark.map { "\($0) \(sentence)" } ?? sentence
+      addRemark("The Raft rule \(rule) was not checked, because a node logged last= instead of log=.")
     }
+    if trace.hasSkippedChecksums {
+      addRemark("A node's state= was not compared, because applied= was not on the same line.")
+    }
+  }
+
+  private mutating func addRemark(_ sentence: String) {
+    if gaps.isEmpty { remark = remark.map { "\($0) \(sentence)" } ?? sentence }
   }
 
   /// The highest commit index, if no log reaches it. A sentinel entry may account for a difference of one.

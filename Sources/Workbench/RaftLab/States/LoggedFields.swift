@@ -15,6 +15,8 @@ struct LoggedFields {
   private(set) var snapshot = LogPosition.zero
   private var ends: [LogPosition]?
   private var applied: Int?
+  /// Whether a `state=` was skipped, because it may belong to the previous or to the next `applied=`.
+  private(set) var hasSkippedState = false
   /// The time of a line with a new `applied=` that no `state=` has followed yet.
   private var loneAppliedTime: Instant?
   /// The time of a line with `state=` but without `applied=`, and whether it completed the preceding `applied=`.
@@ -26,7 +28,9 @@ struct LoggedFields {
   private static let absent: Set = ["", "-", "none", "null", "nil", "<nil>", "undefined", "-1"]
 
   /// Takes the fields of a line. The other fields keep their values.
-  mutating func update(with line: StateLine, at time: Instant, nodes: [String]) throws(Unreadable) {
+  ///
+  /// - Parameter time: When the node printed the line; nil in real time, where only the time of reading is known.
+  mutating func update(with line: StateLine, at time: Instant?, nodes: [String]) throws(Unreadable) {
     let old = state
     if line[.role] != nil { state.role = line.role ?? .follower }
     if let text = line[.term] { state.term = try Self.number(text, .term) }
@@ -53,16 +57,19 @@ struct LoggedFields {
   }
 
   /// Pairs `state=` with `applied=`. A handler may print the two fields on separate lines, in either order.
-  private mutating func updateChecksum(with line: StateLine, at time: Instant) throws(Unreadable) {
+  private mutating func updateChecksum(with line: StateLine, at time: Instant?) throws(Unreadable) {
     let previous = applied
     if let text = line[.applied] { applied = try Self.number(text, .applied) }
     if let text = line[.state].map(Self.shortened) {
-      if let applied {
-        if line.hasIncompleteState { throw Unreadable(field: .state, expected: "a value on one line") }
+      loneState = line[.applied] == nil ? time.map { (text, $0, loneAppliedTime == $0) } : nil
+      loneAppliedTime = nil
+      guard let applied else { return }
+      if line.hasIncompleteState { throw Unreadable(field: .state, expected: "a value on one line") }
+      if line[.applied] == nil, time == nil {
+        hasSkippedState = true
+      } else {
         state.checksum = RaftState.Checksum(index: applied, text: text)
       }
-      loneState = line[.applied] == nil ? (text, time, loneAppliedTime == time) : nil
-      loneAppliedTime = nil
     } else if let applied, applied != previous {
       loneAppliedTime = time
       guard let lone = loneState.take(), lone.time == time else { return }

@@ -87,11 +87,12 @@ package struct RaftRecorder {
     }
     let previousLast = process.fields.last
     do {
-      try process.fields.update(with: line, at: time, nodes: trace.nodes)
+      try process.fields.update(with: line, at: trace.isOrdered ? time : nil, nodes: trace.nodes)
     } catch {
       stop(because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)")
       return nil
     }
+    if process.fields.hasSkippedState { trace.hasSkippedChecksums = true }
     process.state = process.fields.state
     if process.state.log == nil, let log = inferLog(from: process.fields, after: previousLast) {
       process.state.log = log

@@ -16,6 +16,7 @@ extension RaftTrace {
       "busiest-link": JSONValue(usage.busiestLink), "retries": JSONValue(usage.retries),
     ]
     if hasInferredLogs { object["inferred-logs"] = true }
+    if hasSkippedChecksums { object["skipped-checksums"] = true }
     object["directory-size"] = usage.directorySize.map { JSONValue($0) }
     object["service-call"] = usage.serviceCall.map { .string($0) }
     object["gap"] = gap.map { .string($0) }
@@ -30,6 +31,7 @@ extension RaftTrace {
     isOrdered = header["ordered"] == true
     hasServices = header["services"] == true
     hasInferredLogs = header["inferred-logs"] == true
+    hasSkippedChecksums = header["skipped-checksums"] == true
     end = header["end"]?.instant ?? .zero
     ignoredLine = header["ignored-line"]?.text
     gap =

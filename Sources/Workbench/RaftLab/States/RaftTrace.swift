@@ -42,6 +42,8 @@ package struct RaftTrace: Equatable, Sendable {
   package var hasServices = false
   /// Whether a node logged only its last entry, so that the earlier entries of its log are inferred.
   package var hasInferredLogs = false
+  /// Whether a node logged `state=` without `applied=` in real time, so that the index is unknown.
+  package var hasSkippedChecksums = false
   /// When the run ended.
   package var end = Instant.zero
   /// Why ``changes`` ends before the run does; nil if it is complete.

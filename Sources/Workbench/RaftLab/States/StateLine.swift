@@ -16,7 +16,7 @@ struct StateLine {
     guard line.contains(UInt8(ascii: "=")) else { return nil }
     let bytes = line.contains(Self.escape) ? Self.withoutColors(line) : Array(line)
     var position = 0
-    while let equals = bytes[position...].firstIndex(of: UInt8(ascii: "=")) {
+    while fields.count <= Self.mostFields, let equals = bytes[position...].firstIndex(of: UInt8(ascii: "=")) {
       let start = bytes[position..<equals].lastIndex { !$0.isInName }.map { $0 + 1 } ?? position
       guard let field = Self.field(named: bytes[start..<equals]) else {
         rest += bytes[position...equals]
@@ -25,11 +25,12 @@ struct StateLine {
       }
       let text = bytes[(equals + 1)...]
       let value: ArraySlice<UInt8>
-      if field == .state, let collection = Self.collection(in: text) {
-        hasIncompleteState = collection.endOfBrackets == nil
-        value = text[..<(collection.endOfBrackets ?? text.endIndex)]
+      if field == .state, FieldValue.isCollection(text) {
+        let collection = FieldValue.collection(atStartOf: text)
+        hasIncompleteState = collection == nil
+        value = collection ?? text
       } else {
-        value = Self.value(atStartOf: text, isList: field == .log || field == .state)
+        value = FieldValue.plain(atStartOf: text, isList: field == .log || field == .state)
       }
       fields.append((field, String(decoding: value, as: UTF8.self)))
       rest += bytes[position..<start]
@@ -42,7 +43,7 @@ struct StateLine {
   subscript(field: Field) -> String? { fields.last { $0.field == field }?.value }
 
   /// Whether a field has two values, as when a line shows the node's term and the term of a message.
-  var isAmbiguous: Bool { fields.count > 64 || fields.contains { self[$0.field] != $0.value } }
+  var isAmbiguous: Bool { fields.count > Self.mostFields || fields.contains { self[$0.field] != $0.value } }
 
   /// The role; nil if the line has none, or a role that Raft does not have. `Role.LEADER` and `StateLeader` are leaders too.
   var role: RaftState.Role? {
@@ -67,41 +68,12 @@ struct StateLine {
     "trace", "debug", "info", "warn", "warning", "root", "raft", "state", "node", "time", "ts", "level",
     "msg",
   ]
+  private static let mostFields = 64
   private static let escape: UInt8 = 0x1B
   private static let names = Field.allCases.map { (bytes: Array($0.rawValue.utf8), field: $0) }
 
   private static func field(named name: ArraySlice<UInt8>) -> Field? {
     names.first { $0.bytes.count == name.count && $0.bytes.elementsEqual(name) { $0 == $1 | 0x20 } }?.field
-  }
-
-  /// A value in quotes or brackets, or else up to the next separator. A comma before a digit continues a list.
-  private static func value(atStartOf bytes: ArraySlice<UInt8>, isList: Bool) -> ArraySlice<UInt8> {
-    // As Rust prints an optional value.
-    let bytes = bytes.starts(with: "Some(".utf8) ? bytes.dropFirst(5) : bytes
-    if let first = bytes.first, "\"'[".utf8.contains(first) {
-      let closing = first == UInt8(ascii: "[") ? UInt8(ascii: "]") : first
-      // The quote ends the JSON string that holds the fields.
-      if closing == first, bytes.dropFirst().first.map("},".utf8.contains) ?? true { return bytes.prefix(0) }
-      return bytes.dropFirst().prefix { $0 != closing }
-    }
-    var end = bytes.startIndex
-    while end < bytes.endIndex, !bytes[end].endsValue {
-      if bytes[end] == UInt8(ascii: ",") {
-        let next = bytes[(end + 1)...].drop { $0 == UInt8(ascii: " ") }
-        guard isList, next.first?.isDigit == true else { break }
-        end = next.startIndex
-      }
-      end += 1
-    }
-    // The value may end a sentence or a prefix.
-    if end > bytes.startIndex, ":.".utf8.contains(bytes[end - 1]) { end -= 1 }
-    return bytes[..<end]
-  }
-
-  /// The text from the opening bracket on, if the text starts with a collection such as `{"k": [1, 2]}` or `map[k:1]`.
-  private static func collection(in text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
-    let afterName = text.drop { $0.isInName || $0 == UInt8(ascii: "&") }
-    return afterName.first.map("{[(".utf8.contains) == true ? afterName : nil
   }
 
   /// The line without ANSI color sequences.
@@ -115,27 +87,11 @@ struct StateLine {
   }
 }
 
-extension ArraySlice<UInt8> {
-  /// The index after the bracket that closes the first byte; nil if no bracket does.
-  fileprivate var endOfBrackets: Int? {
-    var depth = 0
-    return firstIndex { byte in
-      if "{[(".utf8.contains(byte) { depth += 1 }
-      if "}])".utf8.contains(byte) { depth -= 1 }
-      return depth == 0
-    }.map { $0 + 1 }
-  }
-}
-
 extension UInt8 {
-  fileprivate var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
-  fileprivate var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 }
+  var isDigit: Bool { self &- UInt8(ascii: "0") < 10 }
+  var isLetter: Bool { (self | 0x20) &- UInt8(ascii: "a") < 26 }
   fileprivate var isInWord: Bool { isInName || self >= 0x80 }
 
   /// So `last_term=`, `prev-term=` and `message.term=` are not the field `term`.
-  fileprivate var isInName: Bool { isLetter || isDigit || "_-.".utf8.contains(self) }
-
-  fileprivate var endsValue: Bool {
-    !isLetter && !isDigit && (self <= UInt8(ascii: " ") || "\"';)]}|\\".utf8.contains(self))
-  }
+  var isInName: Bool { isLetter || isDigit || "_-.".utf8.contains(self) }
 }

@@ -1,0 +1,80 @@
+/// Finds where the value of a field ends in a state line, as different languages print values.
+enum FieldValue {
+  typealias Text = ArraySlice<UInt8>
+
+  /// A value in quotes or brackets, or else up to the next separator. A comma before a digit continues a list.
+  static func plain(atStartOf text: Text, isList: Bool) -> Text {
+    // As Rust prints an optional value.
+    let text = text.starts(with: "Some(".utf8) ? text.dropFirst(5) : text
+    if text.first == UInt8(ascii: "[") { return text.dropFirst().prefix { $0 != UInt8(ascii: "]") } }
+    if text.first?.isQuote == true {
+      // The quote ends the JSON string that holds the fields.
+      if text.dropFirst().first.map("},".utf8.contains) ?? true { return text.prefix(0) }
+      return text[..<closingQuote(of: text)].dropFirst()
+    }
+    var end = text.startIndex
+    while end < text.endIndex, !text[end].endsValue {
+      if text[end] == UInt8(ascii: ",") {
+        let next = text[(end + 1)...].drop { $0 == UInt8(ascii: " ") }
+        guard isList, next.first?.isDigit == true else { break }
+        end = next.startIndex
+      }
+      end += 1
+    }
+    // The value may end a sentence or a prefix.
+    if end > text.startIndex, ":.".utf8.contains(text[end - 1]) { end -= 1 }
+    return text[..<end]
+  }
+
+  /// Whether the text starts with a collection, such as `{"k": [1, 2]}`, `map[k:1]` or `Store { k: 1 }`.
+  static func isCollection(_ text: Text) -> Bool { brackets(in: text).first?.opensBracket == true }
+
+  /// The collection with its type's name; nil if the text ends before the collection does.
+  static func collection(atStartOf text: Text) -> Text? {
+    let brackets = brackets(in: text)
+    // Go prints strings without quotes, so an apostrophe may have no partner.
+    let end = end(ofBrackets: brackets, skipsStrings: true) ?? end(ofBrackets: brackets, skipsStrings: false)
+    return end.map { text[..<$0] }
+  }
+
+  /// The text after the name of a type.
+  private static func brackets(in text: Text) -> Text {
+    let afterName = text.drop { $0.isInName || $0 == UInt8(ascii: "&") }
+    // Node.js prints the size, as in `Map(1) { 1 => 2 }`.
+    let afterSize = afterName.drop { $0.isDigit || "()".utf8.contains($0) }
+    let isType = text.first.map { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) } == true
+    return isType && afterSize.starts(with: " { ".utf8) ? afterSize.dropFirst() : afterName
+  }
+
+  /// The index after the bracket that closes the first byte.
+  private static func end(ofBrackets text: Text, skipsStrings: Bool) -> Int? {
+    var (index, depth) = (text.startIndex, 0)
+    while index < text.endIndex {
+      if text[index].opensBracket { depth += 1 }
+      if text[index].closesBracket { depth -= 1 }
+      if depth == 0 { return index + 1 }
+      if skipsStrings, text[index].isQuote { index = closingQuote(of: text[index...]) }
+      index += 1
+    }
+    return nil
+  }
+
+  /// The index of the quote that closes the first byte, or else the end of the text. A backslash escapes a quote.
+  private static func closingQuote(of text: Text) -> Int {
+    var index = text.startIndex + 1
+    while index < text.endIndex, text[index] != text.first {
+      index += text[index] == UInt8(ascii: "\\") ? 2 : 1
+    }
+    return min(index, text.endIndex)
+  }
+}
+
+extension UInt8 {
+  fileprivate var isQuote: Bool { "\"'".utf8.contains(self) }
+  fileprivate var opensBracket: Bool { "{[(".utf8.contains(self) }
+  fileprivate var closesBracket: Bool { "}])".utf8.contains(self) }
+
+  fileprivate var endsValue: Bool {
+    !isLetter && !isDigit && (self <= UInt8(ascii: " ") || "\"';)]}|\\".utf8.contains(self))
+  }
+}
