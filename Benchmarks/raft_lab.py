@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures whether correct nodes pass the Raft lab, and how often the lab finds each planted bug.
 
-Writes docs/internals/benchmarks/raft-lab.md, and uses the `eddy` on PATH.
+Writes docs/internals/benchmarks/raft-lab.md, and uses the `eddy` and `eddy-node` on PATH.
 """
 
 import argparse
@@ -11,10 +11,12 @@ import re
 import runpy
 import subprocess
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
-from raft_schedules import REFERENCE, ROOT, STEPS, schedules
+from raft_schedules import REFERENCE, ROOT, STEPS, Schedule, schedules
 
 PAGE = ROOT / "docs/internals/benchmarks/raft-lab.md"
 # The schedules were tuned on seeds below 100.
@@ -28,40 +30,41 @@ planted bugs. `make raft-lab-figures` generates the page. It takes each schedule
 `eddy challenge raft-N --list`, and runs them on `Tests/RaftLab/reference.py`. All seeds count up from {first_seed}, and
 none of them was used to tune the schedules.
 
-Measured with Eddy {version} and Python {python}, one run at a time, on {cpu}.
+Measured with Eddy {version} and Python {python} on {cpu}.
 
 ## Correct nodes
 
-Each cell counts the runs that passed. The reference runs as many seeds of each schedule as the step does, and the CPU
-time is for these runs, including Eddy's share. The other nodes run {variant_seeds} seeds of each schedule:
+Each cell counts the runs that passed. The CPU time is for the reference node with the step's own number of seeds,
+including Eddy's share. `eddy-node` runs {daemon_seeds} seeds of each schedule. The reference and its variants run
+{variant_seeds} seeds:
 
 - `pre-vote` adds pre-vote, check-quorum and an empty entry at the start of each term.
 - `heartbeat-only` sends entries only with heartbeats.
 - `step-N` lacks what the steps after step N teach.
 
-| step | schedules | reference | CPU time | `pre-vote` | `heartbeat-only` | `step-N` |
-| --- | --- | --- | --- | --- | --- | --- |
+| step | schedules | CPU time | `eddy-node` | reference | `pre-vote` | `heartbeat-only` | `step-N` |
+| --- | --- | --- | --- | --- | --- | --- | --- |
 {correct}
 
 ## Planted bugs
 
-Each bug is a switch of the reference node, and runs on the schedule that aims at it.
+Each bug is a switch of the reference node. The whole step runs {attempts} times, each time with other seeds, and stops
+at its first failure.
 
-- **Seeds** counts the seeds in which the expected anomaly is reported first. Other findings are in parentheses.
-- **Per step** estimates the chance that the schedule finds the bug within the step: 1 - (1 - p)^n, where p is the
-  measured share of seeds, and n is the schedule's number of seeds.
-- **First failure** is the schedule at which one run of the whole step stopped, with the anomaly if it differs.
+- **Failed** counts the attempts in which the step failed.
+- **Named** counts the attempts in which the expected anomaly was reported first. Other findings are in parentheses.
+- **Found by** is the schedule that failed most often.
 
-| step | switch | the node | expected anomaly | schedule | seeds | n | per step | first failure |
-| --- | --- | --- | --- | --- | --- | --- | --- | --- |
+| step | switch | the node | expected anomaly | failed | named | found by |
+| --- | --- | --- | --- | --- | --- | --- |
 {bugs}
 
 ## Limits
 
-- The samples are small, so the estimates are rough. For more seeds, pass `--bug-seeds` and `--variant-seeds` to
-  `Benchmarks/raft_lab.py`.
+- For larger samples, pass `--attempts`, `--variant-seeds` and `--daemon-seeds` to `Benchmarks/raft_lab.py`.
 - The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find. For
-  example, `reelection` and `old-replies` choose the leader by pausing its voters, which does not work with pre-vote.
+  example, `reelection`, `old-replies` and `crossing-snapshots` choose the leader by pausing its voters, which does not
+  work with pre-vote.
 - A run counts as passed even if a required situation did not occur in it, because a step needs each situation in only
   one seed.
 """
@@ -82,39 +85,47 @@ def tally(findings: list[str | None], expected: str | None) -> str:
     return f"{findings.count(expected)} of {len(findings)}" + "".join(f" ({n} `{name}`)" for name, n in others.items())
 
 
-def passes(step: int, switches: list[str], seeds: int | None = None) -> str:
-    runs = (schedule.run(switches, FIRST_SEED, seeds or schedule.seed_count) for schedule in schedules(step).values())
-    return tally([finding for findings in runs for finding in findings], None)
-
-
-def correct_rows(seeds: int) -> Iterator[list[object]]:
-    for step in STEPS:
-        start = cpu_time()
-        reference = passes(step, [])
-        cost = cpu_time() - start
-        yield [
-            step, len(schedules(step)), reference, f"{cost:.0f} s", passes(step, ["pre-vote"], seeds),
-            passes(step, ["heartbeat-only"], seeds), passes(step, [f"step-{step}"], seeds) if 2 <= step <= 6 else "",
-        ]
-
-
-def first_failure(step: int, switch: str, expected: str) -> str:
+def step_cost(step: int) -> str:
+    start = cpu_time()
     for schedule in schedules(step).values():
-        for seed in range(FIRST_SEED, FIRST_SEED + schedule.seed_count):
+        schedule.run([], FIRST_SEED, schedule.seed_count)
+    return f"{cpu_time() - start:.0f} s"
+
+
+def correct_row(step: int, variant_seeds: int, daemon_seeds: int) -> list[object]:
+    def passes(run: Callable[[Schedule], list[str | None]]) -> str:
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            return tally([finding for found in pool.map(run, schedules(step).values()) for finding in found], None)
+
+    def variant(*switches: str) -> str:
+        return passes(lambda schedule: schedule.run(list(switches), FIRST_SEED, variant_seeds))
+
+    return [
+        step, len(schedules(step)), step_cost(step),
+        passes(lambda schedule: schedule.run_eddy_node(FIRST_SEED, daemon_seeds)),
+        variant(), variant("pre-vote"), variant("heartbeat-only"), variant(f"step-{step}") if 2 <= step <= 6 else "",
+    ]
+
+
+def first_failure(step: int, switch: str, attempt: int) -> tuple[str, str] | None:
+    """The first failing schedule of a step and its finding. No two attempts share a seed of a schedule."""
+    for schedule in schedules(step).values():
+        first_seed = FIRST_SEED + attempt * schedule.seed_count
+        for seed in range(first_seed, first_seed + schedule.seed_count):
             if finding := schedule.run([switch], seed, 1)[0]:
-                return f"`{schedule.name}`" + ("" if finding == expected else f": `{finding}`")
-    return "none"
+                return schedule.name, finding
+    return None
 
 
-def bug_rows(seeds: int) -> Iterator[list[object]]:
+def bug_rows(attempts: int) -> Iterator[list[object]]:
     for bug in runpy.run_path(str(REFERENCE.with_name("bugs.py")))["BUGS"]:
-        schedule = schedules(bug.step)[bug.schedule]
-        findings = schedule.run([bug.switch], FIRST_SEED, seeds)
-        chance = 1 - (1 - findings.count(bug.anomaly) / seeds) ** schedule.seed_count
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            results = list(pool.map(partial(first_failure, bug.step, bug.switch), range(attempts)))
+        failures = Counter(result[0] for result in results if result)
         yield [
-            bug.step, f"`{bug.switch}`", bug.description, f"`{bug.anomaly}`", f"`{bug.schedule}`",
-            tally(findings, bug.anomaly), schedule.seed_count, ">99%" if chance > 0.99 else f"{chance:.0%}",
-            first_failure(bug.step, bug.switch, bug.anomaly),
+            bug.step, f"`{bug.switch}`", bug.description, f"`{bug.anomaly}`", f"{failures.total()} of {attempts}",
+            tally([result[1] if result else None for result in results], bug.anomaly),
+            f"`{failures.most_common(1)[0][0]}`" if failures else "",
         ]
 
 
@@ -128,13 +139,15 @@ def table(rows: Iterable[list[object]]) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bug-seeds", type=int, default=10, help="seeds per bug (default: %(default)s)")
-    parser.add_argument("--variant-seeds", type=int, default=2, help="seeds per variant and schedule (default: %(default)s)")
+    parser.add_argument("--attempts", type=int, default=20, help="runs of the step per bug (default: %(default)s)")
+    parser.add_argument("--variant-seeds", type=int, default=5, help="seeds per variant and schedule (default: %(default)s)")
+    parser.add_argument("--daemon-seeds", type=int, default=50, help="seeds of eddy-node per schedule (default: %(default)s)")
     options = parser.parse_args()
     PAGE.write_text(TEXT.format(
-        first_seed=FIRST_SEED, variant_seeds=options.variant_seeds, python=platform.python_version(), cpu=cpu_name(),
+        first_seed=FIRST_SEED, python=platform.python_version(), cpu=cpu_name(), **vars(options),
         version=subprocess.check_output(["eddy", "--version"], text=True).strip(),
-        bugs=table(bug_rows(options.bug_seeds)), correct=table(correct_rows(options.variant_seeds)),
+        bugs=table(bug_rows(options.attempts)),
+        correct=table(correct_row(step, options.variant_seeds, options.daemon_seeds) for step in STEPS),
     ))
 
 

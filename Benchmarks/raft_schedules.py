@@ -1,4 +1,4 @@
-"""Runs the schedules of the Raft lab on the reference node, with the `eddy` on PATH."""
+"""Runs the schedules of the Raft lab on the reference node or `eddy-node`, with the programs on PATH."""
 
 import functools
 import json
@@ -21,14 +21,20 @@ class Schedule(NamedTuple):
     command: list[str]
 
     def run(self, switches: list[str], first_seed: int, count: int) -> list[str | None]:
-        """Returns, for each seed, the first anomaly or the reason for an Unknown verdict; None if there is neither."""
-        seeds = range(first_seed, first_seed + count)
+        """Runs the reference node."""
         directory = ["{dir}"] if self.step >= FIRST_STEP_WITH_DIRECTORY else []
         # `python3` may be a version manager's shim, which takes longer to start than the node.
-        command = [
-            *self.command, "--batch", "--seeds", f"{seeds[0]}..{seeds[-1]}",
-            "--bin", sys.executable, "--", str(REFERENCE), *switches, *directory,
-        ]
+        return self.run_program(sys.executable, [str(REFERENCE), *switches, *directory], first_seed, count)
+
+    def run_eddy_node(self, first_seed: int, count: int) -> list[str | None]:
+        workload = self.command[self.command.index("-w") + 1]
+        directory = ["--data-dir", "{dir}"] if self.step >= FIRST_STEP_WITH_DIRECTORY else []
+        return self.run_program("eddy-node", [workload, *directory], first_seed, count)
+
+    def run_program(self, program: str, arguments: list[str], first_seed: int, count: int) -> list[str | None]:
+        """Returns, for each seed, the first anomaly or the reason for an Unknown verdict; None if there is neither."""
+        seeds = range(first_seed, first_seed + count)
+        command = [*self.command, "--batch", "--seeds", f"{seeds[0]}..{seeds[-1]}", "--bin", program, "--", *arguments]
         result = subprocess.run(command, capture_output=True, text=True)
         lines = [json.loads(line) for line in result.stdout.splitlines()]
         if [line["ran"] for line in lines if "ran" in line] != list(seeds):
