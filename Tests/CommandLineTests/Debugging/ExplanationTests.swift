@@ -49,6 +49,14 @@ import Testing
     #expect(try project.text(of: "junit.xml").contains("Output: panic: the index is damaged"))
   }
 
+  @Test(arguments: ["\\n", ""]) func `an error follows the output that precedes it`(end: String) throws {
+    let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro']}")
+    try project.write(
+      "script", "for i in $(seq 30); do echo step $i; done; printf 'no database\(end)' >&2; exit 1")
+    let text = try project.eddy("simulate compose.yaml").text
+    #expect(text.contains("  | step 30\n  | no database\n"), "\(text)")
+  }
+
   @Test(arguments: [
     ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
     ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),

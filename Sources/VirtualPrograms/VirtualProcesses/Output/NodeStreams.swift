@@ -118,9 +118,9 @@ final class NodeStreams {
   }
 
   /// Takes the last lines of output and log, which have no newline.
-  func finish(_ line: (UnsafeRawBufferPointer) -> Void) {
+  func finish(line: (UnsafeRawBufferPointer) -> Void, logLine: (UnsafeRawBufferPointer) -> Void) {
     if case .complete(let bytes)? = outputLines.finish() { line(bytes) }
-    if case .complete(let bytes)? = errorLines.finish() { line(bytes) }
+    if case .complete(let bytes)? = errorLines.finish() { logLine(bytes) }
   }
 
   /// More than a pipe has room for: a program that runs on may fill it as fast as it is read.

@@ -79,7 +79,7 @@ final class OutputCollector {
       overlong: { overlong = overlong ?? .overlongLine(length: $0, limit: NodeStreams.maximumLineLength) },
       overlongLog: { unreported.errors.log.add(NodeStreams.note(onLineOf: $0)) },
       logLine: { log($0, from: .errors) })
-    if isLast { streams.finish { log($0, from: .output) } }
+    if isLast { streams.finish(line: { log($0, from: .output) }, logLine: { log($0, from: .errors) }) }
     guard node.mayRun else {
       unreported = UnreportedLines()
       return hasOutput
@@ -158,7 +158,8 @@ final class OutputCollector {
     guard !unreported.isEmpty else { return }
     let lines = unreported
     unreported = UnreportedLines()
-    for stream in [lines.session, lines.errors, lines.output] {
+    // The order between two pipes is unknown, but an error usually ends the output that leads to it.
+    for stream in [lines.session, lines.output, lines.errors] {
       if !stream.log.bytes.isEmpty { report(NodeEvent(.logged, bytes: stream.log.bytes)) }
       report(events: stream.events.bytes, of: session)
     }
