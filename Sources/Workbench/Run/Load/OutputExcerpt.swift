@@ -9,18 +9,24 @@ package struct OutputExcerpt {
   package static let crashTime = Duration.milliseconds(500)
   package static let lastLineCount = 10
   private static let reasonLineCount = 8
+  private static let frameLineCount = 4
 
   /// The latest panic or exception, and the lines from there on.
   private struct Reason {
     var finder: CrashLogLines
     var time = Instant.zero
     var lines: [String] = []
+    /// The number of the first of ``lines``.
+    var start: Int?
 
-    mutating func take(_ line: String, at now: Instant) {
+    /// - Parameter frame: The lines right before this line that belong to it.
+    mutating func take(_ line: String, after frame: [String], at now: Instant) {
       let before = finder.number
       finder.take(line)
-      if finder.number != before { (lines, time) = ([], now) }
-      if finder.number != nil, lines.count < reasonLineCount { lines.append(line) }
+      if let number = finder.number, number != before {
+        (lines, start, time) = (frame, number - frame.count, now)
+      }
+      if start != nil, lines.count < reasonLineCount { lines.append(line) }
     }
   }
 
@@ -29,22 +35,31 @@ package struct OutputExcerpt {
   private var reasonOfSignal = Reason(finder: CrashLogLines(isKilled: true))
   private var last: [String] = []
   private var count = 0
+  /// The innermost frame of a Python traceback, which comes right before the exception.
+  private var frame: [String] = []
+  private var isInShadowBytes = false
 
   package init() {}
 
   package mutating func take(_ line: String, at time: Instant) {
+    // AddressSanitizer ends its report with 30 lines that say nothing about the program's code.
+    isInShadowBytes =
+      line.hasPrefix("Shadow byte") || isInShadowBytes && (line.hasPrefix(" ") || line.hasPrefix("=>"))
+    guard !isInShadowBytes else { return }
     count += 1
     if last.count == Self.lastLineCount { last.removeFirst() }
     last.append(line)
-    reasonOfExit.take(line, at: time)
-    reasonOfSignal.take(line, at: time)
+    reasonOfExit.take(line, after: frame, at: time)
+    reasonOfSignal.take(line, after: frame, at: time)
+    let continuesFrame = line.hasPrefix("    ") && (1..<Self.frameLineCount).contains(frame.count)
+    frame = line.hasPrefix("  File \"") ? [line] : continuesFrame ? frame + [line] : []
   }
 
   /// The lines for a program that has ended at a time.
   package func lines(after ending: CommandRun.Ending, at time: Instant) -> [String] {
     let reason = if case .broken = ending { reasonOfSignal } else { reasonOfExit }
     let firstOfLast = count - last.count
-    guard let start = reason.finder.number, start < firstOfLast, time - reason.time <= Self.crashTime else {
+    guard let start = reason.start, start < firstOfLast, time - reason.time <= Self.crashTime else {
       return last
     }
     let head = reason.lines.prefix(firstOfLast - start)
