@@ -72,6 +72,7 @@ import Testing
     let empty = try open(["latest"], [])
     #expect(empty.code == 255)
     #expect(empty.text.contains("cannot find the run latest") && empty.text.contains("contains no runs"))
+    #expect(empty.text.contains("--store"))
     try makeStore()
     let result = try open(["kafka"], [])
     #expect(result.code == 255)

@@ -80,7 +80,7 @@ struct DebugCommand: ParsableCommand {
     }
     let breakpoints = try breakpoints(of: replay)
     let console = Console()
-    let session = try replay.enterProject(console).prepare(console)
+    let session = try replay.prepare(console)
     for line in replay.differences(in: session.runner.target, nil) { console.print(line) }
     let plan = try session.planner.plan()
     for stored in breakpoints {
@@ -159,6 +159,9 @@ extension DebugCommand {
     let failure = stored.failurePoint
     var inspection = try inspection(in: stored, defaultNode: isAtFailure ? failure?.node : nil)
     inspection.storedRun = replay.path
+    if let core, inspection.corePath?.hasPrefix(replay.path + "/") == true {
+      throw FileProblem("--core: \(core) is inside the stored run. Choose another path")
+    }
     guard isAtFailure else {
       let time = try RunTime(at).range
       let (start, end) = (

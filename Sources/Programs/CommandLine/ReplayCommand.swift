@@ -21,9 +21,7 @@ struct ReplayCommand: ParsableCommand {
 
   func run() throws {
     let replay = try Replay(flags)
-    let console = Console()
-    let command = try replay.enterProject(console, extra: exec.map { "--exec=\($0)" })
-    var session = try command.prepare(console)
+    var session = try replay.prepare(Console(), extra: exec.map { "--exec=\($0)" })
     session.replay = replay
     try session.runInTurn()
   }

@@ -75,26 +75,31 @@ package struct RunInputs {
     return !relative.hasPrefix("/") && files[relative.hasPrefix("./") ? relative : "./" + relative] != nil
   }
 
+  /// The names of the run's environment variables that this process lacks.
+  package var unsetVariables: [String] { variables.keys.filter { System.environment[$0] == nil }.sorted() }
+
   /// What differs from the inputs of an earlier run, in words.
   package func differences(from earlier: RunInputs) -> [String] {
     var found: [String] = []
     if version != earlier.version { found.append("Eddy's version is \(version), and was \(earlier.version)") }
     if isRoot != earlier.isRoot { found.append("Eddy runs \(isRoot ? "as" : "without") root, unlike before") }
     func compare(
-      _ noun: String, _ path: KeyPath<RunInputs, [String: String]>, added: String?, removed: String?
+      _ noun: String, _ path: KeyPath<RunInputs, [String: String]>, added: String?,
+      removed: (String) -> String?
     ) {
       let (now, before) = (self[keyPath: path], earlier[keyPath: path])
       for name in Set(now.keys).union(before.keys).sorted() where now[name] != before[name] {
-        guard let change = now[name] == nil ? removed : before[name] == nil ? added : "has changed" else {
+        guard let change = now[name] == nil ? removed(name) : before[name] == nil ? added : "has changed"
+        else {
           continue
         }
         found.append("the \(noun) \(name) \(change)")
       }
     }
-    compare("image", \.images, added: "is new", removed: "is no longer used")
-    compare("file", \.files, added: nil, removed: "is missing")
-    compare("environment variable", \.variables, added: "is set now", removed: "is not set")
-    compare("program", \.executables, added: nil, removed: nil)
+    compare("image", \.images, added: "is new") { _ in "is no longer used" }
+    compare("file", \.files, added: nil) { Paths.real($0) == nil ? "is missing" : "is no longer used" }
+    compare("environment variable", \.variables, added: "is set now") { _ in "is not set" }
+    compare("program", \.executables, added: nil) { _ in nil }
     found += Set(files.keys).subtracting(earlier.files.keys).sorted().map { "the file \($0) is new" }
     return found
   }

@@ -24,7 +24,7 @@ public enum RunName {
     throw StoredRunError(
       "cannot find the run \(name), either as a path or in the results directory \(store). "
         + (workloads.isEmpty
-          ? "\(store) contains no runs. Create one with 'eddy simulate' or 'eddy test'"
+          ? "\(store) contains no runs. Start a run with 'eddy simulate' or 'eddy test', or choose another results directory with --store"
           : "Specify a run directory, a run name such as 20261123T011500.123+0000, or one of these workloads: "
             + workloads.filter { $0 != "latest" && exists("\(store)/\($0)/latest") }.joined(separator: ", ")))
   }

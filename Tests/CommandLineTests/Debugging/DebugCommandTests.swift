@@ -173,6 +173,7 @@ private func isInstalled(_ program: String) -> Bool {
       ("--at soon", "or 'failure'"), ("--at 1 --node db", "no service db"),
       ("--at 1", "--node: bank or idle"),
       ("--core bank.c", "is not a core file"), ("--core none/core", "does not exist"),
+      ("--core store/latest/core", "is inside the stored run"),
       ("--stacks --process none", "has no process none"), ("-- no-such-program", "cannot find the program"),
     ]
     for (flags, message) in errors {

@@ -62,6 +62,21 @@ import Testing
     #expect(try !project.text(of: "copy/store/latest/replay.json").contains("first"))
   }
 
+  @Test(arguments: ["replay", "debug -- true"])
+  func `an unset variable is named if the project does not load without it`(command: String) throws {
+    let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
+    try #require(try project.shell("PROGRAM=false eddy simulate compose.yaml").code == 1)
+    let (code, text) = try project.eddy(command)
+    #expect(code != 0 && text.contains("differs: the environment variable PROGRAM is not set"), "\(text)")
+  }
+
+  @Test func `a program that is no longer used is not called missing`() throws {
+    let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
+    try project.shell("PROGRAM=false eddy simulate compose.yaml")
+    let text = try project.shell("PROGRAM=true eddy replay").text
+    #expect(text.contains("/false is no longer used") && !text.contains("is missing"), "\(text)")
+  }
+
   @Test(arguments: ["sh -- node.sh", "/bin/sh -- $PWD/node.sh"])
   func `the script of an interpreted node locates the project`(program: String) throws {
     let project = try ProjectFolder(services: "")

@@ -83,11 +83,24 @@ struct Replay {
     return nil
   }
 
-  /// Changes to the project's directory, and returns the command that runs the stored plan there.
+  /// Changes to the project's directory, and loads the project for the stored plan.
   ///
   /// - Parameter extra: Further flags of `eddy simulate`.
-  func enterProject(_ console: Console, extra: [String] = []) throws -> SimulateCommand {
+  func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
     let directory = try projectDirectory()
+    do {
+      return try enter(directory, console, extra: extra).prepare(console)
+    } catch {
+      // The project may have failed to load because it needs such a variable.
+      for name in inputs?.unsetVariables ?? [] {
+        console.print("differs: the environment variable \(name) is not set")
+      }
+      throw error
+    }
+  }
+
+  /// Returns the command that runs the stored plan in a directory.
+  private func enter(_ directory: String, _ console: Console, extra: [String]) throws -> SimulateCommand {
     let isElsewhere = directory != (try? FileSystem.workingDirectory())
     if isElsewhere {
       do throws(Errno) { try System.changeDirectory(to: directory) } catch {
