@@ -1,5 +1,7 @@
+import EddyEventLoop
 import EddyHistory
 import EddyNode
+import EddyProcess
 import Foundation
 import Testing
 
@@ -29,6 +31,15 @@ import Testing
 
   private func grade(_ plan: String, _ arguments: String...) throws -> (code: Int32, text: String) {
     try eddy(["grade", plan] + arguments + ["--output", directory.appending(path: "grades").path])
+  }
+
+  /// Grades a submission with a disk limit of 2 MB, on one CPU, so that each run finds the files of the previous run.
+  private func gradeInTurn(runs: Int, _ submission: String) throws {
+    let text = #"{"runs": \#(runs), "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
+    let command = ["grade", try write("plan.json", Data(text.utf8)), "--bin", submission + "/node.py"]
+    _ = try output(
+      of: "/usr/bin/taskset", ["-c", "\(System.allowedProcessors[0])", Files.executable("eddy")] + command,
+      in: directory)
   }
 
   private func result(_ name: String) throws -> String {
@@ -206,29 +217,32 @@ import Testing
       else:
           open("cache", "w").close()
       """
-    let challenges = #"[{"challenge": "1", "points": 1}, {"challenge": "2", "points": 1}]"#
-    let plan = #"{"runs": 2, "disk": 2, "challenges": \#(challenges)}"#
-    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("caching", program) + "/node.py")
+    try gradeInTurn(runs: 2, submission("caching", program))
     let size = (try? Data(contentsOf: directory.appending(path: "cache")))?.count ?? 0
     #expect((size > 2_000_000) == isUsers)
   }
 
-  @Test(arguments: [true, false])
-  func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
-    if isUsers { _ = try write("log", Data()) }
+  @Test(arguments: [true, false], ["log", "logs"])
+  func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
+    let isDirectory = name == "logs"
+    if isUsers { _ = try write(isDirectory ? "logs/log" : "log", Data()) }
     let program = """
       import os
       os.chdir("\(directory.path)")
-      if os.path.exists("log") and not os.path.exists("log.1"):
-          os.rename("log", "log.1")
+      if os.path.exists("\(name)"):
+          os.rename("\(name)", "old")
+          os.mkdir("renamed")
           with open("big", "wb") as file: file.write(os.urandom(3_200_000))
       else:
-          open("log", "w").close()
+          os.makedirs("logs")
+          open("\(isDirectory ? "logs/log" : "log")", "w").close()
       """
-    let challenges = #"[{"challenge": "1", "points": 1}]"#
-    let plan = #"{"runs": 2, "disk": 2, "challenges": \#(challenges)}"#
-    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("rotating", program) + "/node.py")
-    #expect(FileManager.default.fileExists(atPath: directory.path + "/log.1") == isUsers)
+    try gradeInTurn(runs: isUsers ? 1 : 2, submission("rotating", program))
+    func exists(_ path: String) -> Bool {
+      FileManager.default.fileExists(atPath: "\(directory.path)/\(path)")
+    }
+    #expect(exists("renamed") && !exists("big"))
+    #expect(exists(isDirectory ? "old/log" : "old") == isUsers)
   }
 
   @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])

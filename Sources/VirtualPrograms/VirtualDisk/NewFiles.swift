@@ -30,21 +30,31 @@ package struct NewFiles {
 
   /// Takes a path that is about to be removed, renamed or replaced.
   mutating func willChange(_ path: String) {
-    guard Self.observer != nil, let file = FileStatus(path), file.isRegular, !files.contains(file.id),
-      let real = Paths.real(path)
-    else { return }
-    oldPaths.insert(real)
-    origins[file.id] = real
+    guard Self.observer != nil, let status = FileStatus(path) else { return }
+    for (path, file) in Self.regularFiles(at: path, status) where !files.contains(file.id) {
+      guard let real = Paths.real(path) else { continue }
+      oldPaths.insert(real)
+      origins[file.id] = real
+    }
   }
 
   /// Takes a path that was renamed or linked.
-  func named(_ file: FileStatus, _ path: String) {
-    if file.isDirectory, !files.isEmpty {
-      for entry in FileSystem.files(below: path, limit: 100_000, skips: { _, _ in false }).files
-      where entry.info.isRegular {
-        named(entry.info, entry.path)
-      }
-    }
+  func named(_ status: FileStatus, _ path: String) {
+    guard !files.isEmpty || !origins.isEmpty else { return }
+    for (path, file) in Self.regularFiles(at: path, status) { report(file, path) }
+  }
+
+  /// The file itself, or the files below a directory.
+  private static func regularFiles(at path: String, _ status: FileStatus) -> [(
+    path: String, info: FileStatus
+  )] {
+    let all =
+      status.isDirectory
+      ? FileSystem.files(below: path, limit: 100_000, skips: { _, _ in false }).files : [(path, status)]
+    return all.filter(\.info.isRegular)
+  }
+
+  private func report(_ file: FileStatus, _ path: String) {
     let isNew = files.contains(file.id)
     // On the host, a path in a node's private mount leads to another file, or to none.
     guard isNew || origins[file.id] != nil, let real = Paths.real(path), FileStatus(real)?.id == file.id

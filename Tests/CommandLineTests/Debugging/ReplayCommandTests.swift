@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test(arguments: ["replay", "debug -- true"])
-  func `an unset variable is named if the project does not load without it`(command: String) throws {
+  func `an unset environment variable is reported if the project needs it`(command: String) throws {
     let project = try ProjectFolder(services: "app: {command: '${PROGRAM}'}")
     try #require(try project.shell("PROGRAM=false eddy simulate compose.yaml").code == 1)
     let (code, text) = try project.eddy(command)

@@ -14,8 +14,8 @@ struct JobFiles {
   /// The inodes of the files that nodes have created outside of their directories, by path.
   final class Created {
     fileprivate var inodes: [String: UInt64] = [:]
-    /// The paths at which no file existed before a node created it, including the paths of running jobs.
-    fileprivate var newPaths: Set<String> = []
+    /// The paths at which no file existed before a node created it, with their latest inodes. Running jobs count too.
+    fileprivate var newPaths: [String: UInt64] = [:]
   }
 
   /// What an empty file counts, in bytes: a disk can run out of inodes too.
@@ -45,20 +45,17 @@ struct JobFiles {
   /// Returns whether the line reports a new or renamed file.
   func take(_ fields: JSONFields) -> Bool {
     guard let path = fields.text("created"), let inode = fields.number("inode") else { return false }
-    if let origin = fields.text("origin") {
-      // A file of the user stays the user's under another name.
-      let known = created.inodes[origin] ?? earlier.inodes[origin]
-      guard known == inode, earlier.newPaths.contains(origin) else { return true }
-    }
+    // A file of the user stays the user's under another name.
+    if let origin = fields.text("origin"), earlier.newPaths[origin] != inode { return true }
     created.inodes[path] = inode
-    if fields.value("replaces") != true { earlier.newPaths.insert(path) }
+    if fields.value("replaces") != true || earlier.newPaths[path] != nil { earlier.newPaths[path] = inode }
     return true
   }
 
   /// The created files that still exist. A file that has replaced a file of the user is the user's.
   private var leftovers: [(path: String, status: FileStatus)] {
     earlier.inodes.merging(created.inodes) { $1 }.compactMap { path, inode in
-      guard earlier.newPaths.contains(path), let status = FileStatus(path) else { return nil }
+      guard earlier.newPaths[path] != nil, let status = FileStatus(path) else { return nil }
       return status.inode == inode ? (path, status) : nil
     }
   }

@@ -53,7 +53,7 @@ package struct CrashLogLines {
     "stack smashing detected", "buffer overflow detected", "ERROR: AddressSanitizer", ": runtime error: ",
     "free(): ",
     "malloc(): ", "double free or corruption", "corrupted size vs. prev_size", "Precondition failed",
-    "java.lang.OutOfMemoryError", "WARNING: ThreadSanitizer",
+    "java.lang.OutOfMemoryError",
   ]
 
   /// Whether a line names an exception, or another reason for a crash.
