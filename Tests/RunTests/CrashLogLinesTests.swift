@@ -62,6 +62,11 @@ struct CrashLogLinesTests {
     #expect(reason("started\nvalue 7 (new)\n  ValueError: in a stack\nread 3 keys").isEmpty)
   }
 
+  /// ThreadSanitizer lets the program continue.
+  @Test func aDataRaceIsNoReasonForACrash() {
+    #expect(reason("WARNING: ThreadSanitizer: data race (pid=2)\ncannot open the database").isEmpty)
+  }
+
   /// The program has caught it, and was ended by something else.
   @Test func anExceptionDoesNotExplainASignal() {
     let log = "Traceback (most recent call last):\n  File \"a.py\", line 3, in f\nKeyError: 'x'"

@@ -20,10 +20,11 @@ package struct OutputExcerpt {
     var start: Int?
 
     /// - Parameter frame: The lines right before this line that belong to it.
-    mutating func take(_ line: String, after frame: [String], at now: Instant) {
+    mutating func take(_ line: String, number: Int, after frame: [String], at now: Instant) {
       let before = finder.number
       finder.take(line)
-      if let number = finder.number, number != before {
+      // A data race does not end the program, but it changes the exit code.
+      if finder.number != before || line.hasPrefix("WARNING: ThreadSanitizer") {
         (lines, start, time) = (frame, number - frame.count, now)
       }
       if start != nil, lines.count < reasonLineCount { lines.append(line) }
@@ -46,11 +47,11 @@ package struct OutputExcerpt {
     isInShadowBytes =
       line.hasPrefix("Shadow byte") || isInShadowBytes && (line.hasPrefix(" ") || line.hasPrefix("=>"))
     guard !isInShadowBytes else { return }
-    count += 1
+    defer { count += 1 }
     if last.count == Self.lastLineCount { last.removeFirst() }
     last.append(line)
-    reasonOfExit.take(line, after: frame, at: time)
-    reasonOfSignal.take(line, after: frame, at: time)
+    reasonOfExit.take(line, number: count, after: frame, at: time)
+    reasonOfSignal.take(line, number: count, after: frame, at: time)
     let continuesFrame = line.hasPrefix("    ") && (1..<Self.frameLineCount).contains(frame.count)
     frame = line.hasPrefix("  File \"") ? [line] : continuesFrame ? frame + [line] : []
   }
