@@ -48,7 +48,7 @@ import Testing
 
   @Test func aSlowFollowerDoesNotHideAMissingLeader() {
     let script = TraceScript(TraceScript.election + "n0 log=3:1\n4000 n0 role=follower", end: 9000)
-    #expect(names(script.results(.replication)) == ["follower-behind", "no-leader"])
+    #expect(names(script.results(.replication)) == ["no-leader", "follower-behind"])
   }
 
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {

@@ -94,7 +94,7 @@ package struct RaftChecker {
       try limits.check()
       return progress
     } catch {
-      return progress + [error]
+      return error.isMissedLimit ? progress + [error] : [error] + progress
     }
   }
 }

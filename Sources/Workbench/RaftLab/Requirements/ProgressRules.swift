@@ -12,10 +12,10 @@ struct ProgressRules {
   private var leaderlessSince: Instant?
   /// By follower: an entry of the leader that the follower has lacked since a time.
   private var debts: [(entry: LogPosition, leader: Int, term: Int, since: Instant)?] = []
-  /// A follower that is too slow only misses a limit, so the check goes on after it.
+  /// A follower that is too slow only misses a limit, so the check continues.
   private var slowFollower: RaftFinding?
 
-  /// The first slow follower, and then the first other finding.
+  /// The first failure, and then the first slow follower.
   static func findings(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions) -> [RaftFinding] {
     var rules = ProgressRules(trace, options)
     var failure: RaftFinding?
@@ -24,7 +24,7 @@ struct ProgressRules {
     } catch {
       failure = error
     }
-    return [rules.slowFollower, failure].compactMap(\.self)
+    return [failure, rules.slowFollower].compactMap(\.self)
   }
 
   private init(_ trace: RaftTrace, _ options: RaftLabOptions) {
