@@ -37,6 +37,7 @@ import Testing
   @Test(arguments: [
     #"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)", #""{\"k\": X}""#,
     "Store { k: X }", "Map(1) { 1 => X }", #"{"k": ":(", "v": X}"#, "{'k': ':)', 'v': X}", "map[it's:X]",
+    #"%{"k" => X}"#, "[Object: null prototype] { k: X }",
   ])
   func aStateMachineIsComparedAsAWhole(text: String) {
     func violation(_ other: String) -> String? {
@@ -62,9 +63,14 @@ import Testing
     #expect(violation(lastState: "c") == nil && violation(lastState: "d") == "applied-differs")
   }
 
-  @Test func aLoggersSuffixIsNotPartOfTheChecksum() {
-    let lines = ["n0", "n1"].map { #"\#($0) role=follower applied=1 state=Beef {"node": "\#($0)"}"# + "\n" }
-    #expect(TraceScript(TraceScript.election + lines.joined()).violation == nil)
+  @Test(arguments: [
+    #"role=follower applied=1 state=Beef {"node": "X"}"#, "role=follower applied=1 state=AB12 { node: 'X' }",
+    #"{"msg": "role=follower applied=1 state={\"k\": 1}", "node": "X"}"#,
+  ])
+  func aLoggersSuffixIsNotPartOfTheChecksum(line: String) {
+    let lines = ["n0", "n1"].map { "\($0) \(line.replacing("X", with: $0))\n" }
+    let script = TraceScript(TraceScript.election + lines.joined())
+    #expect(script.lastState?.checksum != nil && script.results().validity == .valid)
   }
 
   /// In real time, lines have the same time if Eddy reads them at once, even if they come from different handlers.
@@ -113,7 +119,8 @@ import Testing
 
   @Test(arguments: [
     "term=three", "vote=n7", "log=5", "commit=99999999999999999999", "snapshot=4",
-    "log=9223372036854775807:1", "applied=1 state={1: 2",
+    "log=9223372036854775807:1", "applied=1 state={1: 2", "applied=1 state=Store {",
+    "applied=1 state=Map(8) {",
   ])
   func anUnreadableValueMakesTheVerdictUnknown(field: String) {
     let results = TraceScript("\(TraceScript.election)n0 role=leader \(field)").results()

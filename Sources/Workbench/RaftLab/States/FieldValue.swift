@@ -39,11 +39,16 @@ enum FieldValue {
 
   /// The text after the name of a type.
   private static func brackets(in text: Text) -> Text {
-    let afterName = text.drop { $0.isInName || $0 == UInt8(ascii: "&") }
-    // Node.js prints the size, as in `Map(1) { 1 => 2 }`.
-    let afterSize = afterName.drop { $0.isDigit || "()".utf8.contains($0) }
-    let isType = text.first.map { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) } == true
-    return isType && afterSize.starts(with: " { ".utf8) ? afterSize.dropFirst() : afterName
+    let name = text.prefix { $0.isInName || "&%".utf8.contains($0) }
+    let afterName = text[name.endIndex...]
+    // Rust and Node.js print a space after the type, as in `Store { k: 1 }` and `Map(1) { 1 => 2 }`.
+    let isType = name.first?.isUppercase == true && name.contains { $0.isLetter && !$0.isUppercase }
+    let bareObject = "[Object: null prototype]".utf8
+    let body =
+      text.starts(with: bareObject)
+      ? text.dropFirst(bareObject.count)
+      : isType ? afterName.drop { $0.isDigit || "()".utf8.contains($0) } : []
+    return body.starts(with: " { ".utf8) || body.elementsEqual(" {".utf8) ? body.dropFirst() : afterName
   }
 
   /// The index after the bracket that closes the first byte.
@@ -54,7 +59,8 @@ enum FieldValue {
       if text[index].closesBracket { depth -= 1 }
       if depth == 0 { return index + 1 }
       if skipsStrings, text[index].isQuote { index = closingQuote(of: text[index...]) }
-      index += 1
+      // Inside a JSON message, the collection's own quotes are escaped.
+      index += text[index...].first == UInt8(ascii: "\\") ? 2 : 1
     }
     return nil
   }
@@ -70,6 +76,7 @@ enum FieldValue {
 }
 
 extension UInt8 {
+  fileprivate var isUppercase: Bool { self &- UInt8(ascii: "A") < 26 }
   fileprivate var isQuote: Bool { "\"'".utf8.contains(self) }
   fileprivate var opensBracket: Bool { "{[(".utf8.contains(self) }
   fileprivate var closesBracket: Bool { "}])".utf8.contains(self) }
