@@ -112,7 +112,9 @@ def first_failure(step: int, switch: str, attempt: int) -> tuple[str, str] | Non
     for schedule in schedules(step).values():
         first_seed = FIRST_SEED + attempt * schedule.seed_count
         for seed in range(first_seed, first_seed + schedule.seed_count):
-            if finding := schedule.run([switch], seed, 1)[0]:
+            [finding] = schedule.run([switch], seed, 1)
+            # A step continues if a fault had no effect in one seed.
+            if finding and not finding.startswith("incomplete:"):
                 return schedule.name, finding
     return None
 
