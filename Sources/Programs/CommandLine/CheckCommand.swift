@@ -119,7 +119,7 @@ struct CheckCommand: ParsableCommand {
     console.clear()
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
-    if let own = stored.ownDirectory, !changesFiles, isKnown(results, of: stored) {
+    if let own = stored.ownDirectory, !stored.isTruncated, !changesFiles, isKnown(results, of: stored) {
       // The page of the run itself has more: which faults its anomalies need.
       console.report("Page: \(own)/index.html")
       throw ExitCode(results.validity)
@@ -213,7 +213,8 @@ struct CheckCommand: ParsableCommand {
     _ stored: StoredRun, _ options: TestOptions
   ) throws(StoreError) -> RunDirectory {
     if let output { return try RunDirectory(at: output) }
-    if let own = stored.ownDirectory { return try RunDirectory(at: own) }
+    // The original report has more than a truncated history can show.
+    if let own = stored.ownDirectory, !stored.isTruncated { return try RunDirectory(at: own) }
     let directory = try RunDirectory(
       unlinkedIn: store, workload: options.workload, time: System.wallClockNow)
     try directory.write(stored.recording, options, checked: path)

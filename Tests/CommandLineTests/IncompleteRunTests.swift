@@ -1,0 +1,47 @@
+import Foundation
+import Testing
+
+/// `eddy check` on a stored run whose history has lost its end, as after an interrupted copy.
+@Suite final class IncompleteRunTests {
+  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+
+  init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
+
+  deinit { try? FileManager.default.removeItem(at: directory) }
+
+  private func shell(_ script: String) throws -> (code: Int32, text: String) {
+    try output(of: "/bin/sh", ["-c", "PATH='\(Files.executable(""))':$PATH; \(script)"], in: directory)
+  }
+
+  /// Copies a valid run to `copy`, and passes its history through a filter.
+  private func copyRun(of workload: String, filter: String) throws {
+    let made = try shell(
+      """
+      eddy simulate -w \(workload) --node-count 3 --concurrency 2n --rate 50 --time-limit 3 --seed 1 &&
+      cp -rL store/latest copy && \(filter) store/latest/history.jsonl > copy/history.jsonl
+      """)
+    try #require(made.code == 0, "\(made.text)")
+  }
+
+  @Test(arguments: ["lin-kv", "broadcast", "kafka"], ["head -n 100", "head -n -1", "head -c -5"])
+  func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
+    try copyRun(of: workload, filter: filter)
+    let result = try shell("eddy check copy")
+    #expect(result.code == 2, "\(result.text)")
+    #expect(result.text.contains("The run's history is truncated"), "\(result.text)")
+  }
+
+  @Test func theOriginalReportIsKeptAndTheNewReportStaysUnknown() throws {
+    try copyRun(of: "lin-kv", filter: "head -n 100")
+    let page = try #require(try shell("eddy check copy").text.firstMatch(of: /Page: (\S+)\/index.html/)).1
+    let comparison = try shell(
+      "cmp store/latest/results.json copy/results.json && cmp store/latest/index.html copy/index.html")
+    #expect(comparison.code == 0, "\(comparison.text)")
+    #expect(try shell("eddy check \(page)").code == 2)
+  }
+
+  @Test func theShortenedFileCanBeCheckedAlone() throws {
+    try copyRun(of: "lin-kv", filter: "head -n 100")
+    #expect(try shell("eddy check copy/history.jsonl -w lin-kv").code == 0)
+  }
+}
