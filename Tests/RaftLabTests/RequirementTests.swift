@@ -51,6 +51,15 @@ import Testing
     #expect(names(script.results(.replication)) == ["no-leader", "follower-behind"])
   }
 
+  @Test func unansweredRequestsComeBeforeASlowFollower() {
+    let script = TraceScript(TraceScript.election + "n0 log=3:1\nn1 log=3:1\n3100 n2 log=3:1")
+    let history = History(op("read", "[0,null]", 1000...1900, .fail, error: "net-timeout"))
+    #expect(
+      names(script.results(.replication, .answers, history: history)) == [
+        "requests-unanswered", "follower-behind",
+      ])
+  }
+
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
     #expect(TraceScript("").results(.elections).reason?.contains("logged no state line") == true)
     #expect(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log=") == true)

@@ -19,6 +19,7 @@ import Testing
     "Role=Role.LEADER Term=3 Vote='n1' Log=[5:1, 9:3] Commit=7",
     "\u{FEFF}role=:leader term=3 vote=n1 log=0:0,5:1,9:3, commit=7",
     #"{"msg":"role=leader term=3 vote=n1 log=5:1,9:3 commit=7"}"#,
+    #"{"msg":"role=\"leader\" term=3 vote=\"n1\" log=\"5:1,9:3\" commit=7"}"#,
     "\u{1B}[32mrole\u{1B}[0m=leader term=3 vote=n1 log=\"5:1,9:3\" commit=7 last_term=9 prev-term=8 m.term=1",
   ])
   func theStyleOfALoggerDoesNotMatter(line: String) {
@@ -37,7 +38,8 @@ import Testing
   @Test(arguments: [
     #"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)", #""{\"k\": X}""#,
     "Store { k: X }", "Map(1) { 1 => X }", #"{"k": ":(", "v": X}"#, "{'k': ':)', 'v': X}", "map[it's:X]",
-    #"%{"k" => X}"#, "[Object: null prototype] { k: X }",
+    #"%{"k" => X}"#, "[Object: null prototype] { k: X }", "KV { k: X }", "DB { k: X }",
+    #"{\"k\": \":)\", \"v\": X}"#, #"\"abcX\""#, #"\"a\\\"X\""#, #"Map(8) {\n  1 => X\n}"#,
   ])
   func aStateMachineIsComparedAsAWhole(text: String) {
     func violation(_ other: String) -> String? {
@@ -66,6 +68,9 @@ import Testing
   @Test(arguments: [
     #"role=follower applied=1 state=Beef {"node": "X"}"#, "role=follower applied=1 state=AB12 { node: 'X' }",
     #"{"msg": "role=follower applied=1 state={\"k\": 1}", "node": "X"}"#,
+    #"{"msg": "role=follower applied=1 state={\"k\": \":(\"}", "node": "X"}"#,
+    #"{"msg": "role=follower applied=1 state={\"k\": \"\\\\\"}", "node": "X"}"#,
+    "role=follower applied=1 state=BEEF { node: 'X' }",
   ])
   func aLoggersSuffixIsNotPartOfTheChecksum(line: String) {
     let lines = ["n0", "n1"].map { "\($0) \(line.replacing("X", with: $0))\n" }

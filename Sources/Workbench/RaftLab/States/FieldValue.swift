@@ -2,6 +2,9 @@
 enum FieldValue {
   typealias Text = ArraySlice<UInt8>
 
+  /// A quote inside a JSON message.
+  private static let escapedQuote: Text = ArraySlice(#"\""#.utf8)
+
   /// A value in quotes or brackets, or else up to the next separator. A comma before a digit continues a list.
   static func plain(atStartOf text: Text, isList: Bool) -> Text {
     // As Rust prints an optional value.
@@ -12,6 +15,7 @@ enum FieldValue {
       if text.dropFirst().first.map("},".utf8.contains) ?? true { return text.prefix(0) }
       return text[..<closingQuote(of: text)].dropFirst()
     }
+    if text.starts(with: escapedQuote) { return text[..<closingEscapedQuote(of: text)].dropFirst(2) }
     var end = text.startIndex
     while end < text.endIndex, !text[end].endsValue {
       if text[end] == UInt8(ascii: ",") {
@@ -42,13 +46,21 @@ enum FieldValue {
     let name = text.prefix { $0.isInName || "&%".utf8.contains($0) }
     let afterName = text[name.endIndex...]
     // Rust and Node.js print a space after the type, as in `Store { k: 1 }` and `Map(1) { 1 => 2 }`.
-    let isType = name.first?.isUppercase == true && name.contains { $0.isLetter && !$0.isUppercase }
+    let isType = name.first?.isUppercase == true && !isUppercaseChecksum(name)
     let bareObject = "[Object: null prototype]".utf8
     let body =
       text.starts(with: bareObject)
       ? text.dropFirst(bareObject.count)
       : isType ? afterName.drop { $0.isDigit || "()".utf8.contains($0) } : []
-    return body.starts(with: " { ".utf8) || body.elementsEqual(" {".utf8) ? body.dropFirst() : afterName
+    // A long collection continues on the next line, whose line break is escaped in a JSON message.
+    let isWrapped = body.elementsEqual(" {".utf8) || body.starts(with: #" {\n"#.utf8)
+    return body.starts(with: " { ".utf8) || isWrapped ? body.dropFirst() : afterName
+  }
+
+  /// Whether a word is a checksum, such as `AB12` or `BEEF`, and not a type, such as `KV` or `DB`.
+  private static func isUppercaseChecksum(_ word: Text) -> Bool {
+    guard word.allSatisfy({ $0.isUppercase || !$0.isLetter }) else { return false }
+    return word.contains(where: \.isDigit) || word.count >= 4 && word.allSatisfy("ABCDEF".utf8.contains)
   }
 
   /// The index after the bracket that closes the first byte.
@@ -59,7 +71,9 @@ enum FieldValue {
       if text[index].closesBracket { depth -= 1 }
       if depth == 0 { return index + 1 }
       if skipsStrings, text[index].isQuote { index = closingQuote(of: text[index...]) }
-      // Inside a JSON message, the collection's own quotes are escaped.
+      if skipsStrings, text[index...].starts(with: escapedQuote) {
+        index = closingEscapedQuote(of: text[index...])
+      }
       index += text[index...].first == UInt8(ascii: "\\") ? 2 : 1
     }
     return nil
@@ -72,6 +86,17 @@ enum FieldValue {
       index += text[index] == UInt8(ascii: "\\") ? 2 : 1
     }
     return min(index, text.endIndex)
+  }
+
+  /// Like ``closingQuote(of:)``, for a string inside a JSON message, in which every quote and backslash is escaped.
+  private static func closingEscapedQuote(of text: Text) -> Int {
+    var rest = text.dropFirst(2)
+    func dropCharacter() { rest = rest.dropFirst(rest.first == UInt8(ascii: "\\") ? 2 : 1) }
+    while !rest.isEmpty, !rest.starts(with: escapedQuote) {
+      if rest.starts(with: #"\\"#.utf8) { dropCharacter() }
+      dropCharacter()
+    }
+    return rest.startIndex
   }
 }
 
