@@ -245,6 +245,19 @@ import Testing
     #expect(exists(isDirectory ? "old/log" : "old") == isUsers)
   }
 
+  /// A walk through the directory at each call would take minutes.
+  @Test func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
+    for number in 0..<5_000 { _ = try write("full/\(number)", Data()) }
+    let program = """
+      import contextlib, os
+      for _ in range(2_000):
+          with contextlib.suppress(OSError): os.rmdir("\(directory.path)/full")
+      open("\(directory.path)/finished", "w").close()
+      """
+    try gradeInTurn(runs: 1, submission("removing", program))
+    #expect(FileManager.default.fileExists(atPath: directory.path + "/finished"))
+  }
+
   @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))

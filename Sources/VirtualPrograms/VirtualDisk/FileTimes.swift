@@ -93,9 +93,9 @@ package final class FileTimes {
       return path(name).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
     case .changeEntries(let names, .create):
       return path(names[0]).map { path in onSuccess { [self] _ in created(at: path, now: now) } }
-    case .changeEntries(let names, _):
+    case .changeEntries(let names, let change):
       let paths = names.compactMap { path($0) }
-      for path in paths { newFiles.willChange(path) }
+      for path in paths { newFiles.willChange(path, by: change) }
       // A rename may copy a file into an overlay's upper layer, so the files are looked up afterwards.
       return onSuccess { [self] _ in
         for path in paths {

@@ -29,8 +29,10 @@ package struct NewFiles {
   }
 
   /// Takes a path that is about to be removed, renamed or replaced.
-  mutating func willChange(_ path: String) {
+  mutating func willChange(_ path: String, by change: FileCall.EntryChange) {
     guard Self.observer != nil, let status = FileStatus(path) else { return }
+    // Only a rename affects the files below a directory.
+    guard !status.isDirectory || change == .rename || change == .exchange else { return }
     for (path, file) in Self.regularFiles(at: path, status) where !files.contains(file.id) {
       guard let real = Paths.real(path) else { continue }
       oldPaths.insert(real)
