@@ -43,6 +43,16 @@ struct QuotedOutputTests {
     #expect("a\nb".headline == "a")
   }
 
+  @Test func aDataRaceIsTheReasonOnlyIfItCausesTheExitCode() {
+    let race = "SUMMARY: ThreadSanitizer: data race app.c:7 in work"
+    func headline(lastLine: String) -> String {
+      let lines = ["WARNING: ThreadSanitizer: data race (pid=2)", race, "==================", lastLine]
+      return (["app exited."] + lines.map { String.quotePrefix + $0 }).joined(separator: "\n").headline
+    }
+    #expect(headline(lastLine: "ThreadSanitizer: reported 1 warnings") == "app exited. Output: \(race)")
+    #expect(headline(lastLine: "no database") == "app exited. Output: no database")
+  }
+
   @Test func theReportShowsTheOutputOfAFailureAsABlock() throws {
     let recording = Recording(nodes: ["n0", "n1"], [message("n0", "n1", "gossip", 10, 20)])
     let files = Report(recording, results: nil, failure: failure, options: [:], command: "eddy").files

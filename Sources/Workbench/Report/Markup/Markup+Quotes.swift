@@ -32,6 +32,14 @@ struct TextBlock: Equatable {
     let lines = text.split(separator: "\n").map(String.init)
     var reason = CrashLogLines()
     for line in lines { reason.take(line) }
+    // ThreadSanitizer changes the exit code of a program that ran to its end.
+    if lines.last?.hasPrefix("ThreadSanitizer: reported") == true,
+      let summary = lines.dropFirst(reason.number ?? 0).last(where: {
+        $0.hasPrefix("SUMMARY: ThreadSanitizer")
+      })
+    {
+      return [summary]
+    }
     guard let number = reason.number else { return nil }
     let rest = lines.dropFirst(number + reason.lines.count).filter { !$0.hasPrefix("note: ") }
     if 3 * rest.count(where: { $0.first?.isWhitespace == true }) >= rest.count { return reason.lines }
