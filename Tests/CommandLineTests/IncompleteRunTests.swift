@@ -23,7 +23,8 @@ import Testing
     try #require(made.code == 0, "\(made.text)")
   }
 
-  @Test(arguments: ["lin-kv", "broadcast", "kafka"], ["head -n 100", "head -n -1", "head -c -5"])
+  @Test(
+    arguments: ["lin-kv", "broadcast", "kafka"], ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
   func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
     try copyRun(of: workload, filter: filter)
     let result = try shell("eddy check copy")
@@ -38,6 +39,23 @@ import Testing
       "cmp store/latest/results.json copy/results.json && cmp store/latest/index.html copy/index.html")
     #expect(comparison.code == 0, "\(comparison.text)")
     #expect(try shell("eddy check \(page)").code == 2)
+  }
+
+  @Test func replacingTheResultsDoesNotHideTheTruncation() throws {
+    try copyRun(of: "lin-kv", filter: "head -n 100")
+    #expect(try shell("eddy check copy --output copy; eddy check copy").code == 2)
+  }
+
+  @Test func aCheckWithMoreFilesKeepsTheOriginalResults() throws {
+    try copyRun(of: "lin-kv", filter: "cat")
+    let result = try shell(
+      """
+      for type in invoke ok; do
+        echo '{"eddy_operation": {"process": "a", "type": "'$type'", "f": "write", "value": [99, 1], "time": 9}}'
+      done > more.log
+      eddy check copy more.log --check lin-kv && cmp store/latest/results.json copy/results.json && eddy check copy
+      """)
+    #expect(result.code == 0, "\(result.text)")
   }
 
   @Test func theShortenedFileCanBeCheckedAlone() throws {

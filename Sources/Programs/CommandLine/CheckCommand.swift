@@ -29,8 +29,8 @@ struct CheckCommand: ParsableCommand {
       Eddy runs the workload's consistency checker. Proving a lost value requires reads of the final state. Without \
       those reads, a missing value makes the verdict Unknown instead of Invalid.
 
-      For a run that Eddy stored, the HTML report goes into the run's directory. For a history that Eddy did \
-      not store, the HTML report goes into a new subdirectory of the results directory.
+      For a complete run that Eddy stored, the HTML report goes into the run's directory. For any other history, \
+      the HTML report goes into a new subdirectory of the results directory.
 
         eddy check latest
         eddy check history.edn -w broadcast
@@ -109,7 +109,8 @@ struct CheckCommand: ParsableCommand {
     try rejectOtherWorkloads(options, history)
     let needsOperations = !options.isSelfDriven && !options.raft.isLab
     guard !needsOperations || history.clientEntries.contains(where: { _ in true }) else {
-      let reason = stored.interruption.map { " The run was aborted: \($0)" } ?? ""
+      let reason =
+        stored.truncation.map { " \($0)" } ?? stored.interruption.map { " The run was aborted: \($0)" } ?? ""
       console.report(
         "Unknown: \(path) has no client operations, so there is nothing to check.\(reason)")
       throw ExitCode(.unknown)
@@ -119,7 +120,7 @@ struct CheckCommand: ParsableCommand {
     console.clear()
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
-    if let own = stored.ownDirectory, !stored.isTruncated, !changesFiles, isKnown(results, of: stored) {
+    if let own = reportDirectory(of: stored), !changesFiles, isKnown(results, of: stored) {
       // The page of the run itself has more: which faults its anomalies need.
       console.report("Page: \(own)/index.html")
       throw ExitCode(results.validity)
@@ -145,6 +146,11 @@ struct CheckCommand: ParsableCommand {
     }
     let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
     reports.write(results, seed: seed, command: command(of: stored), console)
+  }
+
+  /// The run's directory, if exactly the run's history was checked. A report on another history must not replace its report.
+  private func reportDirectory(of stored: StoredRun) -> String? {
+    others.isEmpty && stored.truncation == nil ? stored.ownDirectory : nil
   }
 
   /// Whether the flags ask for other files than the run has.
@@ -213,8 +219,7 @@ struct CheckCommand: ParsableCommand {
     _ stored: StoredRun, _ options: TestOptions
   ) throws(StoreError) -> RunDirectory {
     if let output { return try RunDirectory(at: output) }
-    // The original report has more than a truncated history can show.
-    if let own = stored.ownDirectory, !stored.isTruncated { return try RunDirectory(at: own) }
+    if let own = reportDirectory(of: stored) { return try RunDirectory(at: own) }
     let directory = try RunDirectory(
       unlinkedIn: store, workload: options.workload, time: System.wallClockNow)
     try directory.write(stored.recording, options, checked: path)

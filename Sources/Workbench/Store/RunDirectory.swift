@@ -183,6 +183,7 @@ public struct RunDirectory: Sendable {
     let record = recording.testRecord
     var facts: JSONObject = ["checked": .string(path)]
     facts[RecordFile.lengthOption] = record.isEmpty ? nil : .integer(RecordFile.length(of: record))
+    facts[HistoryLength.option] = .integer(recording.history.count)
     facts["evidence"] = recording.evidence.map { .object($0.json) }
     if !recording.raft.isEmpty { facts[RaftFile.headerOption] = recording.raft.header }
     try write(recording.raft)

@@ -93,6 +93,7 @@ public struct RunFiles {
     facts["notes"] = notes.isEmpty ? nil : .array(notes.map { .string($0) })
     facts[RecordFile.lengthOption] =
       run.testRecord.isEmpty ? nil : .integer(RecordFile.length(of: run.testRecord))
+    facts[HistoryLength.option] = .integer(run.history.count)
     facts["evidence"] = .object(run.recordedEvidence.json)
     let numbers = run.faultNumbers.map { $0.map(JSONValue.integer) ?? .null }
     facts["fault-numbers"] = numbers.isEmpty ? nil : .array(numbers)

@@ -36,8 +36,8 @@ public struct StoredRun: Sendable {
   package let isOfLines: Bool
   /// Whether the history comes from another source than the clients of Eddy or Maelstrom, so that it may have any form.
   package let isImported: Bool
-  /// Whether the history has fewer operations than the stored results count.
-  package let isTruncated: Bool
+  /// Sentences that say how much of the history has been lost since the run; nil if nothing has.
+  package let truncation: String?
   /// The ``warnings`` that are not part of the recording's evidence.
   package let warningsBesideEvidence: [String]
 
@@ -88,11 +88,11 @@ public struct StoredRun: Sendable {
     // The evidence of a run says more about a truncated history than the file can.
     let isInEvidence = options == nil && !isMaelstroms
     if isInEvidence { recording.evidence = reader.report.evidence }
-    let truncation = isInEvidence ? nil : results.flatMap(history.truncation)
-    isTruncated = truncation != nil
-    if let truncation {
+    let loss = isOfLines ? nil : HistoryLength.truncation(of: history, options)
+    truncation = loss?.gap
+    if let loss {
       recording.evidence = recording.evidence ?? Evidence()
-      recording.evidence?.add(truncation)
+      recording.evidence?.add(loss)
     }
     self.recording = recording
     warnings = reader.warnings + [warning].compactMap(\.self)

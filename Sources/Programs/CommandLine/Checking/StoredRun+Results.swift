@@ -22,7 +22,8 @@ extension StoredRun {
     results.statesCoverage = true
     // A run that has a verdict has come to its end, but its history may have been cut since.
     let isWhole =
-      verdict != nil && !isTruncated && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
+      verdict != nil && truncation == nil
+      && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
     if let interruption {
       results = results.ofInterruptedRun(because: interruption)
     } else if results.validity == .invalid, !isWhole,

@@ -1,0 +1,17 @@
+import EddyHistory
+import EddyWire
+
+/// The number of lines that Eddy wrote to `history.jsonl`. A file that is cut between two lines looks complete without it.
+enum HistoryLength {
+  /// The member of `options.json` that holds the number.
+  static let option = "history-lines"
+
+  /// The gap of a history that is shorter than its run's options say; nil if it is not, or if they do not say.
+  static func truncation(of history: History, _ options: JSONValue?) -> Evidence.Item? {
+    guard let length = options?[option]?.integer, history.count < length else { return nil }
+    return Evidence.Item(
+      .input, "stored history", count: 0, need: .everyRun,
+      gap: "The run's history is truncated: it has \(history.count.grouped) of \(length.counted("line")). "
+        + "Copy the run again. To check only these lines, pass the history file with --workload or --check.")
+  }
+}
