@@ -38,7 +38,7 @@ import Testing
   @Test(arguments: [
     #"{"k": [1], "v": X}"#, "[[1], [X]]", "map[k:1 v:X]", "Counter({'k': X})", "(1, X)", #""{\"k\": X}""#,
     "Store { k: X }", "Map(1) { 1 => X }", #"{"k": ":(", "v": X}"#, "{'k': ':)', 'v': X}", "map[it's:X]",
-    #"%{"k" => X}"#, "[Object: null prototype] { k: X }", "KV { k: X }", "DB { k: X }",
+    #"%{"k" => X}"#, "[Object: null prototype] { k: X }", "KV { k: X }", "FSM { k: X }",
     #"{\"k\": \":)\", \"v\": X}"#, #"\"abcX\""#, #"\"a\\\"X\""#, #"Map(8) {\n  1 => X\n}"#,
   ])
   func aStateMachineIsComparedAsAWhole(text: String) {
@@ -70,7 +70,7 @@ import Testing
     #"{"msg": "role=follower applied=1 state={\"k\": 1}", "node": "X"}"#,
     #"{"msg": "role=follower applied=1 state={\"k\": \":(\"}", "node": "X"}"#,
     #"{"msg": "role=follower applied=1 state={\"k\": \"\\\\\"}", "node": "X"}"#,
-    "role=follower applied=1 state=BEEF { node: 'X' }",
+    "role=follower applied=1 state=FA { node: 'X' }",
   ])
   func aLoggersSuffixIsNotPartOfTheChecksum(line: String) {
     let lines = ["n0", "n1"].map { "\($0) \(line.replacing("X", with: $0))\n" }

@@ -57,10 +57,10 @@ enum FieldValue {
     return body.starts(with: " { ".utf8) || isWrapped ? body.dropFirst() : afterName
   }
 
-  /// Whether a word is a checksum, such as `AB12` or `BEEF`, and not a type, such as `KV` or `DB`.
+  /// Whether a word is a checksum, such as `AB12` or `FA`, and not a type, such as `KV` or `FSM`.
   private static func isUppercaseChecksum(_ word: Text) -> Bool {
     guard word.allSatisfy({ $0.isUppercase || !$0.isLetter }) else { return false }
-    return word.contains(where: \.isDigit) || word.count >= 4 && word.allSatisfy("ABCDEF".utf8.contains)
+    return word.contains(where: \.isDigit) || word.allSatisfy("ABCDEF".utf8.contains)
   }
 
   /// The index after the bracket that closes the first byte.
