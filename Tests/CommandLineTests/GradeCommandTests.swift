@@ -35,7 +35,7 @@ import Testing
 
   /// Grades a submission with a disk limit of 2 MB, on one CPU, so that each run finds the files of the previous run.
   private func gradeInTurn(runs: Int, _ submission: String) throws {
-    let text = #"{"runs": \#(runs), "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
+    let text = #"{"runs": \#(runs), "disk": 2, "time": 60, "challenges": [{"challenge": "1", "points": 1}]}"#
     let command = ["grade", try write("plan.json", Data(text.utf8)), "--bin", submission + "/node.py"]
     _ = try output(
       of: "/usr/bin/taskset", ["-c", "\(System.allowedProcessors[0])", Files.executable("eddy")] + command,
