@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from raft_schedules import REFERENCE, ROOT, STEPS, Schedule, schedules
+from raft_schedules import INCOMPLETE, REFERENCE, ROOT, STEPS, Schedule, schedules
 
 PAGE = ROOT / "docs/internals/benchmarks/raft-lab.md"
 # The schedules were tuned on seeds below 100.
@@ -42,6 +42,9 @@ including Eddy's share. `eddy-node` runs {daemon_seeds} seeds of each schedule. 
 - `heartbeat-only` sends entries only with heartbeats.
 - `step-N` lacks what the steps after step N teach.
 
+A run is `incomplete` if it has no failure, but a required fault or situation did not occur. A step still passes,
+because it needs each fault and situation in only one seed.
+
 | step | schedules | CPU time | `eddy-node` | reference | `pre-vote` | `heartbeat-only` | `step-N` |
 | --- | --- | --- | --- | --- | --- | --- | --- |
 {correct}
@@ -65,8 +68,6 @@ at its first failure.
 - The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find. For
   example, `reelection`, `old-replies` and `crossing-snapshots` choose the leader by pausing its voters, which does not
   work with pre-vote.
-- A run counts as passed even if a required situation did not occur in it, because a step needs each situation in only
-  one seed.
 """
 
 
@@ -114,7 +115,7 @@ def first_failure(step: int, switch: str, attempt: int) -> tuple[str, str] | Non
         for seed in range(first_seed, first_seed + schedule.seed_count):
             [finding] = schedule.run([switch], seed, 1)
             # A step continues if a fault had no effect in one seed.
-            if finding and not finding.startswith("incomplete:"):
+            if finding and finding != INCOMPLETE:
                 return schedule.name, finding
     return None
 

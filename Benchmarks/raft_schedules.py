@@ -12,6 +12,8 @@ ROOT = Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "Tests/RaftLab/reference.py"
 STEPS = range(1, 8)
 FIRST_STEP_WITH_DIRECTORY = 5
+# The finding of a run in which a required fault or situation did not occur.
+INCOMPLETE = "incomplete"
 
 
 class Schedule(NamedTuple):
@@ -44,6 +46,8 @@ class Schedule(NamedTuple):
 
 
 def describe(kind: str, text: str) -> str:
+    if kind == INCOMPLETE:
+        return kind
     if kind != "failing":
         return f"{kind}: {text}"
     return text.split(", ")[0].removeprefix("ended early (").removesuffix(")")
