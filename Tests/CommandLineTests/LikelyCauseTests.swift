@@ -195,4 +195,29 @@ import Testing
     }
     #expect(codes.contains(2) && Set(codes).isSubset(of: [0, 2]), "\(codes)")
   }
+
+  /// Servers log exceptions while they wait for their peers to start.
+  @Test(arguments: ["init", "echo"])
+  func aHandledExceptionDuringStartupDoesNotExplainAWrongAnswer(failingType: String) throws {
+    let program = """
+      import json, sys, time, traceback
+      for line in sys.stdin:
+          message = json.loads(line)
+          body = message["body"]
+          try:
+              if body["type"] == "\(failingType)": raise ValueError("handled")
+          except ValueError:
+              traceback.print_exc()
+          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+          if body["type"] == "init": time.sleep(0.5)
+          else: reply["echo"] = "wrong"
+          print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+      """
+    try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
+    let file = store.appending(path: "node.py")
+    try Data(program.utf8).write(to: file)
+    let flags = ["-w", "echo", "--time-limit", "1", "--store", store.path]
+    let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
+    #expect(code == 1 && text.contains("logged an exception") == (failingType == "echo"), "\(text)")
+  }
 }

@@ -98,7 +98,7 @@ struct LoggedException {
 
 extension Recording {
   /// The earliest exception in the nodes' logs, with a sentence; one that ended a thread comes before others. Nil if there is none.
-  var exception: (sentence: String, isUncaught: Bool)? {
+  var exception: (sentence: String, isUncaught: Bool, isAtStartup: Bool)? {
     let found = zip(nodes.indices, logs).compactMap {
       node, log -> (node: Int, exception: LoggedException, time: Instant?)? in
       guard let exception = LoggedException(in: log) else { return nil }
@@ -124,6 +124,6 @@ extension Recording {
       node-logs/\(nodes[node]).log. The exception:
       """
     let sentence = summary.quoting([exception.text])
-    return (sentence, exception.isUncaught)
+    return (sentence, exception.isUncaught, (time ?? .zero) < .zero)
   }
 }

@@ -45,7 +45,9 @@ extension Results {
     guard validity != .valid else { return causes + [plain(recording.unsharedCommits)].compactMap(\.self) }
     // Records that no poll returned may have been in the replies that could not be read.
     let malformed = anomalies.first.map { $0.category == .unread } ?? true ? malformedReplies : nil
-    let caught = exception?.isUncaught == false && (isStuck || headline == nil) ? exception?.sentence : nil
+    // Servers log exceptions while they wait for their peers to start.
+    let isSuspect = isStuck || headline == nil && exception?.isAtStartup == false
+    let caught = exception?.isUncaught == false && isSuspect ? exception?.sentence : nil
     causes += [malformed, causes.isEmpty ? headline : nil].compactMap(plain)
     if let troubles = diskTroubles(in: recording) {
       causes.insert(contentsOf: [troubles].compactMap(plain), at: min(1, causes.count))
