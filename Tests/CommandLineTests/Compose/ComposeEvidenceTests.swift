@@ -147,7 +147,8 @@ import Testing
   @Test func diskFaultsThatMeetNoWriteLeaveTheRunUnknown() throws {
     let (code, text) = try ProjectFolder(services: client, commands: ["anytime_a": "true"]).simulate(
       "--disk-faults full")
-    #expect(code == 2 && text.contains("--disk-faults full had no effect"), "\(text)")
+    #expect(
+      code == 2 && text.contains("--disk-faults full had no effect: no write needed more space"), "\(text)")
   }
 
   @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {

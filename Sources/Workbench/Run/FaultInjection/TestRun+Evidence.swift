@@ -236,7 +236,7 @@ extension TestRun {
         && !haveUnusedDisks(interval.record.victims, at: interval.start)
     }
     let causes = [
-      "full": "no write happened while the disk was full. Raise --time-limit",
+      "full": "no write needed more space while the disk was full. Raise --time-limit",
       "fail": "no fsync was randomly chosen to fail. Raise --time-limit",
       "slow": "no node called fsync on a simulated disk",
     ]
