@@ -197,15 +197,15 @@ import Testing
   }
 
   /// Servers log exceptions while they wait for their peers to start.
-  @Test(arguments: ["init", "echo"])
-  func aHandledExceptionDuringStartupDoesNotExplainAWrongAnswer(failingType: String) throws {
+  @Test(arguments: ["init", "echo", "init echo"])
+  func aHandledExceptionDuringStartupDoesNotExplainAWrongAnswer(failingTypes: String) throws {
     let program = """
       import json, sys, time, traceback
       for line in sys.stdin:
           message = json.loads(line)
           body = message["body"]
           try:
-              if body["type"] == "\(failingType)": raise ValueError("handled")
+              if body["type"] in "\(failingTypes)": raise ValueError(body["type"])
           except ValueError:
               traceback.print_exc()
           reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
@@ -218,6 +218,7 @@ import Testing
     try Data(program.utf8).write(to: file)
     let flags = ["-w", "echo", "--time-limit", "1", "--store", store.path]
     let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
-    #expect(code == 1 && text.contains("logged an exception") == (failingType == "echo"), "\(text)")
+    #expect(code == 1 && !text.contains("ValueError: init"), "\(text)")
+    #expect(text.contains("ValueError: echo") == failingTypes.contains("echo"), "\(text)")
   }
 }

@@ -30,8 +30,9 @@ struct LoggedException {
 
   /// The first exception of a log that ended a thread, or else the first of all; nil if there is none.
   ///
+  /// - Parameter ignored: Lines that name an exception which counts only if it ended a thread.
   /// - Complexity: O(lines), and O(length) for those of stack traces.
-  init?(in log: [String]) {
+  init?(in log: [String], ignoring ignored: Set<String> = []) {
     var (first, start) = (LoggedException?.none, 0)
     while let begin = log[start...].firstIndex(where: Self.isOfTrace) {
       let end = log[(begin + 1)...].firstIndex { !Self.isOfTrace($0) } ?? log.count
@@ -41,7 +42,7 @@ struct LoggedException {
         self = found
         return
       }
-      first = first ?? found
+      if first == nil, !ignored.contains(log[found.line]) { first = found }
     }
     guard let first else { return nil }
     self = first
@@ -98,10 +99,17 @@ struct LoggedException {
 
 extension Recording {
   /// The earliest exception in the nodes' logs, with a sentence; one that ended a thread comes before others. Nil if there is none.
-  var exception: (sentence: String, isUncaught: Bool, isAtStartup: Bool)? {
+  var exception: (sentence: String, isUncaught: Bool)? { exception(ignoring: []) }
+
+  /// Like ``exception``, but without the handled exceptions that first occurred before the operations began.
+  var exceptionAfterStartup: (sentence: String, isUncaught: Bool)? {
+    exception(ignoring: Set(marks.lazy.filter { $0.time < .zero }.map(\.text)))
+  }
+
+  private func exception(ignoring ignored: Set<String>) -> (sentence: String, isUncaught: Bool)? {
     let found = zip(nodes.indices, logs).compactMap {
       node, log -> (node: Int, exception: LoggedException, time: Instant?)? in
-      guard let exception = LoggedException(in: log) else { return nil }
+      guard let exception = LoggedException(in: log, ignoring: ignored) else { return nil }
       return (node, exception, marks.first { $0.node == node && $0.text == log[exception.line] }?.time)
     }
     let first = found.min {
@@ -124,6 +132,6 @@ extension Recording {
       node-logs/\(nodes[node]).log. The exception:
       """
     let sentence = summary.quoting([exception.text])
-    return (sentence, exception.isUncaught, (time ?? .zero) < .zero)
+    return (sentence, exception.isUncaught)
   }
 }

@@ -46,8 +46,8 @@ extension Results {
     // Records that no poll returned may have been in the replies that could not be read.
     let malformed = anomalies.first.map { $0.category == .unread } ?? true ? malformedReplies : nil
     // Servers log exceptions while they wait for their peers to start.
-    let isSuspect = isStuck || headline == nil && exception?.isAtStartup == false
-    let caught = exception?.isUncaught == false && isSuspect ? exception?.sentence : nil
+    let suspect = isStuck ? exception : headline == nil ? recording.exceptionAfterStartup : nil
+    let caught = suspect?.isUncaught == false ? suspect?.sentence : nil
     causes += [malformed, causes.isEmpty ? headline : nil].compactMap(plain)
     if let troubles = diskTroubles(in: recording) {
       causes.insert(contentsOf: [troubles].compactMap(plain), at: min(1, causes.count))
