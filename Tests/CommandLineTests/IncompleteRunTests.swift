@@ -29,7 +29,7 @@ import Testing
     try copyRun(of: workload, filter: filter)
     let result = try shell("eddy check copy")
     #expect(result.code == 2, "\(result.text)")
-    #expect(result.text.contains("The run's history is truncated"), "\(result.text)")
+    #expect(result.text.contains(/Unknown: .*The run's history is truncated/), "\(result.text)")
   }
 
   @Test func theOriginalReportIsKeptAndTheNewReportStaysUnknown() throws {

@@ -29,8 +29,8 @@ struct CheckCommand: ParsableCommand {
       Eddy runs the workload's consistency checker. Proving a lost value requires reads of the final state. Without \
       those reads, a missing value makes the verdict Unknown instead of Invalid.
 
-      For a complete run that Eddy stored, the HTML report goes into the run's directory. For any other history, \
-      the HTML report goes into a new subdirectory of the results directory.
+      If you check only a run that Eddy stored, and its history is not truncated, the HTML report goes into the \
+      run's directory. Otherwise, the HTML report goes into a new subdirectory of the results directory.
 
         eddy check latest
         eddy check history.edn -w broadcast

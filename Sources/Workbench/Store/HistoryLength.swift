@@ -3,7 +3,7 @@ import EddyWire
 
 /// The number of lines that Eddy wrote to `history.jsonl`. A file that is cut between two lines looks complete without it.
 enum HistoryLength {
-  /// The member of `options.json` that holds the number.
+  /// The field of `options.json` that holds the number.
   static let option = "history-lines"
 
   /// The gap of a history that is shorter than its run's options say; nil if it is not, or if they do not say.

@@ -251,6 +251,11 @@ extension Results {
       because: "the run ended before its final operations, which show the final state of the nodes. \(cause)")
   }
 
+  /// The results of a stored run whose history has lost its end: invalid only for what no later operation could explain.
+  package func ofTruncatedRun(because reason: String) -> Results {
+    without({ $0.needsFinalReads || $0 == .unavailable }, because: reason)
+  }
+
   /// The results of a history without final operations: what nodes lack at its end makes it unknown, not invalid.
   package var ofCutHistory: Results {
     guard anomalies.contains(where: \.category.needsFinalReads) else { return self }

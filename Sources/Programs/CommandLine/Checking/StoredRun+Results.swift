@@ -26,6 +26,8 @@ extension StoredRun {
       && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
     if let interruption {
       results = results.ofInterruptedRun(because: interruption)
+    } else if let truncation {
+      results = results.ofTruncatedRun(because: truncation)
     } else if results.validity == .invalid, !isWhole,
       !WorkloadRegistry.functions(of: options.workload).isEmpty,
       history.endsEarly
