@@ -144,11 +144,20 @@ import Testing
     #expect(code == 0 && text.contains("warning: db exited after a disk error"), "\(text)")
   }
 
+  @Test func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: [sh, -c, 'while echo >> /data/log; do sleep 0.5; done'], volumes: [data:/data]}
+        client: {command: sleep infinity}
+        """, commands: ["anytime_a": "true"])
+    let (code, text) = try project.simulate("--disk-faults full")
+    #expect(code == 2 && text.contains("no write needed more space"), "\(text)")
+  }
+
   @Test func diskFaultsThatMeetNoWriteLeaveTheRunUnknown() throws {
     let (code, text) = try ProjectFolder(services: client, commands: ["anytime_a": "true"]).simulate(
       "--disk-faults full")
-    #expect(
-      code == 2 && text.contains("--disk-faults full had no effect: no write needed more space"), "\(text)")
+    #expect(code == 2 && text.contains("--disk-faults full had no effect"), "\(text)")
   }
 
   @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
