@@ -58,6 +58,12 @@ import Testing
     #expect(result.code == 0, "\(result.text)")
   }
 
+  @Test func moreFilesDoNotHideTheTruncation() throws {
+    try copyRun(of: "lin-kv", filter: "head -n 100")
+    let result = try shell("touch more.log; eddy check copy more.log --check lin-kv")
+    #expect(result.code == 2 && result.text.contains("it has 100 of"), "\(result.text)")
+  }
+
   @Test func theShortenedFileCanBeCheckedAlone() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
     #expect(try shell("eddy check copy/history.jsonl -w lin-kv").code == 0)

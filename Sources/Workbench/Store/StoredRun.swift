@@ -88,7 +88,11 @@ public struct StoredRun: Sendable {
     // The evidence of a run says more about a truncated history than the file can.
     let isInEvidence = options == nil && !isMaelstroms
     if isInEvidence { recording.evidence = reader.report.evidence }
-    let loss = isOfLines ? nil : HistoryLength.truncation(of: history, options)
+    // A history that is merged from several files has another length than the run's own history.
+    let ownHistory =
+      isOfLines && options?[HistoryLength.option] != nil
+      ? try location.reader(and: [], unit: nil).history : history
+    let loss = HistoryLength.truncation(of: ownHistory, options)
     truncation = loss?.gap
     if let loss {
       recording.evidence = recording.evidence ?? Evidence()
