@@ -148,7 +148,7 @@ struct CheckCommand: ParsableCommand {
     reports.write(results, seed: seed, command: command(of: stored), console)
   }
 
-  /// The run's directory, if exactly the run's history was checked. A report on another history must not replace its report.
+  /// The run's directory; nil if the checked history is longer or shorter than the run's, so that the original report stays.
   private func reportDirectory(of stored: StoredRun) -> String? {
     others.isEmpty && stored.truncation == nil ? stored.ownDirectory : nil
   }

@@ -6,7 +6,7 @@ enum HistoryLength {
   /// The field of `options.json` that holds the number.
   static let option = "history-lines"
 
-  /// The gap of a history that is shorter than its run's options say; nil if it is not, or if they do not say.
+  /// Reports a history that has fewer lines than `options.json` says. Nil if it is complete, or if no length is stored.
   static func truncation(of history: History, _ options: JSONValue?) -> Evidence.Item? {
     guard let length = options?[option]?.integer, history.count < length else { return nil }
     return Evidence.Item(

@@ -21,9 +21,7 @@ extension StoredRun {
     results = results.includingRaft(recording.raft, history, options)
     results.statesCoverage = true
     // A run that has a verdict has come to its end, but its history may have been cut since.
-    let isWhole =
-      verdict != nil && truncation == nil
-      && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
+    let isWhole = verdict != nil && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)
     if let interruption {
       results = results.ofInterruptedRun(because: interruption)
     } else if let truncation {
