@@ -14,7 +14,6 @@
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
 // Threads that spin, sleep, lock, signal, pass values and start processes, in an order that follows from a seed. Whatever
 // the schedule is, what they print is the same: sums, counts, and whether each wait was long enough.

@@ -4,7 +4,6 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
 void probe_clocks(void) {
   static const struct {
@@ -35,8 +34,10 @@ void probe_clocks(void) {
   SHOW("gettimeofday", gettimeofday(&value, NULL));
   time_t seconds = time(NULL);
   printf("they agree: %d\n", seconds - value.tv_sec <= 1 && now_of(CLOCK_REALTIME) / 1000000000 - seconds <= 1);
+#if defined(SYS_time)
   time_t stored = 0;
   printf("time stores: %d\n", syscall(SYS_time, &stored) == stored);
+#endif
 
   struct timespec short_time = milliseconds(20), rest = {7, 7};
   int64_t start = now_of(CLOCK_MONOTONIC);

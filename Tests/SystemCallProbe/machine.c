@@ -1,9 +1,7 @@
 #define _GNU_SOURCE
 #include "probe.h"
 
-#include <cpuid.h>
 #include <fcntl.h>
-#include <immintrin.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <sys/random.h>
@@ -12,6 +10,9 @@
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 #include <unistd.h>
+
+#if defined(__x86_64__)
+#include <cpuid.h>
 
 __attribute__((target("rdrnd,rdseed"))) void draw_numbers(void) {
   unsigned a, b, c, d, number = 0;
@@ -27,6 +28,7 @@ __attribute__((target("rdrnd,rdseed"))) void draw_numbers(void) {
   }
   printf("processor %u\n", b >> 24);
 }
+#endif
 
 void probe_machine(void) {
   uint8_t bytes[64] = {0};

@@ -15,7 +15,9 @@ int main(int count, char **arguments) {
       {"datagrams", probe_datagrams}, {"hosts", probe_hosts},       {"readiness", probe_readiness},
       {"batches", probe_batches},     {"local", probe_local},       {"files", probe_files},
   };
+#if defined(__x86_64__)
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();
+#endif
   if (count == 2 && strcmp(arguments[1], "flood") == 0) flood_output();
   if (count == 3 && strcmp(arguments[1], "campaign") == 0) run_campaign(strtoull(arguments[2], NULL, 10));
   if (count == 3 && strcmp(arguments[1], "turns") == 0) show_turns(arguments[2]);

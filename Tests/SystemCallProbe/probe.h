@@ -28,6 +28,14 @@ static inline int64_t now_of(clockid_t clock) {
   return time.tv_sec * 1000000000LL + time.tv_nsec;
 }
 
+#if defined(__x86_64__)
+#include <x86intrin.h>
+#else
+// Other CPUs have no time stamp counter.
+#define __rdtsc() ((uint64_t)now_of(CLOCK_MONOTONIC))
+#define __rdtscp(processor) ((void)(processor), __rdtsc())
+#endif
+
 /// Whether at least so many milliseconds have passed since `start`, and not ten seconds more.
 static inline bool has_passed(int64_t start, int milliseconds) {
   int64_t passed = now_of(CLOCK_MONOTONIC) - start;
