@@ -5,6 +5,12 @@ extension System {
   /// This process's id.
   public static var processID: Int32 { eddy_process_id() }
 
+  /// The start of the hash that the linker gave this executable, or nil if it has none. `strip` does not change it.
+  package static var buildID: String? {
+    let id = eddy_build_id()
+    return id == 0 ? nil : String(id.bigEndian, radix: 16)
+  }
+
   /// This process's environment variables.
   public static var environment: [String: String] {
     var variables: [String: String] = [:]

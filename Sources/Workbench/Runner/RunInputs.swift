@@ -24,6 +24,8 @@ package struct RunInputs {
   /// The time at which the run ended, in nanoseconds since time 0 of the test.
   package let end: Int
   private let version: String
+  /// Distinguishes the builds between two releases, which share a version.
+  private let build: String?
   private let isRoot: Bool
   /// Digests by path, by the name of an environment variable, and by the name of an image.
   private let files, variables, images: [String: String]
@@ -40,6 +42,7 @@ package struct RunInputs {
     digest = outcome.map { String($0.digest) } ?? ""
     end = outcome.map { ($0.run.now - $0.run.origin).nanoseconds } ?? 0
     version = EddyVersion.current
+    build = System.buildID
     isRoot = target.kind != .builtIn && FileSystem.info(of: "/proc/self")?.owner == 0
     let fingerprint = Fingerprint(
       of: target, ignoring: outputs, namedFileLimit: Self.namedFileLimit, byteLimit: Self.byteLimit)
@@ -81,7 +84,11 @@ package struct RunInputs {
   /// What differs from the inputs of an earlier run, in words.
   package func differences(from earlier: RunInputs) -> [String] {
     var found: [String] = []
-    if version != earlier.version { found.append("Eddy's version is \(version), and was \(earlier.version)") }
+    if version != earlier.version {
+      found.append("Eddy's version is \(version), and was \(earlier.version)")
+    } else if let build, let earlierBuild = earlier.build, build != earlierBuild {
+      found.append("another build of Eddy \(version) made the stored run")
+    }
     if isRoot != earlier.isRoot { found.append("Eddy runs \(isRoot ? "as" : "without") root, unlike before") }
     func compare(
       _ noun: String, _ path: KeyPath<RunInputs, [String: String]>, added: String?,
@@ -116,7 +123,7 @@ extension RunInputs {
       "version": .string(version), "digest": .string(digest), "end": .integer(end),
       "directory": .string(directory), "stored-at": .string(storedAt), "root": .bool(isRoot),
       "files": object(files), "variables": object(variables), "images": object(images),
-      "executables": object(executables),
+      "executables": object(executables), "build": build.map(JSONValue.string) ?? .null,
     ]
   }
 
@@ -131,6 +138,7 @@ extension RunInputs {
       let directory = json["directory"]?.text, let storedAt = json["stored-at"]?.text
     else { return nil }
     self.version = version
+    build = json["build"]?.text
     self.digest = digest
     self.end = end
     self.directory = directory

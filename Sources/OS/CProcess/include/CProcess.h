@@ -16,6 +16,9 @@
 /// This process's id.
 int32_t eddy_process_id(void);
 
+/// The first eight bytes of the executable's GNU build ID, or 0 if it has none.
+uint64_t eddy_build_id(void);
+
 /// This process's environment: strings NAME=VALUE, ended by a null pointer.
 char *_Nullable const *_Nonnull eddy_environment(void);
 
