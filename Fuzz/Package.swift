@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 // A separate package, because libFuzzer is linked only in builds for fuzzing: `make fuzz`.

@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 // The event loop, the timers and their tests, without the rest of Eddy: `swift test --package-path Tests/Loop`.
