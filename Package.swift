@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 /// Every module is compiled in Swift 6 mode with these on: `any` is written out, and an
@@ -13,18 +13,15 @@ let strict: [SwiftSetting] = [
 /// Tests are never optimized: their macros compile faster, and a value lives to the end of its scope.
 let unoptimized = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 
-/// `make build` links Swift's runtime into the programs. Unlike `--static-swift-stdlib`, these flags do not change how
+/// The Makefile links Swift's runtime into the programs. Unlike `--static-swift-stdlib`, these flags do not change how
 /// modules are compiled.
-let runtime: [LinkerSetting] =
-  Context.environment["EDDY_STATIC_RUNTIME"].map { folder in
-    [
-      .unsafeFlags([
-        "-static-stdlib", "-l_FoundationCollections", "-l_FoundationCShims", "-lswiftSynchronization",
-        // Where the archive of the C++ library is.
-        "-L\(folder)", "-Xclang-linker", "-static-libgcc",
-      ])
-    ]
-  } ?? []
+let hasStaticRuntime = Context.environment["EDDY_STATIC_RUNTIME"] != nil
+let staticRuntime = LinkerSetting.unsafeFlags([
+  "-static-stdlib", "-l_FoundationCollections", "-l_FoundationCShims", "-lswiftSynchronization",
+  "-Xclang-linker", "-static-libgcc",
+  // CEddyStaticRuntime replaces these functions.
+  "-Xlinker", "--wrap=arc4random", "-Xlinker", "--wrap=mktemp",
+])
 
 typealias Dependencies = [Target.Dependency]
 
@@ -42,12 +39,14 @@ func library(
 
 func program(_ name: String, folder: String, _ dependencies: Dependencies) -> Target {
   .executableTarget(
-    name: name, dependencies: dependencies, path: folder, swiftSettings: strict, linkerSettings: runtime)
+    name: name, dependencies: dependencies + ["CEddyStaticRuntime"], path: folder, swiftSettings: strict,
+    linkerSettings: hasStaticRuntime ? [staticRuntime] : [])
 }
 
 func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: Array(dependencies.joined()), exclude: exclude, swiftSettings: unoptimized)
+    name: name, dependencies: dependencies.joined() + ["Skipping"], exclude: exclude,
+    swiftSettings: unoptimized)
 }
 
 /// A module that several test targets share.
@@ -140,7 +139,7 @@ let package = Package(
       ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddyServices"]),
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
     library("Services", in: "Services/", base),
-    // Of Yams it imports only the parser; see `program` in the Makefile.
+    // Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
     library("Compose", in: "Services/", histories, system, ["EddyNetwork", "EddyServices", yams]),
     library("Images", in: "Services/", histories, system, ["CEddyProcess", "EddyDigest", "EddyServices"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
@@ -202,6 +201,7 @@ let package = Package(
         "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
+    .target(name: "CEddyStaticRuntime", path: "Sources/Programs/CStaticRuntime"),
 
     // What `make bench` measures from within; no product.
     program(
@@ -220,7 +220,7 @@ let package = Package(
     testHelper("HistoryScripts", histories + ["EddyCheckers", "EddyNode"]),
     // A node with a disk, for tests of disks.
     testHelper("StorageTesting", ["EddyNode", "EddyTiming"]),
-    // Reports a test case as skipped.
+    // Skips the long tests, and those that this machine cannot run.
     testHelper("Skipping"),
     // A node with a disk as a program, for tests that kill it.
     program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "StorageTesting"]),
@@ -264,39 +264,47 @@ let package = Package(
     tests(
       "VirtualProcessesTests", simulator, system,
       [
-        "EddyServices", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses", "Skipping",
+        "EddyServices", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
         "SystemCallProbe",
       ]),
     tests(
       "StoreTests", simulator, system, ["EddyReport", "EddyStore", "EddyWorkloads"], exclude: ["EarlierRuns"]),
     tests(
-      "ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire", "Skipping"]),
+      "ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire"]),
     // Histories that Maelstrom recorded and checked, checked again.
     tests("ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"], exclude: ["Runs"]),
-    // Every workload under every fault it survives, over hundreds of seeds.
+    // Campaigns in the simulator: the built-in nodes under every fault that they survive, and nodes with planted bugs.
     tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
-    // Drives the built executables as their users do, through pipes.
+    // Drives the built executables as their users do, through pipes. SwiftPM builds them with the tests. As dependencies,
+    // they would pass their linker flags on to the tests.
     tests(
       "CommandLineTests", simulator, system,
       [
         "EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
-        "EddyVirtualProcesses", "Skipping",
+        "EddyVirtualProcesses",
       ],
-      ["EddyTool", "EddyNodeTool", "DurableNode", "MistakenHandler"],
-      exclude: ["EarlierDisks", "Nodes", "Stored-f4a7f49"]),
+      exclude: ["EarlierDisks", "Nodes", "Stored-5eb697b", "Stored-f4a7f49"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11
 )
 
-// `make test` does not optimize the modules in which tests spend less time than the optimizer would.
+// The quick build passes `-Onone` to all packages, because the optimizer would take longer than the tests. Only the
+// daemon's modules override that.
 if Context.environment["EDDY_TEST_BUILD"] != nil {
-  let modules = [
-    "EddyCommandLine", "EddyCompose", "EddyDiagnosis", "EddyImages", "EddyJudges", "EddyReport", "EddyRunner",
-    "EddyContainers", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses", "CheckerBenchmark",
-    "LoopBenchmark",
+  let optimized = [
+    "EddyDaemon", "EddyEventLoop", "EddyNode", "EddyNodeTool", "EddyRaft", "EddyRegistry", "EddyTiming",
+    "EddyWire", "EddyWorkloads",
   ]
-  for target in package.targets where modules.contains(target.name) { target.swiftSettings = unoptimized }
+  for target in package.targets where target.swiftSettings != nil {
+    target.swiftSettings =
+      optimized.contains(target.name) ? strict + [.unsafeFlags(["-Xfrontend", "-O"])] : unoptimized
+  }
+}
+
+// `make test-long` adds these test targets to the release build. They cannot use `@testable`.
+if let names = Context.environment["EDDY_TEST_TARGETS"]?.split(separator: " ") {
+  package.targets.removeAll { $0.isTest && !names.contains($0.name[...]) }
 }
 
 // `make docs` needs the plugin; whoever builds or depends on the package does not.

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Runs the Swift tests for `make test`, writes their output to a log, and prints only the failures and a summary."""
+"""Runs the Swift tests and writes their output to a log. Prints progress, failures and a summary."""
 
 import argparse
+import os
 import re
 import signal
 import subprocess
@@ -17,6 +18,12 @@ from pathlib import Path
 # separate process, and a last process runs all other tests.
 GROUPS = [r"^VirtualProcessesTests\.", r"^CommandLineTests\.[A-M]", r"^CommandLineTests\.[^A-M]"]
 
+# The attribute of a test that `make test` skips or samples. Swift Testing cannot select tests by their traits, but it can
+# by their locations.
+LONG_TEST = re.compile(r"@Test\((?:(?!\bfunc [\w`]).)*?(?:\.long[,)\n]|\bsample\()", re.DOTALL)
+# The exit code of a test executable whose filter matches nothing.
+NO_TESTS = os.EX_UNAVAILABLE
+
 # Swift Testing begins each event with a symbol. Lines that begin with ↳, or with no symbol, continue an event.
 EVENT = re.compile(r"^(?=[◇✔✘━➜⚠] )", re.MULTILINE)
 TEST = re.compile(r"(.) Test (\S+\)|\"[^\"]*\")(?: with \d+ test cases?)? (started|passed|failed|skipped)")
@@ -26,6 +33,7 @@ SKIPPED_CASE = re.compile(r"^Skipped a test case: (.*)$", re.MULTILINE)
 CRASH = re.compile(r"Fatal error|Precondition failed|\*\*\* (Signal|Program crashed)")
 # The number of lines that are shown of a process that has crashed.
 EXCERPT = 60
+PROGRESS_SECONDS = float(os.environ.get("EDDY_PROGRESS_SECONDS", "15"))
 
 
 @dataclass
@@ -62,7 +70,7 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
     """What to print about a process. The list is empty if all of its tests passed."""
     if outcome.issues and outcome.count is not None:
         return outcome.issues
-    if code == 0 and outcome.count is not None and not outcome.failed:
+    if code in (0, NO_TESTS) and outcome.count is not None and not outcome.failed:
         return []
     running = sorted(+outcome.running)
     other = [line for line in output.splitlines() if not line.startswith(("◇", "✔"))]
@@ -75,41 +83,90 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
     ]
 
 
-def run(command: list[str], selections: list[list[str]]) -> list[tuple[str, int]]:
-    """Runs one process for each selection concurrently. Returns the output and the exit code of each process."""
+def print_progress(outputs: list[str], seconds: float) -> None:
+    events = Counter(test[3] for output in outputs for test in TEST.finditer(output))
+    print(f"{events['passed']} tests passed and {events['failed']} failed after {seconds:.0f} s", flush=True)
+
+
+def environment(directory: Path) -> dict[str, str]:
+    """The tests start hundreds of Python nodes. A version manager's wrapper would take longer than most of them run."""
+    (directory / "python3").symlink_to(sys.executable)
+    directory.chmod(0o755)
+    return os.environ | {"PATH": f"{directory}{os.pathsep}{os.environ['PATH']}"}
+
+
+def run(commands: list[list[str]]) -> list[tuple[str, int]]:
+    """Runs the commands concurrently. Returns the output and the exit code of each process."""
     with ExitStack() as stack:
-        files = [stack.enter_context(tempfile.TemporaryFile()) for _ in selections]
-        processes = [
-            stack.enter_context(subprocess.Popen([*command, "--ignore-lock", *selection], stdout=file, stderr=file))
-            for selection, file in zip(selections, files, strict=True)
-        ]
+        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="eddy-tests-")))
+        variables = environment(directory)
+        logs = [directory / f"{number}.log" for number in range(len(commands))]
+        processes = []
+        for command, log in zip(commands, logs, strict=True):
+            with log.open("wb") as file:
+                process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=file, stderr=file, env=variables)
+            processes.append(stack.enter_context(process))
+
+        def outputs() -> list[str]:
+            return [log.read_text(encoding="utf-8", errors="replace") for log in logs]
 
         def interrupt(_signal: int, _frame: object) -> None:
             """Stops the tests, so that the report shows which tests were still running."""
             for process in processes:
-                process.send_signal(signal.SIGINT)
+                process.terminate()
 
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, interrupt)
-        results = []
-        for process, file in zip(processes, files, strict=True):
-            code = process.wait()
-            file.seek(0)
-            results.append((file.read().decode(errors="replace"), code))
-        return results
+        start = time.monotonic()
+        for process in processes:
+            while process.returncode is None:
+                try:
+                    process.wait(PROGRESS_SECONDS)
+                except subprocess.TimeoutExpired:
+                    print_progress(outputs(), time.monotonic() - start)
+        return [(output, process.returncode) for output, process in zip(outputs(), processes, strict=True)]
+
+
+def long_selections(excluded_targets: list[str]) -> list[list[str]]:
+    """For each group, a filter with the locations of its long tests."""
+    root = Path(__file__).parent
+    locations: dict[str | None, list[str]] = {}
+    for path in sorted(root.glob("*Tests/**/*.swift")):
+        target = path.relative_to(root).parts[0]
+        text = path.read_text(encoding="utf-8")
+        lines = [str(text.count("\n", 0, test.start()) + 1) for test in LONG_TEST.finditer(text)]
+        if lines and target not in excluded_targets:
+            group = next((group for group in GROUPS if re.match(group, f"{target}.{path.name}")), None)
+            locations.setdefault(group, []).append(f"{re.escape(path.name)}:(?:{'|'.join(lines)})")
+    return [["--filter", f"/(?:{'|'.join(group)}):"] for group in locations.values()]
+
+
+def plan(command: list[str], pattern: str | None, long: list[str] | None) -> list[list[str]]:
+    """The commands that together run the requested tests."""
+    chosen = ["--filter", pattern] if pattern else []
+    if long:
+        executable, *targets = long
+        selections = [chosen] if chosen else long_selections(targets)
+        others = [[*command, *selection, "--skip", rf"^(?:{'|'.join(targets)})\."] for selection in selections]
+        return [*others, [executable, "--testing-library", "swift-testing", *chosen]]
+    if chosen:
+        return [command + chosen]
+    return [[*command, "--filter", group] for group in GROUPS] + [[*command, "--skip", "|".join(GROUPS)]]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--log", type=Path, required=True, help="the file for the full output")
     parser.add_argument("--filter", help="a regular expression that selects tests")
-    parser.add_argument("command", nargs="+", help="`swift test` with its flags, after --")
+    parser.add_argument(
+        "--long", nargs="+", metavar=("EXECUTABLE", "TARGET"),
+        help="run the command's long tests, and all tests of the targets that a second executable contains",
+    )
+    parser.add_argument("command", nargs="+", help="a test executable or `swift test`, with its flags, after --")
     arguments = parser.parse_args()
 
-    rest = [word for group in GROUPS for word in ("--skip", group)]
-    selections = [["--filter", arguments.filter]] if arguments.filter else [["--filter", g] for g in GROUPS] + [rest]
     start = time.monotonic()
-    results = run(arguments.command, selections)
+    results = run(plan(arguments.command, arguments.filter, arguments.long))
     arguments.log.write_text("".join(output for output, _ in results))
 
     outcomes = [parse(output) for output, _ in results]
@@ -119,7 +176,7 @@ def main() -> int:
     passed = sum(outcome.count or 0 for outcome in outcomes) - failed - skipped.total()
     cases = Counter(reason for output, _ in results for reason in SKIPPED_CASE.findall(output))
     if not failures and passed <= 0:
-        failures = ["No test ran."]
+        failures = ["No test ran.", *(f"Skipped {count}: {reason}" for reason, count in skipped.items())]
     for line in failures or [f"Skipped {count}: {reason}" for reason, count in sorted((skipped + cases).items())]:
         print(line)
     print(

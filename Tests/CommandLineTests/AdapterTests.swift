@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// What the adapters of `Examples/Servers` ask of their servers. No server needs to be installed.
@@ -56,7 +57,7 @@ import Testing
     #expect(try python(code) == "True\n")
   }
 
-  @Test(arguments: ["test", "simulate"])
+  @Test(.needsPtrace, arguments: ["test", "simulate"])
   func programsAreToldTheLimitOfInit(command: String) throws {
     let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: store) }

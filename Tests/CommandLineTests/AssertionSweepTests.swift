@@ -1,5 +1,6 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// The table of a sweep, and the files of `--junit` and `--sarif`.
@@ -63,7 +64,7 @@ import Testing
     #expect(try text("1").hasPrefix(title))
   }
 
-  @Test func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
+  @Test(.needsNamespaces) func aSweepHasTheSameTableInPartsContinuedAndWithMoreJobs() throws {
     let sweep = "\(echo) --seeds 1..4"
     let whole = try run("\(sweep) --jobs 2 --junit junit.xml --sarif out/log.sarif --findings all 6")
     #expect(whole.code == 1 && whole.text.contains(#": assertion "few requests": "#), "\(whole.text)")
@@ -86,7 +87,7 @@ import Testing
     #expect(table(try run("summary 2 1").text) == table(whole.text))
   }
 
-  @Test func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
+  @Test(.needsNamespaces) func whatWasNeverSeenFailsASweepOnlyOnDemand() throws {
     let calm = try run("\(echo) --seeds 1 --findings all 100")
     #expect(
       calm.code == 0 && calm.text.contains("1 assertion was never seen. This is common"), "\(calm.text)")
@@ -95,7 +96,7 @@ import Testing
     #expect(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
   }
 
-  @Test func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
+  @Test(.long, .needsNamespaces) func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
     let search = "simulate -w echo --bin NODE --node-count 1 --time-limit 1 --search --seeds 1..12"
     let runs = try [1, 2].map { jobs in
       _ = try run("\(search) --jobs \(jobs) --findings \(jobs) 1000")

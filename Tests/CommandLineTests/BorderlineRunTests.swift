@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// Verdicts and advice where a run is short, slow or odd, or a file is in the way.
@@ -49,7 +50,9 @@ import Testing
     ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
   ]
 
-  @Test(arguments: runs) func aRunOfOneNodeEndsSo(flags: String, code: Int32, words: String) throws {
+  @Test(.needsPtrace, arguments: sample(runs, first: 4)) func aRunOfOneNodeEndsSo(
+    flags: String, code: Int32, words: String
+  ) throws {
     let end = try run("simulate --node-count 1 " + flags)
     #expect(end.code == code && end.text.contains(words), "\(end.text)")
   }
@@ -73,7 +76,7 @@ import Testing
     #expect(run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
   }
 
-  @Test func aRunNamesTheExecutablesThatItDependsOn() throws {
+  @Test(.needsPtrace) func aRunNamesTheExecutablesThatItDependsOn() throws {
     let end = try run("simulate -w echo --node-count 1 --time-limit 1 --bin ./odd -- refuses")
     #expect(end.text.contains(/\ndepends on: the versions of \S*python3\S* \(.* bytes\)/), "\(end.text)")
     // A valid run lists them only in its results.
@@ -84,7 +87,7 @@ import Testing
     #expect(results.contains(/"executables": \{[^}]*python3[^"]*": \d+/))
   }
 
-  @Test func anInterruptedSimulationSaysSo() throws {
+  @Test(.needsPtrace) func anInterruptedSimulationSaysSo() throws {
     // The program cannot know the process outside its namespace, so the shell waits for its sign of life.
     try write("#!/bin/sh\n: > \(directory.path)/started\nexec \(Files.node("odd")) plain\n", to: "node")
     let script = """
@@ -128,7 +131,7 @@ import Testing
   }
 
   /// Each transaction misses the append of the next, and all append to one key that nobody reads.
-  @Test(arguments: [("cursor-stability", true), ("read-committed", false)])
+  @Test(.long, arguments: [("cursor-stability", true), ("read-committed", false)])
   func aSearchAmongUnreadAppendsThatIsGivenUpSaysSo(model: String, isGivenUp: Bool) throws {
     let count = 600
     let ring = (0..<count).map { "[[:r \(($0 + 1) % count) []] [:append \($0) 1] [:append \(count) \($0)]]" }
@@ -141,11 +144,13 @@ import Testing
 
   // MARK: Files
 
-  @Test(arguments: [
-    "new echo file/x", "diagram latest --output file/x.svg", "compare latest latest --output file/x.html",
-    "summary file/x", "simulate -w echo --seeds 1..2 --findings file/x", "grade file/x --bin ./odd",
-    "grade file --bin ./odd --output file/x",
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: [
+      "new echo file/x", "diagram latest --output file/x.svg", "compare latest latest --output file/x.html",
+      "summary file/x", "simulate -w echo --seeds 1..2 --findings file/x", "grade file/x --bin ./odd",
+      "grade file --bin ./odd --output file/x",
+    ])
   func aFileThatCannotBeUsedIsNamedWithoutALineOnUsage(command: String) throws {
     try write(#"{"challenges": [{"challenge": "1", "points": 1}]}"#, to: "file")
     if command.contains("latest") { _ = try run("simulate -w echo --time-limit 1") }
@@ -154,7 +159,7 @@ import Testing
     #expect(!end.text.contains("seed 1"), "nothing is run in vain")
   }
 
-  @Test func aGradeQuotesALogThatIsJSON() throws {
+  @Test(.needsPtrace) func aGradeQuotesALogThatIsJSON() throws {
     try write(#"{"challenges": [{"challenge": "1", "points": 1, "runs": 1}]}"#, to: "plan")
     try write(#"echo '{"cause": "hunger"}' >&2; exit 3"#, to: "node.sh")
     #expect(try run("grade plan --bin sh -- node.sh").code == 1)

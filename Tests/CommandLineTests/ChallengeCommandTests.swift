@@ -1,5 +1,6 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -14,7 +15,7 @@ import Testing
     try eddy(["challenge", "--store", store.path] + arguments)
   }
 
-  @Test func aSolvedChallengeNamesTheNextAndStandsInTheTable() throws {
+  @Test(.needsPtrace) func aSolvedChallengeNamesTheNextAndStandsInTheTable() throws {
     let node = Files.node("echo")
     let result = try challenge("1", "--bin", node, "--simulate", "--seeds", "1..2")
     #expect(result.code == 0, "\(result.text)")
@@ -26,7 +27,7 @@ import Testing
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
   }
 
-  @Test func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
+  @Test(.needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
     let daemon = Files.executable("eddy-node")
     let result = try challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
     #expect(
@@ -36,7 +37,7 @@ import Testing
   }
 
   /// Each process has begun one seed when the first fails.
-  @Test func aSweepEndsAtItsFirstFailure() throws {
+  @Test(.needsPtrace) func aSweepEndsAtItsFirstFailure() throws {
     let result = try eddy([
       "simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--seeds", "1..100", "--jobs", "1",
       "--until-failure", "--store", store.path, "--bin", "/bin/false",
@@ -44,7 +45,7 @@ import Testing
     #expect(result.text.contains("\n1 of 100 seeds, 1 failing"), "\(result.text)")
   }
 
-  @Test func aProgramForAllWorkloadsTakesTheirNames() throws {
+  @Test(.needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
     let daemon = Files.executable("eddy-node")
     let result = try challenge("3A", "--bin", daemon, "--simulate", "--seeds", "1..1", "--", "{workload}")
     #expect(result.code == 0, "\(result.text)")
@@ -65,7 +66,7 @@ import Testing
     #expect(result.text.contains(reason), "\(result.text)")
   }
 
-  @Test func aCrashIsAFailedChallenge() throws {
+  @Test(.needsPtrace) func aCrashIsAFailedChallenge() throws {
     let result = try challenge("1", "--bin", "/bin/false", "--simulate")
     #expect(result.code == 255)
     #expect(result.text.contains("\nChallenge 1 is not solved: the run was aborted."), "\(result.text)")
@@ -88,7 +89,7 @@ import Testing
   private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
 
   /// It reads a value and writes it back: without latency nobody writes in between.
-  @Test func aWrongCounterIsFoundInTheFirstSeeds() throws {
+  @Test(.long, .needsPtrace) func aWrongCounterIsFoundInTheFirstSeeds() throws {
     defer { try? FileManager.default.removeItem(at: store) }
     let result = try eddy([
       "challenge", "4", "--bin", Self.examples + "/Wrong/counter.py", "--simulate", "--seeds", "1..1000",
@@ -97,7 +98,7 @@ import Testing
     #expect(result.code == 1 && result.text.contains("Challenge 4 is not solved"), "\(result.text)")
   }
 
-  @Test func aRunWithDrawnLatenciesCanBeReplayed() throws {
+  @Test(.long) func aRunWithDrawnLatenciesCanBeReplayed() throws {
     defer { try? FileManager.default.removeItem(at: store) }
     func line(_ prefix: String, _ text: String) -> String? {
       text.split(separator: "\n").first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }

@@ -1,5 +1,6 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy check` on stored histories.
@@ -30,9 +31,10 @@ import Testing
   }
 
   @Test(
-    arguments: [
-      ("echo-own", 0), ("kafka-shift", 1), ("g-set-forget", 1), ("unique-ids-rare", 1),
-    ] as [(String, Int32)])
+    arguments: sample(
+      [
+        ("echo-own", 0), ("kafka-shift", 1), ("g-set-forget", 1), ("unique-ids-rare", 1),
+      ] as [(String, Int32)]))
   func aHistoryThatMaelstromRecordedIsJudged(name: String, code: Int32) throws {
     let workload = name.split(separator: "-").dropLast().joined(separator: "-")
     let result = try check(recorded(name), "-w", workload, "--output", output)
@@ -104,7 +106,7 @@ import Testing
   }
 
   /// The account of a stored run names faults and messages, as that of the run itself.
-  @Test func aRunOfOursIsExplainedAnew() throws {
+  @Test(.long, .needsNamespaces) func aRunOfOursIsExplainedAnew() throws {
     let store = directory.appending(path: "explained").path
     let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
@@ -137,7 +139,8 @@ import Testing
 
   /// Nodes that are right are never invalid because a run was cut off: what they lack they may still have learnt.
   @Test(
-    arguments: ["broadcast", "g-set", "g-counter", "pn-counter", "kafka", "lin-kv"], [SIGINT, SIGKILL])
+    arguments: sample(["broadcast", "g-set", "g-counter", "pn-counter", "kafka", "lin-kv"]),
+    [SIGINT, SIGKILL])
   func aRunThatWasInterruptedIsUnknown(workload: String, signal: Int32) throws {
     let store = directory.appending(path: "\(workload)-\(signal)").path
     let run = Process()

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// What a run ends with: the verdict whatever becomes of its files, and where they are.
@@ -26,7 +27,7 @@ import Testing
   }
 
   /// Of so long a run the page embeds only a part, but its pictures count and follow all messages.
-  @Test func thePicturesOfALongRunAreThoseOfItsFiles() throws {
+  @Test(.long) func thePicturesOfALongRunAreThoseOfItsFiles() throws {
     let result = try shell(
       """
       $EDDY test -w echo --bin $NODE --node-count 1 --concurrency 100 --rate 1000000 --time-limit 2 --store $STORE echo
@@ -37,10 +38,11 @@ import Testing
   }
 
   // A limit on the size of files stands in for a full disk: both fail in a write.
-  @Test(arguments: [
-    ("simulate -w broadcast --time-limit 2", 0), ("test -q -w echo --bin $NODE --time-limit 1 echo", 0),
-    ("simulate -w broadcast --time-limit 3 --availability total --nemesis kill --nemesis-interval 1", 1),
-  ])
+  @Test(
+    arguments: sample([
+      ("simulate -w broadcast --time-limit 2", 0), ("test -q -w echo --bin $NODE --time-limit 1 echo", 0),
+      ("simulate -w broadcast --time-limit 3 --availability total --nemesis kill --nemesis-interval 1", 1),
+    ]))
   func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {
     let result = try shell(
       "ulimit -f 4; exec $EDDY \(command) --rate 100 --store $STORE")
@@ -74,7 +76,7 @@ import Testing
   }
 
   /// Packet loss and duplication affect only nodes that send messages to each other.
-  @Test func faultsThatHappenedAreNotMissed() throws {
+  @Test(.long) func faultsThatHappenedAreNotMissed() throws {
     let result = try shell(
       "$EDDY simulate -w broadcast --time-limit 20 --nemesis partition,kill,pause,loss,duplicate --nemesis-interval 1 --store $STORE"
     )
@@ -83,7 +85,7 @@ import Testing
     #expect(!page.contains("had no effect") && !page.contains("never occurred"))
   }
 
-  @Test func shrinkingSaysWhatItRemoved() throws {
+  @Test(.long) func shrinkingSaysWhatItRemoved() throws {
     let passing = try shell("$EDDY simulate -w echo --time-limit 1 --shrink --store $STORE")
     #expect(passing.text.contains("note: --shrink has nothing to shrink"))
     let failing = try shell(

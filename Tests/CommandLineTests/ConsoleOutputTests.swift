@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -35,7 +36,7 @@ import Testing
     #expect(lines.filter { $0.hasPrefix("  ") && $0.contains(". ") } == [])
   }
 
-  @Test func aTestCommandShowsEachOfItsDifferentFailures() throws {
+  @Test(.needsNamespaces) func aTestCommandShowsEachOfItsDifferentFailures() throws {
     let script = """
       if mkdir /tmp/ran 2>/dev/null; then echo 'HTTP 500. Retry'; exit 1; fi
       echo "HTTP 4$RANDOM. Retry"; exit 3

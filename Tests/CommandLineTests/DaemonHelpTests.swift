@@ -1,5 +1,6 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// What `eddy-node WORKLOAD --help` says.
@@ -41,10 +42,10 @@ import Testing
     let result = try output(of: Files.executable(program), ["--version"])
     #expect(result.code == 0)
     #if DEBUG
-      let isOptimized = false
+      let isOptimized = isLongRun
     #else
-      let isOptimized =
-        program == "eddy-node" || ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] == nil
+      let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
+      let isOptimized = isLongRun || program == "eddy-node" || !isQuickBuild
     #endif
     #expect(result.text == EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }

@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The daemon's storage as a program in virtual time, on disks that lose data.
-@Suite final class DaemonPowerLossTests {
+@Suite(.needsPtrace) final class DaemonPowerLossTests {
   private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -15,7 +16,7 @@ import Testing
       words + more + ["--store", store.path, "--bin", Files.executable("DurableNode"), "--", rule, "{dir}"])
   }
 
-  @Test(arguments: ["tear,fail,full", "tear,fail,full,strict"])
+  @Test(arguments: sample(["tear,fail,full", "tear,fail,full,strict"]))
   func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
     let (code, text) = try simulate(
       "durable", "--concurrency 60 --time-limit 12 --rate 15 --nemesis power-loss --nemesis-interval 0.7",
@@ -25,7 +26,7 @@ import Testing
     #expect(history.contains("cut-power") && history.contains("give-up"))
   }
 
-  @Test func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
+  @Test(.long) func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
     let (code, text) = try simulate(
       "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
     #expect(

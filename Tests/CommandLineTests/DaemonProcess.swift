@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import Glibc
+import Skipping
 import Testing
 
 /// `eddy-node` as its users run it: a process on three pipes, all of which one loop serves,
@@ -26,13 +27,7 @@ final class DaemonProcess {
   private let stdin: Ends
   private var openStreams = 2
 
-  /// The executable, which is built beside the tests.
-  static let path: String = {
-    guard let tests = try? FileSystem.targetOfLink("/proc/self/exe") else {
-      preconditionFailure("the tests' own executable has no path")
-    }
-    return tests.prefix(through: tests.lastIndex(of: "/")!) + "eddy-node"
-  }()
+  static let path = builtProgram("eddy-node")
 
   init(_ arguments: [String] = ["echo"], program: String = DaemonProcess.path) throws {
     System.ignoreBrokenPipes()

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The nodes of `Examples/Nodes` are right under all faults, and those of `Examples/BuggyNodes` have one mistake.
@@ -33,17 +34,19 @@ import Testing
       ])
   }
 
-  @Test(arguments: [
-    ("echo", "echo"), ("unique-ids", "unique-ids"), ("broadcast", "threads"), ("broadcast", "coroutines"),
-    ("g-set", "g-set"), ("g-counter", "g-counter"), ("pn-counter", "g-counter"), ("kafka", "kafka"),
-    ("lin-kv", "lin-kv"), ("txn-rw-register", "txn-rw-register"), ("txn-list-append", "txn-list-append"),
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: sample([
+      ("echo", "echo"), ("unique-ids", "unique-ids"), ("broadcast", "threads"), ("broadcast", "coroutines"),
+      ("g-set", "g-set"), ("g-counter", "g-counter"), ("pn-counter", "g-counter"), ("kafka", "kafka"),
+      ("lin-kv", "lin-kv"), ("txn-rw-register", "txn-rw-register"), ("txn-list-append", "txn-list-append"),
+    ]))
   func aNodeInPythonIsRightUnderAllFaults(workload: String, node: String) throws {
     let swept = try Self.sweep(workload, Files.example("Nodes/Python/\(node).py"), seeds: "1")
     #expect(swept.code == 0, "\(swept.text)")
   }
 
-  @Test func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
+  @Test(.needs("cc"), .needsPtrace) func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
     let program = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: program) }
     let built = try output(
@@ -60,7 +63,7 @@ import Testing
   }
 
   /// The refusal of a second copy overtakes the answer to the first, or a late copy undoes a later write.
-  @Test(arguments: ["g-counter", "kafka", "lin-kv", "txn-list-append"])
+  @Test(.long, .needsPtrace, arguments: ["g-counter", "kafka", "lin-kv", "txn-list-append"])
   func aRequestThatArrivesTwiceHasOneEffect(workload: String) throws {
     let run = try Self.duplicating(
       "-w \(workload) --key-count 1 --receivers independent --rate 100 --seed 1",
@@ -69,7 +72,7 @@ import Testing
   }
 
   /// Calls one after the other would take longer than a client waits, and old requests would keep new ones waiting.
-  @Test(arguments: ["g-counter", "kafka", "txn-list-append"])
+  @Test(.long, .needsPtrace, arguments: ["g-counter", "kafka", "txn-list-append"])
   func manyNodesOnASlowNetworkAnswer(workload: String) throws {
     let run = try Self.simulate(
       """
@@ -80,15 +83,20 @@ import Testing
   }
 
   /// The flags keep the planted mistake from showing.
-  @Test(arguments: [
-    ("-w broadcast", "BuggyNodes/flood.py"),
-    ("-w txn-list-append --consistency-models snapshot-isolation", "BuggyNodes/txn.py"),
-    ("-w g-counter --node-count 1 --concurrency 1 --rate 2 --latency-dist constant", "BuggyNodes/counter.py"),
-    (
-      "-w g-counter --node-count 1 --concurrency 1 --rate 2 --latency-dist constant",
-      "Nodes/Python/counter.py"
-    ),
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: sample([
+      ("-w broadcast", "BuggyNodes/flood.py"),
+      ("-w txn-list-append --consistency-models snapshot-isolation", "BuggyNodes/txn.py"),
+      (
+        "-w g-counter --node-count 1 --concurrency 1 --rate 2 --latency-dist constant",
+        "BuggyNodes/counter.py"
+      ),
+      (
+        "-w g-counter --node-count 1 --concurrency 1 --rate 2 --latency-dist constant",
+        "Nodes/Python/counter.py"
+      ),
+    ]))
   func aWrongNodeHasNoOtherMistake(flags: String, node: String) throws {
     let run = try Self.duplicating("\(flags) --seed 1", node)
     #expect(run.code == 0, "\(run.text)")

@@ -2,10 +2,11 @@ import EddyEventLoop
 import EddyNode
 import EddyProcess
 import Foundation
+import Skipping
 import Testing
 
 /// Nodes whose syncs fail. After a failure the kernel shows bytes that are not on the device, and syncs them no more.
-@Suite(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/cc"), "no C compiler"))
+@Suite(.needs("/usr/bin/cc"))
 final class FailedSyncTests {
   private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
   private var library: String { directory.path + "/failing_sync.so" }

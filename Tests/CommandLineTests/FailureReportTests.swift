@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyRun
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyProcessCluster
@@ -32,7 +33,7 @@ import Testing
   }
 
   /// The stacks of thousands of threads follow the one line that matters.
-  @Test func theLineThatSaysWhyANodeCrashedIsShownHoweverMuchFollows() throws {
+  @Test(.long) func theLineThatSaysWhyANodeCrashedIsShownHoweverMuchFollows() throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "log-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: log) }
     let stacks = (0..<20_000).map { "goroutine \($0) [IO wait]:\n\t/usr/lib/go/src/runtime/proc.go:381" }

@@ -1,5 +1,6 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy check` on histories that other programs wrote.
@@ -93,10 +94,12 @@ import Testing
   }
 
   /// Maelstrom logs the options both as arguments and as members of the test.
-  @Test(arguments: [
-    "Command line:\nlein run test -w txn-rw-register --consistency-models read-committed --availability total\n",
-    "Running test:\n{:name \"txn-rw-register\",\n :workload :txn-rw-register,\n :consistency-models\n [:read-committed],\n :availability :total}\n",
-  ])
+  @Test(
+    .long,
+    arguments: [
+      "Command line:\nlein run test -w txn-rw-register --consistency-models read-committed --availability total\n",
+      "Running test:\n{:name \"txn-rw-register\",\n :workload :txn-rw-register,\n :consistency-models\n [:read-committed],\n :availability :total}\n",
+    ])
   func aRunOfMaelstromsIsJudgedByItsOwnOptions(log: String) throws {
     let run = directory.appending(path: "run")
     try FileManager.default.createDirectory(at: run, withIntermediateDirectories: true)

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyProcess
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -64,7 +65,7 @@ import Testing
     """
 
   /// A file as Windows saves it is the same plan.
-  @Test func aCourseOfFourSubmissions() throws {
+  @Test(.needsPtrace) func aCourseOfFourSubmissions() throws {
     let submissions = [
       try submission("right", Self.echo), try submission("wrong", Self.wrongEcho),
       try submission("greedy", "x = []\nwhile True: x.append(bytearray(5_000_000))"),
@@ -99,7 +100,7 @@ import Testing
     try JSONValue(parsing: result("grades.json"))["submissions"]?.elements.map { $0[member] } ?? []
   }
 
-  @Test func gradingOneAgainKeepsTheOthers() throws {
+  @Test(.long, .needsPtrace) func gradingOneAgainKeepsTheOthers() throws {
     let paths = [
       try submission("x/a", Self.wrongEcho), try submission("y/a", Self.wrongEcho),
       try submission("z/b", Self.echo),
@@ -127,7 +128,7 @@ import Testing
     #expect(summary.contains("| z-b | 3 of 3 | not run | 1 of 1 runs |"))
   }
 
-  @Test(arguments: ["{", "[]", #"{"submissions": [{"submission": "a", "runs": [{}]}]}"#])
+  @Test(.needsPtrace, arguments: ["{", "[]", #"{"submissions": [{"submission": "a", "runs": [{}]}]}"#])
   func gradesThatCannotBeReadAreNotReplaced(text: String) throws {
     let file = try write("grades/grades.json", Data(text.utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
@@ -151,7 +152,7 @@ import Testing
     #expect(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name) == ["bob-src"])
   }
 
-  @Test func aFailureOfJUnitBeginsWithItsReason() throws {
+  @Test(.needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
     let plan = try write("plan.json", Data(Self.quickPlan.utf8))
     let paths = [try submission("crashing", "1 / 0"), directory.appending(path: "absent").path]
     #expect(try grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
@@ -161,7 +162,7 @@ import Testing
   }
 
   /// The node writes 5 MB in small files, and then computes until it is stopped.
-  @Test(arguments: ["{dir}", ".", "shared"])
+  @Test(.needsPtrace, arguments: ["{dir}", ".", "shared"])
   func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
     let shared = URL(filePath: try write("shared/kept", Data())).deletingLastPathComponent().path
     let program = """
@@ -189,7 +190,7 @@ import Testing
     #expect(left.contains("kept") && left.count <= 2, "\(left)")
   }
 
-  @Test(arguments: [1, 3])
+  @Test(.needsPtrace, arguments: [1, 3])
   func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
     let program = """
       import os
@@ -204,7 +205,7 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: directory.path + "/cache/data") == (megabytes == 1))
   }
 
-  @Test(arguments: [true, false])
+  @Test(.needsPtrace, arguments: sample([true, false]))
   func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
     if isUsers { _ = try write("cache", Data()) }
     let program = """
@@ -222,7 +223,7 @@ import Testing
     #expect((size > 2_000_000) == isUsers)
   }
 
-  @Test(arguments: [true, false], ["log", "logs"])
+  @Test(.needsPtrace, arguments: sample([true, false]), ["log", "logs"])
   func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
     let isDirectory = name == "logs"
     if isUsers { _ = try write(isDirectory ? "logs/log" : "log", Data()) }
@@ -246,7 +247,7 @@ import Testing
   }
 
   /// A walk through the directory at each call would take minutes.
-  @Test func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
+  @Test(.needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
     for number in 0..<5_000 { _ = try write("full/\(number)", Data()) }
     let program = """
       import contextlib, os
@@ -258,7 +259,7 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: directory.path + "/finished"))
   }
 
-  @Test(arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
+  @Test(.needsPtrace, arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
@@ -267,7 +268,7 @@ import Testing
   }
 
   /// From its second start on the node takes all memory.
-  @Test func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
+  @Test(.needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
     let mark = directory.appending(path: "mark").path
     let program = """
       import os
@@ -287,7 +288,7 @@ import Testing
       lines.first?.contains("echo") == true && lines.last?.contains("more than 300 MB") == true, "\(problem)")
   }
 
-  @Test func eachRepetitionHasItsOwnTime() throws {
+  @Test(.needsNamespaces) func eachRepetitionHasItsOwnTime() throws {
     let run = try eddy([
       "simulate", "--batch", "-w", "echo", "--node-count", "1", "--time-limit", "1", "--fault",
       "pause n0 0.1..0.2",
@@ -297,12 +298,14 @@ import Testing
     #expect(stages == ["started", "ended", "repeating", "started", "ended"], "\(run.text)")
   }
 
-  @Test(arguments: [
-    (["--bin", "n0={submission}"], "3b: --bin: no program is specified for n1"),
-    (["--bin", "n0={submission}", "--real-time"], "3b: --bin: no program is specified for n1"),
-    (["--bin", "./no-reference", "--bin", "n0={submission}"], "3b: there is no program ./no-reference"),
-    (["--bin", "{submission}"], "odd: Unknown option '--ratio'"),
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: [
+      (["--bin", "n0={submission}"], "3b: --bin: no program is specified for n1"),
+      (["--bin", "n0={submission}", "--real-time"], "3b: --bin: no program is specified for n1"),
+      (["--bin", "./no-reference", "--bin", "n0={submission}"], "3b: there is no program ./no-reference"),
+      (["--bin", "{submission}"], "odd: Unknown option '--ratio'"),
+    ])
   func aMistakeOfTheTeacherCostsNoPoints(arguments: [String], reason: String) throws {
     let text = """
       {"challenges": [{"challenge": "3b", "points": 1}, {"name": "odd", "points": 1, "flags": ["-w", "echo", "--ratio"]}]}
@@ -385,7 +388,7 @@ import Testing
   }
 
   /// The nodes of one cluster may be different programs, in virtual and in real time.
-  @Test(arguments: ["simulate", "test"])
+  @Test(.long, .needsPtrace, arguments: ["simulate", "test"])
   func aClusterOfTwoPrograms(command: String) throws {
     let wrong = try submission("wrong", Self.wrongEcho)
     let flags = [

@@ -1,5 +1,6 @@
 import EddyRun
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -59,11 +60,12 @@ import Testing
     #expect(try eddy(["simulate", "-w", "echo", "-h"]).text == eddy(["simulate", "-h"]).text)
   }
 
-  @Test(arguments: [
-    ("--time-limit", "60", "20"), ("--rate", "5", "0.75"), ("--concurrency", "1n", "4"),
-    ("--latency", "0", "1"),
-    ("--nemesis-interval", "10", "3"), ("--init-timeout", "10", "30"),
-  ])
+  @Test(
+    arguments: sample([
+      ("--time-limit", "60", "20"), ("--rate", "5", "0.75"), ("--concurrency", "1n", "4"),
+      ("--latency", "0", "1"),
+      ("--nemesis-interval", "10", "3"), ("--init-timeout", "10", "30"),
+    ]))
   func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
     let simulated = try description(of: flag, in: "simulate")
     #expect(simulated.contains("(default: \(usual); in a Compose test"))

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The ways in which a history reaches `eddy check`.
@@ -30,15 +31,17 @@ import Testing
       + (1...1_500).map { ("'f': 'write', 'value': \($0)", "") }
   }
 
-  @Test(arguments: [
-    "eddy check h", "cat h | eddy check -", "cat h | eddy check /dev/stdin", "eddy check <(cat h)",
-    "gzip < h | eddy check -", "iconv -t utf-16 h | eddy check -", "cp h d/h.jsonl; eddy check d",
-    "gzip -kf h; eddy check h h.gz", "head -3 h > d/h.log.812; tail -n +4 h > d/h.log; eddy check d",
-    "sed 's/^/2026-01-01T10:00:00Z stdout P /; a 2026-01-01T10:00:00Z stdout F' h > cri; head -5 cri > d/0.log.1; "
-      + "tail -n +6 cri > d/0.log; eddy check d",
-    "cp h d/app.LOG; eddy check d", "sed 's/^/web-1  | /' h | eddy check -",
-    "head -1 h | gzip > d/h.log.2.gz; sed -n 2,3p h > d/h.log.1; tail -n +4 h > d/h.log; eddy check d",
-  ])
+  @Test(
+    arguments: sample(
+      [
+        "eddy check h", "cat h | eddy check -", "cat h | eddy check /dev/stdin", "eddy check <(cat h)",
+        "gzip < h | eddy check -", "iconv -t utf-16 h | eddy check -", "cp h d/h.jsonl; eddy check d",
+        "gzip -kf h; eddy check h h.gz", "head -3 h > d/h.log.812; tail -n +4 h > d/h.log; eddy check d",
+        "sed 's/^/2026-01-01T10:00:00Z stdout P /; a 2026-01-01T10:00:00Z stdout F' h > cri; head -5 cri > d/0.log.1; "
+          + "tail -n +6 cri > d/0.log; eddy check d",
+        "cp h d/app.LOG; eddy check d", "sed 's/^/web-1  | /' h | eddy check -",
+        "head -1 h | gzip > d/h.log.2.gz; sed -n 2,3p h > d/h.log.1; tail -n +4 h > d/h.log; eddy check d",
+      ], first: 2))
   func `every way gives the same verdict`(command: String) throws {
     let valid = try run("\(command) --check register", register(firstRead: 0))
     #expect(valid.code == 0 && valid.text.contains("1,502 operations checked"), "\(valid.text)")
@@ -60,7 +63,8 @@ import Testing
     ("{ iconv -t utf-16 h; head -2 h; } > d/h.jsonl", 2),
   ])
   func `a file that is not read is reported, also in the stored run`(setup: String, code: Int32) throws {
-    let first = try run("cp h d/h.jsonl; \(setup); eddy check d --check register", register(firstRead: 0))
+    let first = try run(
+      "cp h d/h.jsonl; \(setup); eddy check d --check register", Array(register(firstRead: 0).prefix(20)))
     let again = try run("eddy check store/*/2*", [])
     for result in [first, again] {
       #expect(result.code == code && result.text.contains(" d/"), "\(result.text)")

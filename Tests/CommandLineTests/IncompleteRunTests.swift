@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy check` on a stored run whose history has lost its end, as after an interrupted copy.
@@ -24,7 +25,8 @@ import Testing
   }
 
   @Test(
-    arguments: ["lin-kv", "broadcast", "kafka"], ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
+    arguments: sample(["lin-kv", "broadcast", "kafka"]),
+    ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
   func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
     try copyRun(of: workload, filter: filter)
     let result = try shell("eddy check copy")

@@ -28,10 +28,11 @@ import Testing
   }
 
   @Test(
-    arguments: [
-      "broadcast", "echo", "g-counter", "g-set", "kafka", "lin-kv", "pn-counter", "txn-list-append",
+    .needsPtrace,
+    arguments: sample([
+      "echo", "broadcast", "g-counter", "g-set", "kafka", "lin-kv", "pn-counter", "txn-list-append",
       "txn-rw-register", "unique-ids",
-    ])
+    ]))
   func theNodeForEachWorkloadPassesItsTest(workload: String) throws {
     let result = try new(workload)
     #expect(result.code == 0, "\(result.text)")
@@ -42,13 +43,16 @@ import Testing
   }
 
   /// A language that is not installed is skipped.
-  @Test(arguments: [
-    ("rb", "ruby"), ("js", "node"), ("Go", "go"), ("rust", "rustc"), ("Swift", "swiftc"), ("java", "javac"),
-    ("C", "cc"),
-    ("shell", "sh"),
-  ])
+  @Test(
+    .long, .needsPtrace,
+    arguments: [
+      ("rb", "ruby"), ("js", "node"), ("Go", "go"), ("rust", "rustc"), ("Swift", "swiftc"), ("java", "javac"),
+      ("C", "cc"),
+      ("shell", "sh"),
+    ])
   func theNodeInEachLanguagePassesItsTest(language: String, tool: String) throws {
-    guard try output(of: "/usr/bin/env", ["sh", "-c", "command -v \(tool)"]).code == 0 else {
+    // rustc links with cc.
+    for tool in [tool] + (tool == "rustc" ? ["cc"] : []) where !isInstalled(tool) {
       return try skip("\(tool) is not installed")
     }
     #expect(try new("3a", "--language", language).code == 0)
@@ -66,7 +70,7 @@ import Testing
     #expect(swept.code == 0, "\(swept.text)")
   }
 
-  @Test func theTestFailsWhenTheNodeIsWrong() throws {
+  @Test(.long, .needsPtrace) func theTestFailsWhenTheNodeIsWrong() throws {
     _ = try new("g-set")
     let node = folder.appending(path: "node.py")
     let text = try String(contentsOf: node, encoding: .utf8)

@@ -65,7 +65,7 @@ import Testing
   }
 
   /// A new life ends the run if a process of the last one has the lock.
-  @Test(arguments: hostFlags)
+  @Test(arguments: sample(hostFlags))
   func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) async throws {
     guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "0.5", "--fault", "kill n0 at 0.2, restart at 0.201"])

@@ -1,11 +1,12 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// A run has one verdict, whoever asks: the run alone, a sweep, the command that repeats it, and `eddy check`.
 ///
 /// Workloads, programs and flags are drawn. `EDDY_VERDICTS` is the number of draws.
-@Suite final class OneVerdictTests {
+@Suite(.needsPtrace) final class OneVerdictTests {
   private static let drawCount =
     ProcessInfo.processInfo.environment["EDDY_VERDICTS"].flatMap { Int($0) } ?? 24
 
@@ -73,7 +74,7 @@ import Testing
     return (promise, arguments)
   }
 
-  @Test func everyWayToJudgeARunGivesTheSameVerdict() throws {
+  @Test(.long) func everyWayToJudgeARunGivesTheSameVerdict() throws {
     var random = SeededGenerator(seed: 1)
     for number in 0..<Self.drawCount {
       let (promise, flags) = try draw(&random)

@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyHistory
 import EddyRun
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -65,16 +66,17 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    "\(program) --swarm", "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
-    "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk", "\(program) --swarm --no-heal",
-    "-w broadcast --swarm --no-disk", "-w broadcast --swarm --nemesis kill",
-  ])
+  @Test(
+    arguments: sample([
+      "\(program) --swarm", "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
+      "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk", "\(program) --swarm --no-heal",
+      "-w broadcast --swarm --no-disk", "-w broadcast --swarm --nemesis kill",
+    ]))
   func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
     for seed in 1...15 as ClosedRange<UInt64> { #expect(try plan(flags, seed: seed).disks == nil) }
   }
 
-  @Test func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
+  @Test(.long) func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
     let plans = try (1...40).map { try plan("-w broadcast --swarm", seed: $0) }
     #expect(plans.contains { $0.options.has(.kill) })
     #expect(plans.allSatisfy { !$0.options.faults.contains(.kill) || $0.disks != nil })
@@ -82,7 +84,7 @@ import Testing
     #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
   }
 
-  @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
+  @Test(.long) func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
     #expect(
       try (1...30).contains {
         try plan("-w broadcast --swarm --no-heal", seed: $0).options.livenessBound != nil

@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy simulate --bin`: programs in virtual time, as their users run them.
@@ -36,7 +37,7 @@ import Testing
 
   private func remove() { try? FileManager.default.removeItem(at: directory) }
 
-  @Test func aRunSaysThatItCanBeRepeated() throws {
+  @Test(.needsNamespaces) func aRunSaysThatItCanBeRepeated() throws {
     defer { remove() }
     let flags = ["--node-count", "2", "--time-limit", "2", "--rate", "10", "--seed", "3"]
     let runs = try (0..<2).map { _ in
@@ -52,7 +53,7 @@ import Testing
     #expect(try #require(line("replay", runs[0].lines)).contains("--bin \(Files.node("echo"))"))
   }
 
-  @Test func aRunIsTheSameOnEveryProcessor() throws {
+  @Test(.long, .needsNamespaces) func aRunIsTheSameOnEveryProcessor() throws {
     defer { remove() }
     let flags = [
       "--node-count", "5", "--time-limit", "4", "--rate", "10", "--latency", "40", "--nemesis",
@@ -74,7 +75,7 @@ import Testing
   }
 
   /// Python's start reads files and the clock and draws random numbers, and does more of each if more is installed.
-  @Test func aRunDoesNotDependOnWhatIsInstalledBesideTheProgram() throws {
+  @Test(.long, .needsNamespaces) func aRunDoesNotDependOnWhatIsInstalledBesideTheProgram() throws {
     defer { remove() }
     let base = directory.appending(path: "base").path
     let place = try output(
@@ -103,7 +104,7 @@ import Testing
     #expect(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
   }
 
-  @Test(arguments: ["n0", "n4"]) func aFailureIsToldOfEachNode(_ name: String) throws {
+  @Test(.needsPtrace, arguments: ["n0", "n4"]) func aFailureIsToldOfEachNode(_ name: String) throws {
     defer { remove() }
     let program = try write(
       "crash.sh",
@@ -121,7 +122,7 @@ import Testing
   }
 
   /// Only the handler's thread ends; the node reads on and answers nothing.
-  @Test func theLogOfANodeThatStoppedAnsweringIsShown() throws {
+  @Test(.needsPtrace) func theLogOfANodeThatStoppedAnsweringIsShown() throws {
     defer { remove() }
     let node = try write(
       "wrong.py",
@@ -189,7 +190,7 @@ import Testing
       """)
   }
 
-  @Test func verificationShowsWhereTwoRunsPart() throws {
+  @Test(.needsNamespaces) func verificationShowsWhereTwoRunsPart() throws {
     defer { remove() }
     let program = try uncertain()
     let run = try simulate(
@@ -200,7 +201,7 @@ import Testing
     #expect(text.contains("first run:  ") && text.contains("second run: ") && text.contains(", n0 after "))
   }
 
-  @Test func aWrongProgramIsFoundAndReplayed() throws {
+  @Test(.long, .needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
     defer { remove() }
     let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
@@ -216,7 +217,7 @@ import Testing
     #expect(again.text.contains("reproducible: yes"))
   }
 
-  @Test func aSweepNamesTheSeedsThatAreInDoubt() throws {
+  @Test(.needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
     defer { remove() }
     let run = try simulate(
       "echo", try uncertain(), "--node-count", "1", "--time-limit", "1", "--rate", "5", "--seeds", "1..2",
@@ -227,7 +228,7 @@ import Testing
     #expect(line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible") == true, "\(run.lines)")
   }
 
-  @Test func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
+  @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
     defer { remove() }
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")
     let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1")
@@ -235,7 +236,7 @@ import Testing
     #expect(run.lines.contains("reproducible: yes") && line("digest", run.lines) != nil, "\(run.lines)")
   }
 
-  @Test func aProgramThatCannotBeStartedIsExplainedInOneSentence() throws {
+  @Test(.needsPtrace) func aProgramThatCannotBeStartedIsExplainedInOneSentence() throws {
     defer { remove() }
     let script = try write("script", "#!/no/such/interpreter\n")
     let run = try simulate("echo", script, "--node-count", "1")
@@ -257,7 +258,7 @@ import Testing
     }
   }
 
-  @Test func theDirectoryOfANodeIsTheSameInEachRun() throws {
+  @Test(.needsNamespaces) func theDirectoryOfANodeIsTheSameInEachRun() throws {
     defer { remove() }
     // The log shows it; a reply with another field is malformed.
     let program = try write(
@@ -271,7 +272,9 @@ import Testing
     #expect(logs.dropLast().last == logs.last && logs[0].contains("/tmp/eddy-data-"), "\(logs)")
   }
 
-  @Test(arguments: [Signal.interrupt, .terminate, .kill]) func aSignalLeavesNothingBehind(_ signal: Signal)
+  @Test(.needsNamespaces, arguments: [Signal.interrupt, .terminate, .kill]) func aSignalLeavesNothingBehind(
+    _ signal: Signal
+  )
     throws
   {
     defer { remove() }

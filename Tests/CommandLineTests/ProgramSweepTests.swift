@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy simulate --seeds --bin`: what a sweep says of runs that are neither valid nor wrong each time.
-@Suite struct ProgramSweepTests {
+@Suite(.needsPtrace) struct ProgramSweepTests {
   private let directory: URL
 
   init() throws {

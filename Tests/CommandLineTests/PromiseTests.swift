@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// What is said of a run that asks for more than Eddy's nodes promise.
@@ -27,7 +28,7 @@ import Testing
     return said < verdict
   }
 
-  @Test(arguments: ["--seed 1", "--seeds 1..2", "--swarm --seeds 1..2"])
+  @Test(arguments: sample(["--seed 1", "--seeds 1..2", "--swarm --seeds 1..2"]))
   func staleRestartsWithoutKillsAreReported(seeds: String) throws {
     let run = "-w g-counter --time-limit 2 --stale-seq-kv \(seeds)"
     #expect(try simulate("\(run) --nemesis pause").contains("--stale-seq-kv had no effect"))
@@ -58,7 +59,7 @@ import Testing
     #expect(!(try simulate("\(flags) --time-limit 2 --nemesis-interval 1").contains("note:")))
   }
 
-  @Test func transactionsAreCheckedForWhatIsPromisedUnlessToldOtherwise() throws {
+  @Test(.long) func transactionsAreCheckedForWhatIsPromisedUnlessToldOtherwise() throws {
     let run = "-w txn-rw-register --node-count 5 --time-limit 5 --rate 100 --latency 50"
     let standard = try simulate(run)
     let note =
@@ -74,10 +75,13 @@ import Testing
     #expect(strict.contains("\nInvalid: "))
     #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
     #expect(try page().contains(warning))
+    let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
+    #expect(try eddy(swarm).code == 0)
+    #expect(try eddy(swarm + ["--consistency-models", "strict-serializable"]).code == 1)
   }
 
   /// The flag alone decides: what a replay says is what it was checked for.
-  @Test func theDefaultOfARealRunIsMaelstromsAndSaidWhereItDecides() throws {
+  @Test(.long) func theDefaultOfARealRunIsMaelstromsAndSaidWhereItDecides() throws {
     func test(_ flags: [String]) throws -> String {
       try eddy(
         [

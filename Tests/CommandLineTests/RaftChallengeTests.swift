@@ -1,5 +1,6 @@
 import EddyRaftLab
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy challenge raft-N`, `eddy new raft`, and the steps in `eddy grade`.
@@ -16,7 +17,7 @@ import Testing
       of: Files.executable("eddy"), command.split(separator: " ").map(String.init) + more, in: directory)
   }
 
-  @Test func onlyAWholeStepCountsAsSolved() throws {
+  @Test(.long, .needsPtrace) func onlyAWholeStepCountsAsSolved() throws {
     let node = "--bin \(Files.executable("eddy-node")) -- lin-kv"
     let few = try run("challenge raft-2 --seeds 1 \(node)")
     #expect(few.code == 0 && few.text.contains("\nAll seeds passed."), "\(few.text)")
@@ -29,14 +30,14 @@ import Testing
     #expect(try run("challenge").text.contains(/\nraft-2 .*  solved\n/))
   }
 
-  @Test func theStarterFailsTheFirstStep() throws {
+  @Test(.needsPtrace) func theStarterFailsTheFirstStep() throws {
     #expect(try run("new raft-1").text.hasPrefix("raft: node.py, runtime.py, README.md\n"))
     let result = try run("challenge raft --bin raft/node.py")
     #expect(result.code == 1 && result.text.contains("\nChallenge raft-1 is not solved"), "\(result.text)")
     #expect(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
   }
 
-  @Test func aGradeLinksToTheReportOfTheFailingSeed() throws {
+  @Test(.long, .needsPtrace) func aGradeLinksToTheReportOfTheFailingSeed() throws {
     _ = try run("new raft")
     let plan = #"{"secret": "a", "challenges": [{"challenge": "raft-1", "points": 3}]}"#
     try Data("\u{FEFF}\(plan)\r\n".utf8).write(to: directory.appending(path: "plan.json"))
@@ -47,7 +48,9 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: "\(directory.path)/grades/raft/\(link.1)"))
   }
 
-  @Test(arguments: [("empty-entry", 0, "Valid"), ("fixed-timeout", 1, "FAILED  no-leader: ")])
+  @Test(
+    .needsPtrace,
+    arguments: sample([("empty-entry", 0, "Valid"), ("fixed-timeout", 1, "FAILED  no-leader: ")]))
   func aRunWithoutClientsCanBeCheckedAgain(variant: String, code: Int32, words: String) throws {
     let flags = "-w lin-kv --node-count 3 --rate 0 --time-limit 4 --raft elections --election-timeout 300"
     #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", variant).code == code)
@@ -55,7 +58,7 @@ import Testing
     #expect(again.code == code && again.text.contains(words), "\(again.text)")
   }
 
-  @Test func aRunIsCheckedAgainWithItsRequirements() throws {
+  @Test(.long, .needsPtrace) func aRunIsCheckedAgainWithItsRequirements() throws {
     let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --raft log-free-reads"
     #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", "reads-in-log").code == 1)
     let again = try run("check latest")
@@ -63,7 +66,7 @@ import Testing
   }
 
   /// The grader gives the points of a step to a node whose only symptoms are missed limits.
-  @Test func aMissedLimitDoesNotHideOtherAnomalies() throws {
+  @Test(.long, .needsPtrace) func aMissedLimitDoesNotHideOtherAnomalies() throws {
     let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --election-timeout 300"
     let result = try run(
       "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",

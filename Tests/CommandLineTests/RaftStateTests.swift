@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// A broken Raft rule has the same verdict in every mode.
@@ -17,7 +18,7 @@ import Testing
     #expect(result.code == code && result.text.contains(words), "\(command): \(result.text)")
   }
 
-  @Test(arguments: ["simulate", "test"])
+  @Test(.needsPtrace, arguments: ["simulate", "test"])
   func twoLeadersFailARunAndItsStoredCopy(command: String) throws {
     try expect("\(command) \(Self.flags) --junit junit.xml", 1, "FAILED  two-leaders: ")
     #expect(
@@ -28,11 +29,11 @@ import Testing
     try expect("check latest", 2, "raft.jsonl is missing")
   }
 
-  @Test func aSweepReportsTheRule() throws {
+  @Test(.needsPtrace) func aSweepReportsTheRule() throws {
     try expect("simulate \(Self.flags) --seeds 1", 1, "seed 1: two-leaders: ")
   }
 
-  @Test(arguments: ["simulate", "test"])
+  @Test(.needsPtrace, arguments: ["simulate", "test"])
   func theRuleComesBeforeALaterCrash(command: String) throws {
     try expect("\(command) \(Self.flags) --junit junit.xml -- crash", 1, "FAILED  two-leaders: ")
     #expect(
@@ -40,7 +41,7 @@ import Testing
     try expect("check latest", 1, "FAILED  two-leaders: ")
   }
 
-  @Test func theChecksCanBeTurnedOff() throws {
+  @Test(.needsPtrace) func theChecksCanBeTurnedOff() throws {
     try expect("simulate \(Self.flags) --raft off", 0, "Valid: all checks passed.\n")
   }
 

@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// System calls that a container refuses to Eddy, and that Eddy refuses to a program.
-@Suite final class RefusedCallTests {
+@Suite(.needsPtrace) final class RefusedCallTests {
   private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
   private let simulate = ["simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1"]
 

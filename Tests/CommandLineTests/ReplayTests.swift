@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The command that a simulated run prints to be replayed by.
@@ -24,22 +25,23 @@ import Testing
       .text)
   }
 
-  @Test(arguments: [
-    [], ["--node-count", "3"], ["--nodes", "left,right"],
-    ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
-    ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"],
-    ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
-    ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
-    ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
-    ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
-    [
-      "--drop", "40", "--drop", "50-52,54", "--deliver", "45,47-48", "--delay", "60:250", "--delay",
-      "61-62:5.5", "--without-faults",
-      "0",
-      "--nemesis", "partition", "--fault", "kill n2 at 0.5, restart at 1", "--fault",
-      "partition n1>n2 1..1.5",
-    ],
-  ])
+  @Test(
+    arguments: sample([
+      [], ["--node-count", "3"], ["--nodes", "left,right"],
+      ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
+      ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"],
+      ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
+      ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
+      ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
+      ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
+      [
+        "--drop", "40", "--drop", "50-52,54", "--deliver", "45,47-48", "--delay", "60:250", "--delay",
+        "61-62:5.5", "--without-faults",
+        "0",
+        "--nemesis", "partition", "--fault", "kill n2 at 0.5, restart at 1", "--fault",
+        "partition n1>n2 1..1.5",
+      ],
+    ]))
   func theCommandGivesTheSameRun(flags: [String]) throws {
     let first = try take(
       eddy(
@@ -52,7 +54,7 @@ import Testing
     #expect(first.command.hasSuffix(" -- --window 300"))
   }
 
-  @Test(arguments: ["g-counter", "kafka", "lin-kv"], 1...4)
+  @Test(arguments: sample(["g-counter", "kafka", "lin-kv"]), 1...4)
   func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
     let first = try take(
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)

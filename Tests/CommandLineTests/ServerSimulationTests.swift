@@ -3,7 +3,7 @@ import Skipping
 import Testing
 
 /// Programs that talk to each other by sockets, and whole servers, in virtual time.
-@Suite(.serialized) struct ServerSimulationTests {
+@Suite(.needsNamespaces, .serialized) struct ServerSimulationTests {
   private let directory: URL
 
   init() throws {
@@ -55,7 +55,7 @@ import Testing
         + (arguments.isEmpty ? [] : ["--"] + arguments))
   }
 
-  @Test func nodesReachEachOtherByTheirNames() throws {
+  @Test(.long) func nodesReachEachOtherByTheirNames() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)
     let flags = ["--rate", "5", "--time-limit", "5", "--latency", "10", "--seed", "2", "--verify"]
@@ -103,7 +103,7 @@ import Testing
     """
 
   /// A lost packet comes again, and the receiver never has too much at a time.
-  @Test func aLongTransferArrivesWholeInALossyNetwork() throws {
+  @Test(.long) func aLongTransferArrivesWholeInALossyNetwork() throws {
     defer { remove() }
     let program = try script("transfer.py", Self.transfer)
     let run = try simulate(
@@ -185,7 +185,8 @@ import Testing
   private static let etcdVersion = try? output(of: "/usr/bin/etcd", ["--version"]).text
 
   /// Servers of Debian's packages, where they are installed.
-  @Test(arguments: ["etcd", "redis"]) func aServerKeepsItsPromisesWithoutFaults(_ name: String) throws {
+  @Test(.long, arguments: ["etcd", "redis"]) func aServerKeepsItsPromisesWithoutFaults(_ name: String) throws
+  {
     defer { remove() }
     guard let path = Self.servers[name], FileManager.default.isExecutableFile(atPath: path) else {
       return try skip("\(name) is not installed")
@@ -198,7 +199,7 @@ import Testing
 
   /// The adapter's start takes another course with each environment, and etcd's garbage collector would run at other times
   /// if it got the variables.
-  @Test(.enabled(if: etcdVersion != nil, "etcd is not installed"))
+  @Test(.long, .enabled(if: etcdVersion != nil, "etcd is not installed"))
   func aServersRunDoesNotDependOnVariablesAndFilesOfTheUser() throws {
     defer { remove() }
     let environments = [[], ["PYTHONDONTWRITEBYTECODE=1", "NVM_DIR=/nowhere", "HOME=\(directory.path)"]]
@@ -253,7 +254,7 @@ import Testing
 
   /// A run of docs/explanation/real-server-bugs.md: the leader was paused, and answers a read as if nobody had written meanwhile.
   /// Versions of etcd from 3.4.37 on do not have the fault.
-  @Test(.enabled(if: etcdVersion?.contains("Version: 3.4.23") == true, "etcd 3.4.23 is not installed"))
+  @Test(.long, .enabled(if: etcdVersion?.contains("Version: 3.4.23") == true, "etcd 3.4.23 is not installed"))
   func aStaleReadOfEtcdIsFound() throws {
     defer { remove() }
     let flags = [
@@ -267,7 +268,7 @@ import Testing
   }
 
   /// In real time too, what nodes send each other passes through Eddy's network.
-  @Test(.enabled(if: hasHosts, withoutHosts))
+  @Test(.needs("/usr/bin/pgrep"), .enabled(if: hasHosts, withoutHosts))
   func nodesOfRealRunsHaveHostsToo() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)

@@ -5,6 +5,7 @@ import EddyRun
 import EddyRunner
 import EddySimulation
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -60,7 +61,7 @@ import Testing
     #expect(shrinker.hasSameFailure(lostUpdate) && !shrinker.hasSameFailure(oldRead))
   }
 
-  @Test func aSignalEndsItWithTheBestResultSoFar() throws {
+  @Test(.long) func aSignalEndsItWithTheBestResultSoFar() throws {
     let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: store) }
     let process = Process()

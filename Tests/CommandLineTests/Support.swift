@@ -2,16 +2,14 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// The built executables, and the nodes in Python beside this file.
 enum Files {
-  /// Where the test bundle lies, and the executables with it.
-  private static let products = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
-    .deletingLastPathComponent()
   private static let nodes = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Nodes")
 
-  static func executable(_ name: String) -> String { products.appending(path: name).path }
+  static func executable(_ name: String) -> String { builtProgram(name) }
 
   /// A file below `Examples`.
   static func example(_ path: String) -> String {

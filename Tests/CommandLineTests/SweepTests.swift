@@ -1,5 +1,6 @@
 import EddyCheckers
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -108,7 +109,7 @@ import Testing
 
   private static let sweep = [
     "simulate", "-w", "txn-rw-register", "--swarm", "--consistency-models", "strict-serializable", "--seeds",
-    "1..40",
+    "1..40", "--time-limit", "1", "--rate", "10", "--node-count", "2",
   ]
 
   private func run(_ arguments: [String]) throws -> (code: Int32, text: String) {
@@ -208,8 +209,8 @@ import Testing
 
   /// As documented for many machines.
   @Test(
-    .enabled(
-      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/parallel"), "GNU parallel is not installed"))
+    .long,
+    .needs("/usr/bin/parallel"))
   func parallelRunsTheParts() throws {
     let command = ([Files.executable("eddy")] + Self.sweep).joined(separator: " ")
     let shell = Process()
@@ -270,7 +271,7 @@ import Testing
   }
 
   /// A process may be killed for the memory that it takes.
-  @Test func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
+  @Test(.long) func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
     let file = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString).jsonl").path
     defer { try? FileManager.default.removeItem(atPath: file) }
     let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]

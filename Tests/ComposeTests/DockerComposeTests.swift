@@ -1,6 +1,7 @@
 import EddyCompose
 import EddyServices
 import Foundation
+import Skipping
 import Testing
 
 /// Compares the reader with `docker-compose config`, on projects that Tests/ComposeParity/generate.py writes.
@@ -47,7 +48,7 @@ import Testing
     .split(separator: ":").map { "\($0)/docker-compose" }.first(where: FileManager.default.isExecutableFile)
   private static let count = ProcessInfo.processInfo.environment["EDDY_COMPOSE_PROJECTS"] ?? "100"
 
-  @Test(.enabled(if: dockerCompose != nil, "docker-compose is not installed"))
+  @Test(.long, .enabled(if: dockerCompose != nil, "docker-compose is not installed"))
   func `generated projects are read as Docker Compose reads them`() throws {
     let folder = try ProjectFolder()
     let output = folder.path + "/projects"

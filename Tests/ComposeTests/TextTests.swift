@@ -1,6 +1,7 @@
 import EddyCompose
 import EddyServices
 import Foundation
+import Skipping
 import Testing
 
 @Suite struct TextTests {
@@ -119,7 +120,7 @@ import Testing
     #expect(try ProjectFolder("```yaml\nservices: {}\n```").refusal.contains("Markdown"))
   }
 
-  @Test func whatMultipliesItselfIsRefused() throws {
+  @Test(.long) func whatMultipliesItselfIsRefused() throws {
     func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
     let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
     #expect(try ProjectFolder(aliases).refusal.contains("exceeds 16 MiB"))

@@ -93,6 +93,7 @@ def prepare(folder: Path, document: Path, programs: Path) -> None:
     """Copies what commands use of a clone, so that they change nothing in the real one."""
     shutil.copytree(ROOT / "Examples", folder / "Examples", symlinks=True, ignore=shutil.ignore_patterns(*NOT_IN_A_CLONE))
     shutil.copy(ROOT / "Makefile", folder)
+    shutil.copytree(ROOT / "make", folder / "make")
     (folder / ".build").mkdir()
     (folder / ".build" / "release").symlink_to(programs)
     for name, content in readers_files(document).items():

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The kernel model's constants and system call numbers are those of the C headers.
@@ -55,14 +56,14 @@ import Testing
   }
 
   #if arch(x86_64)
-    @Test func theConstantsMatchTheHeaders() throws {
+    @Test(.needs("clang")) func theConstantsMatchTheHeaders() throws {
       let all = try assertions()
       #expect(all.count > 300)
       #expect(try compile(all) == "")
     }
   #endif
 
-  @Test func aWrongConstantIsFound() throws {
+  @Test(.needs("clang")) func aWrongConstantIsFound() throws {
     #expect(try compile(["EAGAIN == 12"]).contains("EAGAIN == 12"))
   }
 }

@@ -11,7 +11,7 @@ import Testing
 
   /// Targets are shown in blocks of commands, and between backquotes in sentences and tables.
   @Test func everyTargetThatIsShownCanBeMade() throws {
-    let makefile = try SourceTree.text("Makefile")
+    let makefile = try SourceTree.makefiles()
     let target = try Pattern("(?m)(?:^|`)make ([a-z0-9][a-z0-9-]*)")
     let tutorial = try SourceTree.text("docs/tutorials/run-the-daemon.md")
     #expect(target.matches(in: tutorial).count >= 10)
@@ -41,12 +41,16 @@ import Testing
     }
   }
 
-  /// The version that the programs print is the changelog's newest release.
-  @Test func theVersionIsThatOfTheChangelog() throws {
+  /// A build has the version of the changelog's newest release only if nothing has changed since.
+  @Test func theVersionFollowsTheChangelog() throws {
     let source = try SourceTree.text("Sources/Node/EddyVersion.swift")
-    let version = try #require(source.firstMatch(of: /current = "([^"]+)"/)).1
-    let released = try #require(try SourceTree.text("CHANGELOG.md").firstMatch(of: /## \[(\d[^\]]*)\] –/)).1
-    #expect(version == released)
+    let version = try #require(source.firstMatch(of: /current = "([\d.]+)(-dev)?"/))
+    let changelog = try SourceTree.text("CHANGELOG.md")
+    let released = try #require(changelog.firstMatch(of: /## \[([\d.]+)\] –/)).1
+    let isReleased = !changelog.contains("## [Unreleased]")
+    #expect((version.2 == nil) == isReleased)
+    #expect(
+      version.1.compare(released, options: .numeric) == (isReleased ? .orderedSame : .orderedDescending))
   }
 
   /// Each step of "The path of a message" links `Type.function` to its file. Labels distinguish overloads.

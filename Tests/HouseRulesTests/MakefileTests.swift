@@ -4,7 +4,7 @@ import Testing
 /// The Makefile describes its targets.
 @Suite struct MakefileTests {
   @Test func everyTargetIsInTheHelp() throws {
-    let makefile = try SourceTree.text("Makefile")
+    let makefile = try SourceTree.makefiles()
     let targets = makefile.matches(of: /^\.PHONY: (.+)$/.anchorsMatchLineEndings()).map(\.1)
     #expect(targets.count > 10)
     // `runner` is only a prerequisite of other targets.

@@ -11,6 +11,11 @@ enum SourceTree {
     try String(contentsOf: root.appending(path: path), encoding: .utf8)
   }
 
+  /// The text of the Makefile and of the files that it includes.
+  static func makefiles() throws -> String {
+    try text("Makefile") + files(["make"], extensions: ["mk"]).map(\.text).joined()
+  }
+
   /// The files below `folders` with one of these extensions, sorted by path.
   static func files(_ folders: [String], extensions: Set<String> = ["swift"]) throws -> [SourceFile] {
     var files: [SourceFile] = []

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Skipping
 import Testing
 
 /// Leases with different durations, tried in every order of the operations.
@@ -87,7 +88,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
 }
 
 @Suite struct LockSearchTests {
-  @Test func `leases of different durations get the verdict of trying every order`() {
+  @Test(.long) func `leases of different durations get the verdict of trying every order`() {
     var random = SeededGenerator(seed: 4)
     var (invalid, valid) = (0, 0)
     for _ in 0..<4_000 {
@@ -114,7 +115,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
     #expect(invalid > 500 && valid > 500)
   }
 
-  @Test(arguments: [false, true], [nil, 40])
+  @Test(.long, arguments: [false, true], [nil, 40])
   func `twenty waiting clients with timeouts get a verdict`(hasTokens: Bool, lease: Int?) {
     let checker = LockServer(duration: lease).checker
     for seed in 0..<2 as Range<UInt64> {

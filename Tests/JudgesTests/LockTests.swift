@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Skipping
 import Testing
 
 struct LockServer: System {
@@ -99,7 +100,7 @@ private struct Orders {
 }
 
 @Suite struct LockTests {
-  @Test(arguments: [nil, 3, 7]) func theVerdictIsThatOfTryingEveryOrder(duration: Int?) {
+  @Test(.long, arguments: [nil, 3, 7]) func theVerdictIsThatOfTryingEveryOrder(duration: Int?) {
     var random = SeededGenerator(seed: 2)
     var invalid = 0
     let checker = LockServer(duration: duration).checker

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Skipping
 import Testing
 
 /// A queue that can deliver a message again, tried in every order of the operations.
@@ -60,7 +61,7 @@ private struct QueueModel {
     return ops + [Op(process: 99, function: "dequeue", start: 98, end: 99, isFinal: true)]
   }
 
-  @Test(arguments: [QueueChecker.Guarantee.atLeastOnce, .exactlyOnce])
+  @Test(.long, arguments: [QueueChecker.Guarantee.atLeastOnce, .exactlyOnce])
   func `FIFO order with timeouts gets the verdict of trying every order`(_ guarantee: QueueChecker.Guarantee)
   {
     var random = SeededGenerator(seed: 5)
@@ -76,7 +77,7 @@ private struct QueueModel {
     #expect(reordered > 30 && valid > 30)
   }
 
-  @Test func `acknowledgments get the verdict of trying every order`() {
+  @Test(.long) func `acknowledgments get the verdict of trying every order`() {
     var random = SeededGenerator(seed: 6)
     var (lost, valid) = (0, 0)
     for _ in 0..<1_500 {

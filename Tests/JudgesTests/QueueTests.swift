@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import Skipping
 import Testing
 
 struct Broker: System {
@@ -82,7 +83,7 @@ private func canHappen(
 }
 
 @Suite struct QueueTests {
-  @Test(arguments: [QueueChecker.Guarantee.atLeastOnce, .atMostOnce, .exactlyOnce])
+  @Test(.long, arguments: [QueueChecker.Guarantee.atLeastOnce, .atMostOnce, .exactlyOnce])
   func theVerdictIsThatOfTryingEveryOrder(_ guarantee: QueueChecker.Guarantee) {
     var random = SeededGenerator(seed: 3)
     var invalid = 0

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyStore
 import Foundation
+import Skipping
 import Testing
 
 @Suite struct EDNTests {
@@ -15,7 +16,7 @@ import Testing
     return lines
   }
 
-  @Test(arguments: RecordedRun.short)
+  @Test(arguments: sample(RecordedRun.short, first: 3))
   func aHistoryIsWrittenAsMaelstromWroteIt(run: RecordedRun) throws {
     let recorded = try run.recordedLines()
     let written = text(try run.history())
@@ -30,7 +31,7 @@ import Testing
     #expect(different.isEmpty)
   }
 
-  @Test(arguments: RecordedRun.short)
+  @Test(arguments: sample(RecordedRun.short, first: 3))
   func aHistoryThatIsWrittenReadsBackAsItWas(run: RecordedRun) throws {
     let history = try run.history()
     let path = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString).edn").path

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyStore
+import Skipping
 import Testing
 
 /// The partitions in histories that Maelstrom recorded.
@@ -18,7 +19,7 @@ import Testing
   private static let cutOff = ["lin-kv-ok-part"]
 
   /// Each has an entry for what was ordered and one for what came of it.
-  @Test(arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
+  @Test(.long, arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
     let history = try run.history()
     let starts = history.operations.count { $0.function == "start-partition" }
     #expect(history.faults.count == starts / 2)

@@ -35,6 +35,10 @@ struct RecordedRun: Sendable, CustomTestStringConvertible {
     return attributes?[.size] as? Int ?? .max < 12_000
   }
 
+  static let oneOfEachWorkload = short.filter { run in
+    short.first { $0.options.workload == run.options.workload }?.name == run.name
+  }
+
   private init?(_ json: JSONValue) {
     guard case .string(let name)? = json["name"], case .string(let workload)? = json["workload"],
       case .string(let node)? = json["node"], let verdict = json["verdict"], let flags = json["flags"]

@@ -1,8 +1,8 @@
 import EddyCheckers
 import EddyRun
+import EddyTransactions
+import Skipping
 import Testing
-
-@testable import EddyTransactions
 
 /// Which consistency models a history satisfies, told by the strongest of them.
 @Suite struct StrongestModelTests {
@@ -20,12 +20,12 @@ import Testing
 
   @Test func theRunsAreThere() { #expect(Self.registers.count == 9 && Self.lists.count == 6) }
 
-  @Test(arguments: registers)
+  @Test(.long, arguments: registers)
   func theModelsThatAHistorySatisfiesAreTheStrongestAndWhatTheyImply(run: RecordedRun) throws {
     try check(run, RWRegisterChecker.self)
   }
 
-  @Test(arguments: lists)
+  @Test(.long, arguments: lists)
   func theModelsThatAHistoryOfListsSatisfiesAreTheStrongest(run: RecordedRun) throws {
     try check(run, ListAppendChecker.self)
   }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyNetwork
 import EddyNode
 import EddyRun
+import Skipping
 import Testing
 
 /// Judges histories that Maelstrom recorded and judged, and compares.
@@ -76,7 +77,7 @@ import Testing
       workload: workload.checker)
   }
 
-  @Test(arguments: RecordedRun.all)
+  @Test(arguments: isLongRun ? RecordedRun.all : RecordedRun.oneOfEachWorkload)
   func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
     let results = try results(run)
     let difference = Self.differences[run.name]

@@ -3,6 +3,7 @@ import EddyNode
 import EddyRegistry
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// `--ack replicated` while nodes are killed, one at a time.
@@ -16,7 +17,7 @@ import Testing
   func whatIsAcknowledgedOutlivesEveryNode(workload: String, field: String, values: String) throws {
     let add = workload == "g-set" ? "add" : workload
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: ["--ack", "replicated"]))
-    for seed in 1...8 as ClosedRange<UInt64> {
+    for seed in sample(1...8 as ClosedRange<UInt64>, first: 2) {
       var random = SeededGenerator(seed: seed)
       let nodes = 2 + random.below(5)
       let latency = Latency(

@@ -5,6 +5,7 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Foundation
+import Skipping
 import Testing
 
 /// After the last fault and a bounded quiet time all nodes have the same, in every workload that gossips.
@@ -18,7 +19,7 @@ import Testing
 
   /// `CONVERGENCE_SEEDS` in the environment asks for more: `make convergence`.
   private static let seeds =
-    1...(ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { Int($0) } ?? 10)
+    1...(ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { Int($0) } ?? (isLongRun ? 10 : 2))
 
   @Test(arguments: Scene.all)
   func allNodesHaveTheSameAfterTheLastFault(scene: Scene) throws {

@@ -6,6 +6,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity` and `--stale-seq-kv`.
@@ -88,7 +89,7 @@ import Testing
   }
 
   /// A fault of all nodes, or of a majority under consensus, is replaced by a smaller fault.
-  @Test(arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
+  @Test(.long, arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
   func aFaultOfTheNemesisAlwaysLasts(fault: String, workload: String) throws {
     for seed in 1...10 {
       let flags = [
@@ -154,7 +155,7 @@ import Testing
   }
 
   /// Each round alone waits a quarter of a second in the queue, which is as long as the shortest timeout.
-  @Test func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
+  @Test(.long) func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
     let outcome = try run("broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"])
     #expect(outcome.results.validity == .valid)
     #expect(
@@ -194,9 +195,11 @@ import Testing
     #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
   }
 
-  @Test(arguments: [
-    (25, 200, "pause n0 5..7"), (25, 200, "partition n0,n1,n2,n3|others 5..8"), (50, 400, "pause n0 5..7"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      (25, 200, "pause n0 5..7"), (25, 200, "partition n0,n1,n2,n3|others 5..8"), (50, 400, "pause n0 5..7"),
+    ])
   func anOverloadedClusterReturnsToItsNormalRate(nodes: Int, capacity: Int, fault: String) throws {
     let flags = [
       "node-count": "\(nodes)", "capacity": "\(capacity)", "fault": fault, "rate": "100", "latency": "0",
@@ -221,7 +224,7 @@ import Testing
   @Test(arguments: HandlerRegistry.all.map { $0.workload })
   func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    for seed in 1...35 as ClosedRange<UInt64> {
+    for seed in sample(1...35 as ClosedRange<UInt64>) {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       plan.options.keepsFaults = true
       plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }

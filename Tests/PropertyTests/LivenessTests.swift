@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// Nodes that stop answering violate nothing that is read of them; a swarm has to see it all the same.
@@ -30,7 +31,7 @@ import Testing
     }
   }
 
-  @Test(arguments: workloads, Trigger.allCases)
+  @Test(arguments: sample(workloads), Trigger.allCases)
   func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
     var (found, bound): (Anomaly?, Duration?)
     for seed in 1...30 as ClosedRange<UInt64> where found == nil {

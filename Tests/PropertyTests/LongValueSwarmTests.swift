@@ -5,6 +5,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Swarms whose nodes have a small longest line, and whose clients send values that fill it.
@@ -20,7 +21,7 @@ import Testing
     return plan
   }
 
-  @Test(arguments: workloads) func noSeedViolatesTheWorkload(workload: String) throws {
+  @Test(.long, arguments: workloads) func noSeedViolatesTheWorkload(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var refused = 0
     // Registers have few values. With the last seed one of them is beyond the limit.

@@ -4,6 +4,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// When faults are in force, over many seeds: as in Jepsen, whose figures are computed from its `stagger`.
@@ -32,7 +33,7 @@ import Testing
   }
 
   /// Jepsen: 12.6 s on average, with a standard deviation of 4.8 s; less than 2 s in 1.3 % of all runs.
-  @Test(arguments: Fault.allCases)
+  @Test(.long, arguments: Fault.allCases)
   func faultsAreInForceForAsLongAsWithJepsen(fault: Fault) throws {
     let seconds = try faultySeconds(fault, seeds: 1...600)
     let mean = seconds.reduce(0, +) / Double(seconds.count)

@@ -5,12 +5,13 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// What nodes are handed while they start.
 @Suite struct StartupTests {
   /// A node that has yet to answer its `init` is handed that, and answers to what it has asked itself.
-  @Test(arguments: HandlerRegistry.all.map { $0.workload })
+  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }))
   func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0

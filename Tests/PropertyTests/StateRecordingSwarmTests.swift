@@ -4,6 +4,7 @@ import EddyNode
 import EddyRegistry
 import EddyRun
 import EddySimulation
+import Skipping
 import Testing
 
 /// What all of Eddy's nodes offer of their state, while nodes are killed, paused and cut off.
@@ -45,7 +46,7 @@ import Testing
     }
   }
 
-  @Test(arguments: HandlerRegistry.all.map { $0.workload })
+  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }, first: 3))
   func theDifferencesMakeTheStateAfterEachStep(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0

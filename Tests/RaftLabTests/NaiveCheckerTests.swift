@@ -1,13 +1,14 @@
 import EddyCheckers
 import EddyTiming
 import EddyWire
+import Skipping
 import Testing
 
 @testable import EddyRaftLab
 
 /// Compares the checker, which sees only state lines, with the definitions of the rules on whole logs.
 @Suite struct NaiveCheckerTests {
-  @Test func bothCheckersFindTheSameFirstViolation() {
+  @Test(.long) func bothCheckersFindTheSameFirstViolation() {
     var found: [String: Int] = [:]
     for seed in 0..<600 {
       var cluster = SloppyCluster(

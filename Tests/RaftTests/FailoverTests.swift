@@ -1,10 +1,13 @@
 import EddyRaft
 import EddyTiming
+import Skipping
 import Testing
 
 /// How long, in virtual time, nothing is committed after the leader is lost, at 100 ms between nodes.
 struct FailoverTests {
-  @Test(arguments: [3, 5, 7], [false, true]) func theMajorityGoesOnWithinASecond(count: Int, isKilled: Bool)
+  @Test(arguments: sample([3, 5, 7]), [false, true]) func theMajorityGoesOnWithinASecond(
+    count: Int, isKilled: Bool
+  )
     throws
   {
     for isBusy in [false, true] {

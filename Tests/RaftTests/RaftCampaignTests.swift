@@ -1,9 +1,10 @@
 import Foundation
+import Skipping
 import Testing
 
 /// Random faults over many seeds: the invariants hold at every step, and the cluster works once they end.
 struct RaftCampaignTests {
-  @Test(arguments: 0..<3) func everyCampaignIsSafeAndEndsWell(part: Int) {
+  @Test(arguments: sample(0..<3)) func everyCampaignIsSafeAndEndsWell(part: Int) {
     for seed in part * 5..<(part + 1) * 5 {
       if let failure = RaftCampaign(seed: seed).run() { Issue.record("seed \(seed): \(failure)") }
     }

@@ -88,7 +88,7 @@ MISTAKES = [
        "return holdsLease(leader, at: now) ?")]),
 ]
 
-PACKAGE = """// swift-tools-version: 6.2
+PACKAGE = """// swift-tools-version: 6.3
 import PackageDescription
 let strict: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("InternalImportsByDefault"),
@@ -98,14 +98,15 @@ let package = Package(name: "mistakes", targets: [
   .target(name: "EddyTiming", path: "Sources/Timing", swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
   .target(name: "EddyRaft", dependencies: ["EddyTiming"], path: "Sources/Raft", swiftSettings: strict),
   .target(name: "GoldenFiles", path: "Tests/GoldenFiles", swiftSettings: strict),
-  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "GoldenFiles"], path: "Tests/RaftTests",
+  .target(name: "Skipping", path: "Tests/Skipping", swiftSettings: strict),
+  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "GoldenFiles", "Skipping"], path: "Tests/RaftTests",
     exclude: ["Transcripts", "mistakes.py"], swiftSettings: strict),
 ], swiftLanguageModes: [.v6])
 """
 
 
 def copy(folder):
-    for part in ["Sources/Timing", "Sources/Raft", "Tests/GoldenFiles", "Tests/RaftTests"]:
+    for part in ["Sources/Timing", "Sources/Raft", "Tests/GoldenFiles", "Tests/Skipping", "Tests/RaftTests"]:
         shutil.copytree(ROOT / part, folder / part, dirs_exist_ok=True)
     (folder / "Package.swift").write_text(PACKAGE)
 

@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyReport
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 struct DiagramFilterTests {
@@ -129,7 +130,7 @@ struct DiagramFilterTests {
   }
 
   /// Whatever the filter, what is drawn and what is said to be left out are all there is.
-  @Test func nothingIsLeftOutInSilence() throws {
+  @Test(.long) func nothingIsLeftOutInSilence() throws {
     let recording = Recording.broadcast().recording
     let invocations = recording.history.operations.filter { $0.kind == .invoke }
     for around in [[], [invocations[0].index], [invocations[20].index, invocations[40].index]] {

@@ -7,6 +7,7 @@ import EddyRun
 import EddyTiming
 import Foundation
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The picture of an anomaly has the cited operations with all their messages, and counts the rest.
@@ -103,7 +104,7 @@ struct ProofPictureTests {
   }
 
   /// More operations than a page embeds, of which the proof cites the last, the first and some in between.
-  @Test func aProofFarApartInALongRunIsEmbeddedAndMarked() throws {
+  @Test(.long) func aProofFarApartInALongRunIsEmbeddedAndMarked() throws {
     let count = 25_000
     var (entries, trips) = ([EddyHistory.Operation](), [Trip]())
     let cited = [count - 1] + stride(from: 0, to: 7000, by: 100)

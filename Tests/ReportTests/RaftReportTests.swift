@@ -4,6 +4,7 @@ import EddyTiming
 import EddyVerdicts
 import EddyWire
 import HistoryScripts
+import Skipping
 import Testing
 
 @testable import EddyRaftLab
@@ -103,7 +104,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     for index in [10, 11, 777, 5000, Int.max] { #expect(columns.contains(index...index)) }
   }
 
-  @Test func thePageOfManyChangesStaysSmall() {
+  @Test(.long) func thePageOfManyChangesStaysSmall() {
     var recording = recording
     recording.raft.changes = (1...100_000).map { change($0, $0 % 3, state(.leader, $0, log: [($0, $0)])) }
     recording.raft.end = 100_000.ms

@@ -6,6 +6,7 @@ import EddyRun
 import EddyTiming
 import EddyWire
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The account and the page of a run with assertions and commands.
@@ -133,7 +134,7 @@ import Testing
     #expect(try !#require(files(recording)["index.html"]).contains("href=\"#story-0"))
   }
 
-  @Test func aPageOfManyCommandsHasThoseNearTheFailure() throws {
+  @Test(.long) func aPageOfManyCommandsHasThoseNearTheFailure() throws {
     var recording = Recording(nodes: Self.nodes, [])
     recording.testRecord.commands = (0..<4000).map { command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0) }
     let page = try #require(files(recording)["index.html"]).utf8

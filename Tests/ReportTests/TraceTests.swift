@@ -7,6 +7,7 @@ import EddyStore
 import EddyTiming
 import EddyWorkloads
 import HistoryScripts
+import Skipping
 import Testing
 
 @testable import EddyDiagnosis
@@ -43,7 +44,7 @@ struct TraceTests {
   }
 
   /// A history that is too long to be drawn is drawn around what matters.
-  @Test func aLongHistoryHasEventsWhereItMatters() {
+  @Test(.long) func aLongHistoryHasEventsWhereItMatters() {
     var entries: [Operation] = []
     for number in 0..<150_000 {
       for kind in [Operation.Kind.invoke, .ok] {

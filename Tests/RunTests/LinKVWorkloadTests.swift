@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 /// What the clients of lin-kv ask, and which of them, after Jepsen's `linearizable-register`.
@@ -176,7 +177,7 @@ import Testing
   }
 
   /// Unanswered operations leave crashed processes behind.
-  @Test(arguments: [(3, 12, 20), (1, 2, 20), (11, 22, 22)])
+  @Test(arguments: sample([(3, 12, 20), (1, 2, 20), (11, 22, 22)]))
   func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
     let history = history(nodes: nodes, concurrency: concurrency, silentEach: 20)
     var processes: [Int: Set<Operation.Process>] = [:]
@@ -187,7 +188,7 @@ import Testing
     #expect(processes.values.map(\.count).max() ?? 0 > limit / 2)
   }
 
-  @Test func keysInUseCanBeGivenByNumber() {
+  @Test(.long) func keysInUseCanBeGivenByNumber() {
     let one = invocations(history(nodes: 3, concurrency: 12, keyCount: 1))
     #expect(Set(one.map(key)) == [0])
     #expect(abs(share("read", of: one) - 0.5) < 0.03)
@@ -196,7 +197,7 @@ import Testing
     #expect(abs(share("read", of: many) - 0.25) < 0.03)
   }
 
-  @Test(arguments: [1, 2, 3, 5, 7, 13, 20]) func anyNumberOfClientsIsEnough(concurrency: Int) {
+  @Test(arguments: sample([1, 2, 3, 5, 7, 13, 20])) func anyNumberOfClientsIsEnough(concurrency: Int) {
     let invocations = invocations(history(nodes: 3, concurrency: concurrency, seconds: 20))
     #expect(Set(invocations.map(\.function)) == ["read", "write", "cas"])
     #expect(Set(invocations.map(\.process)).count == concurrency)

@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// What a workload of one's own can tell its clients, and what a run says of its nodes.
@@ -150,7 +151,7 @@ struct OwnClientTests {
     #expect(late.run.remarks == [])
   }
 
-  @Test(arguments: [Duration.zero, .milliseconds(100)])
+  @Test(.long, arguments: [Duration.zero, .milliseconds(100)])
   func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
     let outcome = run { jobs, _ in jobs.final = Repeated(pause: pause) }
     #expect(outcome.results.validity == .unknown)
@@ -159,7 +160,7 @@ struct OwnClientTests {
     #expect(Results(history: outcome.run.history, workload: outcome.checker).validity == .unknown)
   }
 
-  @Test func finalOperationsWithoutRequestsAreGivenUpToo() {
+  @Test(.long) func finalOperationsWithoutRequestsAreGivenUpToo() {
     struct Idle: Client {
       func invoke(_ invocation: Invocation) -> ClientStep { .complete(.ok(nil)) }
       func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }

@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import Skipping
 import Testing
 
 @testable import EddyRun
@@ -131,7 +132,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [3, 5, 6]) func inHalfOfTheRunsAMajorityForgetsAndOnlyAMinorityLosesPower(nodes: Int)
+  @Test(.long, arguments: [3, 5, 6]) func inHalfOfTheRunsAMajorityForgetsAndOnlyAMinorityLosesPower(
+    nodes: Int
+  )
     throws
   {
     func majority(_ fault: FaultInterval) -> Set<String> {

@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 /// Virtual time always goes on: whatever nodes do, and however fast operations are asked for.
@@ -55,7 +56,7 @@ import Testing
   }
 
   /// Intervals are of whole nanoseconds: what is cut off must not add up to another rate.
-  @Test(arguments: [1e3, 1e8, 7e8, TestOptions.highestRate])
+  @Test(arguments: sample([1e3, 1e8, 7e8, TestOptions.highestRate]))
   func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
     let count = 4000.0
     let options = TestOptions(

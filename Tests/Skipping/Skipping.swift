@@ -6,7 +6,5 @@ package import Testing
 package func skip(_ reason: Comment) throws {
   // Swift Testing prints nothing about a single case, so Tests/run.py counts these lines.
   print("\nSkipped a test case: \(reason)")
-  #if compiler(>=6.3)
-    try Test.cancel(reason)
-  #endif
+  try Test.cancel(reason)
 }

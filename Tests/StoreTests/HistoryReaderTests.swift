@@ -5,6 +5,7 @@ import EddyRun
 import EddyStore
 import EddyTiming
 import Foundation
+import Skipping
 import Testing
 
 @Suite final class HistoryReaderTests {
@@ -237,7 +238,7 @@ import Testing
     }
   }
 
-  @Test func noFileWhateverIsInItIsATrap() throws {
+  @Test(.long) func noFileWhateverIsInItIsATrap() throws {
     var random = SeededGenerator(seed: 7)
     let seeds = [Self.edn, Self.json].map { Array($0.utf8) }
     for _ in 0..<2000 {

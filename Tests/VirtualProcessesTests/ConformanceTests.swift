@@ -5,22 +5,21 @@ import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
   /// Each system call that the model decides returns what the real kernel returns.
   ///
   /// `SystemCallProbe` makes the calls in every way and prints the results.
-  @Suite struct ConformanceTests {
+  @Suite(.needsNamespaces) struct ConformanceTests {
     static let probes = ["clocks", "waiting", "threads", "timers", "signals", "children", "machine", "files"]
     /// Those of the internet's sockets. With the real kernel they are in a network of their own.
     static let socketProbes = [
       "servers", "clients", "streams", "readiness", "closing", "options", "datagrams", "hosts",
     ]
 
-    /// The probe's path: beside the tests.
-    static let path =
-      URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().path + "/SystemCallProbe"
+    static let path = builtProgram("SystemCallProbe")
 
     /// What the probe prints with the real kernel.
     private func native(_ arguments: [String]) throws -> [String] {
@@ -59,7 +58,9 @@ extension ProgramTests {
     static let campaignLength = ProcessInfo.processInfo.environment["EDDY_CAMPAIGN"].flatMap(Int.init) ?? 10
 
     /// Programs made from a seed, with threads that spin, sleep, lock, signal and start processes, print the same.
-    @Test(arguments: 1...campaignLength) func aRandomProgramPrintsWhatItPrintsInRealTime(_ seed: Int) throws {
+    @Test(arguments: sample(1...campaignLength, first: 3)) func aRandomProgramPrintsWhatItPrintsInRealTime(
+      _ seed: Int
+    ) throws {
       try compare(["campaign", "\(seed)"], [.fair, .random, .priorities][seed % 3])
     }
 
@@ -98,7 +99,7 @@ extension ProgramTests {
       #expect(try native(["numbers"]) != numbers(1))
     }
 
-    @Test(arguments: probes + socketProbes, [RunQueue.Order.random, .priorities])
+    @Test(arguments: sample(probes + socketProbes, first: 3), [RunQueue.Order.random, .priorities])
     func aProgramPrintsTheSameFromTheSameSeed(_ probe: String, _ order: RunQueue.Order) {
       let runs = (0..<2).map { _ in
         let run = ProgramRun(Self.path, [probe], seed: 7, order: order)

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyRun
 import EddyTiming
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyVirtualDisk
@@ -9,7 +10,7 @@ import Testing
 
 extension ProgramTests {
   /// Syncs that fail, disks that are full, and programs that write much.
-  @Suite(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing")) struct DiskErrorTests {
+  @Suite(.needs("/usr/bin/python3")) struct DiskErrorTests {
     private let failing = DiskConditions(fails: true, isStrict: false)
 
     /// Lets so much time pass that the next sync fails.

@@ -7,7 +7,6 @@ import Foundation
 /// Python on a node with a simulated disk. It carries out each line that it gets, in its directory.
 final class DiskRun {
   static let interpreter = "/usr/bin/python3"
-  static let hasPython = FileManager.default.isExecutableFile(atPath: interpreter)
 
   private static let program = """
     import errno, mmap, os, sys, time

@@ -4,13 +4,13 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
   /// Programs that no node should be: each run ends, and says why.
   @Suite struct HostileProgramTests {
     private static let interpreter = "/usr/bin/python3"
-    private static let hasPython = FileManager.default.isExecutableFile(atPath: interpreter)
 
     private func shell(_ script: String, until end: Swift.Duration = .seconds(30)) -> ProgramRun {
       finished(ProgramRun("/bin/sh", ["-c", script]), until: end)
@@ -53,13 +53,13 @@ extension ProgramTests {
 
     // MARK: Programs without end
 
-    @Test func timePassesForAProgramThatComputesWithoutEnd() {
+    @Test(.long) func timePassesForAProgramThatComputesWithoutEnd() {
       let run = shell("while :; do :; done", until: .seconds(1))
       #expect(run.failure == nil)
       #expect(run.host.reproducibility?.isCertain == false)
     }
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needsNamespaces, .needs("/usr/bin/python3"))
     func timePassesForAProgramThatWaitsInTheKernel() {
       // preadv2 is not modelled, and nobody writes.
       let run = python("import os; os.preadv(os.pipe()[0], [bytearray(1)], -1)", until: .seconds(5))
@@ -68,11 +68,11 @@ extension ProgramTests {
       #expect(probes.count == 1 && (1...40).contains(probes[0]))
     }
 
-    @Test func aProgramThatStartsProcessesWithoutEndIsReported() {
+    @Test(.long, .needsNamespaces) func aProgramThatStartsProcessesWithoutEndIsReported() {
       #expect(shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
     }
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needs("/usr/bin/python3"))
     func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
       let run = python(
         """
@@ -83,7 +83,7 @@ extension ProgramTests {
       #expect(run.failure == .processes(count: 1000))
     }
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needs("/usr/bin/python3"))
     func aProgramThatTakesMemoryWithoutEndIsReported() {
       let run = ProgramRun(
         Self.interpreter, ["-c", "kept = []\nwhile True: kept.append(bytes(range(256)) * 4096)"])
@@ -113,7 +113,7 @@ extension ProgramTests {
       #expect(finished(run, until: .seconds(30)).lines == Array(repeating: "y", count: 1001))
     }
 
-    @Test func aLineWithoutEndIsReported() {
+    @Test(.long, .needsNamespaces) func aLineWithoutEndIsReported() {
       let limit = 64 << 20
       let output = shell("exec head -c 70000000 /dev/zero")
       guard case .overlongLine(let length, limit) = output.failure else {
@@ -128,8 +128,7 @@ extension ProgramTests {
 
     // MARK: Threads
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing")) func aProgramRunsOnWhenItsFirstThreadEnds()
-    {
+    @Test(.needsNamespaces, .needs("/usr/bin/python3")) func aProgramRunsOnWhenItsFirstThreadEnds() {
       let run = python(
         """
         import ctypes, os, threading, time
@@ -145,7 +144,7 @@ extension ProgramTests {
       #expect(run.host.reproducibility?.isCertain == true)
     }
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needs("/usr/bin/python3"))
     func aCrashAfterTheEndOfTheFirstThreadIsReported() {
       let run = python(
         """
@@ -159,7 +158,7 @@ extension ProgramTests {
       #expect(run.failure == .crashed(status: "killed by signal 11 (SIGSEGV)"))
     }
 
-    @Test(.enabled(if: hasPython, "/usr/bin/python3 is missing")) func anyThreadMayExecuteAProgram() {
+    @Test(.needsNamespaces, .needs("/usr/bin/python3")) func anyThreadMayExecuteAProgram() {
       let run = python(
         """
         import os, threading, time

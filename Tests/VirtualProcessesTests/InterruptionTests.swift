@@ -5,13 +5,13 @@ import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
   /// What ends a wait, and what does not.
   @Suite(
-    .enabled(
-      if: FileManager.default.isExecutableFile(atPath: "/usr/bin/python3"), "/usr/bin/python3 is missing"))
+    .needs("/usr/bin/python3"))
   struct InterruptionTests {
     /// As with SIGSTOP and SIGCONT: signal(7).
     @Test func aPauseInterruptsTheCallsThatLinuxDoesNotRestart() {
@@ -41,7 +41,7 @@ extension ProgramTests {
     }
 
     /// One that lets others run between its look and its call may find that they have taken the data.
-    @Test func threadsThatReadOnePipeNeverWaitInTheKernel() {
+    @Test(.needsNamespaces) func threadsThatReadOnePipeNeverWaitInTheKernel() {
       let script = """
         import os, threading, time
         reader, writer = os.pipe()

@@ -13,7 +13,7 @@ extension ProgramTests {
   /// Programs in many languages, unchanged, in virtual time: the nodes of `Examples/Nodes`.
   ///
   /// A node whose language is not installed, or that has not been built (`make -k -C Examples/Nodes`), is skipped.
-  @Suite struct LanguageTests {
+  @Suite(.needsNamespaces) struct LanguageTests {
     struct Language: CustomTestStringConvertible, Sendable {
       var program: String
       /// What runs the program; nil if it runs by itself.
@@ -29,11 +29,7 @@ extension ProgramTests {
         // The script of the Java node runs what has been built.
         let classes = LanguageTests.folder + "build/java"
         guard interpreter != "java" || files.fileExists(atPath: classes) else { return false }
-        let names = interpreter.map { [$0] } ?? []
-        return names.allSatisfy { name in
-          (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
-            .contains { files.isExecutableFile(atPath: "\($0)/\(name)") }
-        }
+        return interpreter.map(Skipping.isInstalled) ?? true
       }
     }
 
@@ -53,11 +49,13 @@ extension ProgramTests {
     ]
 
     private func run(
-      _ language: Language, _ workload: String, seed: UInt64 = 7, order: RunQueue.Order = .fair
+      _ language: Language, seed: UInt64 = 7, order: RunQueue.Order = .fair
     ) throws -> SimulationOutcome {
-      var texts = ["workload": workload, "node-count": "3", "time-limit": "3", "rate": "10", "latency": "50"]
+      var texts = [
+        "workload": "broadcast", "node-count": "3", "time-limit": "3", "rate": "10", "latency": "50",
+      ]
       texts["seed"] = String(seed)
-      if workload == "broadcast" { texts["nemesis"] = "partition,pause,loss,duplicate" }
+      texts["nemesis"] = "partition,pause,loss,duplicate"
       let plan = try SimulationPlan(texts)
       let environment = ProgramLaunch.environment(inherited: ProcessInfo.processInfo.environment, given: [])
       var host: TracedNodes?
@@ -74,22 +72,18 @@ extension ProgramTests {
       return try #require(outcome)
     }
 
-    @Test(arguments: all) func theSameSeedGivesTheSameRun(_ language: Language) throws {
+    @Test(arguments: sample(all)) func theSeedDecidesTheRun(_ language: Language) throws {
       guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
-      let runs = [try run(language, "broadcast"), try run(language, "broadcast")]
+      let runs = [try run(language), try run(language)]
       #expect(runs[0].failure == nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
       #expect(runs[0].results.validity == .valid)
       #expect(runs[0].reproducibility?.description == "yes")
       #expect(runs[0].digest == runs[1].digest)
       #expect(runs[0].run.history.operations.count > 40)
       #expect(runs[0].log.map(\.text) == runs[1].log.map(\.text))
-    }
-
-    @Test(arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
-      guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
-      let echoes = [try run(language, "echo", seed: 1), try run(language, "echo", seed: 2, order: .random)]
-      #expect(echoes.allSatisfy { $0.results.validity == .valid })
-      #expect(echoes[0].digest != echoes[1].digest)
+      let other = try run(language, seed: 2, order: .random)
+      #expect(other.results.validity == .valid)
+      #expect(other.digest != runs[0].digest)
     }
   }
 }

@@ -5,6 +5,7 @@ import EddyTiming
 import EddyVirtualKernel
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
@@ -46,7 +47,7 @@ extension ProgramTests {
         notified.lines.last.flatMap { Int($0) } == (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
     }
 
-    @Test(arguments: scenes, [RunQueue.Order.fair, .random, .priorities])
+    @Test(arguments: sample(scenes), [RunQueue.Order.fair, .random, .priorities])
     func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
       // At the first call, or while other threads are held by ptrace. Two scenes soon rule notifications out.
       let isLate = order == .priorities && !["input", "stop"].contains(scene)
@@ -76,7 +77,9 @@ extension ProgramTests {
       try compare(runs[0], runs[1])
     }
 
-    @Test(arguments: ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"])
+    @Test(
+      arguments: sample(
+        ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"], first: 3))
     func eachCallReturnsTheSame(_ probe: String) {
       let runs = [0, 1].map { finished([probe], .fair, after: $0) }
       #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)

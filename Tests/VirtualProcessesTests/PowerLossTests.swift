@@ -4,11 +4,12 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
   /// What a loss of power leaves of a program's files.
-  @Suite(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing")) struct PowerLossTests {
+  @Suite(.needs("/usr/bin/python3")) struct PowerLossTests {
     /// Each begins with the durable file `a` that has `old`, and the empty directory `d`.
     private static let scenarios: [(calls: String, wait: Int, ext4: String, strict: String)] = [
       ("put('a', b'new', 0)", 41, "a=old d/", "a=old d/"),
@@ -170,7 +171,7 @@ extension ProgramTests {
       show(key('.'), '')
       """
 
-    @Test func underPOSIXEachFileAndDirectoryIsAsAtItsLastSync() throws {
+    @Test(.long) func underPOSIXEachFileAndDirectoryIsAsAtItsLastSync() throws {
       let run = try DiskRun(DiskConditions(isStrict: true), setup: "mkdir('a'); mkdir('a/b'); mkdir('b')")
       for seed in 1...25 {
         let expected = run.run("SEED = \(seed)\n" + Self.randomCalls, for: .seconds(1))
@@ -182,7 +183,7 @@ extension ProgramTests {
       #expect(run.program.host.reproducibility?.remarks == [])
     }
 
-    @Test(arguments: [false, true])
+    @Test(.long, arguments: [false, true])
     func aTornFileHasSectorsThatAreOldOrNew(isStrict: Bool) throws {
       let run = try DiskRun(DiskConditions(.tear, isStrict: isStrict))
       var shapes: Set<String> = []

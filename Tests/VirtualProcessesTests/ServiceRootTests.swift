@@ -7,11 +7,12 @@ import EddySimulation
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
+import Skipping
 import Testing
 
 extension ProgramTests {
   /// What the programs of a service see. All of it holds with and without root.
-  @Suite(.enabled(if: ServiceRun.isPossible, "no user namespaces")) struct ServiceRootTests {
+  @Suite(.needsNamespaces) struct ServiceRootTests {
     /// An image with a few of the machine's programs, users of its own, and absolute links.
     private static let image = """
       chmod 700 .; mkdir -p bin etc run var/lib/app
@@ -118,7 +119,7 @@ extension ProgramTests {
     }
 
     /// The C library tells each thread by a signal, as Go does for gosu.
-    @Test(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needs("/usr/bin/python3"))
     func allThreadsOfAProcessChangeTheirUser() {
       let program = """
         import os, threading, time; \
@@ -129,7 +130,7 @@ extension ProgramTests {
       #expect(ServiceRun([.shell()]).run("\(DiskRun.interpreter) -ISc '\(program)'") == "True|7|7|7")
     }
 
-    @Test(.enabled(if: DiskRun.hasPython, "/usr/bin/python3 is missing"))
+    @Test(.needs("/usr/bin/python3"))
     func servicesAreReachedByNamesAndFixedAddresses() {
       var services: [ServiceDefinition] = [.shell("a"), .shell("b"), .shell("c")]
       (services[0].host.name, services[1].host.address) = ("first", 172 << 24 | 20 << 16 | 2)
@@ -201,7 +202,7 @@ extension ProgramTests {
       return ServiceRun.isRoot && (try? ServiceRun.status(of: asNobody + trial)) == 0
     }
 
-    @Test(.enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
+    @Test(.long, .enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
     func allOfThatHoldsWithoutRoot() throws {
       let log = try FilledFolder(by: "true")
       let command = [
@@ -210,7 +211,8 @@ extension ProgramTests {
       ]
       let status = try ServiceRun.status(
         of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + Self.asNobody + command)
-      #expect(status == 0, "\(log.text("log") ?? "")")
+      let text = try #require(log.text("log"))
+      #expect(status == 0 && text.contains("Suite ServiceRootTests passed"), "\(text)")
     }
   }
 }

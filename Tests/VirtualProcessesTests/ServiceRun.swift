@@ -10,14 +10,7 @@ import Foundation
 
 /// Services in virtual time, on a network without delays.
 final class ServiceRun {
-  /// Whether this machine gives services what they need.
-  static let isPossible = ProgramLaunch.isSupported && canMount
   static let isRoot = geteuid() == 0
-
-  private static var canMount: Bool {
-    let flags = isRoot ? "-mpf" : "-Urmpf"
-    return (try? status(of: ["/usr/bin/unshare", flags, "--mount-proc", "true"])) == 0
-  }
 
   static func status(of command: [String]) throws -> Int32 {
     let process = try Process.run(URL(fileURLWithPath: command[0]), arguments: Array(command.dropFirst()))

@@ -1,5 +1,6 @@
 import EddyWire
 import Foundation
+import Skipping
 import Testing
 
 /// The codec against Foundation's parser, which shares no line with it.
@@ -17,7 +18,7 @@ import Testing
     }
   }
 
-  @Test(arguments: UInt64(100)..<108)
+  @Test(arguments: sample(UInt64(100)..<108))
   func mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: UInt64) throws {
     var generator = JSONGenerator(seed: seed)
     for _ in 0..<3_000 { compare(generator.mutated(generator.text(depth: 3))) }

@@ -1,4 +1,5 @@
 import EddyWire
+import Skipping
 import Testing
 
 @Suite struct MessageTests {
@@ -307,7 +308,7 @@ import Testing
 
   private func isReadAlike(_ line: [UInt8]) -> Bool { meaning(line) == meaning([UInt8(ascii: " ")] + line) }
 
-  @Test(arguments: UInt64(0)..<8)
+  @Test(arguments: sample(UInt64(0)..<8))
   func bothWaysSayTheSame(seed: UInt64) {
     var generator = JSONGenerator(seed: seed)
     var quick = 0

@@ -166,7 +166,8 @@ class RunnerCase(Case):
         self.succeed("git", "init", "--quiet", "--template=", cwd=self.repository)
         shutil.copytree(ROOT / "Examples/CI", self.checkout / "Examples/CI")
         shutil.copy(ACTION, self.checkout)
-        for name, text in {"Makefile": MAKEFILE, "Package.swift": "", "Sources/eddy": RECORD + WRAPPER}.items():
+        files = {"Makefile": MAKEFILE, "make/swift.mk": "", "Package.swift": "", "Sources/eddy": RECORD + WRAPPER}
+        for name, text in files.items():
             write(self.checkout / name, text)
         for name, text in STUBS.items():
             write(self.scratch / "stubs" / name, RECORD + text)

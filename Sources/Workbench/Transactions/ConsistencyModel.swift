@@ -104,7 +104,7 @@ extension ConsistencyModel {
 
   /// The weakest anomalies that the model forbids. Histories cannot distinguish models for which it
   /// is equal.
-  var whatItRulesOut: Set<TransactionAnomaly> { Set(ruledOut) }
+  package var whatItRulesOut: Set<TransactionAnomaly> { Set(ruledOut) }
 
   func rulesOut(_ anomaly: TransactionAnomaly) -> Bool { ruledOut.contains { anomaly.implies($0) } }
 

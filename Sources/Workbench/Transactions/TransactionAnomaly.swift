@@ -1,7 +1,7 @@
 import EddyVerdicts
 
 /// The kinds of anomalies of transactions, with Elle's names as far as Elle has them.
-enum TransactionAnomaly: Hashable, Comparable {
+package enum TransactionAnomaly: Hashable, Comparable {
   /// A transaction read a value that no transaction wrote, or an element that none appended.
   case garbageRead
   /// A list has an element more than once, although it was appended once.
@@ -91,7 +91,7 @@ extension TransactionAnomaly {
 /// transactions", 1999; for `G-nonadjacent` Cerone and Gotsman, "Analysing snapshot isolation", 2016. Those whose
 /// names are words define models that Elle does not search for: Bailis et al., "Highly available transactions", 2013,
 /// and Cerone, Bernardi and Gotsman, "A framework for transactional consistency models with atomic visibility", 2015.
-enum CycleKind: String, Comparable, CaseIterable {
+package enum CycleKind: String, Comparable, CaseIterable {
   /// Write dependencies only.
   case g0 = "G0"
   /// Write dependencies and at least one read dependency.
@@ -113,7 +113,7 @@ enum CycleKind: String, Comparable, CaseIterable {
   /// Several anti-dependencies.
   case g2Item = "G2-item"
 
-  static func < (a: CycleKind, b: CycleKind) -> Bool {
+  package static func < (a: CycleKind, b: CycleKind) -> Bool {
     allCases.firstIndex(of: a)! < allCases.firstIndex(of: b)!
   }
 
@@ -150,7 +150,7 @@ enum CycleKind: String, Comparable, CaseIterable {
 }
 
 /// The order that a cycle may use in addition to data dependencies.
-enum CycleOrder: Int, Comparable {
+package enum CycleOrder: Int, Comparable {
   /// Data dependencies only.
   case data
   /// The order of each process's transactions.
@@ -158,7 +158,7 @@ enum CycleOrder: Int, Comparable {
   /// Real time: completion before invocation.
   case realtime
 
-  static func < (a: CycleOrder, b: CycleOrder) -> Bool { a.rawValue < b.rawValue }
+  package static func < (a: CycleOrder, b: CycleOrder) -> Bool { a.rawValue < b.rawValue }
 
   var suffix: String {
     switch self {

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The explanations of logs against the replies that they cite.
@@ -87,7 +88,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Mistake.allCases)
+  @Test(arguments: sample(Mistake.allCases))
   func everyAccountIsShownByWhatItCites(mistake: Mistake) {
     var random = SeededGenerator(seed: 5)
     var count = 0

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 @testable import EddyLinearizability
@@ -83,14 +84,14 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...3)
+  @Test(arguments: sample(1...3, first: 2))
   func everyShortTraceIsJudgedAsTheDefinitionHasIt(count: Int) {
     var tally = Tally()
     RegisterTraces.forEach(count: count, RegisterTraces.alphabet) { compare($0, &tally) }
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
-  @Test func everyTraceOfFourOperationsOverASmallAlphabetIsJudgedAsTheDefinitionHasIt() {
+  @Test(.long) func everyTraceOfFourOperationsOverASmallAlphabetIsJudgedAsTheDefinitionHasIt() {
     var tally = Tally()
     let alphabet: [RegisterStep] = [.read(1), .write(1), .write(2), .cas(1, 2), .lostWrite(1)]
     RegisterTraces.forEach(count: 4, alphabet) { compare($0, &tally) }
@@ -122,7 +123,7 @@ import Testing
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
-  @Test(arguments: 4...8)
+  @Test(arguments: sample(4...8))
   func randomTracesAreJudgedAsTheDefinitionHasIt(count: Int) {
     var tally = Tally()
     var random = SeededGenerator(seed: UInt64(count))
@@ -135,7 +136,7 @@ import Testing
   }
 
   /// Each value is written once, so the zones decide, and must blame the same operation as the search.
-  @Test func randomTracesOfDistinctValuesAreJudgedAsTheDefinitionHasIt() {
+  @Test(.long) func randomTracesOfDistinctValuesAreJudgedAsTheDefinitionHasIt() {
     var tally = Tally()
     var random = SeededGenerator(seed: 12)
     for _ in 0..<3_000 {
@@ -192,7 +193,7 @@ import Testing
 
   /// One read among 2,000 operations returns another value. 64 operations have an unknown outcome: their uses
   /// have too many combinations for a search in depth.
-  @Test(arguments: [1, 3] as [UInt64])
+  @Test(.long, arguments: [1, 3] as [UInt64])
   func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     let right = RegisterTraces.clients(10, operations: 2000, lost: 64, values: 100, &random)
@@ -210,7 +211,7 @@ import Testing
   }
 
   /// So many operations overlap that a search in depth gets lost among the ways that lead nowhere.
-  @Test(arguments: 1...3 as ClosedRange<UInt64>) func aRightRegisterOfAHundredClientsIsLinearizable(
+  @Test(.long, arguments: 1...3 as ClosedRange<UInt64>) func aRightRegisterOfAHundredClientsIsLinearizable(
     seed: UInt64
   ) throws {
     var random = SeededGenerator(seed: seed)
@@ -219,7 +220,7 @@ import Testing
     #expect(LinearizabilityReference.isLinearization(order, of: trace))
   }
 
-  @Test(arguments: [100, 300] as [Int32])
+  @Test(arguments: sample([100, 300] as [Int32]))
   func moreThan64OperationsAtATimeAreJudged(count: Int32) {
     var operations = (0..<count).map { RegisterOperation.write($0 % 5 + 1, $0, 1000 + $0) }
     operations.append(.read(3, 500, 2000))

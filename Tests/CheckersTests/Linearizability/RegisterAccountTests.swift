@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import Skipping
 import Testing
 
 @testable import EddyLinearizability
@@ -31,7 +32,7 @@ import Testing
     return RegisterTrace(cited, initial: all.initial)
   }
 
-  @Test(arguments: [(3, 0, 5), (8, 0, 5), (5, 4, 5), (10, 3, 30)])
+  @Test(.long, arguments: [(3, 0, 5), (8, 0, 5), (5, 4, 5), (10, 3, 30)])
   func theCitedOperationsContradictEachOther(clients: Int, lost: Int, values: Int) throws {
     var random = SeededGenerator(seed: UInt64(clients))
     var sizes: [Int] = []

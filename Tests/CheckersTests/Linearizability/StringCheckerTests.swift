@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import Skipping
 import Testing
 
 @testable import EddyLinearizability
@@ -72,7 +73,7 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
 }
 
 @Suite struct StringCheckerTests {
-  @Test(arguments: [nil, ["a", "b"], ["", "a", "ab", "b", "ba"]] as [[String]?])
+  @Test(.long, arguments: [nil, ["a", "b"], ["", "a", "ab", "b", "ba"]] as [[String]?])
   func `small histories get the verdict of the definition, and their proofs hold`(texts: [String]?) {
     var random = SeededGenerator(seed: 43)
     var invalid = 0

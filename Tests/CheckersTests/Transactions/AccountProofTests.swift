@@ -4,6 +4,7 @@ import EddyNode
 import EddyStore
 import Foundation
 import HistoryScripts
+import Skipping
 import Testing
 
 /// Each account of wrong transactions is a proof by itself, and says only what the history has.
@@ -56,7 +57,7 @@ struct AccountProofTests {
     (0..<3).map { Self.models[(number * 3 + $0) % Self.models.count] }
   }
 
-  @Test(arguments: [true, false])
+  @Test(.long, arguments: [true, false])
   func accountsOfPlantedMistakesAreProofs(isList: Bool) {
     var tally = Tally()
     for (number, mistake) in FaultyStore.Mistake.allCases.enumerated() {
@@ -68,7 +69,7 @@ struct AccountProofTests {
     tally.expect(atLeast: 300)
   }
 
-  @Test(arguments: [true, false])
+  @Test(.long, arguments: [true, false])
   func accountsOfRandomAnswersAreProofs(isList: Bool) {
     var tally = Tally()
     var histories = RandomTransactions(isList: isList, seed: 40)
@@ -118,7 +119,7 @@ struct AccountProofTests {
   }
 
   /// Runs of wrong nodes that Maelstrom recorded.
-  @Test func accountsOfRecordedRunsAreProofs() throws {
+  @Test(.long) func accountsOfRecordedRunsAreProofs() throws {
     let folder = URL(filePath: #filePath).appending(path: "../../../ParityTests/Runs").standardized.path
     var tally = Tally()
     for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 /// Each model against the histories that define it: those that it forbids and those that it allows.
@@ -164,7 +165,7 @@ struct ConsistencyModelTests {
   // MARK: Against the definitions
 
   /// Every history of two transactions, and of three and four short ones, over lists.
-  @Test func listsAreJudgedAsTheAxiomsDemand() {
+  @Test(.long) func listsAreJudgedAsTheAxiomsDemand() {
     var tally: [Bool: Int] = [:]
     let judge = { (transactions: [Txn]) in
       for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
@@ -192,7 +193,7 @@ struct ConsistencyModelTests {
 
   /// Of registers the order of writes is often unknown. No right history may be accused, and for read-atomic every
   /// wrong one must be found.
-  @Test(arguments: 0..<4)
+  @Test(arguments: sample(0..<4))
   func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
     var random = SeededGenerator(seed: 500 + seed)
     var (wrong, found) = (0, 0)

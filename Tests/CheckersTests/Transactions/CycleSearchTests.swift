@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The search against the definitions, on thousands of small histories of random reads and writes.
@@ -23,7 +24,7 @@ struct CycleSearchTests {
     (.strictSerializable, ["G0-realtime", "G1c-realtime", "G2-item-realtime"]),
   ]
 
-  @Test(arguments: 0..<8)
+  @Test(arguments: sample(0..<8))
   func everyCycleIsFoundAndNoOther(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     var cyclic = 0
@@ -130,7 +131,7 @@ struct CycleSearchTests {
   }
 
   /// As a node does that never stores anything: the dependencies are a hundred million.
-  @Test func manyReadersAndManyWritersOfOneVersionAreNoSquare() {
+  @Test(.long) func manyReadersAndManyWritersOfOneVersionAreNoSquare() {
     let transactions = (1...10_000).map { txn("rx_ wx\($0)") }
     #expect(check([.cursorStability], transactions).names == ["lost-update"])
     #expect(check([.serializable], transactions).names == ["lost-update", "G2-item"])

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import Foundation
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The checkers against the definitions of the models, on small random histories.
@@ -17,7 +18,7 @@ struct DefinitionTests {
 
   /// Of lists every violation is found. Of registers the order of many writes is open: what is not found is not called
   /// proven.
-  @Test(arguments: [true, false], 0..<4 as Range<UInt64>)
+  @Test(arguments: [true, false], sample(0..<4 as Range<UInt64>))
   func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
     var histories = RandomTransactions(isList: isList, seed: seed)
     for _ in 0..<Self.count {
@@ -33,7 +34,7 @@ struct DefinitionTests {
     }
   }
 
-  @Test(arguments: [true, false], 10..<12 as Range<UInt64>)
+  @Test(.long, arguments: [true, false], 10..<12 as Range<UInt64>)
   func aFurtherModelMakesNoHistoryValid(isList: Bool, seed: UInt64) {
     var histories = RandomTransactions(isList: isList, seed: seed)
     var random = SeededGenerator(seed: seed)
@@ -47,7 +48,7 @@ struct DefinitionTests {
   }
 
   /// Of concurrent transactions of different processes, any may stand first in the history.
-  @Test(arguments: [true, false], 20..<22 as Range<UInt64>)
+  @Test(.long, arguments: [true, false], 20..<22 as Range<UInt64>)
   func theOrderOfConcurrentTransactionsChangesNothing(isList: Bool, seed: UInt64) {
     var histories = RandomTransactions(isList: isList, seed: seed)
     var random = SeededGenerator(seed: seed)

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import Foundation
 import HistoryScripts
+import Skipping
 import Testing
 
 /// The checker against the definitions of the models, on every short history of a small alphabet.
@@ -16,7 +17,7 @@ struct ListAppendReferenceTests {
   // MARK: Models
 
   /// Transactions at the same time, so that neither processes nor time order them.
-  @Test func concurrentTransactionsAreJudgedAsAllTheirExecutionsAre() {
+  @Test(.long) func concurrentTransactionsAreJudgedAsAllTheirExecutionsAre() {
     let crossing = ["ax ay", "lx ly", "lx ay", "ly ax"]
     var judged = Tally()
     let judge = { (transactions: [Txn]) in judged.add(Self.judgeConcurrent(transactions)) }
@@ -47,7 +48,7 @@ struct ListAppendReferenceTests {
   }
 
   /// Transactions one after the other and overlapping, by one process and by several, and of every outcome.
-  @Test func transactionsInOrderAreJudgedAsAllTheirExecutionsAre() {
+  @Test(.long) func transactionsInOrderAreJudgedAsAllTheirExecutionsAre() {
     var judged = Tally()
     let judge = { (transactions: [Txn]) in
       for transactions in Self.schedules(of: transactions) { judged.add(Self.judgeOrdered(transactions)) }
@@ -72,7 +73,7 @@ struct ListAppendReferenceTests {
 
   // MARK: Cycles
 
-  @Test func everyCycleOverListsIsFoundAndNoOther() {
+  @Test(.long) func everyCycleOverListsIsFoundAndNoOther() {
     var cyclic = 0
     let judge = { (schedules: Int) in
       { (transactions: [Txn]) in

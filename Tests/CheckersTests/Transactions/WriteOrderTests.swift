@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import Skipping
 import Testing
 
 /// Transactions over registers whose anomalies depend on the order of blind writes.
@@ -24,7 +25,7 @@ struct WriteOrderTests {
     }
   }
 
-  @Test func shortHistoriesAreDecidedAsByTryingEveryExecution() {
+  @Test(.long) func shortHistoriesAreDecidedAsByTryingEveryExecution() {
     var random = SeededGenerator(seed: 8)
     var byOrders = 0
     for _ in 0..<400 {

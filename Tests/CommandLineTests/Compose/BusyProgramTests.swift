@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Programs that never block, and what their system calls cost in virtual time.
-@Suite struct BusyProgramTests {
+@Suite(.needsNamespaces) struct BusyProgramTests {
   /// Runs a script in the service `app`. The real-time timeout only keeps a regression from hanging the suite.
   private func expectDone(_ script: String, in project: ProjectFolder) throws {
     try project.write("script", script)
@@ -15,7 +16,7 @@ import Testing
     try ProjectFolder(services: "app: {command: [bash, -e, /p/script], volumes: ['.:/p']}")
   }
 
-  @Test func `a shell loop over 50000 lines ends within its timeout`() throws {
+  @Test(.long) func `a shell loop over 50000 lines ends within its timeout`() throws {
     let script = #"""
       seq 50000 > /tmp/lines
       timeout 10 sh -c 'n=0; while read line; do n=$((n + 1)); done; test $n = 50000' < /tmp/lines
@@ -24,7 +25,7 @@ import Testing
     try expectDone(script, in: makeProject())
   }
 
-  @Test func `a loop that only logs lets virtual time pass`() throws {
+  @Test(.long) func `a loop that only logs lets virtual time pass`() throws {
     let project = try ProjectFolder(
       services: """
         loop: {command: [bash, /p/script], volumes: ['.:/p:ro', 'data:/data']}
@@ -39,7 +40,7 @@ import Testing
     #expect((1_000..<150_000).contains(counts.max() ?? 0))
   }
 
-  @Test func `a retry loop on loopback reaches its deadline`() throws {
+  @Test(.long) func `a retry loop on loopback reaches its deadline`() throws {
     let script = #"""
       python3 -S - <<'END'
       import os, socket, time
@@ -62,7 +63,7 @@ import Testing
   }
 
   #if arch(x86_64)
-    @Test func `a spin loop on rdtsc ends`() throws {
+    @Test(.needs("cc")) func `a spin loop on rdtsc ends`() throws {
       let source = #"""
         #include <stdio.h>
         int main(void) {
@@ -80,7 +81,7 @@ import Testing
     }
   #endif
 
-  @Test func `a print does not change which seeds fail with a random schedule`() throws {
+  @Test(.long, .needs("cc")) func `a print does not change which seeds fail with a random schedule`() throws {
     let source = #"""
       #include <poll.h>
       #include <pthread.h>

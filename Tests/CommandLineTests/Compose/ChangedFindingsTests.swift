@@ -1,14 +1,18 @@
 import Foundation
+import Skipping
 import Testing
 
 /// The results in a file of `--findings` count only for what they have tested.
-@Suite struct ChangedFindingsTests {
+@Suite(.needsPtrace) struct ChangedFindingsTests {
   private let idle = "client: {command: sleep infinity}"
 
-  @Test(arguments: [
-    ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test/anytime_a"),
-    ("echo changed > lib/helper", "./lib"),
-  ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws {
+  @Test(
+    .needsNamespaces,
+    arguments: sample([
+      ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test/anytime_a"),
+      ("echo changed > lib/helper", "./lib"),
+    ])) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws
+  {
     let project = try ProjectFolder(
       services:
         "client: {command: sleep infinity, environment: {CODE: '${CODE:-0}'}, volumes: [./lib:/lib2, '.:/all']}",
@@ -32,7 +36,9 @@ import Testing
     #expect(code == 254 && text.contains("before ./library.sh changed"), "\(text)")
   }
 
-  @Test(arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
+  @Test(
+    .needsNamespaces,
+    arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
   func importedPackagesAndInstalledProgramsCount(target: String, changed: String) throws {
     let project = try ProjectFolder(services: "client: {command: server}")
     try project.write("bin/server", "#!/bin/sh\n")
@@ -44,8 +50,8 @@ import Testing
     #expect(code == 254 && text.contains("before ./\(changed) changed"), "\(text)")
   }
 
-  @Test(arguments: ["old new", "new old"]) func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws
-  {
+  @Test(.needsNamespaces, arguments: sample(["old new", "new old"]))
+  func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws {
     let project = try ProjectFolder(services: idle, commands: ["serial_driver_a": "true"])
     let sweep = "eddy simulate --test client:test --swarm --nemesis pause --seeds 1..2 --findings"
     try project.shell("\(sweep) old; echo 'sleep infinity' >> test/serial_driver_a; \(sweep) new")
@@ -75,7 +81,7 @@ import Testing
     #expect(code == 254 && text.contains("contains findings for the built-in nodes"), "\(text)")
   }
 
-  @Test func aCommandThatAnEarlierVersionOnlyKilledIsAGap() throws {
+  @Test(.needsNamespaces) func aCommandThatAnEarlierVersionOnlyKilledIsAGap() throws {
     let project = try ProjectFolder(services: idle, commands: ["singleton_driver_a": "sleep 10"])
     let sweep =
       "eddy simulate . --test client:test --fault 'kill client 1..2' --seeds 1..2 --findings found.jsonl"

@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy simulate compose.yaml`: when test commands run, and what becomes of their ends and their lines.
-@Suite struct ComposeCommandTests {
+@Suite(.needsNamespaces) struct ComposeCommandTests {
   private let client = "client: {command: sleep infinity}"
 
   @Test func commandsRunInTheOrderOfTheirPrefixesAndShareTheirServicesFiles() throws {
@@ -39,7 +40,9 @@ import Testing
   }
 
   /// The run has timers of the nemesis left then.
-  @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandRunsToItsEndAfterAnyFaults(name: String)
+  @Test(.long, arguments: ["eventually_b", "finally_b"]) func theLastCommandRunsToItsEndAfterAnyFaults(
+    name: String
+  )
     throws
   {
     let project = try ProjectFolder(
@@ -138,7 +141,7 @@ import Testing
     #expect(report.contains("\"test/singleton_driver_a\""), "\(report)")
   }
 
-  @Test func shrinkingLeavesOutCommandsAndFaults() throws {
+  @Test(.long) func shrinkingLeavesOutCommandsAndFaults() throws {
     let project = try ProjectFolder(
       services: client,
       commands: [

@@ -3,7 +3,7 @@ import Skipping
 import Testing
 
 /// Faults that reach nothing, exits after disk errors, and the evidence in sweeps and stored runs.
-@Suite struct ComposeEvidenceTests {
+@Suite(.needsNamespaces) struct ComposeEvidenceTests {
   private let client = "client: {command: sleep infinity, volumes: [data:/data]}"
   private let durability = [
     "parallel_driver_add": "echo $$ >> /data/log; echo $$ >> /var/tmp/acknowledged",
@@ -43,7 +43,7 @@ import Testing
     #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
   }
 
-  @Test(arguments: ["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"])
+  @Test(arguments: sample(["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"]))
   func aSwarmThatCanHitNothingSaysSo(flags: String) throws {
     let project = try ProjectFolder(
       services:
@@ -55,8 +55,9 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
-  @Test(arguments: ["--seed 3", "--seeds 1..4"]) func aSeedWithoutFaultsIsNormalInASweep(flags: String) throws
-  {
+  @Test(arguments: sample(["--seed 3", "--seeds 1..4"])) func aSeedWithoutFaultsIsNormalInASweep(
+    flags: String
+  ) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
@@ -64,7 +65,7 @@ import Testing
       code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 3"), "\(text)")
   }
 
-  @Test func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
+  @Test(.long) func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
     let project = try ProjectFolder(
       services: "\(client)\nother: {command: sleep infinity, volumes: [data:/data]}", commands: durability)
     let warning = "warning (3 seeds): power losses and disk faults do not affect the volume data"
@@ -83,7 +84,7 @@ import Testing
     #expect(stored.code == 2 && stored.text.contains("affected no files"), "\(stored.text)")
   }
 
-  @Test func seedsMakeUpForEachOthersKilledCommands() throws {
+  @Test(.long) func seedsMakeUpForEachOthersKilledCommands() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
     let (code, text) = try project.simulate("--swarm --time-limit 6 --seeds 1..8")
@@ -92,14 +93,14 @@ import Testing
       "\(text)")
   }
 
-  @Test func aHangInOneSeedIsNotOutweighedByOthers() throws {
+  @Test(.long) func aHangInOneSeedIsNotOutweighedByOthers() throws {
     let project = try ProjectFolder(
       services: client, commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
     let (code, text) = try project.simulate("--swarm --nemesis pause --seeds 1..8")
     #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
   }
 
-  @Test func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
+  @Test(.long) func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
     let project = try ProjectFolder(
       services: client,
       commands: ["parallel_driver_a": "true", "finally_b": "true", "finally_c": "true", "finally_d": "true"])
@@ -119,10 +120,13 @@ import Testing
     #expect(text.contains(/never seen +checker/), "\(text)")
   }
 
-  @Test(arguments: [
-    ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("sh -c 'kill -SEGV $$'; exit $?", "", 1),
-    ("exit 1", "--until client", 1), ("exit 0", "", 0),
-  ]) func aDiskErrorExcusesOnlyAPromptExit(reaction: String, flags: String, expected: Int32) throws {
+  @Test(
+    .long,
+    arguments: [
+      ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("sh -c 'kill -SEGV $$'; exit $?", "", 1),
+      ("exit 1", "--until client", 1), ("exit 0", "", 0),
+    ]) func aDiskErrorExcusesOnlyAPromptExit(reaction: String, flags: String, expected: Int32) throws
+  {
     let project = try ProjectFolder(services: "client: {command: /app, volumes: [data:/data, ./app:/app]}")
     try project.write(
       "app",
@@ -134,7 +138,7 @@ import Testing
     #expect(text.contains("Only an exit within 3 s") == reaction.hasPrefix("sleep"), "\(text)")
   }
 
-  @Test func aPromptExitAfterADiskErrorIsNamed() throws {
+  @Test(.long) func aPromptExitAfterADiskErrorIsNamed() throws {
     let project = try ProjectFolder(
       services: """
         db: {command: [sh, -c, 'while head -c 4096 /dev/zero >> /data/log; do sleep 0.1; done; exit 1'], volumes: [data:/data]}
@@ -144,7 +148,7 @@ import Testing
     #expect(code == 0 && text.contains("warning: db exited after a disk error"), "\(text)")
   }
 
-  @Test func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
+  @Test(.long) func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
     let project = try ProjectFolder(
       services: """
         db: {command: [sh, -c, 'while echo >> /data/log; do sleep 0.5; done'], volumes: [data:/data]}
@@ -160,7 +164,7 @@ import Testing
     #expect(code == 2 && text.contains("--disk-faults full had no effect"), "\(text)")
   }
 
-  @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
+  @Test(.long) func aShrunkRunKeepsTheFaultAndTheFailure() throws {
     let project = try ProjectFolder(services: client, commands: durability)
     let (code, text) = try project.simulate("\(powerLoss) --seed 1 --shrink")
     #expect(
@@ -170,7 +174,7 @@ import Testing
   }
 
   /// Without any driver's work the check fails too, with the same exit code and no output.
-  @Test func aShrunkRunDoesNotTradeItsFaultForAShortRun() throws {
+  @Test(.long) func aShrunkRunDoesNotTradeItsFaultForAShortRun() throws {
     let project = try ProjectFolder(
       services: client,
       commands: [
@@ -182,7 +186,7 @@ import Testing
     #expect(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
   }
 
-  @Test func slowNodesDelayPackets() throws {
+  @Test(.long) func slowNodesDelayPackets() throws {
     let project = try ProjectFolder(
       services: """
         server: {command: python3 -m http.server 80, healthcheck: {test: 'true', interval: 1s}}

@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy simulate compose.yaml` and `--bin … --check`: how services start and end.
-@Suite struct ComposeServiceTests {
+@Suite(.needsNamespaces) struct ComposeServiceTests {
   @Test func aServiceWaitsForHealthAndForTheEndOfAnother() throws {
     let project = try ProjectFolder(
       services: """

@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// What programs expect of a container.
-@Suite struct ContainerBehaviorTests {
+@Suite(.needsNamespaces) struct ContainerBehaviorTests {
   /// Runs a script in the service `app` until it exits.
   private func expectSuccess(_ script: String, keys: String = "", others: String = "") throws -> ProjectFolder
   {

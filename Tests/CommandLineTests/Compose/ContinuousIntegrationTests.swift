@@ -1,11 +1,12 @@
 import Foundation
+import Skipping
 import Testing
 
 /// Lists of seeds, and SARIF as GitHub requires it.
 @Suite struct ContinuousIntegrationTests {
   private let echo = "eddy simulate -w echo --time-limit 1"
 
-  @Test(arguments: ["cat", "iconv -t utf-16", "sed 's/$/\\r/'"])
+  @Test(arguments: sample(["cat", "iconv -t utf-16", "sed 's/$/\\r/'"]))
   func `the parts of a list of seeds run each seed once`(filter: String) throws {
     let project = try ProjectFolder(services: "")
     try project.write("clean", "# Regression seeds\n17  # lost write\n\n18446744073709551615\n40..42\n17\n")
@@ -32,7 +33,8 @@ import Testing
     #expect(code == 254 && text.contains(words), "\(text)")
   }
 
-  @Test func `every result has a place in the repository, and every run has its own category`() throws {
+  @Test(.long, .needsNamespaces)
+  func `every result has a place in the repository, and every run has its own category`() throws {
     let project = try ProjectFolder(services: "")
     try project.write(
       "app/compose.yaml",
@@ -58,7 +60,7 @@ import Testing
     #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
   }
 
-  @Test func `dummy values and URLs of the SDKs are not taken for paths`() throws {
+  @Test(.needsNamespaces) func `dummy values and URLs of the SDKs are not taken for paths`() throws {
     let locations = [
       #""file": "file", "function": "function""#, #""file": "file:///p/a%20b.mjs", "begin_line": 2"#,
     ]

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyVirtualProcesses
+import Skipping
 import Testing
 
 @testable import EddyCommandLine
@@ -12,17 +13,20 @@ import Testing
     touch /ran1; exec python3 -S -m http.server 8000']}
     """
 
-  @Test(arguments: [
-    ("app: test -d /tmp", 0), ("app:false", 1), ("app: A=1 sh -c \"exit \\$A\"", 1), ("ap: true", 254),
-    ("true", 254),
-  ])
+  @Test(
+    .needsNamespaces,
+    arguments: [
+      ("app: test -d /tmp", 0), ("app:false", 1), ("app: A=1 sh -c \"exit \\$A\"", 1), ("ap: true", 254),
+      ("true", 254),
+    ])
   func `--run runs a suite as the driver`(value: String, expected: Int32) throws {
     let project = try ProjectFolder(services: "app: {command: sleep infinity}")
     let (code, text) = try project.eddy("simulate --run '\(value)'")
     #expect(code == expected, "\(text)")
   }
 
-  @Test func `the replay command repeats the files and the suite, which faults do not kill`() throws {
+  @Test(.needsNamespaces)
+  func `the replay command repeats the files and the suite, which faults do not kill`() throws {
     let project = try ProjectFolder(services: "app: {command: sleep infinity}\ndb: {command: sleep infinity}")
     try project.write("ci.yaml", "services: {app: {environment: [CODE]}}")
     try project.write("ci.env", "CODE=7")
@@ -34,7 +38,7 @@ import Testing
     #expect(try project.shell(String(replay.dropFirst(8))).text.contains("exited with code 7"))
   }
 
-  @Test func `without tests, only the health after the faults is checked`() throws {
+  @Test(.long, .needsNamespaces) func `without tests, only the health after the faults is checked`() throws {
     let healthy = try ProjectFolder(services: "app: {command: sleep infinity}")
     let (code, text) = try healthy.eddy("simulate --fault 'kill app 1..2'")
     #expect(
@@ -49,7 +53,7 @@ import Testing
     #expect(try fragile.eddy("simulate --time-limit 9 --fault 'pause app 1..6'").code == 1)
   }
 
-  @Test func `a server that quits during the faults is not healthy`() throws {
+  @Test(.needsNamespaces) func `a server that quits during the faults is not healthy`() throws {
     let project = try ProjectFolder(
       services:
         "db: {command: sleep infinity}\napp: {command: sleep 6, healthcheck: {test: 'true', interval: 1s}}")
@@ -64,7 +68,9 @@ import Testing
     #expect(code == 254 && text.contains("TOKEN is not set"), "\(text)")
   }
 
-  @Test func `the starter tests pass, and find a server that does not come back`() throws {
+  @Test(.long, .needsNamespaces) func `the starter tests pass, and find a server that does not come back`()
+    throws
+  {
     let project = try ProjectFolder(
       services: "\(server)\nclient: {command: sleep infinity, tmpfs: /tmp}\noff: {scale: 0}")
     let created = try project.eddy("new compose")
@@ -79,7 +85,7 @@ import Testing
     #expect(try project.eddy("new compose").code == 254)
   }
 
-  @Test func `the doctor agrees with a real run`() throws {
+  @Test(.needsNamespaces) func `the doctor agrees with a real run`() throws {
     let project = try ProjectFolder(services: "app: {command: 'true'}")
     // No container engine is on this PATH.
     let (code, text) = try project.shell("PATH=$PWD \(Files.executable("eddy")) doctor")

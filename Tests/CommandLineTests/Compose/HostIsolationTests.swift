@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Nothing of the host shows through unnoticed: programs see only the seed and the virtual clock.
-@Suite struct HostIsolationTests {
+@Suite(.needsNamespaces) struct HostIsolationTests {
   /// A project whose service `app` runs a script that stops at the first failing command.
   private func makeProject(_ script: String) throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -104,7 +105,10 @@ import Testing
     #expect(values("elapsed", in: log) == ["10"], "\(log)")
   }
 
-  @Test(arguments: ["uptime", "loadavg", "stat", "meminfo", "cpuinfo", "mounts", "self/status", "self/stat"])
+  @Test(
+    arguments: sample([
+      "uptime", "loadavg", "stat", "meminfo", "cpuinfo", "mounts", "self/status", "self/stat",
+    ]))
   func `a file in proc is identical in two runs`(name: String) throws {
     let project = try makeProject("sleep 1; grep . /proc/\(name)")
     let first = try run(project)
@@ -298,7 +302,7 @@ import Testing
 
   // MARK: - Unix sockets
 
-  @Test(arguments: ["SOCK_STREAM", "SOCK_DGRAM"], ["plain", "through proc", "not UTF-8"])
+  @Test(arguments: sample(["SOCK_STREAM", "SOCK_DGRAM"]), ["plain", "through proc", "not UTF-8"])
   func `a program reaches its own Unix socket but not one outside the simulation`(type: String, path: String)
     throws
   {

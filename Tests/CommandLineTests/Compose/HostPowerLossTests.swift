@@ -1,3 +1,4 @@
+import Skipping
 import Testing
 
 /// Whether the file system of the temporary directory accepts `O_DIRECT`.
@@ -8,7 +9,7 @@ private let hasDirectIO: Bool = {
 }()
 
 /// What a power loss does to a service's connections and to its volumes.
-@Suite struct HostPowerLossTests {
+@Suite(.needsNamespaces) struct HostPowerLossTests {
   // MARK: - The network
 
   /// Holds its connections open. It writes a file, so that a power loss affects its disk too.
@@ -81,11 +82,12 @@ private let hasDirectIO: Bool = {
     #expect(text.contains("only its connections were affected") == connects, "\(text)")
   }
 
-  @Test(arguments: [
-    ("open('/tmp/state', 'w').write('1')", true), ("os.mkdir('/var/tmp/state')", true),
-    ("open('/dev/shm/cache', 'w').write('1')", false),
-    ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a').write('{\"ready\": 1}')", false),
-  ])
+  @Test(
+    arguments: sample([
+      ("open('/tmp/state', 'w').write('1')", true), ("os.mkdir('/var/tmp/state')", true),
+      ("open('/dev/shm/cache', 'w').write('1')", false),
+      ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a').write('{\"ready\": 1}')", false),
+    ]))
   func `open connections do not make up for state outside the disk`(write: String, isState: Bool) throws {
     let project = try ProjectFolder(
       services: """

@@ -1,8 +1,9 @@
 import Foundation
+import Skipping
 import Testing
 
 /// Python assertions that are never reached are known, or Eddy says that they are not.
-@Suite struct PythonCatalogTests {
+@Suite(.needsNamespaces) struct PythonCatalogTests {
   /// A project whose lister declares one assertion.
   private func project(services: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -15,7 +16,7 @@ import Testing
     return project
   }
 
-  @Test func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
+  @Test(.long) func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
     let project = try project()
     let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
     try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")

@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Restart policies, and dependencies that need not come up.
-@Suite struct RestartPolicyTests {
+@Suite(.needsNamespaces) struct RestartPolicyTests {
   private func run(_ services: String, _ flags: String = "") throws -> (code: Int32, text: String) {
     try ProjectFolder(services: services).eddy("simulate . \(flags)")
   }
@@ -20,14 +21,17 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("always", "exit 1", "never stayed up"), ("always", "true", "never stayed up"),
-    ("on-failure", "sleep 15; exit 1", "never stayed up"),
-    ("on-failure", "rm /long && sleep 12 || { touch /long; sleep 1; }; exit 1", "never stayed up"),
-    ("on-failure:2", "exit 3", "exited with code 3"),
-    ("always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; kill -SEGV $$$$", "SIGSEGV"),
-    ("always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; exit 134", "exited with code 134"),
-  ])
+  @Test(
+    arguments: sample([
+      ("always", "exit 1", "never stayed up"), ("always", "true", "never stayed up"),
+      ("on-failure", "sleep 15; exit 1", "never stayed up"),
+      ("on-failure", "rm /long && sleep 12 || { touch /long; sleep 1; }; exit 1", "never stayed up"),
+      ("on-failure:2", "exit 3", "exited with code 3"),
+      ("always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; kill -SEGV $$$$", "SIGSEGV"),
+      (
+        "always", "test -e /ran && exec sleep infinity; touch /ran; sleep 1; exit 134", "exited with code 134"
+      ),
+    ]))
   func `a policy does not hide a crash or a crash loop`(policy: String, script: String, words: String) throws
   {
     let (code, text) = try run("app: {restart: '\(policy)', command: [sh, -c, '\(script)']}")
@@ -49,7 +53,7 @@ import Testing
     #expect(code == 1 && text.contains("never stayed up"), "\(text)")
   }
 
-  @Test func `a service that waits for its restart when time runs out gets its chance`() throws {
+  @Test(.long) func `a service that waits for its restart when time runs out gets its chance`() throws {
     let services = """
       db: {command: [sh, -c, 'while touch /data/up; do sleep 0.2; done'], volumes: [data:/data]}
       app:

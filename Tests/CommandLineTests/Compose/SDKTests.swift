@@ -3,7 +3,7 @@ import Skipping
 import Testing
 
 /// Assertions arrive, however an SDK sends them.
-@Suite struct SDKTests {
+@Suite(.needsNamespaces) struct SDKTests {
   private static let falseAssertion =
     #"{"antithesis_assert": {"assert_type": "always", "must_hit": true, "id": "balance", "condition": false}}"#
 
@@ -47,13 +47,13 @@ import Testing
     return project
   }
 
-  @Test(arguments: ["]", "./stub.so:/usr/lib/libvoidstar.so:ro]", "], user: nobody"])
+  @Test(.needs("cc"), arguments: sample(["]", "./stub.so:/usr/lib/libvoidstar.so:ro]", "], user: nobody"]))
   func theLibraryReportsAtOnceForAnyUserAndReplacesAStub(keys: String) throws {
     let (code, text) = try project(keys).eddy("simulate")
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
-  @Test func theLibraryLoadsUnderMusl() throws {
+  @Test(.needs("cc")) func theLibraryLoadsUnderMusl() throws {
     guard try output(of: "/bin/sh", ["-c", "command -v musl-gcc"]).code == 0 else {
       return try skip("musl-gcc is not installed")
     }
@@ -61,18 +61,18 @@ import Testing
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
-  @Test func aProgramWithoutAFreeDescriptorStillReports() throws {
+  @Test(.needs("cc")) func aProgramWithoutAFreeDescriptorStillReports() throws {
     let (code, text) = try project("]", more: "exhausted").eddy("simulate")
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
-  @Test func aMessageMayContainLineBreaks() throws {
+  @Test(.needs("cc")) func aMessageMayContainLineBreaks() throws {
     let (code, text) = try project("]", message: Self.falseAssertion.replacing("balance", with: "two\nlines"))
       .eddy("simulate")
     #expect(code == 1 && text.contains("assertion \"two lines\" failed"), "\(text)")
   }
 
-  @Test func randomNumbersFollowFromTheSeed() throws {
+  @Test(.needs("cc")) func randomNumbersFollowFromTheSeed() throws {
     let project = try project("]")
     let numbers = try [1, 1, 2].map { seed in
       _ = try project.eddy("simulate --seed \(seed)")
@@ -83,7 +83,7 @@ import Testing
         && Set(numbers[0].dropFirst().split(separator: " ")).count == 2)
   }
 
-  @Test func anInstrumentedProgramLinksAgainstTheLibraryInAnImageWithoutUsrLib() throws {
+  @Test(.needs("cc")) func anInstrumentedProgramLinksAgainstTheLibraryInAnImageWithoutUsrLib() throws {
     let project = try ProjectFolder(services: "client: {image: small, command: [/app], user: '1000'}")
     let names = [
       "__sanitizer_cov_trace_pc_guard_init", "__sanitizer_cov_trace_pc_guard", "init_coverage_module",
@@ -108,12 +108,14 @@ import Testing
     #expect(code == 1 && text.contains("Invalid: assertion \"balance\" failed."), "\(text)")
   }
 
-  @Test(arguments: [
-    "rm -rf /tmp/*", "rm $FILE", "rm -f $ANTITHESIS_OUTPUT_DIR/*; $ANTITHESIS_STOP_FAULTS 1 || exit 0",
-    "mv $FILE $FILE.old", "touch $FILE.new; mv $FILE.new $FILE",
-    "exec 3>> $FILE; rm $FILE; sleep 1; FILE=/dev/fd/3",
-    "FILE=/tmp/eddy-output/sdk.jsonl",
-  ]) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws {
+  @Test(
+    arguments: sample([
+      "rm -rf /tmp/*", "rm $FILE", "rm -f $ANTITHESIS_OUTPUT_DIR/*; $ANTITHESIS_STOP_FAULTS 1 || exit 0",
+      "mv $FILE $FILE.old", "touch $FILE.new; mv $FILE.new $FILE",
+      "exec 3>> $FILE; rm $FILE; sleep 1; FILE=/dev/fd/3",
+      "FILE=/tmp/eddy-output/sdk.jsonl",
+    ])) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws
+  {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity, tmpfs: /tmp}",
       commands: [
@@ -161,7 +163,7 @@ import Testing
 
 /// The SDKs of Antithesis themselves. `.ci/install-tools` installs the SDK for Python. For the others, set
 /// `EDDY_TEST_GO_SDK` and `EDDY_TEST_CPP_SDK` to their checkouts.
-@Suite struct RealSDKTests {
+@Suite(.needsNamespaces) struct RealSDKTests {
   private static let python = URL(filePath: #filePath).appending(path: "../../../../.build/python/bin/python")
     .standardized.path
 
@@ -172,7 +174,7 @@ import Testing
       text.contains(/passed +always +2 +0 +odd details/) && !text.contains("could not read"), "\(text)")
   }
 
-  @Test func python() throws {
+  @Test(.long) func python() throws {
     guard (try? output(of: Self.python, ["-c", "import antithesis.catalog"]).code) == 0 else {
       return try skip("the SDK for Python is not installed in .build/python")
     }

@@ -1,10 +1,11 @@
 import EddyNode
 import Foundation
+import Skipping
 import Testing
 
 /// A mutation test of verdicts: small projects, each with a bug that its test finds, get sabotaged tests. A project with its
 /// bug must never exit with code 0 without a warning that names what was sabotaged.
-@Suite struct SabotageTests {
+@Suite(.needsNamespaces) struct SabotageTests {
   /// A project as the texts that sabotage changes. `BUG` in a script is `true` or `false`.
   struct Project: Sendable {
     var services = ["client": "command: /app/client, volumes: [data:/data, ./app:/app]"]
@@ -105,7 +106,9 @@ import Testing
     },
   ]
 
-  @Test(arguments: projects.keys.sorted()) func theIntactTestPassesWithoutTheBugAndFailsWithIt(name: String)
+  @Test(arguments: sample(projects.keys.sorted())) func theIntactTestPassesWithoutTheBugAndFailsWithIt(
+    name: String
+  )
     throws
   {
     let project = try #require(Self.projects[name])
@@ -116,7 +119,8 @@ import Testing
   }
 
   /// Otherwise a sabotage could satisfy the next test by breaking the project's own scripts.
-  @Test(arguments: projects.keys.sorted()) func aHarmlessSabotageLetsACorrectProjectPass(name: String) throws
+  @Test(.long, arguments: projects.keys.sorted()) func aHarmlessSabotageLetsACorrectProjectPass(name: String)
+    throws
   {
     for sabotage in Self.sabotages where ["remove the SDK's file", "empty /tmp"].contains(sabotage.name) {
       var project = try #require(Self.projects[name])
@@ -127,7 +131,9 @@ import Testing
   }
 
   /// Each sabotage meets each project, half of the time together with another sabotage, in a single run or a sweep.
-  @Test(arguments: projects.keys.sorted()) func aSabotagedTestNeverPassesABugInSilence(name: String) throws {
+  @Test(.long, arguments: projects.keys.sorted()) func aSabotagedTestNeverPassesABugInSilence(name: String)
+    throws
+  {
     let rounds = ProcessInfo.processInfo.environment["EDDY_SABOTAGE_ROUNDS"].flatMap(Int.init) ?? 1
     var random = SeededGenerator(seed: name.utf8.reduce(0) { $0 &* 31 &+ UInt64($1) })
     for first in repeatElement(Self.sabotages, count: rounds).joined() {

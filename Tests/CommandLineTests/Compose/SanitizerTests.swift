@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Programs that are built with a sanitizer.
-@Suite struct SanitizerTests {
+@Suite(.needsNamespaces) struct SanitizerTests {
   private static let source = #"""
     #include <pthread.h>
     #include <stdio.h>

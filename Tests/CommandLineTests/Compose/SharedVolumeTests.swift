@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Services that wake each other through a named volume.
-@Suite struct SharedVolumeTests {
+@Suite(.needsNamespaces) struct SharedVolumeTests {
   /// Runs two scripts in separate services that share `/data`, until `waiter` exits.
   ///
   /// The service `waker` stays up after its script, so that its exit cannot be what wakes `waiter`.

@@ -8,7 +8,7 @@ import Testing
     try ProjectFolder(services: "client: {command: \(command)}")
   }
 
-  @Test(arguments: ["", "--swarm --seeds 1..2", "--node-count 3 --topology line"])
+  @Test(.needsNamespaces, arguments: ["", "--swarm --seeds 1..2", "--node-count 3 --topology line"])
   func aComposeFileInTheWorkingDirectoryIsTested(flags: String) throws {
     let (code, text) = try project("'false'").eddy("simulate \(flags)")
     #expect(
@@ -16,25 +16,31 @@ import Testing
     #expect(text.contains("warning: --topology has no effect") == flags.contains("--topology"), "\(text)")
   }
 
-  @Test(arguments: [
-    ("simulate -w echo --time-limit 1", "Testing the built-in nodes of echo."),
-    ("simulate --bin /bin/true --check none", "Testing /bin/true with --check none."),
-    ("test -w echo --time-limit 0.1 --rate 100", "Testing eddy-node with the workload echo."),
-  ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws {
+  @Test(
+    .needsPtrace,
+    arguments: [
+      ("simulate -w echo --time-limit 1", "Testing the built-in nodes of echo."),
+      ("simulate --bin /bin/true --check none", "Testing /bin/true with --check none."),
+      ("test -w echo --time-limit 0.1 --rate 100", "Testing eddy-node with the workload echo."),
+    ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws
+  {
     let (code, text) = try project("'false'").eddy(command)
     #expect(code == 0 && text.hasPrefix(line + "\n"), "\(text)")
   }
 
-  @Test(arguments: [
-    ("compose.yaml", "--stalls 900"), ("compose.yaml", "--receivers independent"),
-    ("compose.yaml", "--rate 3"),
-    ("compose.yaml", "--consistency-models serializable"), ("compose.yaml", "--step-timeout 3"),
-    ("--bin /bin/true --check none", "--concurrency 3"), ("-w echo --time-limit 1", "--key-count 3"),
-    ("-w echo --time-limit 1", "--disk"), ("-w echo --time-limit 1", "--nemesis-interval 1"),
-    ("-w echo --time-limit 1", "--processing-delay 9"), ("-w echo --time-limit 1", "--jobs 2"),
-    ("-w echo --time-limit 1 --seeds 1..2", "--topology line"),
-    ("-w broadcast --swarm --nemesis pause", "--partitions one"),
-  ]) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws {
+  @Test(
+    .needsNamespaces,
+    arguments: sample([
+      ("compose.yaml", "--stalls 900"), ("compose.yaml", "--receivers independent"),
+      ("compose.yaml", "--rate 3"),
+      ("compose.yaml", "--consistency-models serializable"), ("compose.yaml", "--step-timeout 3"),
+      ("--bin /bin/true --check none", "--concurrency 3"), ("-w echo --time-limit 1", "--key-count 3"),
+      ("-w echo --time-limit 1", "--disk"), ("-w echo --time-limit 1", "--nemesis-interval 1"),
+      ("-w echo --time-limit 1", "--processing-delay 9"), ("-w echo --time-limit 1", "--jobs 2"),
+      ("-w echo --time-limit 1 --seeds 1..2", "--topology line"),
+      ("-w broadcast --swarm --nemesis pause", "--partitions one"),
+    ])) func aFlagWithoutAnEffectGetsAWarning(target: String, flag: String) throws
+  {
     let (code, text) = try project().eddy("simulate \(target) \(flag)")
     #expect(code == 0 && text.contains("\(flag.prefix { $0 != " " }) has no effect"), "\(text)")
   }
@@ -48,14 +54,17 @@ import Testing
     #expect(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
   }
 
-  @Test(arguments: [
-    ("simulate --junit", "compose.yaml"), ("simulate --sarif", "package.json"),
-    ("simulate --junit", "pom.xml"), ("simulate --junit", "phpunit.xml"),
-    ("diagram latest --format svg --output", "logo.svg"),
-    ("test -w echo --junit", "compose.yaml"), ("summary found.jsonl --junit", "other.jsonl"),
-    ("check latest --sarif", "compose.yaml"), ("compare latest latest --output", "site/index.html"),
-    ("diagram latest --format perfetto --output", "package.json"),
-  ]) func anOutputFlagLeavesAnotherKindOfFileAlone(command: String, path: String) throws {
+  @Test(
+    .needsNamespaces,
+    arguments: sample([
+      ("simulate --junit", "compose.yaml"), ("simulate --sarif", "package.json"),
+      ("simulate --junit", "pom.xml"), ("simulate --junit", "phpunit.xml"),
+      ("diagram latest --format svg --output", "logo.svg"),
+      ("test -w echo --junit", "compose.yaml"), ("summary found.jsonl --junit", "other.jsonl"),
+      ("check latest --sarif", "compose.yaml"), ("compare latest latest --output", "site/index.html"),
+      ("diagram latest --format perfetto --output", "package.json"),
+    ])) func anOutputFlagLeavesAnotherKindOfFileAlone(command: String, path: String) throws
+  {
     let project = try project()
     try project.shell(
       """
@@ -76,17 +85,19 @@ import Testing
     #expect(try project.text(of: "site/index.html") == "mine\n")
   }
 
-  @Test func aReportReplacesAnEarlierOneAndSoDoesAUsageError() throws {
+  @Test(.needsNamespaces) func aReportReplacesAnEarlierOneAndSoDoesAUsageError() throws {
     let project = try project()
     for _ in 1...2 { #expect(try project.eddy("simulate --junit out.xml --sarif out.sarif").code == 0) }
     #expect(try project.eddy("simulate --junit out.xml --sarif=out.sarif --no-such-flag").code == 254)
     for name in ["out.xml", "out.sarif"] { #expect(try project.text(of: name).contains("Unknown option")) }
   }
 
-  @Test(arguments: [
-    ("open --junit out/other.xml", "other.xml", "<testsuites name=\"pytest\"/>"),
-    ("check latest --edn --output out", "history.edn", "{:deps {}}"),
-  ]) func aRejectedCommandLeavesTheFilesOfOtherToolsAlone(command: String, name: String, content: String)
+  @Test(
+    .needsNamespaces,
+    arguments: [
+      ("open --junit out/other.xml", "other.xml", "<testsuites name=\"pytest\"/>"),
+      ("check latest --edn --output out", "history.edn", "{:deps {}}"),
+    ]) func aRejectedCommandLeavesTheFilesOfOtherToolsAlone(command: String, name: String, content: String)
     throws
   {
     let project = try project()
@@ -95,7 +106,7 @@ import Testing
     #expect(try project.text(of: "out/\(name)") == content)
   }
 
-  @Test func flagsAreCheckedAgainstTheRunBeforeShrinking() throws {
+  @Test(.long, .needsNamespaces) func flagsAreCheckedAgainstTheRunBeforeShrinking() throws {
     let project = try ProjectFolder(
       services: "a: {command: [sh, -c, 'sleep 5; false']}\nb: {command: sleep infinity}")
     let (code, text) = try project.eddy(
@@ -103,7 +114,7 @@ import Testing
     #expect(code == 1 && !text.contains("has no effect"), "\(text)")
   }
 
-  @Test func aSwarmOfBuiltInNodesDoesNotDescribeTheFaultsOfEachSeed() throws {
+  @Test(.long) func aSwarmOfBuiltInNodesDoesNotDescribeTheFaultsOfEachSeed() throws {
     let (code, text) = try project().eddy("simulate -w broadcast --swarm --seeds 31..40")
     #expect(code == 0 && !text.contains("warning") && !text.contains("not healed"), "\(text)")
   }
@@ -114,7 +125,7 @@ import Testing
     #expect(code == 0 && text.contains("--consistency-models has no effect"), "\(text)")
   }
 
-  @Test func theCaseOfAServiceThatDoesNotStartFails() throws {
+  @Test(.needsPtrace) func theCaseOfAServiceThatDoesNotStartFails() throws {
     let project = try ProjectFolder(
       services: "client: {command: 'false', healthcheck: {test: 'true'}}",
       commands: ["singleton_driver_a": "true"])
@@ -122,7 +133,7 @@ import Testing
     #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
   }
 
-  @Test func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
+  @Test(.needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
     // Eddy hides the real CPU from system calls and from /proc, but not from the instruction lsl.
     let source =
       #"int main() { int n; asm("lsl %1, %0" : "=r"(n) : "r"(0x7B)); printf("CPU=%d\n", n & 0xFFF); return 1; }"#
@@ -139,13 +150,15 @@ import Testing
     }
   }
 
-  @Test(arguments: ["latest", "sweeps"]) func aProjectMayHaveANameThatTheStoreUses(name: String) throws {
+  @Test(.needsNamespaces, arguments: ["latest", "sweeps"]) func aProjectMayHaveANameThatTheStoreUses(
+    name: String
+  ) throws {
     let project = try project()
     let (code, text) = try project.shell("COMPOSE_PROJECT_NAME=\(name) eddy simulate . && eddy check latest")
     #expect(code == 0 && !text.contains("error:"), "\(text)")
   }
 
-  @Test func aQuietRunKeepsItsData() throws {
+  @Test(.needsNamespaces) func aQuietRunKeepsItsData() throws {
     let project = try project("[sh, -c, 'touch /made; false']")
     #expect(try project.eddy("simulate --quiet").text.contains("\ndata: "))
   }

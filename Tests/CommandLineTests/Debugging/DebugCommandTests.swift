@@ -1,10 +1,7 @@
+import Skipping
 import Testing
 
-private func isInstalled(_ program: String) -> Bool {
-  (try? ProjectFolder(services: "").shell("type -P \(program)"))?.code == 0
-}
-
-@Suite struct DebugCommandTests {
+@Suite(.needsNamespaces) struct DebugCommandTests {
   /// Counts in a volume once a second, and then crashes in `withdraw`, while a second thread sleeps in `idle`.
   private static let program = #"""
     #include <pthread.h>
@@ -74,7 +71,7 @@ private func isInstalled(_ program: String) -> Bool {
     #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
   }
 
-  @Test(.enabled(if: isInstalled("gdb"), "gdb is not installed"))
+  @Test(.needs("gdb"))
   func `stacks and a core file show the crash`() throws {
     let project = try makeRun()
     let stacks = try project.eddy("debug --stacks")
@@ -87,7 +84,7 @@ private func isInstalled(_ program: String) -> Bool {
     #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
   }
 
-  @Test(.enabled(if: isInstalled("gdb"), "gdb is not installed"))
+  @Test(.needs("gdb"))
   func `debugging works without root`() throws {
     let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
     let project = try makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)

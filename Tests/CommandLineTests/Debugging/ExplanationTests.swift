@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// Explanations blame only what the failure needs, and quote what says why.
-@Suite struct ExplanationTests {
+@Suite(.needsNamespaces) struct ExplanationTests {
   /// `app` adds up its restarts, and fails at 8 s if there were at least so many.
   private func explain(restartsNeeded: Int, _ faults: String) throws -> String {
     let project = try ProjectFolder(
@@ -57,23 +58,24 @@ import Testing
     #expect(text.contains("  | step 30\n  | no database\n"), "\(text)")
   }
 
-  @Test(arguments: [
-    ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
-    ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
-    ("echo 'PUT /k: 412 Precondition failed'; sleep 5; echo ok; echo 'FAIL: lost'; exit 1", "FAIL: lost"),
-    (
-      #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
-      "panic: nil"
-    ),
-    (
-      "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
-      "thread 'main' panicked at a.rs:4:5: empty"
-    ),
-    (
-      #"printf 'KeyError: 1\nTraceback (most recent call last):\n  File a\ndb.Violation: twice\n'; exit 1"#,
-      "db.Violation: twice"
-    ),
-  ])
+  @Test(
+    arguments: sample([
+      ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
+      ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
+      ("echo 'PUT /k: 412 Precondition failed'; sleep 5; echo ok; echo 'FAIL: lost'; exit 1", "FAIL: lost"),
+      (
+        #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
+        "panic: nil"
+      ),
+      (
+        "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
+        "thread 'main' panicked at a.rs:4:5: empty"
+      ),
+      (
+        #"printf 'KeyError: 1\nTraceback (most recent call last):\n  File a\ndb.Violation: twice\n'; exit 1"#,
+        "db.Violation: twice"
+      ),
+    ]))
   func `a handled exception is not the reason of a failure`(script: String, reason: String) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])

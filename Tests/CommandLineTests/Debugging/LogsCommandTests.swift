@@ -1,6 +1,7 @@
+import Skipping
 import Testing
 
-@Suite struct LogsCommandTests {
+@Suite(.needsNamespaces) struct LogsCommandTests {
   private func makeRun() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """

@@ -1,7 +1,8 @@
+import Skipping
 import Testing
 
 /// A stored run keeps its data, and can be replayed from anywhere.
-@Suite struct ReplayCommandTests {
+@Suite(.needsNamespaces) struct ReplayCommandTests {
   private func makeRun(_ flags: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: "app: {command: [sh, /p/script], environment: [MARK], volumes: ['./p:/p:ro', 'data:/data']}")
@@ -39,7 +40,9 @@ import Testing
     #expect(try project.shell("ls store/latest/node-data/app/volumes/data").text == "mark\nsparse\n")
   }
 
-  @Test func `a replay from another directory matches, without reruns, and leaves the run as it is`() throws {
+  @Test(.long) func `a replay from another directory matches, without reruns, and leaves the run as it is`()
+    throws
+  {
     let project = try makeRun()
     let (code, text) = try project.shell(
       """
@@ -100,7 +103,7 @@ import Testing
     #expect(code == 0 && text.contains("does NOT match"), "\(text)")
   }
 
-  @Test func `a replay reports a changed log, and does not keep added commands`() throws {
+  @Test(.long) func `a replay reports a changed log, and does not keep added commands`() throws {
     let project = try makeRun()
     for word in ["one", "two"] {
       let text = try project.eddy("replay --exec '1:app:echo \(word)'").text
@@ -160,7 +163,7 @@ import Testing
     #expect(debug.code == 254 && debug.text.contains("are not processes"), "\(debug.text)")
   }
 
-  @Test func `shrinking prints each smaller command`() throws {
+  @Test(.long) func `shrinking prints each smaller command`() throws {
     let text = try makeRun().eddy(
       "simulate compose.yaml --fault 'kill app 2..3; pause app 0.5..1' --shrink --quiet"
     ).text
@@ -169,7 +172,7 @@ import Testing
     #expect(text.contains("\nreplay: \(last)\n"), "\(text)")
   }
 
-  @Test func `a sweep's report links each failure to a stored run`() throws {
+  @Test(.long) func `a sweep's report links each failure to a stored run`() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
       commands: [

@@ -6,6 +6,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 /// Whole runs against nodes that are right, and against nodes of well-known wrong designs.
@@ -76,11 +77,12 @@ struct KafkaRunTests {
 
   /// Assignments count, too, of which a client needs one before it polls.
   @Test(
-    arguments: [
-      (.counterOnEachNode, "inconsistent-offsets"), (.localClock, "poll-skip"), (.forgetful, "lost-write"),
-      (.retrying, "duplicate"), (.refusing, "G1a"),
-      (.newestOnly, "lost-write"),
-    ] as [(ToyLog.Design, String)])
+    arguments: sample(
+      [
+        (.counterOnEachNode, "inconsistent-offsets"), (.localClock, "poll-skip"), (.forgetful, "lost-write"),
+        (.retrying, "duplicate"), (.refusing, "G1a"),
+        (.newestOnly, "lost-write"),
+      ] as [(ToyLog.Design, String)]))
   func aWrongDesignIsTakenDownToAFewOperations(design: ToyLog.Design, symptom: String) throws {
     func shown(_ plan: SimulationPlan) -> Symptom? { plan.run { _ in ToyLog(design) }?.symptom }
 

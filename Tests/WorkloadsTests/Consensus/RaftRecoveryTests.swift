@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Raft on slow networks, with lasting faults, and with nodes that have lost their logs.
@@ -86,7 +87,9 @@ import Testing
     #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.count == 0)
   }
 
-  @Test(arguments: [1000, 2500, 5000], [3, 5]) func aLeaderStaysOnASlowNetwork(latency: Int, nodes: Int)
+  @Test(arguments: sample([1000, 2500, 5000]), [3, 5]) func aLeaderStaysOnASlowNetwork(
+    latency: Int, nodes: Int
+  )
     throws
   {
     let cluster = Simulation(nodes: nodes, seed: 1, latency: Latency(mean: Double(latency))) { LinKV() }

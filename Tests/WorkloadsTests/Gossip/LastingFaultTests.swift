@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// A cluster of a workload that gossips, with 100 ms between nodes, that has been idle since one update.
@@ -139,7 +140,7 @@ private final class Scene {
   }
 
   /// The running nodes are connected by a random tree of links and few others.
-  @Test(arguments: UInt64(1)...40, [true, false])
+  @Test(arguments: sample(UInt64(1)...40, first: 3), [true, false])
   func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
     var random = SeededGenerator(seed: seed)
     let count = 3 + random.below(7)
@@ -183,8 +184,9 @@ private final class Scene {
     #expect(try scene.lacking(0..<3) == [])
   }
 
-  @Test(arguments: [5, 25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(nodes: Int, victim: Int) throws
-  {
+  @Test(arguments: sample([5, 25]), [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
+    nodes: Int, victim: Int
+  ) throws {
     let scene = try Scene("broadcast", nodes: nodes)
     scene.cluster.kill(victim)
     func keepBusy(seconds: Int) throws {

@@ -2,6 +2,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// A process that was frozen finds its input, and its timers, long due.
@@ -37,7 +38,7 @@ import Testing
     #expect(messages.total <= 13 * 24)
   }
 
-  @Test(arguments: [Duration.seconds(3), .seconds(45)])
+  @Test(arguments: sample([Duration.seconds(3), .seconds(45)]))
   func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
     let messages = thaw(0, after: duration)
     #expect(messages.byVictim <= 8 * 24)

@@ -7,6 +7,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Kafka when something goes wrong.
@@ -147,14 +148,14 @@ import Testing
   }
 
   /// Nodes, rates, latencies, faults and clocks drawn from the seed.
-  @Test(arguments: 1...60)
+  @Test(arguments: sample(1...60, first: 3))
   func swarm(seed: UInt64) throws {
     let plan = SimulationPlan.swarm(workload: "kafka", faults: Fault.allCases, seed: seed)
     let outcome = try #require(plan.run { _ in Kafka() })
     #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
   }
 
-  @Test(arguments: [UInt64(1), 2, 3])
+  @Test(arguments: sample([UInt64(1), 2, 3]))
   func everyFaultTogetherForAMinute(seed: UInt64) throws {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(3), concurrency: 6, timeLimit: .seconds(60), rate: 50,

@@ -6,6 +6,7 @@ import EddySimulation
 import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Kafka as its users see it.
@@ -156,7 +157,7 @@ import Testing
   }
 
   /// Challenge 5c: two nodes, two clients each, a thousand operations a second.
-  @Test(arguments: [UInt64(1), 2, 3])
+  @Test(arguments: sample([UInt64(1), 2, 3]))
   func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3), rate: 1_000,

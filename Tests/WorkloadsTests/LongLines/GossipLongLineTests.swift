@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Workloads that gossip, with backlogs and values that do not fit into a line.
@@ -61,7 +62,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Keeper.allCases, Absence.allCases)
+  @Test(arguments: sample(Keeper.allCases), Absence.allCases)
   func aNodeThatWasAwayCatchesUp(keeper: Keeper, absence: Absence) throws {
     let cluster = cluster(keeper)
     let away = [.childRestarted, .childCutOff].contains(absence) ? 2 : 0
@@ -82,7 +83,7 @@ import Testing
   }
 
   /// Four peers have the backlog. Pieces that are lost are sent again, and no others.
-  @Test(arguments: [300, 1200], [0, 0.2])
+  @Test(arguments: sample([300, 1200]), [0, 0.2])
   func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
     let cluster = cluster(.broadcast, nodes: 5)
     cluster.partition([[4]])

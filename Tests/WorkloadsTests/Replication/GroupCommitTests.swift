@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import Skipping
 import Testing
 
 @testable import EddyWorkloads
@@ -40,7 +41,7 @@ import Testing
   }
 
   /// Forgetting is allowed to make a batch wait, never to send it while somebody is awaited.
-  @Test(arguments: UInt64(0)..<20)
+  @Test(arguments: sample(UInt64(0)..<20))
   func aBatchIsNeverCalledCompleteTooEarly(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     var clients = GroupCommit(memory: .milliseconds(100))

@@ -2,6 +2,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import Foundation
+import Skipping
 import Testing
 
 /// The number of runs that a swarm and a search take to find the planted bugs.
@@ -20,7 +21,7 @@ import Testing
   }
 
   /// A sample: bugs that a swarm does not find at once.
-  @Test func aSearchFindsBugsInFewerRuns() {
+  @Test(.long) func aSearchFindsBugsInFewerRuns() {
     let sample = ["retries blindly", "deltas get lost", "deltas come twice", "half visible", "asks n0"]
     let designs = PlantedBugTests.bugs.filter { sample.contains($0.name) }
     let seeds: [UInt64] = Array(stride(from: 1, to: 8000, by: 1000))
@@ -49,7 +50,7 @@ import Testing
 
       ## Planted bugs
 
-      The bugs are defined in `Tests/WorkloadsTests/PlantedBugs/PlantedBugTests.swift`. Each cell gives the
+      The bugs are defined in `Tests/PropertyTests/PlantedBugs/PlantedBugTests.swift`. Each cell gives the
       number of runs until the bug is found: first the median, then the mean, of \(repetitions) attempts with
       different seeds.
       """,

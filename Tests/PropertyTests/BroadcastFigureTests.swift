@@ -6,6 +6,7 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// What broadcast costs and how fast it is, in simulated runs: the figures of the README, and what
@@ -52,7 +53,7 @@ import Testing
   }
 
   /// Fly.io's challenge 3d asks for less than 30 messages an operation, 400 ms and 600 ms.
-  @Test(arguments: 1...2 as ClosedRange<UInt64>)
+  @Test(arguments: sample(1...2 as ClosedRange<UInt64>))
   func theDefaultMeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
     let figures = try run(seed: seed)
     #expect(figures.messagesAnOperation <= 1.1)
@@ -82,7 +83,7 @@ import Testing
   }
 
   /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
-  @Test func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
+  @Test(.long) func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
     let figures = try run(seed: 1, arguments: ["--window", "0"])
     #expect(figures.messagesAnOperation <= 13)
     #expect(figures.longest <= 205)
@@ -90,14 +91,14 @@ import Testing
 
   /// Rounds that come late, as they do by chance, made nodes give up parents that were well; and the
   /// acknowledgements of what they then pushed carried entries, which had to be acknowledged in turn.
-  @Test(arguments: 2...3 as ClosedRange<UInt64>)
+  @Test(.long, arguments: 2...3 as ClosedRange<UInt64>)
   func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
     let latency = Latency(mean: 100, distribution: .exponential)
     #expect(try run(seed: seed, latency: latency).messagesAnOperation <= 1.8)
   }
 
   /// Components are whole here: within each everybody hears everybody.
-  @Test(arguments: 1...4 as ClosedRange<UInt64>)
+  @Test(.long, arguments: 1...4 as ClosedRange<UInt64>)
   func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
     let figures = try run(
       nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
@@ -106,7 +107,7 @@ import Testing
 
   /// Every node hears another majority here: what a node that has lost its root tells others at once has to
   /// go one hop further, to those who do not hear it.
-  @Test(arguments: [(5, 1), (5, 2), (5, 3), (25, 1)] as [(Int, UInt64)])
+  @Test(arguments: sample([(5, 1), (5, 2), (5, 3), (25, 1)] as [(Int, UInt64)]))
   func valuesSpreadThroughARingOfMajoritiesInASecond(nodes: Int, seed: UInt64) throws {
     let figures = try run(nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing])
     #expect(try #require(figures.longestConnected) <= 1000)
@@ -115,7 +116,7 @@ import Testing
   }
 
   /// After a partition nodes followed each other in a circle, and left it again and again: 1.4 to 2.8 messages.
-  @Test(arguments: [4, 9, 14] as [UInt64])
+  @Test(.long, arguments: [4, 9, 14] as [UInt64])
   func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
     let figures = try run(
       nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),

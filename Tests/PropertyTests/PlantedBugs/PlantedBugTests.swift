@@ -5,6 +5,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// Wrong nodes, each wrong in a known way: simulation must find them within a few seeds, and the
@@ -145,7 +146,7 @@ import Testing
     Design("broadcast", "floods") { WrongSet(.fireAndForget) },
   ]
 
-  @Test(arguments: bugs)
+  @Test(arguments: sample(bugs))
   func simulationFindsItAndShrinksIt(design: Design) throws {
     func symptom(_ plan: SimulationPlan) -> Symptom? { plan.run { _ in design.make() }?.symptom }
 
@@ -164,7 +165,7 @@ import Testing
     #expect(outcome.results.anomalies.first?.operations.isEmpty == false)
   }
 
-  @Test(arguments: right)
+  @Test(arguments: sample(right))
   func aDesignWithoutTheMistakeIsValid(design: Design) throws {
     for seed in 1...6 as ClosedRange<UInt64> {
       let outcome = try #require(design.plan(seed: seed).run { _ in design.make() })

@@ -5,10 +5,11 @@ import EddyRaftLab
 import EddyRun
 import EddySimulation
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// The built-in nodes are a correct Raft, so they must pass every schedule.
-@Suite struct BuiltInNodeTests {
+@Suite struct RaftScheduleTests {
   private func plan(_ schedule: RaftSchedule, electionTimeout: Int) throws -> SimulationPlan {
     var texts: [String: String] = [:]
     var name = ""
@@ -21,7 +22,7 @@ import Testing
     return plan
   }
 
-  @Test(arguments: 0..<7)
+  @Test(arguments: sample(0..<7))
   func everyScheduleIsPassed(step: Int) throws {
     for schedule in RaftStep.all[step].schedules {
       for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {

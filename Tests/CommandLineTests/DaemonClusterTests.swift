@@ -1,0 +1,40 @@
+import Skipping
+import Testing
+
+/// Clusters of `eddy-node` processes solve every workload.
+@Suite struct DaemonClusterTests {
+  private static let partitions = "--time-limit 5 --nemesis partition --nemesis-interval 1"
+  private static let runs = [
+    ("echo", "--node-count 5 --rate 50 --time-limit 2 --latency 10 --availability total"),
+    ("unique-ids", "--node-count 3 --rate 100 --availability total \(partitions)"),
+    ("broadcast", "--node-count 5 --rate 50 --latency 20 --availability total \(partitions)"),
+    ("g-set", "--node-count 5 --rate 50 --latency 20 \(partitions)"),
+    ("g-counter", "--node-count 3 --rate 50 \(partitions)"),
+    ("pn-counter", "--node-count 3 --rate 50 \(partitions)"),
+    ("kafka", "--node-count 2 --rate 200 --concurrency 2n \(partitions)"),
+    ("txn-rw-register", "--node-count 2 --rate 200 --concurrency 2n --availability total \(partitions)"),
+    ("lin-kv", "--node-count 3 --rate 50 --concurrency 4n \(partitions)"),
+    ("txn-list-append", "--node-count 3 --rate 50 --concurrency 4n \(partitions)"),
+  ]
+
+  /// Without the flag, Eddy expects a program's transactions to be strictly serializable.
+  private func model(of workload: String) -> String {
+    workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
+  }
+
+  @Test(arguments: sample(runs, first: 3))
+  func `a run in real time is valid`(workload: String, flags: String) async throws {
+    let words = "-w \(workload) --seed 1 \(flags) \(model(of: workload))".split(separator: " ").map(
+      String.init)
+    let run = try WorkbenchRun(words + ["--bin", DaemonProcess.path], nodeArguments: [workload])
+    #expect(try await run.exitCode() == 0, "\(run.output)")
+  }
+
+  @Test(.long, .needsPtrace, arguments: runs.map(\.0))
+  func `a swarm in virtual time is valid`(workload: String) throws {
+    let (code, text) = try ProjectFolder(services: "").eddy(
+      "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..20 \(model(of: workload)) -- \(workload)"
+    )
+    #expect(code == 0 && text.contains("20 seeds, 0 failing"), "\(text)")
+  }
+}

@@ -1,0 +1,79 @@
+##@ For maintainers: benchmarks
+
+## budget: counts the instructions and allocations of a message and of simulated operations, and compares them with Benchmarks/budget.json
+.PHONY: budget
+budget: build
+	@$(release_build) --product LoopBenchmark
+	python3 Benchmarks/budget.py $(if $(UPDATE_BUDGET),--update)
+
+## bench: measures the daemon, the event loop and eddy, into docs/internals/benchmarks/bench.md
+.PHONY: bench
+bench: build
+	@$(release_build) --product LoopBenchmark
+	python3 Benchmarks/bench.py
+
+## checkers: measures the checkers on long histories, into docs/internals/benchmarks/checkers.md
+.PHONY: checkers
+checkers: build
+	@$(release_build) --product CheckerBenchmark
+	python3 Benchmarks/checkers.py
+
+## figures: measures messages and latencies of each workload in virtual time, into docs/internals/benchmarks/simulated.md
+.PHONY: figures
+figures: build
+	python3 Benchmarks/figures.py
+
+## frontier: plots broadcast's messages per operation against its latency, into docs/internals/benchmarks/frontier.svg
+.PHONY: frontier
+frontier: build
+	python3 Benchmarks/frontier.py
+
+## scale: measures broadcast with more nodes and more operations, into docs/internals/benchmarks/scale.md
+.PHONY: scale
+scale: build
+	python3 Benchmarks/scale.py
+
+## programs: measures programs in many languages in virtual time, into docs/internals/benchmarks/programs.md
+.PHONY: programs
+programs: build
+	-$(MAKE) -k -C Examples/Nodes
+	python3 Benchmarks/programs.py
+
+## ext4: compares the disk model with real ext4 after a power loss, into docs/internals/benchmarks/ext4.md; needs root
+.PHONY: ext4
+ext4: build
+	python3 Benchmarks/ext4.py
+
+## search-figures: counts the runs needed to find planted bugs, races and bugs in real servers, into docs/internals/benchmarks/search.md
+.PHONY: search-figures
+search-figures: test-long-build
+	SEARCH_FIGURES=$(CURDIR)/docs/internals/benchmarks/search.md $(release_test) --filter runsUntilABugIsFound
+	python3 Benchmarks/races.py
+	python3 Benchmarks/servers.py
+
+## disk-figures: tests real servers under power loss and disk faults, into docs/explanation/real-server-bugs.md; COLUMN=verify selects a column
+.PHONY: disk-figures
+disk-figures: build
+	python3 Benchmarks/disks.py --columns '$(or $(COLUMN),.*)' '$(SERVER)'
+
+## page-figures: measures a run's HTML report in headless Chromium, into docs/internals/benchmarks/page.md
+.PHONY: page-figures
+page-figures: build
+	node Benchmarks/page.mjs
+
+## raft-lab-figures: measures how often the Raft lab finds each planted bug, into docs/internals/benchmarks/raft-lab.md
+.PHONY: raft-lab-figures
+raft-lab-figures: build
+	$(with_programs) python3 Benchmarks/raft_lab.py
+
+## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
+.PHONY: build-times
+build-times:
+	@rm -rf $(SCRATCH)/times
+	@python3 Benchmarks/build_times.py $(MAKE) --no-print-directory $(or $(TARGET),build) SCRATCH=$(SCRATCH)/times
+	@rm -rf $(SCRATCH)/times
+
+## test-times: the CPU time of the slowest suites and tests of `make test`; FILTER selects tests
+.PHONY: test-times
+test-times: test-build
+	@python3 Benchmarks/test_times.py $(quick_test) $(test_filter)

@@ -1,0 +1,60 @@
+##@ For maintainers: further checks
+
+## lint: Swift's formatter, and the linters of the other languages for the files that are not in .ci/unlinted-files
+.PHONY: lint
+lint:
+	swift format lint --strict --recursive --parallel Package.swift Sources Tests Examples Benchmarks Fuzz
+	.ci/lint
+
+## api: checks that the libraries still offer the public declarations of earlier versions
+.PHONY: api
+api: build
+	@$(release_build) --target EddyWorkbench
+	@$(release_build) --target EddySimulationTesting
+	@$(release_build) --target Eddy
+	python3 .ci/api.py $(BUILD_DIR)
+
+## examples: builds and tests the packages in Examples/, and a copy of one package outside the repository
+EXAMPLES = Bank Greeter Lock Register Tickets
+.PHONY: examples
+examples:
+	@for example in $(EXAMPLES); do $(call test_package,Examples/$$example) || exit; done
+	@# A package of somebody else, elsewhere, that depends on Eddy by its path.
+	@elsewhere=$$(mktemp -d) && trap 'rm -rf "$$elsewhere"' EXIT && cp -r Examples/Lock "$$elsewhere/" && \
+	  rm -rf "$$elsewhere/Lock/.build" && \
+	  sed -i 's|path: "../.."|path: "$(CURDIR)"|' "$$elsewhere/Lock/Package.swift" && \
+	  $(call test_package,"$$elsewhere/Lock")
+	@$(forget_plan)
+
+# Tests a package. All packages share the build of Eddy that `make test` has made.
+test_package = echo "== "$(1) && $(forget_plan) && $(quick_build) --build-tests --package-path $(1) && \
+  python3 Tests/run.py --log $(SCRATCH)/examples.log --filter . -- \
+  env $(STATIC) EDDY_TEST_BUILD=1 swift test $(QUICK) --skip-build --package-path $(1)
+
+# The build plan of the last package would be taken for the plan of the next. What is compiled stays.
+forget_plan = rm -f $(addprefix $(QUICK_DIR)/,release.yaml workspace-state.json */release/description.json)
+
+## page-tests: tests the scripts of the HTML reports in Node.js, and in headless Chromium if it is installed
+.PHONY: page-tests
+page-tests:
+	node --test Tests/PageTests/*.test.mjs
+
+## workflow-tests: checks the GitHub Action and the CI workflows, and runs their shell steps; needs .ci/install-tools
+.PHONY: workflow-tests
+workflow-tests: build
+	$(with_programs) .build/python/bin/python3 Tests/Workflows/run.py
+
+## image-tests: tests eddy image sync with Buildah, Skopeo and a registry on loopback; needs .ci/install-tools and root
+.PHONY: image-tests
+image-tests: build
+	$(with_programs) python3 Tests/ImageSync/run.py
+
+## raft-lab-tests: checks that the Raft lab finds each planted bug, and that correct nodes pass its schedules
+.PHONY: raft-lab-tests
+raft-lab-tests: build
+	$(with_programs) python3 Tests/RaftLab/run.py
+
+## transcripts: regenerates the golden files; read the diff before you commit it
+.PHONY: transcripts
+transcripts: test-build
+	UPDATE_TRANSCRIPTS=1 $(quick_test) --filter Transcript

@@ -1,0 +1,36 @@
+##@ For maintainers: documentation
+
+## docs: builds the API reference of the Swift libraries, into .build/plugins/Swift-DocC; a warning is an error
+DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
+  EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
+.PHONY: docs
+docs:
+	EDDY_DOCS=1 swift package generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
+	  --enable-experimental-combined-documentation --warnings-as-errors
+
+## doc-tests: runs the commands of the other documents, or of DOCUMENTS, and checks exit codes and quoted output
+.PHONY: doc-tests
+doc-tests: build
+	$(with_programs) python3 Tests/Documents/reference.py
+	$(with_programs) python3 Tests/Documents/commands.py $(DOCUMENTS)
+
+## tutorial: runs the Maelstrom and Raft tutorials and compares the output; UPDATE=--update rewrites the quoted output
+.PHONY: tutorial
+tutorial: build
+	$(with_programs) python3 Tests/Documents/tutorial.py $(UPDATE)
+	$(with_programs) python3 Tests/Documents/raft_tutorial.py $(UPDATE)
+
+## reference: regenerates docs/reference/cli.md from the help
+.PHONY: reference
+reference: build
+	$(with_programs) python3 Tests/Documents/reference.py --update
+
+## diagrams: regenerates the Lamport diagrams in docs/images
+.PHONY: diagrams
+diagrams: build
+	$(with_programs) Tests/Documents/diagrams.sh
+
+## page-walks: regenerates the screenshots of the HTML report in docs/images
+.PHONY: page-walks
+page-walks: build
+	node Tests/PageTests/walks.mjs

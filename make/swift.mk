@@ -1,0 +1,37 @@
+# How the targets call SwiftPM.
+#
+# Changing the compiler's flags recompiles everything, so each of the two builds has its own directory:
+#   .build        the release build, fully optimized
+#   .build/tests  the quick build, which the first challenge and `make test` share. It optimizes only the modules that
+#                 Package.swift lists under EDDY_TEST_BUILD.
+QUICK_DIR = $(SCRATCH)/tests
+
+RELEASE = -c release --scratch-path $(SCRATCH)
+QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing
+
+# The programs contain the runtimes of Swift and C++, so that they start quickly and run without a toolchain.
+# CCC_OVERRIDE_OPTIONS edits the link command in two ways for which SwiftPM has no setting:
+# - It selects the static C++ library.
+# - It leaves out the Swift module of Yams, which would bring in Foundation and 40 MB of Unicode data. Eddy uses only
+#   the C parser, which is not a separate product.
+# .ci/check-programs checks the result.
+STATIC = EDDY_STATIC_RUNTIME=1 CCC_OVERRIDE_OPTIONS='\# s/^-lstdc[+][+]/-l:libstdc++.a/ s/^.*.Yams[.]build..*[.]o//'
+
+# These tests spend their time in the simulator and the checkers, so `make test-long` links them with the release build.
+RELEASE_TESTS = PropertyTests ParityTests
+LONG          = EDDY_LONG_TESTS="$(abspath $(BUILD_DIR))"
+
+release_build = env $(STATIC) EDDY_TEST_TARGETS='$(RELEASE_TESTS)' make/swift-build $(RELEASE)
+quick_build   = env $(STATIC) EDDY_TEST_BUILD=1 make/swift-build $(QUICK)
+
+# The test executables, which take --filter and --skip as `swift test` does.
+TEST_PROGRAM = eddyPackageTests.xctest
+release_test = $(LONG) $(BUILD_DIR)/$(TEST_PROGRAM) --testing-library swift-testing
+quick_test   = env EDDY_TEST_BUILD=1 $(QUICK_DIR)/release/$(TEST_PROGRAM) --testing-library swift-testing
+
+test_filter   = $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))')
+with_programs = PATH="$(abspath $(BUILD_DIR)):$$PATH"
+
+# SwiftPM would print twenty lines per build directory while it fetches the dependencies.
+%/checkouts:
+	@output=$$(swift package --scratch-path $* resolve 2>&1) || { echo "$$output" >&2; rm -rf $@; exit 1; }
