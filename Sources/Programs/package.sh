@@ -2,7 +2,8 @@
 # Makes the packages of `make package`: package.sh FOLDER MAKE, in the root of the repository.
 set -eu
 folder=$1 make=$2
-version=$(.build/release/eddy --version)
+# With a tilde, dpkg sorts 1.0.0-dev before 1.0.0.
+version=$(.build/release/eddy --version | tr - "~")
 # Between two releases the version names the commit.
 git describe --exact-match --tags "--match=v$version" >/dev/null 2>&1 ||
   version="$version+$(git show -s --format=%cd.%h --date=format:%Y%m%d)"
@@ -13,6 +14,7 @@ rm -rf "$folder"
 mkdir -p "$root/DEBIAN"
 "$make" -s install DESTDIR="$root" PREFIX=/usr
 strip "$root"/usr/bin/*
+glibc=$(readelf --version-info "$root"/usr/bin/* | sed -n 's/.*Name: GLIBC_\([0-9][0-9.]*\).*/\1/p' | sort -V | tail -n 1)
 documents="$root/usr/share/doc/eddy"
 mkdir -p "$documents"
 cp LICENSE "$documents/copyright"
@@ -32,7 +34,7 @@ Package: eddy
 Version: $version
 Architecture: $architecture
 Maintainer: the authors of Eddy <eddy@localhost>
-Depends: libc6 (>= 2.35)
+Depends: libc6 (>= $glibc)
 Recommends: python3
 Section: devel
 Priority: optional
