@@ -182,7 +182,7 @@ workflow-tests: build
 image-tests: build
 	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/ImageSync/run.py
 
-## page-figures: measures a run's HTML report in headless Chromium, into docs/internals/benchmarks/page.md
+## page-figures: measures a run's HTML report in headless Chromium, into Benchmarks/Results/page.md
 .PHONY: page-figures
 page-figures: build
 	node Benchmarks/page.mjs
@@ -226,10 +226,10 @@ simulate: build
 	@for workload in $(WORKLOADS); do echo "$$workload:"; \
 	  $(EDDY) simulate -w $$workload --swarm --seeds $(SEEDS) $(SIMULATE_FLAGS) || exit; done
 
-## search-figures: counts the runs needed to find planted bugs, races and bugs in real servers, into docs/internals/benchmarks/search.md
+## search-figures: counts the runs needed to find planted bugs, races and bugs in real servers, into Benchmarks/Results/search.md
 .PHONY: search-figures
 search-figures: test-build
-	SEARCH_FIGURES=$(CURDIR)/docs/internals/benchmarks/search.md $(run_tests) --filter runsUntilABugIsFound
+	SEARCH_FIGURES=$(CURDIR)/Benchmarks/Results/search.md $(run_tests) --filter runsUntilABugIsFound
 	python3 Benchmarks/races.py
 	python3 Benchmarks/servers.py
 
@@ -269,7 +269,7 @@ raft-mistakes:
 raft-lab-tests: build
 	PATH="$(CURDIR)/.build/release:$$PATH" python3 Tests/RaftLab/run.py
 
-## raft-lab-figures: measures how often the Raft lab finds each planted bug, into docs/internals/benchmarks/raft-lab.md
+## raft-lab-figures: measures how often the Raft lab finds each planted bug, into Benchmarks/Results/raft-lab.md
 .PHONY: raft-lab-figures
 raft-lab-figures: build
 	PATH="$(CURDIR)/.build/release:$$PATH" python3 Benchmarks/raft_lab.py
@@ -307,7 +307,7 @@ SANITIZED = ASAN_OPTIONS=symbolize=0 SWIFT_BACKTRACE=symbolicate=off
 asan:
 	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no swift test --sanitize address --scratch-path .build/asan
 
-## bench: measures the daemon, the event loop and eddy, into docs/internals/benchmarks/bench.md
+## bench: measures the daemon, the event loop and eddy, into Benchmarks/Results/bench.md
 .PHONY: bench
 bench: build
 	$(call program,LoopBenchmark)
@@ -319,7 +319,7 @@ budget: build
 	$(call program,LoopBenchmark)
 	python3 Benchmarks/budget.py $(if $(UPDATE_BUDGET),--update)
 
-## checkers: measures the checkers on long histories, into docs/internals/benchmarks/checkers.md
+## checkers: measures the checkers on long histories, into Benchmarks/Results/checkers.md
 .PHONY: checkers
 checkers: build
 	$(call program,CheckerBenchmark)
@@ -331,28 +331,28 @@ SOAK_SECONDS = 3600
 soak: build
 	python3 Benchmarks/soak.py --seconds $(SOAK_SECONDS)
 
-## frontier: plots broadcast's messages per operation against its latency, into docs/internals/benchmarks/frontier.svg
+## frontier: plots broadcast's messages per operation against its latency, into Benchmarks/Results/frontier.svg
 .PHONY: frontier
 frontier: build
 	python3 Benchmarks/frontier.py
 
-## scale: measures broadcast with more nodes and more operations, into docs/internals/benchmarks/scale.md
+## scale: measures broadcast with more nodes and more operations, into Benchmarks/Results/scale.md
 .PHONY: scale
 scale: build
 	python3 Benchmarks/scale.py
 
-## programs: measures programs in many languages in virtual time, into docs/internals/benchmarks/programs.md
+## programs: measures programs in many languages in virtual time, into Benchmarks/Results/programs.md
 .PHONY: programs
 programs: build
 	-$(MAKE) -k -C Examples/Nodes
 	python3 Benchmarks/programs.py
 
-## ext4: compares the disk model with real ext4 after a power loss, into docs/internals/benchmarks/ext4.md; needs root
+## ext4: compares the disk model with real ext4 after a power loss, into Benchmarks/Results/ext4.md; needs root
 .PHONY: ext4
 ext4: build
 	python3 Benchmarks/ext4.py
 
-## figures: measures messages and latencies of each workload in virtual time, into docs/internals/benchmarks/simulated.md
+## figures: measures messages and latencies of each workload in virtual time, into Benchmarks/Results/simulated.md
 .PHONY: figures
 figures: build
 	python3 Benchmarks/figures.py

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the performance figures of the project, prints tables and writes docs/internals/benchmarks/bench.md.
+"""Measures the performance figures of the project, prints tables and writes Benchmarks/Results/bench.md.
 
 Times on a shared machine are noisy. Each is the median of several runs and is shown with a reference that is
 measured alternately, so that the ratio is meaningful. Counts of instructions and allocations are the same on
@@ -26,7 +26,7 @@ from counted import instructions_per_line, under_valgrind, without_debug_informa
 HERE = Path(__file__).resolve().parent
 BUILD = HERE.parent / ".build" / "release"
 # Where all measurements are written.
-DOCUMENTS = HERE.parent / "docs" / "internals" / "benchmarks"
+DOCUMENTS = HERE / "Results"
 NODE, EDDY, LOOP = BUILD / "eddy-node", BUILD / "eddy", BUILD / "LoopBenchmark"
 REFERENCE = [sys.executable, str(HERE / "reference_echo.py")]
 RUST = HERE / "ReferenceRust"

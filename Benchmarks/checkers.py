@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the checkers on long histories, and writes docs/internals/benchmarks/checkers.md.
+"""Measures the checkers on long histories, and writes Benchmarks/Results/checkers.md.
 
 Run it with `make checkers`, which builds what it needs. For the comparison with Porcupine, see check_command.py.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares what a loss of power leaves on a real ext4 with what it leaves in Eddy's model, and writes docs/internals/benchmarks/ext4.md.
+"""Compares what a loss of power leaves on a real ext4 with what it leaves in Eddy's model, and writes Benchmarks/Results/ext4.md.
 
 It fails if the model keeps something that ext4 has lost, apart from the known limits of the table. The model may lose more.
 `make ext4` runs it. The real side needs root, /dev/fuse, loop devices and mkfs.ext4; where they are missing, it says so and
@@ -184,7 +184,7 @@ def document(table: list[Comparison], random: list[str]) -> str:
     lines = [
         "# Power loss on ext4 compared with the disk model", "",
         "`make ext4` writes this page, which compares the files that survive a power loss on a real ext4 file system and\n"
-        "in Eddy's [disk model](../../explanation/disk-model.md).\n\n"
+        "in Eddy's [disk model](../../docs/explanation/disk-model.md).\n\n"
         "## Method\n\n"
         f"The test uses Linux {platform.release().split('-')[0]}, mke2fs {version}, blocks of 4,096 bytes and the default\n"
         "mount options (`data=ordered`, `delalloc`, `dioread_nolock`). The file system is on a loop device, whose backing\n"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the simulated figures over ten seeds each, and writes docs/internals/benchmarks/simulated.md.
+"""Measures the simulated figures over ten seeds each, and writes Benchmarks/Results/simulated.md.
 
 Messages per operation are the mean of the seeds, with their range. Median latencies are the median of the
 seeds' medians, longest latencies the longest of all seeds. A row is reached if all its figures are.
@@ -125,7 +125,7 @@ def main():
     results.say("# Messages and latency of the built-in nodes\n")
     results.say(
         "`make figures` writes this page. Each row simulates the built-in nodes with the seeds 1 to 10, so the results do\n"
-        "not depend on the machine. [Benchmarks](../benchmarks.md#how-messages-and-latency-are-measured) defines the\n"
+        "not depend on the machine. [Benchmarks](../../docs/internals/benchmarks.md#how-messages-and-latency-are-measured) defines the\n"
         "measures and the `receivers` column.\n\n"
         "- Messages per operation is the mean of the seeds, with the minimum and maximum in parentheses.\n"
         "- A median latency is the median of the seeds' medians. A maximum latency is the maximum of all seeds.\n"

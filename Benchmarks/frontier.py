@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Plots the messages of broadcast against its latency, and writes docs/internals/benchmarks/frontier.svg.
+"""Plots the messages of broadcast against its latency, and writes Benchmarks/Results/frontier.svg.
 
 Every setting of `eddy-node broadcast` is a bar from its median to its longest stable latency, at its messages
 per operation. Published solutions are drawn in the same way. Both axes are logarithmic, so that twice the

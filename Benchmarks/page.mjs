@@ -1,4 +1,4 @@
-// Measures a run's HTML report in headless Chromium, and writes docs/internals/benchmarks/page.md: size, time to open, and frames while the
+// Measures a run's HTML report in headless Chromium, and writes Benchmarks/Results/page.md: size, time to open, and frames while the
 // view moves. No graphics card is used: the browser draws with the processor. Times are medians and 95th percentiles.
 //
 // Run it with `make page-figures`, which builds what it needs.
@@ -88,4 +88,4 @@ for (const [name, flags] of Object.entries(RUNS)) {
 }
 await browser.close();
 console.log(lines.join("\n"));
-writeFileSync(join(root, "docs", "internals", "benchmarks", "page.md"), `${lines.join("\n")}\n`);
+writeFileSync(join(root, "Benchmarks", "Results", "page.md"), `${lines.join("\n")}\n`);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how fast programs run in virtual time, and writes docs/internals/benchmarks/programs.md.
+"""Measures how fast programs run in virtual time, and writes Benchmarks/Results/programs.md.
 
 Each program of Examples/Nodes gossips broadcast values: 10 operations per second, 100 ms between nodes. It runs in pairs
 of a short and a long time limit. Times real time is the difference of the limits, which are virtual, by the difference

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the seeds that lose the races of races.c, for each order of threads, and writes them to docs/internals/benchmarks/search.md.
+"""Counts the seeds that lose the races of races.c, for each order of threads, and writes them to Benchmarks/Results/search.md.
 
 The counts follow from the seeds, and from the version of the C library. `make search-figures` runs it.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how the cost of broadcast grows with nodes and operations, and writes docs/internals/benchmarks/scale.md.
+"""Measures how the cost of broadcast grows with nodes and operations, and writes Benchmarks/Results/scale.md.
 
 Run it with `make scale`, which builds what it needs.
 """

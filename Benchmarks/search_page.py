@@ -1,4 +1,4 @@
-"""The page docs/internals/benchmarks/search.md, to which several programs add a section each."""
+"""The page Benchmarks/Results/search.md, to which several programs add a section each."""
 
 import re
 

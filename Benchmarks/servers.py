@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the seeds with which a swarm and a search find known bugs of real servers, for docs/internals/benchmarks/search.md.
+"""Counts the seeds with which a swarm and a search find known bugs of real servers, for Benchmarks/Results/search.md.
 
 The counts follow from the seeds and from the versions of the servers. Servers that are not installed are left out. It takes
 about ten minutes; `make search-figures` runs it. Give names of servers to measure only these, without writing.

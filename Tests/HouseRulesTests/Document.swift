@@ -17,14 +17,16 @@ struct Document {
     text = try SourceTree.text(path)
   }
 
-  /// The Markdown files in the package's directory and in `docs`, and the READMEs of the examples.
+  /// The Markdown files in the package's directory and in `docs`, the READMEs of the examples and
+  /// the tests, and the benchmarks' results.
   static func all() throws -> [Document] {
     let top = try SourceTree.names(in: ".").filter { $0.hasSuffix(".md") }
-    let examples = try SourceTree.files(["Examples"], extensions: ["md"]).map(\.path).filter { path in
+    let results = try SourceTree.files(["Benchmarks/Results"], extensions: ["md"]).map(\.path)
+    let readmes = try SourceTree.files(["Examples", "Tests"], extensions: ["md"]).map(\.path).filter { path in
       // Hidden directories hold builds and installed packages.
       path.hasSuffix("/README.md") && !path.contains("/.")
     }
-    return try (top + examples).map { try Document($0) } + pages()
+    return try (top + readmes + results).map { try Document($0) } + pages()
   }
 
   /// The Markdown files in `docs` and below.
