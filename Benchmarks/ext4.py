@@ -184,7 +184,7 @@ def document(table: list[Comparison], random: list[str]) -> str:
     lines = [
         "# Power loss on ext4 compared with the disk model", "",
         "`make ext4` writes this page, which compares the files that survive a power loss on a real ext4 file system and\n"
-        "in Eddy's [disk model](../../docs/explanation/disk-model.md).\n\n"
+        "in Eddy's [disk model](../../docs/guides/test-durability.md#the-disk-model).\n\n"
         "## Method\n\n"
         f"The test uses Linux {platform.release().split('-')[0]}, mke2fs {version}, blocks of 4,096 bytes and the default\n"
         "mount options (`data=ordered`, `delalloc`, `dioread_nolock`). The file system is on a loop device, whose backing\n"
