@@ -272,7 +272,9 @@ let package = Package(
     tests(
       "ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire", "Skipping"]),
     // Histories that Maelstrom recorded and checked, checked again.
-    tests("ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"], exclude: ["Runs"]),
+    tests(
+      "ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"],
+      exclude: ["README.md", "Runs"]),
     // Every workload under every fault it survives, over hundreds of seeds.
     tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
     // Drives the built executables as their users do, through pipes.

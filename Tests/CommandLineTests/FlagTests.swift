@@ -35,7 +35,7 @@ import Testing
 
   @Test func theTableOfParityNamesTheFlagsThatThereAre() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-      path: "../../docs/internals/maelstrom-parity.md")
+      path: "../ParityTests/README.md")
     let document = try String(contentsOf: file, encoding: .utf8)
     let sections = document.components(separatedBy: "\n## ")
     let table = try #require(sections.first { $0.hasPrefix("Flags\n") })[...]
