@@ -233,7 +233,7 @@ search-figures: test-build
 	python3 Benchmarks/races.py
 	python3 Benchmarks/servers.py
 
-## disk-figures: tests real servers under power loss and disk faults, into docs/explanation/real-server-bugs.md; COLUMN=verify selects a column
+## disk-figures: tests real servers under power loss and disk faults, into Examples/Servers/README.md; COLUMN=verify selects a column
 .PHONY: disk-figures
 disk-figures: build
 	python3 Benchmarks/disks.py --columns '$(or $(COLUMN),.*)' '$(SERVER)'

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the disk tables of docs/explanation/real-server-bugs.md again, and writes the counts. `make disk-figures` runs it.
+"""Measures the disk tables of Examples/Servers/README.md again, and writes the counts. `make disk-figures` runs it.
 
 The page says what is run: a server's command, a row's setting, a column's flags, and a cell's number of seeds. An empty cell
 stays empty. The counts follow from the seeds and from the versions of the servers. Servers that are not installed are left out.
@@ -20,7 +20,7 @@ from bench import EDDY, HERE
 sys.path.insert(0, str(HERE.parent / "Tests" / "Documents"))
 from rules import reason_to_skip
 
-PAGE = HERE.parent / "docs" / "explanation" / "real-server-bugs.md"
+PAGE = HERE.parent / "Examples" / "Servers" / "README.md"
 
 
 def cells(line: str) -> list[str]:
@@ -81,8 +81,8 @@ def main() -> None:
     header: list[str] = []
     for row in rows:
         header = row if row[0] == "server" else header
-        adapter = re.search(r"Servers/(\w+\.py)", row[0])
-        if not adapter or not re.search(arguments.rows, f"{row[0]} {row[1]}") or reason_to_skip(adapter[0]):
+        adapter = re.search(r"\((\w+\.py)\)", row[0])
+        if not adapter or not re.search(arguments.rows, f"{row[0]} {row[1]}") or reason_to_skip(f"/{adapter[1]}"):
             continue
         for index, column in enumerate(header):
             if column not in flags or not row[index] or not re.fullmatch(arguments.columns, column):
