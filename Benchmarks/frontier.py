@@ -30,9 +30,11 @@ class Bar:
     longest: float
 
 
-PUBLISHED = Bar("best published for latency: 14.73", 14.73, 78, 102)
-# Only the messages of these are published; the latencies are the challenges' limits.
-AT_LIMITS = [Bar("best published for 3d: 13.17", 13.17, 400, 600), Bar("best published for 3e: 1.92", 1.92, 1000, 2000)]
+PUBLISHED = [
+    Bar("dstdfx/dist-sys", 14.73, 78, 102),
+    Bar("stoykotolev/kanwa", 13.17, 345, 411),
+    Bar("teivah/gossip-glomers", 1.92, 764, 1087),
+]
 
 
 def measure(name, node_flags):
@@ -75,7 +77,7 @@ def style():
     return (
         "text { font: 13px -apple-system, 'Segoe UI', 'Noto Sans', Helvetica, Arial, sans-serif } "
         ".title { font-size: 17px; font-weight: 600 } .bar { stroke-width: 2 } "
-        f".limits {{ stroke-dasharray: 5 4 }} {rules(2)} @media (prefers-color-scheme: dark) {{ {rules(3)} }}")
+        f"{rules(2)} @media (prefers-color-scheme: dark) {{ {rules(3)} }}")
 
 
 def x(latency):
@@ -108,11 +110,11 @@ def grid():
     yield text("messages per operation", LEFT - 44, TOP - 14, "soft")
 
 
-def bar(solution, who, classes=""):
+def bar(solution, who):
     ends = [(x(latency), y(solution.messages)) for latency in (solution.median, solution.longest)]
     title = f"{solution.name}: {solution.messages:.2f} at {solution.median:.0f} and {solution.longest} ms"
     yield f"<g><title>{escape(title)}</title>"
-    yield line(*ends, f"bar {who} {classes}")
+    yield line(*ends, f"bar {who}")
     for (left, top), dot in zip(ends, ("median", "longest")):
         yield f'<circle cx="{left}" cy="{top}" r="4" class="bar {dot} {who}"/>'
     yield "</g>"
@@ -146,13 +148,9 @@ def draw(direct, windows):
         yield beside(solution, window_name(solution), "eddy")
     yield from bar(direct, "eddy")
     yield beside(direct, direct.name, "eddy")
-    yield from bar(PUBLISHED, "other")
-    yield text(PUBLISHED.name, x(PUBLISHED.median) - 4, y(PUBLISHED.messages) - 12, "other")
-    for solution in AT_LIMITS:
-        yield from bar(solution, "other", "limits")
-        middle = (x(solution.median) + x(solution.longest)) / 2
-        yield text(solution.name, middle, y(solution.messages) - 29, "other", "middle")
-        yield text("latency unpublished; challenge's limits shown", middle, y(solution.messages) - 12, "soft", "middle")
+    for solution in PUBLISHED:
+        yield from bar(solution, "other")
+        yield text(solution.name, x(solution.median) - 4, y(solution.messages) - 12, "other")
     yield "</svg>"
 
 
