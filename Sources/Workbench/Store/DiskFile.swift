@@ -9,6 +9,15 @@ import EddyWire
 ///     {"type":"sync","time":5000000,"node":0,"file":"wal","start":4000000,"outcome":"done"}
 ///     {"type":"full","time":6000000,"node":0,"until":8000000}
 ///     {"type":"loss","time":9000000,"node":0,"omitted":0,"changes":[{"kind":"write","cause":"unsynced", …}]}
+///
+/// A sync's `outcome` is `done`, `failed`, or `cut` by a power loss. Its `file` is empty for all files, and ends with `/`
+/// for a directory. If syncs were left out, the first line has the time of the last in `last-dropped-sync`.
+///
+/// A lost change was made between `start` and `time`, to `length` bytes at `offset` of `file`. Its other fields are:
+/// - `kind`: `write`, `mapped-write`, `resizing`, `creation`, `removal`, or `renaming` with a `former-name`.
+/// - `cause`: `unsynced`, `sync-running`, `sync-failed` or `directory-unsynced`.
+/// - `bytes`: the data in Base64. Of a large change, only the beginning and the end.
+/// - `torn`, if a part reached the disk, and `zeros`, if the disk kept the size but not the data.
 struct DiskFile {
   /// The name of the file in the directory of a run.
   static let name = "disks.jsonl"
