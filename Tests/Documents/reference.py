@@ -14,9 +14,8 @@ WIDTH = 120
 INTRODUCTION = """\
 # Command-line reference
 
-This page lists every command and flag of `eddy` and `eddy-node`, with its default. In a terminal, `eddy COMMAND -h`
-prints the common flags, and `eddy COMMAND --help` prints all flags with examples. The exit codes are explained in
-[Verdicts and exit codes](verdicts.md).
+`eddy COMMAND -h` prints the common flags, and `eddy COMMAND --help` prints all flags with examples. Below, a flag that
+is the same in several commands is described once. See also [Verdicts and exit codes](verdicts.md).
 
 <!-- Generated from the help by `make reference`. Do not edit. -->
 """
@@ -46,14 +45,27 @@ def entries(lines: list[str]) -> list[tuple[str, str]]:
     return [(term, " ".join(f"{first} {rest}".split())) for term, first, rest in found if term not in OMITTED_TERMS]
 
 
-def describe(command: list[str], seen: set[str]) -> list[str]:
+def help_paragraphs(command: list[str]) -> list[str]:
+    return subprocess.run([*command, "--help"], capture_output=True, text=True, check=True).stdout.strip("\n").split("\n\n")
+
+
+def bullets(rows: list[tuple[str, str]]) -> str:
+    return "\n".join(fill(f"- `{term}`: {markdown(text)}", "  ") for term, text in rows)
+
+
+def flag_names(terms: list[str]) -> str:
+    return ", ".join(f"`{flag}`" for term in terms for flag in re.findall(r"--[\w-]+", term))
+
+
+def describe(command: list[str], owners: dict[tuple[str, str], str]) -> list[str]:
     """The Markdown blocks for a command and its subcommands.
 
-    `seen` has the sections of eddy-node that were already written, because each workload repeats the common flags.
+    `owners` maps each flag and its description to the first command that has them. Later commands only link to it.
     """
-    help_text = subprocess.run([*command, "--help"], capture_output=True, text=True, check=True).stdout
-    blocks, subcommands = [f"## {' '.join(command)}"], []
-    for paragraph in help_text.strip("\n").split("\n\n"):
+    name = " ".join(command)
+    blocks, subcommands = [f"## {name}"], []
+    shared: dict[str, list[str]] = {}
+    for paragraph in help_paragraphs(command):
         first, *rest = paragraph.splitlines()
         title = first.removesuffix(":")
         if usage := re.fullmatch(r"usage: (.*)", " ".join(paragraph.split()), re.IGNORECASE):
@@ -61,23 +73,49 @@ def describe(command: list[str], seen: set[str]) -> list[str]:
         elif title in OMITTED_SECTIONS or re.match(r"Run '|Example: | ", first):
             continue
         elif first.endswith(":") and rest:
-            if command[0] == "eddy-node" and paragraph in seen or not (rows := entries(rest)):
-                continue
-            seen.add(paragraph)
+            rows = []
+            for term, text in entries(rest):
+                if term.startswith("-") and (owner := owners.setdefault((term, text), name)) != name:
+                    shared.setdefault(owner, []).append(term)
+                else:
+                    rows.append((term, text))
             subcommands += [term for term, _ in rows if term[0].islower()]
-            blocks.append(f"**{title.capitalize() if title.isupper() else title}:**")
-            blocks.append("\n".join(fill(f"- `{term}`: {markdown(text)}", "  ") for term, text in rows))
+            if rows:
+                blocks += [f"**{title.capitalize() if title.isupper() else title}:**", bullets(rows)]
         else:
             # A last sentence with a colon introduces an omitted example.
             prose = re.sub(r" [A-Z][^.]*:$", "", " ".join(paragraph.split()).removeprefix("OVERVIEW: "))
             blocks.append(fill(markdown(prose)))
-    return blocks + [block for name in subcommands for block in describe([*command, name], seen)]
+    for owner, terms in shared.items():
+        blocks.append(fill(f"**As in [{owner}](#{owner.replace(' ', '-')}):** {flag_names(terms)}."))
+    return blocks + [block for subcommand in subcommands for block in describe([*command, subcommand], owners)]
+
+
+def section_entries(command: list[str], title_ending: str) -> list[tuple[str, str]]:
+    sections = [paragraph.splitlines() for paragraph in help_paragraphs(command)]
+    return [row for title, *rest in sections if title.lower().endswith(title_ending) for row in entries(rest)]
+
+
+def describe_daemon() -> list[str]:
+    """The Markdown blocks for eddy-node: a table of its workloads, then each flag under the workloads that have it."""
+    workloads = section_entries(["eddy-node"], "subcommands:")
+    users: dict[tuple[str, str], list[str]] = {}
+    for workload, _ in workloads:
+        for row in section_entries(["eddy-node", workload], "options:"):
+            users.setdefault(row, []).append(workload)
+    groups: dict[str, list[tuple[str, str]]] = {}
+    for row, names in users.items():
+        groups.setdefault("all workloads" if len(names) == len(workloads) else ", ".join(names), []).append(row)
+    overview = " ".join(help_paragraphs(["eddy-node"])[0].split()).removeprefix("OVERVIEW: ")
+    table = ["| Workload | Purpose |", "| --- | --- |", *(f"| `{name}` | {markdown(text)} |" for name, text in workloads)]
+    blocks = ["## eddy-node", fill(markdown(overview)), "Usage: `eddy-node <workload> [options]`", "\n".join(table)]
+    return blocks + [block for title, rows in groups.items() for block in (f"**Options of {title}:**", bullets(rows))]
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--update", action="store_true", help="write the page instead of checking it")
-    page = "\n\n".join([INTRODUCTION.rstrip(), *describe(["eddy"], set()), *describe(["eddy-node"], set())]) + "\n"
+    page = "\n\n".join([INTRODUCTION.rstrip(), *describe(["eddy"], {}), *describe_daemon()]) + "\n"
     if parser.parse_args().update:
         PAGE.write_text(page)
     elif page != PAGE.read_text():
