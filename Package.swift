@@ -272,7 +272,9 @@ let package = Package(
     tests(
       "ImagesTests", ["CEddyDigest", "EddyDigest", "EddyImages", "EddyServices", "EddyWire"]),
     // Histories that Maelstrom recorded and checked, checked again.
-    tests("ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"], exclude: ["Runs"]),
+    tests(
+      "ParityTests", simulator, ["EddyReport", "EddyStore", "EddyTransactions"],
+      exclude: ["README.md", "Runs"]),
     // Campaigns in the simulator: the built-in nodes under every fault that they survive, and nodes with planted bugs.
     tests("PropertyTests", simulator, ["EddyRegistry", "EddyReport", "EddyWorkloads"]),
     // Drives the built executables as their users do, through pipes. SwiftPM builds them with the tests. As dependencies,
