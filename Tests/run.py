@@ -89,10 +89,12 @@ def print_progress(outputs: list[str], seconds: float) -> None:
 
 
 def environment(directory: Path) -> dict[str, str]:
-    """The tests start hundreds of Python nodes. A version manager's wrapper would take longer than most of them run."""
+    # The tests start hundreds of Python nodes. A version manager's wrapper would take longer than most of them run.
     (directory / "python3").symlink_to(sys.executable)
     directory.chmod(0o755)
-    return os.environ | {"PATH": f"{directory}{os.pathsep}{os.environ['PATH']}"}
+    # Without a limit, Swift Testing starts all tests at once, and reports most results only at the end.
+    limit = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": str(max(6, len(os.sched_getaffinity(0))))}
+    return {**limit, **os.environ, "PATH": f"{directory}{os.pathsep}{os.environ['PATH']}"}
 
 
 def run(commands: list[list[str]]) -> list[tuple[str, int]]:

@@ -27,7 +27,7 @@ import Testing
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
   }
 
-  @Test(.needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
+  @Test(.long, .needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
     let daemon = Files.executable("eddy-node")
     let result = try challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
     #expect(
@@ -45,7 +45,7 @@ import Testing
     #expect(result.text.contains("\n1 of 100 seeds, 1 failing"), "\(result.text)")
   }
 
-  @Test(.needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
+  @Test(.long, .needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
     let daemon = Files.executable("eddy-node")
     let result = try challenge("3A", "--bin", daemon, "--simulate", "--seeds", "1..1", "--", "{workload}")
     #expect(result.code == 0, "\(result.text)")

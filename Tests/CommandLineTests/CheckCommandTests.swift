@@ -212,7 +212,8 @@ import Testing
     #expect(result.text.contains("which belongs to txn-rw-register"), "\(result.text)")
   }
 
-  @Test(arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
+  @Test(
+    .long, arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
   func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
     let result = try check(recorded(run), "-w", "txn-list-append", "--output", output)
     #expect(result.code == code)

@@ -72,7 +72,7 @@ import Testing
     #expect(LineStyle.colored("  | Valid: all checks passed.") == "  | Valid: all checks passed.")
   }
 
-  @Test func aSweepShowsItsProgressUnlessItIsQuiet() throws {
+  @Test(.long) func aSweepShowsItsProgressUnlessItIsQuiet() throws {
     let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
     #expect(try onTerminal(sweep).contains("sweeping: 0/8 seeds done"))
     #expect(try !onTerminal(sweep + ["--quiet"]).contains("sweeping"))

@@ -42,7 +42,7 @@ import Testing
     let result = try output(of: Files.executable(program), ["--version"])
     #expect(result.code == 0)
     #if DEBUG
-      let isOptimized = isLongRun
+      let isOptimized = false
     #else
       let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
       let isOptimized = isLongRun || program == "eddy-node" || !isQuickBuild

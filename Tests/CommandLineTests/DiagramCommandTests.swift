@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// `eddy diagram` on the files of a simulated run.
@@ -83,18 +84,21 @@ import Testing
         "standard output: 1 message\n"))
   }
 
-  @Test(arguments: [
-    (["--nodes", "n9"], "the run has no node n9. Nodes: n0, n1, n2"),
-    (["--around", "100000"], "the history has no entry 100000"),
-    (["--from", "2", "--to", "1"], "--from must not be later than --to"),
-    (["--from", "-2"], "must not be negative"),
-    (["--limit", "-3"], "must be positive"),
-    (["-o", "x.png"], "x.png must end in .svg"),
-    (["--format", "mermaid", "-o", "x.svg"], "x.svg has the extension for --format svg"),
-    (
-      ["--types", "foo"], "the run has no message of type foo. Message types: broadcast, broadcast_ok, gossip"
-    ),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      (["--nodes", "n9"], "the run has no node n9. Nodes: n0, n1, n2"),
+      (["--around", "100000"], "the history has no entry 100000"),
+      (["--from", "2", "--to", "1"], "--from must not be later than --to"),
+      (["--from", "-2"], "must not be negative"),
+      (["--limit", "-3"], "must be positive"),
+      (["-o", "x.png"], "x.png must end in .svg"),
+      (["--format", "mermaid", "-o", "x.svg"], "x.svg has the extension for --format svg"),
+      (
+        ["--types", "foo"],
+        "the run has no message of type foo. Message types: broadcast, broadcast_ok, gossip"
+      ),
+    ])
   func whatTheRunDoesNotHaveIsRefused(arguments: [String], reason: String) throws {
     try simulate()
     let result = try eddy(["diagram", run] + arguments)

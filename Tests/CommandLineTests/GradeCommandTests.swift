@@ -152,7 +152,7 @@ import Testing
     #expect(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name) == ["bob-src"])
   }
 
-  @Test(.needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
+  @Test(.long, .needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
     let plan = try write("plan.json", Data(Self.quickPlan.utf8))
     let paths = [try submission("crashing", "1 / 0"), directory.appending(path: "absent").path]
     #expect(try grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
@@ -162,7 +162,7 @@ import Testing
   }
 
   /// The node writes 5 MB in small files, and then computes until it is stopped.
-  @Test(.needsPtrace, arguments: ["{dir}", ".", "shared"])
+  @Test(.long, .needsPtrace, arguments: ["{dir}", ".", "shared"])
   func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
     let shared = URL(filePath: try write("shared/kept", Data())).deletingLastPathComponent().path
     let program = """
@@ -190,7 +190,7 @@ import Testing
     #expect(left.contains("kept") && left.count <= 2, "\(left)")
   }
 
-  @Test(.needsPtrace, arguments: [1, 3])
+  @Test(.long, .needsPtrace, arguments: [1, 3])
   func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
     let program = """
       import os
@@ -247,7 +247,7 @@ import Testing
   }
 
   /// A walk through the directory at each call would take minutes.
-  @Test(.needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
+  @Test(.long, .needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
     for number in 0..<5_000 { _ = try write("full/\(number)", Data()) }
     let program = """
       import contextlib, os
@@ -268,7 +268,7 @@ import Testing
   }
 
   /// From its second start on the node takes all memory.
-  @Test(.needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
+  @Test(.long, .needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
     let mark = directory.appending(path: "mark").path
     let program = """
       import os

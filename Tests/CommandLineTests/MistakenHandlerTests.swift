@@ -1,5 +1,6 @@
 import EddyProcess
 import Foundation
+import Skipping
 import Testing
 
 /// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.
@@ -30,7 +31,7 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
   }
 
-  @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
+  @Test(.long) func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
     let (code, text) = try simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
     #expect(code == 255)
     #expect(text.contains("2 seeds, 2 failing") && text.contains("seed 2: ended early (crashed)"), "\(text)")

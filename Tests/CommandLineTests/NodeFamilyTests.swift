@@ -87,6 +87,7 @@ import Testing
   }
 
   @Test(
+    .long,
     .enabled(if: hasHosts, withoutHosts),
     arguments: [["test", "--hosts"], ["simulate"]])
   func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {

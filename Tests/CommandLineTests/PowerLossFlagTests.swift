@@ -104,7 +104,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["lin-kv", "txn-list-append"])
+  @Test(.long, arguments: ["lin-kv", "txn-list-append"])
   func eddysOwnNodesSurviveTornWritesAndFailedSyncs(workload: String) throws {
     let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
     let (code, text) = try eddy(words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))

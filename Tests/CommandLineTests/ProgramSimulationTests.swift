@@ -217,7 +217,7 @@ import Testing
     #expect(again.text.contains("reproducible: yes"))
   }
 
-  @Test(.needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
+  @Test(.long, .needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
     defer { remove() }
     let run = try simulate(
       "echo", try uncertain(), "--node-count", "1", "--time-limit", "1", "--rate", "5", "--seeds", "1..2",

@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import Testing
 
 /// What becomes of a trap in the code of Eddy's own nodes, such as an index out of range.
@@ -61,7 +62,7 @@ import Testing
     ).text.firstMatch(of: /replay: (.*)/)?.1
   }
 
-  @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
+  @Test(.long) func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
     for workload in ["lin-kv", "txn-list-append"] {
       let killed = "-w \(workload) --node-count 3 --nemesis kill"
       #expect(try replay(killed)?.contains("--disk ") == true)

@@ -26,7 +26,7 @@ NEVER = {
     r"(docker|podman) ": "it needs a container engine",
     r"maelstrom |make \S+ MAELSTROM=": "it needs Maelstrom",
     r"eddy challenge raft\S* --bin \./node\.py": "it needs the reader's Raft node",
-    r"make (build|test|doc-tests|tutorial|page-tests|examples|docs|lint|api|install|-k)( [A-Z]+=\S+)*$":
+    r"make (build|test|test-long|doc-tests|tutorial|page-tests|examples|docs|lint|api|install|-k)( [A-Z]+=\S+)*$":
         ".ci/run makes the target",
 }
 

@@ -5,6 +5,7 @@ import EddyStore
 import EddyTiming
 import Foundation
 import HistoryScripts
+import Skipping
 import Testing
 
 @Suite struct FaultCodecTests {
@@ -58,7 +59,7 @@ import Testing
   }
 
   /// There each fault has two entries, as Jepsen writes it.
-  @Test(arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
+  @Test(.long, arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
     let drawn = drawn(fault)
     var text: [UInt8] = []
     EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }

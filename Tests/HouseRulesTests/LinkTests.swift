@@ -26,11 +26,11 @@ import Testing
     }
   }
 
-  /// The generated benchmarks and the chapters of the tutorials have separate tables of contents.
+  /// The chapters of the tutorials have separate tables of contents.
   @Test func everyPageIsInTheTableOfContents() throws {
     let contents = try Document("docs/README.md")
     let linked = Set(try contents.links().map(\.path))
-    let exempt = try Pattern(#"^docs/(?:README\.md|internals/benchmarks/|tutorials/\w+/\d)"#)
+    let exempt = try Pattern(#"^docs/(?:README\.md|tutorials/\w+/\d)"#)
     let pages = try Document.pages().map(\.path)
     let unlinked = pages.filter { !linked.contains($0) && !exempt.isFound(in: $0) }
     #expect(pages.count > 30)

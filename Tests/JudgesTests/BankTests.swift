@@ -3,6 +3,7 @@ import EddyJudges
 import EddyTiming
 import EddyVerdicts
 import EddyWire
+import Skipping
 import Testing
 
 struct Bank: System {
@@ -48,7 +49,7 @@ struct Bank: System {
 @Suite struct BankTests {
   private let fifty = BankChecker(initialBalances: json("50"))
 
-  @Test func freshAndFinalReadsAreJudgedAsByTryingEverySetOfTransfers() {
+  @Test(.long) func freshAndFinalReadsAreJudgedAsByTryingEverySetOfTransfers() {
     var random = SeededGenerator(seed: 1)
     var invalid = 0
     for round in 0..<2_000 {

@@ -130,7 +130,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
     }
   }
 
-  @Test func `every failure has a proof that names its operations`() throws {
+  @Test(.long) func `every failure has a proof that names its operations`() throws {
     var random = SeededGenerator(seed: 9)
     var byCases = 0
     for round in 0..<1_500 {

@@ -73,7 +73,7 @@ import Testing
 
   /// A batch waits for a slot just before the next round of its parent. By a slow clock the round comes first,
   /// every time: it must not put the batch off for as long as rounds go on.
-  @Test(arguments: ["g-counter", "pn-counter"], [0, 5_000, 20_000])
+  @Test(.long, arguments: ["g-counter", "pn-counter"], [0, 5_000, 20_000])
   func newsOfANodeWithASlowClockAreSent(workload: String, slowness: Int) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 1), handler: makeHandler)

@@ -145,7 +145,7 @@ import Testing
   // MARK: Generator
 
   /// As in Maelstrom's runs: 25, 25 and 50 per cent with `4n` on three nodes, 51, 17 and 32 with `2n` on one.
-  @Test(arguments: [(3, 12, 0.25), (1, 2, 0.5)])
+  @Test(.long, arguments: [(3, 12, 0.25), (1, 2, 0.5)])
   func theMixOfFunctionsIsMaelstroms(nodes: Int, concurrency: Int, reads: Double) {
     let invocations = invocations(history(nodes: nodes, concurrency: concurrency))
     #expect(invocations.count > 5000)

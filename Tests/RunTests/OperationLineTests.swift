@@ -4,6 +4,7 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import Skipping
 import Testing
 
 /// A history that is made of lines, a millisecond apart. Single quotes stand for double ones.
@@ -67,7 +68,7 @@ private struct Written {
     }
   }
 
-  @Test(arguments: Writers.allCases)
+  @Test(.long, arguments: Writers.allCases)
   func `lines give the pairs that they came from, or a doubt`(writers: Writers) {
     var random = SeededGenerator(seed: 7)
     var certain = 0

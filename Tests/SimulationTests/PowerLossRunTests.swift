@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import Skipping
 import StorageTesting
 import Testing
 
@@ -204,7 +205,7 @@ import Testing
       }
   }
 
-  @Test func randomSeedsFindAMajorityThatForgets() throws {
+  @Test(.long) func randomSeedsFindAMajorityThatForgets() throws {
     let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
     #expect(seeds.count >= 3)
     for seed in seeds { #expect(try !forgets(seed: seed, syncs: true)) }

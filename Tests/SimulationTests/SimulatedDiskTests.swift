@@ -251,7 +251,7 @@ import Testing
     return try #require(plan.run { _ in DurableSet(rule) })
   }
 
-  @Test func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
+  @Test(.long) func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
     for seed in 1...40 as ClosedRange<UInt64> {
       let outcome = try run(swarm(seed), .whenDurable)
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")

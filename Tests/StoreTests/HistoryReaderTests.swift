@@ -88,7 +88,7 @@ import Testing
     #expect(message("\0\0" + Self.json).contains("part of the file was lost"))
   }
 
-  @Test func aFileWithoutOperationsIsRefusedSoon() throws {
+  @Test(.long) func aFileWithoutOperationsIsRefusedSoon() throws {
     let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
     #expect(error?.description == "/dev/zero, line 1: no operation found in 16 MiB of input")
   }

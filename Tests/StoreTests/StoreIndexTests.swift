@@ -4,6 +4,7 @@ import EddySimulation
 import EddyStore
 import EddyTiming
 import Foundation
+import Skipping
 import Testing
 
 /// The list of a store's runs.
@@ -89,7 +90,7 @@ import Testing
     }
   }
 
-  @Test func onlyTheNewestAreListedAndThePageSaysSo() throws {
+  @Test(.long) func onlyTheNewestAreListedAndThePageSaysSo() throws {
     for number in 0..<510 { try make("echo/20261123T01\(10 + number / 60)\(10 + number % 60).000+0000") }
     let page = try page()
     #expect(rows(page).count == 500)

@@ -1,4 +1,5 @@
 import EddyTiming
+import Skipping
 import Testing
 
 @testable import EddyVirtualKernel
@@ -67,7 +68,7 @@ import Testing
   }
 
   /// Each pushes the clock on while the other waits, so that the other finds it ahead again when its time has come.
-  @Test func severalThreadsMayReadTheClockInLoops() {
+  @Test(.long) func severalThreadsMayReadTheClockInLoops() {
     let threads = [fixture.main, fixture.addThread(7)]
     func read(_ thread: VirtualThread) -> Decision {
       if thread.blocked != nil { return fixture.again(thread) }

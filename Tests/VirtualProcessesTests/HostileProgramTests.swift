@@ -72,7 +72,7 @@ extension ProgramTests {
       #expect(shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
     }
 
-    @Test(.needs("/usr/bin/python3"))
+    @Test(.long, .needs("/usr/bin/python3"))
     func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
       let run = python(
         """

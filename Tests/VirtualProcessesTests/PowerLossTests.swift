@@ -203,7 +203,7 @@ extension ProgramTests {
       #expect(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
     }
 
-    @Test func aTornJournalKeepsItsOrder() throws {
+    @Test(.long) func aTornJournalKeepsItsOrder() throws {
       let run = try DiskRun(DiskConditions(faults: [.tear]))
       var counts: Set<Int> = []
       for _ in 0..<20 {

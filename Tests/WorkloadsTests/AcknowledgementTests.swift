@@ -3,6 +3,7 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import Skipping
 import Testing
 
 /// `--ack replicated`: what is acknowledged is in the memory of two nodes at least.
@@ -84,7 +85,7 @@ import Testing
   }
 
   /// Whoever is killed right after an acknowledgement: the value is there.
-  @Test(arguments: workloads, [UInt64(1), 2, 3, 4, 5])
+  @Test(.long, arguments: workloads, [UInt64(1), 2, 3, 4, 5])
   func anAcknowledgedValueSurvivesTheDeathOfAnyNode(workload: SetWorkload, seed: UInt64) throws {
     for victim in 0..<4 {
       for publisher in 0..<4 {

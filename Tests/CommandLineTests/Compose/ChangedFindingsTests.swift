@@ -37,6 +37,7 @@ import Testing
   }
 
   @Test(
+    .long,
     .needsNamespaces,
     arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
   func importedPackagesAndInstalledProgramsCount(target: String, changed: String) throws {

@@ -32,7 +32,7 @@ import Testing
     #expect(code == 2 && text.contains("because job and db can write to it"), "\(text)")
   }
 
-  @Test(arguments: [("1..2", 2), ("15..16", 0)])
+  @Test(.long, arguments: [("1..2", 2), ("15..16", 0)])
   func aPowerLossBeforeTheFirstWriteHasNoEffect(time: String, expected: Int32) throws {
     let project = try ProjectFolder(
       services: """
@@ -200,7 +200,9 @@ import Testing
     #expect(try project.simulate("--slow-nodes 2 --processing-delay 5000").code == 1)
   }
 
-  @Test(arguments: ["", "--seeds 1..3"]) func aFullTmpOnTheHostIsNoFailureOfAService(flags: String) throws {
+  @Test(.long, arguments: ["", "--seeds 1..3"]) func aFullTmpOnTheHostIsNoFailureOfAService(flags: String)
+    throws
+  {
     guard getuid() == 0, try output(of: "/bin/sh", ["-c", "unshare -m true"]).code == 0 else {
       return try skip("mounting /tmp needs root")
     }

@@ -18,15 +18,18 @@ import Testing
     #expect(try project.log() == ["[09"])
   }
 
-  @Test(arguments: [
-    ("{command: sh -c 'echo no config; exit 4'}", "no config"),
-    ("{command: no-such-program}", "no-such-program"),
-    (
-      "{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}\n"
-        + "app: {command: 'true', depends_on: {client: {condition: service_healthy}}}", "3 times in a row"
-    ),
-    ("{command: 'true'}", "its test commands cannot run"),
-  ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws {
+  @Test(
+    .long,
+    arguments: [
+      ("{command: sh -c 'echo no config; exit 4'}", "no config"),
+      ("{command: no-such-program}", "no-such-program"),
+      (
+        "{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}\n"
+          + "app: {command: 'true', depends_on: {client: {condition: service_healthy}}}", "3 times in a row"
+      ),
+      ("{command: 'true'}", "its test commands cannot run"),
+    ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws
+  {
     let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
       .simulate()
     #expect(code != 0 && text.contains(words), "\(text)")
@@ -105,7 +108,8 @@ import Testing
     }
   }
 
-  @Test(arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])
+  @Test(
+    .long, arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])
   func programsOfBinAreTheirOwnClients(file: String, error: Int, expected: Int32) throws {
     let project = try ProjectFolder(services: "")
     try project.write(

@@ -25,7 +25,7 @@ import Testing
     #expect(code == expected, "\(text)")
   }
 
-  @Test(.needsNamespaces)
+  @Test(.long, .needsNamespaces)
   func `the replay command repeats the files and the suite, which faults do not kill`() throws {
     let project = try ProjectFolder(services: "app: {command: sleep infinity}\ndb: {command: sleep infinity}")
     try project.write("ci.yaml", "services: {app: {environment: [CODE]}}")

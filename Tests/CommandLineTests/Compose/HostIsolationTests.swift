@@ -142,7 +142,7 @@ import Testing
 
   // MARK: - File timestamps
 
-  @Test(arguments: ["/data", "/tmp"])
+  @Test(.long, arguments: ["/data", "/tmp"])
   func `file timestamps follow the virtual clock`(directory: String) throws {
     // Prints each timestamp in whole minutes since the start, or "none" if the file system does not record it.
     let script = #"""
@@ -222,7 +222,7 @@ import Testing
     #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
   }
 
-  @Test func `inode and device numbers are the same in every run`() throws {
+  @Test(.long) func `inode and device numbers are the same in every run`() throws {
     let script = #"""
       cd /data
       for name in a b c; do touch $name /tmp/$name; done
@@ -258,7 +258,9 @@ import Testing
     tar -cf small.tar --owner=0 --group=0 -C root .
     """#
 
-  @Test func `a seed of an image gives the same run whatever the host's settings and the user are`() throws {
+  @Test(.long) func `a seed of an image gives the same run whatever the host's settings and the user are`()
+    throws
+  {
     let script = #"""
       echo "$RANDOM $TZ $LANG $PWD $HOSTNAME $UID"
       date; nproc; uname -a

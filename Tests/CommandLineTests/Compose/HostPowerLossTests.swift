@@ -67,7 +67,7 @@ private let hasDirectIO: Bool = {
     #expect(seen == ["timeout", "ConnectionResetError"])
   }
 
-  @Test(arguments: [true, false])
+  @Test(.long, arguments: [true, false])
   func `a power loss of an unused disk has an effect only on open connections`(connects: Bool) throws {
     let project = try ProjectFolder(
       services: """
@@ -179,7 +179,7 @@ private let hasDirectIO: Bool = {
     try expectAfterPowerLoss("state lost", in: makeProject(before: before, after: after))
   }
 
-  @Test func `a strict disk can keep a later directory entry without an earlier one`() throws {
+  @Test(.long) func `a strict disk can keep a later directory entry without an earlier one`() throws {
     let before = #"""
       sleep 1
       : > earlier

@@ -7,7 +7,7 @@ import Testing
     try ProjectFolder(services: services).eddy("simulate . \(flags)")
   }
 
-  @Test func `a service that comes up late is valid, and its restarts are counted`() throws {
+  @Test(.long) func `a service that comes up late is valid, and its restarts are counted`() throws {
     let project = try ProjectFolder(
       services: """
         db: {command: [sh, -c, 'sleep 2; touch /data/ready; exec sleep infinity'], volumes: [data:/data]}
@@ -86,7 +86,8 @@ import Testing
       try run("tests: {restart: on-failure, command: [sh, -c, '\(script)']}", "--until tests").code == 1)
   }
 
-  @Test(arguments: ["kill", "pause"]) func `a policy does not end a fault early`(fault: String) throws {
+  @Test(.long, arguments: ["kill", "pause"]) func `a policy does not end a fault early`(fault: String) throws
+  {
     let project = try ProjectFolder(
       services: "app: {restart: always, command: [sh, -c, 'echo started $$(date +%s); sleep 1']}")
     let (code, text) = try project.eddy(
@@ -99,10 +100,12 @@ import Testing
       "\(starts) \(text)")
   }
 
-  @Test(arguments: [
-    "{command: sleep 600, healthcheck: {test: 'false', interval: 1s}}, service_healthy",
-    "{command: sleep 600}, service_healthy", "{command: 'false'}, service_completed_successfully",
-  ])
+  @Test(
+    .long,
+    arguments: [
+      "{command: sleep 600, healthcheck: {test: 'false', interval: 1s}}, service_healthy",
+      "{command: sleep 600}, service_healthy", "{command: 'false'}, service_completed_successfully",
+    ])
   func `an optional dependency that fails gives a warning`(extra: String) throws {
     let (service, condition) = (
       extra.split(separator: ", service_")[0], extra.split(separator: " ").last ?? ""

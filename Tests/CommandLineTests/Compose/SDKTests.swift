@@ -72,7 +72,7 @@ import Testing
     #expect(code == 1 && text.contains("assertion \"two lines\" failed"), "\(text)")
   }
 
-  @Test(.needs("cc")) func randomNumbersFollowFromTheSeed() throws {
+  @Test(.long, .needs("cc")) func randomNumbersFollowFromTheSeed() throws {
     let project = try project("]")
     let numbers = try [1, 1, 2].map { seed in
       _ = try project.eddy("simulate --seed \(seed)")
@@ -136,7 +136,7 @@ import Testing
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
-  @Test func anAssertionWithoutANewlineArrivesWhileItsProcessRuns() throws {
+  @Test(.long) func anAssertionWithoutANewlineArrivesWhileItsProcessRuns() throws {
     let project = try ProjectFolder(
       services: "client: {command: /app, volumes: [./app:/app]}", commands: ["anytime_a": "true"])
     try project.writeScript(

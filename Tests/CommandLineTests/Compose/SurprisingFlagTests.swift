@@ -45,11 +45,14 @@ import Testing
     #expect(code == 0 && text.contains("\(flag.prefix { $0 != " " }) has no effect"), "\(text)")
   }
 
-  @Test(arguments: [
-    "-w echo --node-count 1 --nemesis partition --seeds 1..2", "-w echo --fault 'pause n1 5..6'",
-    "-w g-counter --stale-seq-kv", "-w echo --disk-faults full --seeds 1..2",
-    "-w echo --nemesis pause --nemesis-target leader --nemesis-interval 0.1 --seeds 1..2",
-  ]) func aFaultThatNeverHappensDoesNotPassForWorkloadsEither(flags: String) throws {
+  @Test(
+    .long,
+    arguments: [
+      "-w echo --node-count 1 --nemesis partition --seeds 1..2", "-w echo --fault 'pause n1 5..6'",
+      "-w g-counter --stale-seq-kv", "-w echo --disk-faults full --seeds 1..2",
+      "-w echo --nemesis pause --nemesis-target leader --nemesis-interval 0.1 --seeds 1..2",
+    ]) func aFaultThatNeverHappensDoesNotPassForWorkloadsEither(flags: String) throws
+  {
     let (code, text) = try project().eddy("simulate --time-limit 2 \(flags)")
     #expect(code == 2 && text.contains(/Unknown: .*(had no effect|never started)/), "\(text)")
   }
@@ -133,7 +136,7 @@ import Testing
     #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
   }
 
-  @Test(.needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
+  @Test(.long, .needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
     // Eddy hides the real CPU from system calls and from /proc, but not from the instruction lsl.
     let source =
       #"int main() { int n; asm("lsl %1, %0" : "=r"(n) : "r"(0x7B)); printf("CPU=%d\n", n & 0xFFF); return 1; }"#

@@ -71,7 +71,7 @@ import Testing
     #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
   }
 
-  @Test(.needs("gdb"))
+  @Test(.long, .needs("gdb"))
   func `stacks and a core file show the crash`() throws {
     let project = try makeRun()
     let stacks = try project.eddy("debug --stacks")
@@ -84,7 +84,7 @@ import Testing
     #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
   }
 
-  @Test(.needs("gdb"))
+  @Test(.long, .needs("gdb"))
   func `debugging works without root`() throws {
     let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
     let project = try makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
@@ -114,17 +114,19 @@ import Testing
     #expect(code == 0 && text.hasSuffix("handled\n"), "\(text)")
   }
 
-  @Test(arguments: [
-    (
-      "singleton_driver_parent",
-      "sleep 1; echo early > /tmp/step; sleep 50 & sleep 0.1; kill $!; wait; echo late > /tmp/step; kill $$; sleep 9"
-    ),
-    ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
-    (
-      "singleton_driver_check",
-      "sleep 1; trap '' TERM; echo early > /tmp/step; kill $$; echo late > /tmp/step; trap - TERM; kill $$; sleep 9"
-    ),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      (
+        "singleton_driver_parent",
+        "sleep 1; echo early > /tmp/step; sleep 50 & sleep 0.1; kill $!; wait; echo late > /tmp/step; kill $$; sleep 9"
+      ),
+      ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
+      (
+        "singleton_driver_check",
+        "sleep 1; trap '' TERM; echo early > /tmp/step; kill $$; echo late > /tmp/step; trap - TERM; kill $$; sleep 9"
+      ),
+    ])
   func `a test command stops at the signal that ends it`(name: String, script: String) throws {
     let project = try ProjectFolder(services: "client: {command: sleep infinity}", commands: [name: script])
     try #require(try project.simulate("").code == 1)
@@ -145,7 +147,7 @@ import Testing
     #expect(late.code == 254 && late.text.contains("ended before that time"), "\(late.text)")
   }
 
-  @Test func `a service is found by its name after the project has changed`() throws {
+  @Test(.long) func `a service is found by its name after the project has changed`() throws {
     let project = try makeRun()
     try project.write(
       "compose.yaml",
@@ -162,7 +164,7 @@ import Testing
     #expect(code == 1 && text.contains("Read-only file system"), "\(text)")
   }
 
-  @Test func `a wrong time, node, process or path is a usage error`() throws {
+  @Test(.long) func `a wrong time, node, process or path is a usage error`() throws {
     let project = try makeRun()
     let errors = [
       ("--at 99 --node bank", "the run lasts from 0.000 s to 4.000 s"),

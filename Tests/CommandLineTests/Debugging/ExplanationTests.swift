@@ -30,7 +30,7 @@ import Testing
     #expect(blamed(in: text) == ["2", "0"], "\(text)")
   }
 
-  @Test func `no fault is blamed that a rerun has cleared`() throws {
+  @Test(.long) func `no fault is blamed that a rerun has cleared`() throws {
     let text = try explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
     #expect(
       blamed(in: text).isEmpty && text.contains("Removing any single fault does not prevent it"), "\(text)")
@@ -94,7 +94,9 @@ import Testing
     #expect(try project.text(of: "junit.xml").contains("Output: Fatal Python error"))
   }
 
-  @Test(arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])
+  @Test(
+    .long,
+    arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])
   func `the lost file is the one that the output mentions`(message: String) throws {
     let project = try ProjectFolder(
       services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
@@ -121,7 +123,7 @@ import Testing
     #expect(text.contains("came right after an fsync of `/data/tmp` had ended"), "\(text)")
   }
 
-  @Test func `the body of an HTTP request has the request's label`() throws {
+  @Test(.long) func `the body of an HTTP request has the request's label`() throws {
     let project = try ProjectFolder(
       services: """
         server: {command: python3 -S -m http.server 8000}
@@ -168,7 +170,7 @@ import Testing
     ).text
   }
 
-  @Test func `a partition is not the cause of what also happens without it`() throws {
+  @Test(.long) func `a partition is not the cause of what also happens without it`() throws {
     let forward = """
           elif me == "n0": send(src, **execute(body))
           elif "in_reply_to" not in body: send("n0", **body)

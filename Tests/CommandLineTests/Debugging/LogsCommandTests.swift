@@ -74,7 +74,7 @@ import Testing
     }
   }
 
-  @Test func `a transcript has the service of each line`() throws {
+  @Test(.long) func `a transcript has the service of each line`() throws {
     let text = try makeRun().simulate("--transcript").text
     #expect(text.contains("# a: hello") && text.contains("# client: hello"), "\(text)")
   }

@@ -19,7 +19,7 @@ import Testing
     return project
   }
 
-  @Test func `each run keeps its own volumes, also with --quiet`() throws {
+  @Test(.long) func `each run keeps its own volumes, also with --quiet`() throws {
     let project = try makeRun("--quiet --store first")
     try project.shell("MARK=second eddy simulate compose.yaml --fault 'kill app 2..3'")
     #expect(try project.text(of: "first/latest/node-data/app/volumes/data/mark") == "first\n")
@@ -31,7 +31,7 @@ import Testing
     #expect(try #require(Int(files.split(separator: "\n").last ?? "")) < 10)
   }
 
-  @Test func `a file beyond the size limit is reported`() throws {
+  @Test(.long) func `a file beyond the size limit is reported`() throws {
     let project = try makeRun()
     let text = try project.eddy("simulate compose.yaml --fault 'kill app 2..3' --keep-data 1").text
     #expect(
@@ -54,7 +54,7 @@ import Testing
     #expect(text.contains("The failure disappears in a rerun without faults."), "\(text)")
   }
 
-  @Test func `a copy of the project is replayed where it is, and the differences are listed`() throws {
+  @Test(.long) func `a copy of the project is replayed where it is, and the differences are listed`() throws {
     let project = try makeRun()
     let (code, text) = try project.shell(
       "mkdir copy; cp -a compose.yaml p store copy; echo 'sleep 99' > copy/p/script; MARK=other eddy replay copy/store/latest"
@@ -134,7 +134,7 @@ import Testing
         == "d\neddy-output\nempty\n1\n")
   }
 
-  @Test func `a run without its project asks for the directory`() throws {
+  @Test(.long) func `a run without its project asks for the directory`() throws {
     let project = try makeRun()
     let missing = try project.shell("mkdir moved; mv compose.yaml p moved; eddy replay")
     #expect(missing.code == 254 && missing.text.contains("--directory"), "\(missing.text)")
@@ -142,7 +142,8 @@ import Testing
     #expect(found.code == 1 && found.text.contains("The replay matches"), "\(found.text)")
   }
 
-  @Test func `another version is listed, and a run of an earlier version is compared by its history`() throws
+  @Test(.long) func `another version is listed, and a run of an earlier version is compared by its history`()
+    throws
   {
     let project = try makeRun()
     let version = try project.shell(

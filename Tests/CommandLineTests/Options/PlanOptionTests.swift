@@ -3,6 +3,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import Skipping
 import Testing
 
 /// The one table of options: what it writes it reads.
@@ -28,7 +29,7 @@ import Testing
     #expect(try SimulationPlan(json: plan.json) == plan)
   }
 
-  @Test func theTextOfEachOptionGivesItsValueBack() throws {
+  @Test(.long) func theTextOfEachOptionGivesItsValueBack() throws {
     var generator = PlanGenerator(seed: 2)
     for _ in 0..<500 {
       let plan = generator.plan()

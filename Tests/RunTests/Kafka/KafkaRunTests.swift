@@ -35,7 +35,7 @@ struct KafkaRunTests {
     #expect(results.workload.names.contains("inconsistent-offsets"))
   }
 
-  @Test func offsetsFromLocalClocksAppearBehindTheReader() throws {
+  @Test(.long) func offsetsFromLocalClocksAppearBehindTheReader() throws {
     // A record that travels for longer than another one is written behind what has been read. It
     // takes a reader at the wrong moment to see it, so not every run does.
     let seen = try (31...40 as ClosedRange<UInt64>).contains {
