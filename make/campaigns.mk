@@ -46,11 +46,12 @@ SOAK_SECONDS = 3600
 soak: build
 	python3 Benchmarks/soak.py --seconds $(SOAK_SECONDS)
 
-FUZZ_BUILD   = .build/fuzz
+FUZZ_BUILD = .build/fuzz
+FUZZ_FLAGS =
 ## fuzz-build: the fuzzers, with the address sanitizer
 .PHONY: fuzz-build
 fuzz-build:
-	swift build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address
+	swift build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
 
 ## fuzz: fuzzes the codec, the disk files, the nodes' input and the clients' replies, for FUZZ_SECONDS each
 FUZZ_SECONDS = 60
@@ -77,4 +78,5 @@ SANITIZED = ASAN_OPTIONS=symbolize=0 SWIFT_BACKTRACE=symbolicate=off
 ## asan: all tests, and all programs that they start, under the address sanitizer
 .PHONY: asan
 asan:
-	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no swift test --sanitize address --scratch-path .build/asan
+	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_LONG_TESTS="$(CURDIR)/.build/asan/debug" \
+	  swift test --sanitize address --scratch-path .build/asan

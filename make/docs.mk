@@ -5,7 +5,7 @@ DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads
   EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
 .PHONY: docs
 docs:
-	EDDY_DOCS=1 swift package generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
+	EDDY_DOCS=1 swift package $(RELEASE) generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
 	  --enable-experimental-combined-documentation --warnings-as-errors
 
 ## doc-tests: runs the commands of the other documents, or of DOCUMENTS, and checks exit codes and quoted output
