@@ -53,7 +53,7 @@ FILTER =
 test: test-build
 	@exec python3 Tests/run.py --log $(SCRATCH)/tests.log $(test_filter) -- $(quick_test)
 
-## test-long: the slow tests, campaigns of many seeds and tests with real servers, with an optimized eddy
+## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
 test-long: test-build test-long-build
 	@$(LONG) exec python3 Tests/run.py --log $(SCRATCH)/long-tests.log $(test_filter) \
@@ -112,11 +112,12 @@ package: build
 ##@ Run the challenges
 
 # What a challenge builds. It keeps an optimized eddy up to date, but does not wait for the first optimized build.
-ifneq ($(filter maelstrom-all build manual install package,$(MAKECMDGOALS)),)
+ifneq ($(filter maelstrom-all build test-long manual install package,$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
   BUILD_NOTE      = eddy-node and eddy. The first build takes 5 to 25 minutes on two cores.
 else ifneq ($(MAELSTROM),)
-  CHALLENGE_BUILD = build-quick
+  # Only a release build has the directory eddy-node.product.
+  CHALLENGE_BUILD = $(if $(wildcard $(NODE).product)$(filter build-node,$(MAKECMDGOALS)),build-node,build-quick)
   QUICK_PROGRAMS  = $(if $(filter build-quick,$(MAKECMDGOALS)),eddy) eddy-node
   BUILD_NOTE      = eddy-node. The first build takes 1 to 5 minutes on two cores.
 else ifneq ($(shell $(EDDY) --version 2>/dev/null | grep -v 'not optimized'),)

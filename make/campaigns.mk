@@ -23,11 +23,16 @@ convergence: test-long-build
 ## linearizability: compares the checker with the definition, for all histories of LINEARIZABILITY_OPERATIONS, in parts
 LINEARIZABILITY_OPERATIONS = 5
 LINEARIZABILITY_PARTS      = 1
+# This test needs a checker that is both optimized and testable, which neither of the two usual builds has.
+EXHAUSTIVE = $(SCRATCH)/exhaustive
 .PHONY: linearizability
-linearizability: test-build
+linearizability: | $(EXHAUSTIVE)/checkouts
+	@EDDY_TEST_TARGETS=CheckersTests make/swift-build -c release --scratch-path $(EXHAUSTIVE) -Xswiftc -enable-testing \
+	  --product $(basename $(TEST_PROGRAM))
 	@for part in $$(seq $(LINEARIZABILITY_PARTS)); do \
 	  EDDY_EXHAUSTIVE=$(LINEARIZABILITY_OPERATIONS) EDDY_EXHAUSTIVE_PART=$$part/$(LINEARIZABILITY_PARTS) \
-	  $(quick_test) --filter everyLongerTraceIsJudgedAsTheDefinitionHasIt || exit; done
+	  $(EXHAUSTIVE)/release/$(TEST_PROGRAM) --testing-library swift-testing \
+	  --filter everyLongerTraceIsJudgedAsTheDefinitionHasIt || exit; done
 
 ## raft-campaign: RAFT_SEEDS seeds of random faults for the Raft engine
 RAFT_SEEDS = 0..1999

@@ -8,7 +8,7 @@ docs:
 	EDDY_DOCS=1 swift package $(RELEASE) generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
 	  --enable-experimental-combined-documentation --warnings-as-errors
 
-## doc-tests: runs the commands of the other documents, or of DOCUMENTS, and checks exit codes and quoted output
+## doc-tests: runs the commands of the manual, or of DOCUMENTS, and checks exit codes and quoted output
 .PHONY: doc-tests
 doc-tests: build
 	$(with_programs) python3 Tests/Documents/reference.py
