@@ -9,7 +9,10 @@ steps() {
     echo "== $step"
     TIMEFORMAT="== $step took %0R s, with %0U + %0S s of CPU time"
     # In a subshell, so that the times leave out a background job that ends meanwhile.
-    (time "$step")
+    (
+      trap '[ $? -eq 0 ] || echo "== $step FAILED"' EXIT
+      time "$step"
+    )
   done
 }
 

@@ -20,7 +20,8 @@ GROUPS = [r"^VirtualProcessesTests\.", r"^CommandLineTests\.[A-M]", r"^CommandLi
 
 # The attribute of a test that `make test` skips or samples. Swift Testing cannot select tests by their traits, but it can
 # by their locations.
-LONG_TEST = re.compile(r"@Test\((?:(?!\bfunc [\w`]).)*?(?:\.long[,)\n]|\bsample\()", re.DOTALL)
+LONG = re.compile(r"\.long[,)\n]|\bsample\(")
+LONG_TEST = re.compile(rf"@Test\((?:(?!\bfunc\s+[\w`]).)*?(?:{LONG.pattern})", re.DOTALL)
 # The exit code of a test executable whose filter matches nothing.
 NO_TESTS = os.EX_UNAVAILABLE
 
@@ -70,7 +71,7 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
     """What to print about a process. The list is empty if all of its tests passed."""
     if outcome.issues and outcome.count is not None:
         return outcome.issues
-    if code in (0, NO_TESTS) and outcome.count is not None and not outcome.failed:
+    if code == 0 and outcome.count is not None and not outcome.failed:
         return []
     running = sorted(+outcome.running)
     other = [line for line in output.splitlines() if not line.startswith(("◇", "✔"))]
@@ -135,9 +136,13 @@ def long_selections(excluded_targets: list[str]) -> list[list[str]]:
     locations: dict[str | None, list[str]] = {}
     for path in sorted(root.glob("*Tests/**/*.swift")):
         target = path.relative_to(root).parts[0]
+        if target in excluded_targets:
+            continue
         text = path.read_text(encoding="utf-8")
         lines = [str(text.count("\n", 0, test.start()) + 1) for test in LONG_TEST.finditer(text)]
-        if lines and target not in excluded_targets:
+        if len(lines) != len(LONG.findall(text)):
+            sys.exit(f"{path}: use .long or sample(…) only within @Test(…), and once per test, so that make test-long finds it.")
+        if lines:
             group = next((group for group in GROUPS if re.match(group, f"{target}.{path.name}")), None)
             locations.setdefault(group, []).append(f"{re.escape(path.name)}:(?:{'|'.join(lines)})")
     return [["--filter", f"/(?:{'|'.join(group)}):"] for group in locations.values()]
@@ -169,6 +174,8 @@ def main() -> int:
 
     start = time.monotonic()
     results = run(plan(arguments.command, arguments.filter, arguments.long))
+    if arguments.filter:
+        results = [(output, 0 if code == NO_TESTS else code) for output, code in results]
     arguments.log.write_text("".join(output for output, _ in results))
 
     outcomes = [parse(output) for output, _ in results]
