@@ -46,7 +46,7 @@ import Testing
     #expect(swept.code == 0, "\(swept.text)")
   }
 
-  @Test(.needs("cc"), .needsPtrace) func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
+  @Test(.long, .needs("cc"), .needsPtrace) func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
     let program = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: program) }
     let built = try output(

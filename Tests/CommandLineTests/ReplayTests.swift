@@ -27,9 +27,9 @@ import Testing
 
   @Test(
     arguments: sample([
+      ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"],
       [], ["--node-count", "3"], ["--nodes", "left,right"],
       ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
-      ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"],
       ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
       ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
       ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],

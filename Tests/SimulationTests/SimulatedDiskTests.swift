@@ -195,7 +195,7 @@ import Testing
       SimulationPlan(options, conditions: conditions).run { _ in DurableSet(rule) })
   }
 
-  @Test(arguments: sample([[], [.lose], [.tear], [.lose, .tear, .slow], DiskFault.allCases]))
+  @Test(arguments: sample([DiskFault.allCases, [], [.lose], [.tear], [.lose, .tear, .slow]]))
   func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
     for seed in 1...20 as ClosedRange<UInt64> {
       let outcome = try run(.whenDurable, DiskConditions(faults: faults), seed: seed)

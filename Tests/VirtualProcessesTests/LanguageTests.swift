@@ -49,13 +49,11 @@ extension ProgramTests {
     ]
 
     private func run(
-      _ language: Language, seed: UInt64 = 7, order: RunQueue.Order = .fair
+      _ language: Language, _ workload: String, seed: UInt64 = 7, order: RunQueue.Order = .fair
     ) throws -> SimulationOutcome {
-      var texts = [
-        "workload": "broadcast", "node-count": "3", "time-limit": "3", "rate": "10", "latency": "50",
-      ]
+      var texts = ["workload": workload, "node-count": "3", "time-limit": "3", "rate": "10", "latency": "50"]
       texts["seed"] = String(seed)
-      texts["nemesis"] = "partition,pause,loss,duplicate"
+      if workload == "broadcast" { texts["nemesis"] = "partition,pause,loss,duplicate" }
       let plan = try SimulationPlan(texts)
       let environment = ProgramLaunch.environment(inherited: ProcessInfo.processInfo.environment, given: [])
       var host: TracedNodes?
@@ -72,18 +70,22 @@ extension ProgramTests {
       return try #require(outcome)
     }
 
-    @Test(arguments: sample(all)) func theSeedDecidesTheRun(_ language: Language) throws {
+    @Test(arguments: sample(all)) func theSameSeedGivesTheSameRun(_ language: Language) throws {
       guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
-      let runs = [try run(language), try run(language)]
+      let runs = [try run(language, "broadcast"), try run(language, "broadcast")]
       #expect(runs[0].failure == nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
       #expect(runs[0].results.validity == .valid)
       #expect(runs[0].reproducibility?.description == "yes")
       #expect(runs[0].digest == runs[1].digest)
       #expect(runs[0].run.history.operations.count > 40)
       #expect(runs[0].log.map(\.text) == runs[1].log.map(\.text))
-      let other = try run(language, seed: 2, order: .random)
-      #expect(other.results.validity == .valid)
-      #expect(other.digest != runs[0].digest)
+    }
+
+    @Test(.long, arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
+      guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
+      let echoes = [try run(language, "echo", seed: 1), try run(language, "echo", seed: 2, order: .random)]
+      #expect(echoes.allSatisfy { $0.results.validity == .valid })
+      #expect(echoes[0].digest != echoes[1].digest)
     }
   }
 }

@@ -67,7 +67,7 @@ import Testing
     #expect(code == 1 && text.contains("service client"), "\(text)")
   }
 
-  @Test func aRunOnAnImageNamesItAndTheVariablesThatItsFileUses() throws {
+  @Test(.needs("cc")) func aRunOnAnImageNamesItAndTheVariablesThatItsFileUses() throws {
     let project = try ProjectFolder(
       services: "client: {image: small, command: [/probe, '${HOME}', '${NO_SUCH_VARIABLE:-}']}")
     try project.write(

@@ -6,7 +6,7 @@ import Testing
 @Suite struct ContinuousIntegrationTests {
   private let echo = "eddy simulate -w echo --time-limit 1"
 
-  @Test(arguments: sample(["cat", "iconv -t utf-16", "sed 's/$/\\r/'"]))
+  @Test(arguments: sample(["iconv -t utf-16", "cat", "sed 's/$/\\r/'"]))
   func `the parts of a list of seeds run each seed once`(filter: String) throws {
     let project = try ProjectFolder(services: "")
     try project.write("clean", "# Regression seeds\n17  # lost write\n\n18446744073709551615\n40..42\n17\n")

@@ -136,7 +136,7 @@ import Testing
     #expect(try project.text(of: "out.xml").contains(/<testcase name="client"[^>]*><failure/))
   }
 
-  @Test(.long, .needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
+  @Test(.long, .needs("cc"), .needsNamespaces) func aSweepStaysOnTheCPUsThatItIsAllowed() throws {
     // Eddy hides the real CPU from system calls and from /proc, but not from the instruction lsl.
     let source =
       #"int main() { int n; asm("lsl %1, %0" : "=r"(n) : "r"(0x7B)); printf("CPU=%d\n", n & 0xFFF); return 1; }"#

@@ -36,7 +36,7 @@ import Testing
     return project
   }
 
-  @Test func `a command sees the files of its time, in an image without a shell`() throws {
+  @Test(.needs("cc")) func `a command sees the files of its time, in an image without a shell`() throws {
     let project = try makeRun()
     try project.shell("cp -a store before")
     for (time, count) in [("0.5", 0), ("2", 2), ("1999ms", 1), ("failure", 3)] {
@@ -51,7 +51,7 @@ import Testing
     #expect(try project.shell("diff -r before store").code == 0)
   }
 
-  @Test func `a shell on a terminal has job control and a prompt`() throws {
+  @Test(.needs("cc")) func `a shell on a terminal has job control and a prompt`() throws {
     let project = try makeRun()
     try project.write(
       "terminal.py",
@@ -71,7 +71,7 @@ import Testing
     #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
   }
 
-  @Test(.long, .needs("gdb"))
+  @Test(.long, .needs("cc"), .needs("gdb"))
   func `stacks and a core file show the crash`() throws {
     let project = try makeRun()
     let stacks = try project.eddy("debug --stacks")
@@ -84,7 +84,7 @@ import Testing
     #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
   }
 
-  @Test(.long, .needs("gdb"))
+  @Test(.long, .needs("cc"), .needs("gdb"))
   func `debugging works without root`() throws {
     let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
     let project = try makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
@@ -147,7 +147,7 @@ import Testing
     #expect(late.code == 254 && late.text.contains("ended before that time"), "\(late.text)")
   }
 
-  @Test(.long) func `a service is found by its name after the project has changed`() throws {
+  @Test(.long, .needs("cc")) func `a service is found by its name after the project has changed`() throws {
     let project = try makeRun()
     try project.write(
       "compose.yaml",
@@ -164,7 +164,7 @@ import Testing
     #expect(code == 1 && text.contains("Read-only file system"), "\(text)")
   }
 
-  @Test(.long) func `a wrong time, node, process or path is a usage error`() throws {
+  @Test(.long, .needs("cc")) func `a wrong time, node, process or path is a usage error`() throws {
     let project = try makeRun()
     let errors = [
       ("--at 99 --node bank", "the run lasts from 0.000 s to 4.000 s"),
@@ -181,7 +181,7 @@ import Testing
     }
   }
 
-  @Test func `exec in an image without a shell rejects shell operators`() throws {
+  @Test(.needs("cc")) func `exec in an image without a shell rejects shell operators`() throws {
     let text = try makeRun().eddy("replay --exec '1:bank:/bank > /data/out'").text
     #expect(text.contains("the image has no /bin/sh"), "\(text)")
   }
