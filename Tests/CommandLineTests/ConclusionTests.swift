@@ -103,7 +103,7 @@ import Testing
 
 /// A node that the kernel cannot end.
 @Suite struct LingeringNodeTests {
-  @Test func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() async throws {
+  @Test(.needsPtrace) func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() async throws {
     let run = try WorkbenchRun(
       "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet",
       "--init-timeout", "60")
