@@ -47,11 +47,12 @@ build-quick: | $(QUICK_DIR)/checkouts
 	@for program in $(QUICK_PROGRAMS); do \
 	  $(quick_build) --product $$program && cp -f $(QUICK_DIR)/release/$$program $(BUILD_DIR) || exit; done
 
-## test: tests every module and command; FILTER=REGEX selects tests by name
+## test: tests every module and command; FILTER=REGEX selects tests by name, long ones too
 FILTER =
 .PHONY: test
 test: test-build
-	@exec python3 Tests/run.py --log $(SCRATCH)/tests.log $(test_filter) -- $(quick_test)
+	@$(if $(value FILTER),,EDDY_SHORT_TESTS=1) exec python3 Tests/run.py --log $(SCRATCH)/tests.log $(test_filter) \
+	  -- $(quick_test)
 
 ## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
@@ -112,7 +113,8 @@ package: build
 ##@ Run the challenges
 
 # What a challenge builds. It keeps an optimized eddy up to date, but does not wait for the first optimized build.
-ifneq ($(filter maelstrom-all build test-long manual install package,$(MAKECMDGOALS)),)
+OPTIMIZING_GOALS = maelstrom-all build test-long test-long-build convergence search-figures docs manual install package
+ifneq ($(filter $(OPTIMIZING_GOALS),$(MAKECMDGOALS)),)
   CHALLENGE_BUILD = build
   BUILD_NOTE      = eddy-node and eddy. The first build takes 5 to 25 minutes on two cores.
 else ifneq ($(MAELSTROM),)

@@ -4,7 +4,7 @@
 DOCUMENTED = Eddy EddyNode EddyWire EddyTiming EddyDaemon EddyRaft EddyWorkloads EddySimulation EddySimulationTesting EddyWorkbench \
   EddyRun EddyCheckers EddyVerdicts EddyLinearizability EddyTransactions EddyJudges EddyHistory EddyNetwork EddyProcessCluster EddyDiagnosis EddyReport EddyStore
 .PHONY: docs
-docs:
+docs: build
 	EDDY_DOCS=1 swift package $(RELEASE) generate-documentation $(addprefix --target ,$(DOCUMENTED)) \
 	  --enable-experimental-combined-documentation --warnings-as-errors
 

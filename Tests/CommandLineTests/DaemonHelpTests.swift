@@ -45,7 +45,7 @@ import Testing
       let isOptimized = false
     #else
       let isQuickBuild = ProcessInfo.processInfo.environment["EDDY_TEST_BUILD"] != nil
-      let isOptimized = isLongRun || program == "eddy-node" || !isQuickBuild
+      let isOptimized = optimizedPrograms != nil || program == "eddy-node" || !isQuickBuild
     #endif
     #expect(result.text == EddyVersion.current + (isOptimized ? "\n" : " (not optimized)\n"))
   }

@@ -25,6 +25,15 @@ struct ImageCommandTests {
     #expect(code == 254 && text.contains("image a:1 not found"))
   }
 
+  @Test func `a sync without an engine names the image and the engines`() throws {
+    let (code, text) = try run(
+      """
+      echo 'services: {a: {image: "x:1"}}' > compose.yaml
+      PATH=\(Files.executable("")) eddy image sync
+      """)
+    #expect(code == 255 && text.contains("x:1: no container engine works: docker is not installed"))
+  }
+
   @Test func addsAtTheSameTimeAllCount() throws {
     let result = try run(
       "for n in 1 2 3 4 5 6; do eddy image add root.tar a:$n > /dev/null & done; wait; eddy image list | wc -l"

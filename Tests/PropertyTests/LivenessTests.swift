@@ -31,7 +31,7 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(workloads), Trigger.allCases)
+  @Test(arguments: sample(workloads.sorted()), Trigger.allCases)
   func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
     var (found, bound): (Anomaly?, Duration?)
     for seed in 1...30 as ClosedRange<UInt64> where found == nil {

@@ -11,7 +11,7 @@ import Testing
 /// What nodes are handed while they start.
 @Suite struct StartupTests {
   /// A node that has yet to answer its `init` is handed that, and answers to what it has asked itself.
-  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }))
+  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }.sorted()))
   func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0

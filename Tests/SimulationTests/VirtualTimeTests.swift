@@ -56,7 +56,7 @@ import Testing
   }
 
   /// Intervals are of whole nanoseconds: what is cut off must not add up to another rate.
-  @Test(arguments: sample([1e3, 1e8, 7e8, TestOptions.highestRate]))
+  @Test(arguments: sample([TestOptions.highestRate, 1e3, 1e8, 7e8]))
   func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
     let count = 4000.0
     let options = TestOptions(

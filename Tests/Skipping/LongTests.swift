@@ -1,11 +1,24 @@
 import Foundation
 package import Testing
 
-/// The directory of the optimized programs, which `make test-long` sets.
-private let optimizedPrograms = ProcessInfo.processInfo.environment["EDDY_LONG_TESTS"]
+private let environment = ProcessInfo.processInfo.environment
 
-/// Whether `make test-long` runs the tests. It selects those that have `.long` or `sample(…)` in their `@Test`.
-package let isLongRun = optimizedPrograms != nil
+/// The directory of the optimized programs, which `make test-long` sets.
+package let optimizedPrograms = environment["EDDY_LONG_TESTS"]
+
+/// The variables that set the length of a campaign.
+private let campaigns = [
+  "EDDY_ACCOUNTS", "EDDY_CAMPAIGN", "EDDY_COMPOSE_PROJECTS", "EDDY_EXAMPLE_SEEDS", "EDDY_SABOTAGE_ROUNDS",
+  "EDDY_VERDICTS",
+]
+
+/// Whether the user has selected tests. `make test` uses filters only to split the work, and says so.
+private let hasSelection =
+  environment["EDDY_SHORT_TESTS"] == nil && CommandLine.arguments.contains { $0.hasPrefix("--filter") }
+
+/// Whether long tests run too, and sampled tests with all their cases.
+package let isLongRun =
+  optimizedPrograms != nil || hasSelection || campaigns.contains { environment[$0] != nil }
 
 extension Trait where Self == ConditionTrait {
   /// For a test that needs a real server, or more than about a second of CPU time.
