@@ -97,3 +97,5 @@ int32_t eddy_ignore_sigpipe(void) {
 }
 
 void eddy_exit_process(int32_t code) { exit(code); }
+
+int32_t eddy_is_terminal(int32_t fd) { return isatty(fd); }

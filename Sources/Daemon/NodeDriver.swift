@@ -28,7 +28,8 @@ final class NodeDriver {
   /// The node's disk; nil if it has none, or if it could not be opened.
   private var disk: FileStorage?
   /// The directory of the disk as long as it lacks the node's name, which comes with the `init`.
-  @exclusivity(unchecked) private var unnamedDirectory: String?
+  private var unnamedDirectory: String?
+  @exclusivity(unchecked) private var isStarting = true
   private let output: BufferedOutput
   private let log: LogOutput
   private var input: LineInput?
@@ -129,8 +130,7 @@ extension NodeDriver {
   private func receive(_ event: LineInput.Event) {
     switch event {
     case .line(let bytes):
-      if unnamedDirectory != nil { openDisk(namedBy: bytes) }
-      node.receive(bytes, at: loop.now)
+      if isStarting { receiveWhileStarting(bytes) } else { node.receive(bytes, at: loop.now) }
       if node.outputCount >= Self.drainThreshold {
         largestStep = max(largestStep, bytes.count)
         drain()
@@ -138,13 +138,23 @@ extension NodeDriver {
     case .overlong(let length):
       node.reportLongLine(length: length, at: loop.now)
     case .end(nil):
+      // No confirmation can arrive any more.
       stop()
+      finish()
     case .end(let error?):
       hasFailed = true
       node.log(.error, "cannot read standard input", ["reason": "\(error)"])
       finish()
     }
     scheduleFlush()
+  }
+
+  private func receiveWhileStarting(_ line: UnsafeRawBufferPointer) {
+    openDisk(namedBy: line)
+    node.receive(line, at: loop.now)
+    // The reply to `init` must precede the replies to the lines that were read with it.
+    if node.owesInitReply { carryOutOnce() }
+    isStarting = node.id.isEmpty
   }
 
   private func fireTimers() {
@@ -166,7 +176,7 @@ extension NodeDriver {
     log.write(node.takeLog())
     setTimer()
     if node.hasStopped { hasFailed = true }
-    if node.hasRefusedInit || node.hasStopped { finish() }
+    if node.hasRefusedInit || node.hasStopped || wasInterrupted && node.isReadyToExit { finish() }
   }
 
   /// Carries out the node's disk operations and at most one sync. A sync that the callbacks ask for waits for
@@ -252,10 +262,9 @@ extension NodeDriver {
     stop()
   }
 
-  /// Calls the handler's `stop` unless the driver is finishing already, and finishes.
   private func stop() {
     if !isFinishing { node.stop(at: loop.now) }
-    finish()
+    scheduleFlush()
   }
 
   private func outputFailed(_ error: Errno) {

@@ -3,6 +3,8 @@ public import EddyTiming
 
 /// The kernel's services besides descriptors: clocks, entropy, and the end of this process.
 public enum System {
+  package static var isInputTerminal: Bool { eddy_is_terminal(0) == 1 }
+
   /// A monotonic clock, to which the event loop's instants and timers refer. It goes on while the machine is suspended
   /// (CLOCK_BOOTTIME), so that promises between nodes that end at a time end for this one too.
   public static var monotonicNow: Instant { Instant(nanoseconds: Int(eddy_monotonic_now())) }

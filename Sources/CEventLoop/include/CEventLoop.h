@@ -141,6 +141,9 @@ static const int32_t EDDY_SIGSTOP = 19;
 /// The signal's name without SIG, such as "SEGV"; null for an unknown number.
 const char *_Nullable eddy_signal_name(int32_t signal);
 
+/// 1 if the descriptor is a terminal, otherwise 0.
+int32_t eddy_is_terminal(int32_t fd);
+
 /// Blocks the signals in this thread and makes a non-blocking descriptor from which they
 /// are read instead.
 int32_t eddy_signals_create(const int32_t *signals, size_t count);

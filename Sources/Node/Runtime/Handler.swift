@@ -5,12 +5,18 @@
 /// and the order of a `Set` or `Dictionary` must not reach a message. Then the same seed gives the same
 /// bytes.
 public protocol Handler: AnyObject {
-  /// Called once, when the node has learned its name and its cluster and has answered `init`. Does nothing
-  /// by default.
+  /// Called once, when the node has learned its name and its cluster. What it sends follows the reply to `init`. Does
+  /// nothing by default.
   func start(on node: Node)
 
   /// Called once, when the process ends and can still send: at the end of its input, SIGTERM or SIGINT. Does nothing by default.
   func stop(on node: Node)
+
+  /// Whether the process may exit after ``stop(on:)``. True by default.
+  ///
+  /// Until then, and for at most three seconds, the node handles timers and the messages of peers and services, and rejects
+  /// client requests with error 11. At the end of its input, the process does not wait.
+  func isReadyToExit(on node: Node) -> Bool
 
   /// Called for every message that is neither `init` nor a reply to a
   /// ``Node/call(_:type:timeout:_:then:)-(_,StaticString,_,_,_)``.
@@ -39,5 +45,6 @@ public protocol Handler: AnyObject {
 extension Handler {
   public func start(on node: Node) {}
   public func stop(on node: Node) {}
+  public func isReadyToExit(on node: Node) -> Bool { true }
   public func writeState(to state: inout JSONWriter, on node: Node) {}
 }

@@ -20,7 +20,7 @@ public final class Node: @unchecked Sendable {
   /// This node's name; empty before `init`.
   public var id: String { name }
   // Other modules would check each access to a stored property, whatever its declaration says.
-  @exclusivity(unchecked) private var name = ""
+  @exclusivity(unchecked) var name = ""
 
   /// The names of all nodes of the cluster, including this one, in the order that `init` gave.
   public var cluster: [String] { place.cluster }
@@ -29,7 +29,7 @@ public final class Node: @unchecked Sendable {
   public var index: Int { place.index }
 
   /// What `init` has said beside the node's name.
-  @exclusivity(unchecked) private var place = (cluster: [String](), index: 0, isRestart: false)
+  @exclusivity(unchecked) var place = (cluster: [String](), index: 0, isRestart: false)
 
   /// The instant of the event being handled.
   public var now: Instant { time }
@@ -58,17 +58,23 @@ public final class Node: @unchecked Sendable {
   public var isRestart: Bool { place.isRestart }
 
   /// The `init` message while the handler starts; nil at other times.
-  package private(set) var initMessage: Message?
+  package internal(set) var initMessage: Message?
+
+  @exclusivity(unchecked) var phase = Phase.new
+  /// The `init` that has no reply yet, and the lines that the handler sent when it started.
+  var unansweredInit: (request: Message, output: [UInt8])?
+  /// Whether the handler calls ``answerInit()`` itself, when it has stored what the reply promises.
+  package var postponesInitReply = false
 
   /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
   /// called; nil if it does.
   @exclusivity(unchecked) public internal(set) var storageFailure: String?
 
   /// Whether the handler has called ``stopTakingPart(_:)``. The driver then ends the process with a failure.
-  public private(set) var hasStopped = false
+  public internal(set) var hasStopped = false
 
   /// Whether an `init` has been answered with ``storageFailure``.
-  public private(set) var hasRefusedInit = false
+  public internal(set) var hasRefusedInit = false
 
   @exclusivity(unchecked) var timers = TimerQueue<TimerAction>()
   @exclusivity(unchecked) var calls: PendingCalls
@@ -82,7 +88,7 @@ public final class Node: @unchecked Sendable {
   @exclusivity(unchecked) package var thread: NodeThread?
   @exclusivity(unchecked) private var messageStorage: MessageStorage?
   /// The beginning of all messages of this node.
-  @exclusivity(unchecked) private(set) var messageStart = JSONWriter(messagesFrom: "")
+  @exclusivity(unchecked) var messageStart = JSONWriter(messagesFrom: "")
   /// Storage for ``fireTimers(at:)``, reused so that it allocates nothing.
   @exclusivity(unchecked) private var dueTimers: [TimerID] = []
 
@@ -157,12 +163,6 @@ extension Node {
   /// Sets the node's time, which never goes back.
   func move(to now: Instant) { time = max(time, now) }
 
-  /// Tells the handler that the process is about to end. Nothing if the node has not started.
-  public func stop(at now: Instant) {
-    move(to: now)
-    if !id.isEmpty, storageFailure == nil { handler.stop(on: self) }
-  }
-
   /// Releases what a node that is not called any more still waits for. A driver that goes on without the node calls it
   /// last.
   public func discard() { tasks?.end() }
@@ -224,18 +224,6 @@ extension Node {
     timers.remove(timer)
   }
 
-  /// Stops the node for good, because it cannot go on without being wrong: it cannot read what others have executed,
-  /// for example.
-  ///
-  /// The node ignores every later message and fires no timer. The daemon exits with 1, and a simulated run ends with
-  /// the reason, which is a clause without a full stop.
-  public func stopTakingPart(_ reason: String) {
-    log(.error, "stops taking part", ["reason": reason])
-    storage?.abandon()
-    storageFailure = reason
-    hasStopped = true
-  }
-
   /// Writes a line to the log if `level` is at least the minimum level. Otherwise evaluates no argument.
   ///
   /// - Parameters:
@@ -285,10 +273,7 @@ extension Node {
     if storageFailure != nil { return refuse(message) }
     if let callID = message.inReplyTo { return complete(callID, with: message) }
     if message.isInit { return initialize(message) }
-    if cluster.isEmpty {
-      reject(message, .temporarilyUnavailable("this node has not been initialized"))
-      return
-    }
+    if phase != .serving, let error = reasonToReject(message) { return reject(message, error) }
     do { try handler.receive(message, on: self) } catch { reject(message, error) }
   }
 
@@ -302,51 +287,6 @@ extension Node {
         "text": error.text,
       ])
     reply(to: message, error: error)
-  }
-
-  /// Answers nothing but `init`, and that with an error: a node must not start without the disk it should have.
-  @inline(never)
-  private func refuse(_ message: Message) {
-    guard message.isInit, let reason = storageFailure else { return }
-    reject(message, .crash(reason))
-    hasRefusedInit = true
-  }
-
-  @inline(never)
-  private func initialize(_ message: Message) {
-    do throws(RPCError) {
-      let (name, names, index) = try Self.membership(message)
-      let isFirst = id.isEmpty
-      guard isFirst || (id == name && cluster == names) else {
-        throw .malformedRequest("this node is already initialized as \"\(id)\" in another cluster or order")
-      }
-      (self.name, place.cluster, place.index) = (name, names, index)
-      messageStart = JSONWriter(messagesFrom: name)
-      reply(to: message, type: "init_ok")
-      guard isFirst else { return }
-      place.isRestart = (try? message.bool("restarted")) ?? false
-      initMessage = message
-      handler.start(on: self)
-      initMessage = nil
-      storage?.releaseRecovered()
-    } catch {
-      reject(message, error)
-    }
-  }
-
-  /// The contents of an `init`: the node's name, all names, and its index among them. Handlers rely on names
-  /// that are unique and not empty.
-  private static func membership(_ message: Message) throws(RPCError) -> (String, [String], Int) {
-    let name = try message.string("node_id")
-    let names = try message.strings("node_ids")
-    guard !names.contains("") else { throw .malformedRequest("the name of a node must not be empty") }
-    guard Set(names).count == names.count else {
-      throw .malformedRequest("the field \"node_ids\" must name every node once")
-    }
-    guard let index = names.firstIndex(of: name) else {
-      throw .malformedRequest("the field \"node_ids\" does not contain the node_id \"\(name)\"")
-    }
-    return (name, names, index)
   }
 
   @inline(never)

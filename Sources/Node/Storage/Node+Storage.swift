@@ -21,7 +21,7 @@ extension Node {
   /// tries them again with the next sync.
   public func storageDidFail(_ error: StorageError, through position: Int, at now: Instant) {
     move(to: now)
-    log(.error, "cannot write to the disk", ["reason": error.reason])
+    if storage?.isFull != true { log(.error, "cannot write to the disk", ["reason": error.reason]) }
     endSync(through: position, error, at: now)
   }
 
@@ -35,11 +35,13 @@ extension Node {
     log(.error, "cannot use the disk", ["reason": reason])
     storage?.abandon()
     storageFailure = reason
+    answerInit()
   }
 
   private func endSync(through position: Int, _ error: StorageError?, at now: Instant) {
     guard let storage, storageFailure == nil else { return }
     move(to: now)
+    storage.isFull = error != nil
     for then in storage.endSync(through: position) { then(error, self) }
   }
 }

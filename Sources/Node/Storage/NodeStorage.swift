@@ -27,6 +27,8 @@ public final class NodeStorage {
   private var waiting: [(through: Int, then: (StorageError?, Node) -> Void)] = []
   /// The position of the sync in progress; nil if there is none.
   private var underWay: Int?
+  /// Whether the latest sync has failed.
+  var isFull = false
 
   /// The disk of a node that is about to start.
   ///
@@ -71,6 +73,8 @@ extension NodeStorage {
 extension NodeStorage {
   /// Whether ``takeWork()`` would return something.
   var hasWork: Bool { !operations.isEmpty || (underWay == nil && !waiting.isEmpty) }
+
+  var isSyncing: Bool { !waiting.isEmpty }
 
   func takeWork() -> StorageWork? {
     guard hasWork else { return nil }
