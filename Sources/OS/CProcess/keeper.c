@@ -124,6 +124,10 @@ static void obey(keeper *self) {
     if (events[0].revents != 0) {
       eddy_keeper_order order;
       if (eddy_read(CHANNEL, &order, sizeof order) != sizeof order || order == EDDY_KEEPER_KILL) return;
+      if (order == EDDY_KEEPER_TERMINATE) {
+        kill(self->program, SIGTERM);
+        continue;
+      }
       walk = order == EDDY_KEEPER_PAUSE ? EDDY_WALK_STOP : EDDY_WALK_CONTINUE;
       walks = 0;
       // A signal to a group reaches also the children of forks that are under way.

@@ -161,6 +161,11 @@ extension Errno {
 extension ChildProcess.Exit {
   init(_ end: eddy_exit) { self = end.signalled ? .signal(Signal(rawValue: end.status)) : .code(end.status) }
 
+  /// Whether the program died of SIGILL, SIGABRT, SIGBUS, SIGFPE or SIGSEGV. A shell adds 128 to its child's signal.
+  package var isCrash: Bool {
+    [4, 6, 7, 8, 11].contains { self == .signal(Signal(rawValue: $0)) || self == .code(128 + $0) }
+  }
+
   /// Says how a program ended that this process has not killed: a SIGKILL came from elsewhere.
   package var explanation: String {
     guard self == .signal(.kill) else { return description }

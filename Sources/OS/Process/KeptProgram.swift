@@ -53,6 +53,9 @@ package final class KeptProgram {
   /// Lets all processes go on.
   package func resume() { eddy_keeper_send(&keeper, EDDY_KEEPER_RESUME) }
 
+  /// Sends SIGTERM to the program alone.
+  package func terminate() { eddy_keeper_send(&keeper, EDDY_KEEPER_TERMINATE) }
+
   /// Kills all processes, without waiting for their end. They are stopped first, so that none reacts to the end of another,
   /// or to that of its input.
   package func kill() {

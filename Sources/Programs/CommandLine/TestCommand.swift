@@ -101,6 +101,11 @@ struct TestCommand: ParsableCommand {
 
   func run() throws {
     let program = try findProgram()
+    if try flags.plan().options.has(.wipe), !program.needsDirectory {
+      throw ValidationError(
+        "wipe would be the same as kill: there is no data directory. Add {dir} to the program's arguments, or use kill instead"
+      )
+    }
     for entry in env {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       try System.setVariable(String(parts[0]), to: String(parts[1]))
@@ -217,7 +222,10 @@ struct TestCommand: ParsableCommand {
   /// `eddy-node`, beside this program or else on `PATH`. Nodes that are killed get disks, as in a simulation.
   private func ownProgram() throws -> Program {
     let plan = try flags.plan()
-    let needsDisk = try ownPromise(plan.options)?.needsDiskWhenKilled == true && plan.kills
+    let promise = try ownPromise(plan.options)
+    let needsDisk =
+      promise?.needsDiskWhenKilled == true && plan.kills
+      || promise?.isDurable == true && plan.options.has(.wipe)
     let words =
       [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
       + (plan.options.maximumLineLength.map { ["--max-line", "\($0)"] } ?? [])

@@ -37,6 +37,12 @@ package final class DiskTree {
   /// Meets the node's directory, if it has one, when its program first starts.
   func open() { if root == nil { survey() } }
 
+  /// Empties the node's directory.
+  func removeAll() throws(Errno) {
+    for name in try FileSystem.entries(of: path) { try FileSystem.removeTree("\(path)/\(name)") }
+    survey()
+  }
+
   /// Meets everything anew, and forgets what is gone.
   func survey() {
     guard let status = FileStatus(path, followsLink: true) else { return }

@@ -206,6 +206,13 @@ extension ProgramDisk {
     forgetMappings()
   }
 
+  /// Replaces the disk with an empty one. The programs must have ended.
+  package func wipe() {
+    journal.writeAll(upTo: journal.last)
+    syncs = []
+    attempt { () throws(Errno) in try tree.removeAll() }
+  }
+
   func forgetMappings() {
     for file in mapped { file.mapping = nil }
     mapped = InodeList()

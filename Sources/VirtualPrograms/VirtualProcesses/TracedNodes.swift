@@ -40,6 +40,7 @@ package final class TracedNodes: ServiceHosts {
   package var advanced: ((Instant) -> Void)?
   package var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
+  package var terminated: (_ node: Int) -> Void = { _ in }
   package var hostReported: (HostEvent, _ node: Int) -> Void = { _, _ in }
   private var hasFailed = false
   private var diskObserver: (events: (DiskEvent) -> Void, gaveUp: (Int) -> Void)?
@@ -345,6 +346,7 @@ extension TracedNodes {
     case .disk:
       var message = IPCMessage(event.bytes)
       diskObserver?.events(message.takeDiskEvent())
+    case .terminated: terminated(node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text

@@ -110,6 +110,8 @@ final class NodeProcess {
   /// Lets them go on.
   func resume() { child.resume() }
 
+  func terminate() { child.terminate() }
+
   /// Kills all of the node's processes without waiting for their end. Its unread output and unwritten input are discarded.
   func kill() {
     handler = nil

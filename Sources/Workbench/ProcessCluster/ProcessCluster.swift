@@ -212,6 +212,8 @@ extension ProcessCluster {
         fail(.unreadInput(bytes: unread), node)
       }
     case .order(.kill, let node), .order(.cutPower, let node): kill(node)
+    case .order(.terminate, let node): nodes[node]?.terminate()
+    case .order(.wipe, let node): wipe(node)
     case .order(.pause, let node): nodes[node]?.pause()
     case .order(.resume, let node): nodes[node]?.resume()
     case .setDiskFaults, .startSide, .killSide: break
@@ -222,6 +224,19 @@ extension ProcessCluster {
     guard let process = nodes[node].take() else { return }
     process.kill()
     killed[node] = process
+  }
+
+  private func wipe(_ node: Int) {
+    kill(node)
+    awaitEnd(of: node, until: System.monotonicNow + ChildProcess.endLimit)
+    let name = run.options.nodes[node]
+    guard let path = dataDirectory.map({ "\($0)/\(name)" }), FileSystem.info(of: path) != nil else { return }
+    do throws(Errno) {
+      if try FileSystem.entries(of: path).isEmpty { run.disksUnusedUntil[name] = run.now }
+      try FileSystem.removeTree(path)
+    } catch {
+      fail(.notStarted(reason: "cannot empty the directory \(path): \(error)"), node)
+    }
   }
 
   /// Waits until the processes of a node that was killed have ended, at most until `deadline`.
@@ -269,6 +284,11 @@ extension ProcessCluster {
     case .line(let line): run.receive(line, from: node, at: loop.now)
     case .overlong(let length):
       fail(.overlongLine(length: length, limit: NodeProcess.maximumLineLength), node)
+    case .closed where run.isTerminating(node): break
+    case .ended(let exit) where run.isTerminating(node) && !exit.isCrash:
+      kill(node)
+      readLog(of: node)
+      run.noteTermination(of: node, at: loop.now)
     case .closed(let stream): fail(.closed(stream: stream.rawValue), node)
     case .notStarted(let reason): fail(.notStarted(reason: reason), node)
     case .ended(.code(0)): fail(.ended, node)

@@ -41,6 +41,8 @@ package struct RaftChecker {
     for item in coverage.gaps { results.evidence.add(item) }
     if options.isLab {
       if history.invocationCount == 0, !hasClients { results.acceptEmptyHistory() }
+      // The lab has its own rules for progress under load.
+      results.liveness = LivenessChecker().checkRecovery(history)
       let (limits, situations) = (LimitRules(trace, history, options), RaftSituations(trace))
       for (key, value) in limits.statistics { details[key] = value }
       details["situations"] = .object(
@@ -67,7 +69,7 @@ package struct RaftChecker {
   private var clients: ClientRules { ClientRules(trace: trace, history: history) }
 
   private func brokenRule(_ coverage: RaftCoverage) -> RaftFinding? {
-    var finding = InvariantChecker.firstViolation(in: trace)
+    var finding = InvariantChecker.firstViolation(in: trace, faults: history.faults)
     if finding == nil, coverage.hasAllCommits {
       do { try clients.checkAcknowledgements() } catch { finding = error }
     }

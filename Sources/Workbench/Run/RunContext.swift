@@ -20,6 +20,8 @@ struct RunContext {
     case nemesis
     /// Nodes that have given up start again.
     case restart
+    /// A node has not exited after SIGTERM.
+    case endOfGrace(node: Int)
     /// The time limit: operations end.
     case endOfOperations
     /// The end of the silence before the liveness probes of a run with lasting faults.

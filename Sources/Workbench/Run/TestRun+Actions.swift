@@ -33,9 +33,11 @@ extension TestRun {
       switch command {
       case .deliver(let line, let node): .deliver(line: line, node: node)
       case .order(.start, let node): .start(node: node)
-      case .order(.kill, let node), .order(.cutPower, let node): .kill(node: node)
+      case .order(.kill, let node), .order(.cutPower, let node), .order(.wipe, let node): .kill(node: node)
       case .order(.pause, let node): .pause(node: node)
       case .order(.resume, let node): .resume(node: node)
+      // The kill follows after the grace period.
+      case .order(.terminate, _): nil
       case .setDiskFaults, .startSide, .killSide: nil
       }
     }

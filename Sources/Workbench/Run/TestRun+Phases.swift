@@ -67,6 +67,7 @@ extension TestRun {
       apply(nemesis?.act(at: now, leader: context.raft.leader) ?? [])
       scheduleNemesis()
     case .restart: apply(nemesis?.restartEnded(at: now) ?? [])
+    case .endOfGrace(let node): endGracePeriod(of: node)
     default: workloadDriver?.fire(timer, self)
     }
     workloadDriver?.enterNextPhase(self)

@@ -36,6 +36,8 @@ public final class TestRun {
   let workloadDriver: WorkloadDriver?
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
+  /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
+  var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
   /// The Raft events before the start of the nemesis.
   var earlyEvents: [(event: RaftTrigger, node: Int)] = []
   /// Whether ``noteUsage(by:to:length:)`` has anything to count.

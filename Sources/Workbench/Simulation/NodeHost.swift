@@ -31,6 +31,8 @@ final class NodeHost: VirtualNodes {
     var isWaiting: Bool { isPaused || isStalled }
     /// Lines that arrived while the node was waiting.
     var inbox = Inbox()
+    /// Whether SIGTERM arrived while the node was waiting.
+    var hasPendingSignal = false
     /// The sync that ended while the node was waiting.
     var endedSync: Sync?
     var wakeUp: TimerID?
@@ -77,6 +79,7 @@ final class NodeHost: VirtualNodes {
   var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
   /// Called when a node has ended because its disk has refused a sync.
   var gaveUp: (_ node: Int) -> Void = { _ in }
+  var terminated: (_ node: Int) -> Void = { _ in }
   /// The nodes' log lines with their virtual instants, in order.
   var log: [LogLine] { logs.lines }
   @exclusivity(unchecked) private var logs: NodeLogs
@@ -210,6 +213,7 @@ final class NodeHost: VirtualNodes {
     node.drainOutput { output in _ = output.forEachLine { printed($0, index) } }
     if node.hasStopped { return crash(index, node.storageFailure ?? "", at: now) }
     passStorageWork(of: index, at: now)
+    if node.isReadyToExit { return exit(index, at: now) }
     guard stateRecorder != nil else { return }
     calls?.resume()
     watch.step(of: node, index, at: now) { stateRecorder?.noteStep(node, index, at: now) }
@@ -237,9 +241,27 @@ extension NodeHost {
     case .cutPower:
       end(node)
       if !disks.isEmpty { disks[node].losePower(at: now) }
+    case .wipe:
+      end(node)
+      if !disks.isEmpty { disks[node].wipe() }
+    case .terminate: terminate(node, at: now)
     case .pause: pause(node)
     case .resume: resume(node, at: now)
     }
+  }
+
+  private func terminate(_ node: Int, at now: Instant) {
+    guard slots[node].node != nil else { return terminated(node) }
+    slots[node].hasPendingSignal = slots[node].isWaiting
+    guard !slots[node].isWaiting else { return }
+    call(node, at: now) { $0.stop(at: $1) }
+    drain(node, at: now)
+  }
+
+  private func exit(_ node: Int, at now: Instant) {
+    end(node)
+    if !disks.isEmpty { disks[node].close(at: now) }
+    terminated(node)
   }
 
   /// Starts a new incarnation of a node, with nothing of the previous one but its disk.
@@ -258,6 +280,7 @@ extension NodeHost {
   func end(_ node: Int) {
     stateRecorder?.end(node)
     discard(node)
+    slots[node].hasPendingSignal = false
     slots[node].inbox = Inbox()
     if let wakeUp = slots[node].wakeUp.take() { events.remove(wakeUp) }
   }
@@ -278,6 +301,7 @@ extension NodeHost {
     let inbox = slots[node].inbox
     slots[node].inbox = Inbox()
     for line in inbox.lines { receive(line, node, at: now) }
+    if slots[node].hasPendingSignal { terminate(node, at: now) }
     drain(node, at: now)
   }
 

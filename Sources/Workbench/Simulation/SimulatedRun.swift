@@ -101,6 +101,7 @@ public final class SimulatedRun {
     let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
     nodes.logged = { [run, weak cluster] in run.noteLogLine($0, of: $1, at: cluster?.now ?? run.now) }
+    nodes.terminated = { [run, weak cluster] in run.noteTermination(of: $0, at: cluster?.now ?? run.now) }
     let watch = host?.watch
     watch?.advance(in: run.phase, at: cluster.now)
     run.begin(at: cluster.now)
@@ -153,7 +154,7 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
-        if case .order(let order, let node) = command, order == .kill || order == .cutPower {
+        if case .order(let order, let node) = command, [.kill, .cutPower, .wipe].contains(order) {
           noteUnusedDisk(of: node)
           if order == .cutPower, nodes.diskActivity(of: node).hasExposedConnections {
             run.lossesWithConnections[run.options.nodes[node], default: []].append(run.now)

@@ -71,6 +71,7 @@ public final class Simulation {
     time = VirtualTime(host, carrier: self)
     for node in 0..<count { start(node) }
     host.gaveUp = { [unowned self] in noteEnd(of: $0, by: .givingUp) }
+    host.terminated = { [unowned self] in noteEnd(of: $0, by: .stop) }
     host.beginDiskFaults()
   }
 
@@ -297,7 +298,9 @@ extension Simulation {
   /// Kills a node and starts it again, with nothing of its state but its disk. It may be down already.
   public func restart(_ node: Int) {
     if !faults.contains(FaultRecord(.powerLoss, victims: [nodes[node]])) { kill(node) }
-    for fault in [Fault.kill, .powerLoss, .givingUp, .pause] { note(fault, of: node, isInForce: false) }
+    for fault in [Fault.kill, .stop, .powerLoss, .givingUp, .pause] {
+      note(fault, of: node, isInForce: false)
+    }
     start(node, isRestart: true)
   }
 
@@ -313,6 +316,18 @@ extension Simulation {
   public func cutPower(_ node: Int) {
     host.carryOut(.cutPower, on: node, at: now)
     noteEnd(of: node, by: .powerLoss)
+  }
+
+  /// Sends a node SIGTERM, and advances the clock until it has exited.
+  package func stop(_ node: Int) {
+    host.carryOut(.terminate, on: node, at: now)
+    advance(until: { host.slots[node].node == nil }, limit: Fault.gracePeriod)
+  }
+
+  /// Kills a node and empties its disk.
+  package func wipe(_ node: Int) {
+    kill(node)
+    host.carryOut(.wipe, on: node, at: now)
   }
 
   private func noteEnd(of node: Int, by fault: Fault) {

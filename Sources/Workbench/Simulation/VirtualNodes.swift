@@ -16,6 +16,8 @@ package protocol VirtualNodes: AnyObject {
   var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)? { get set }
   /// Called when a node does something that ends the run.
   var failed: (RunFailure.Cause, _ node: Int) -> Void { get set }
+  /// Called when a node has exited after ``NodeOrder/terminate``, or was not running.
+  var terminated: (_ node: Int) -> Void { get set }
   /// The nodes' log lines with their virtual instants, in order.
   var log: [LogLine] { get }
   /// The nodes' states after each step that changed them, as far as they are recorded.

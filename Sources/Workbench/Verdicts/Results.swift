@@ -17,7 +17,7 @@ public struct Results: Sendable {
   /// Whether enough operations succeeded.
   public private(set) var availability: CheckResult
   /// Whether every node answered after all faults had healed; nil if the history does not demand it.
-  public private(set) var liveness: CheckResult?
+  public package(set) var liveness: CheckResult?
   /// What was left of the cluster, and whether connected nodes agree; nil if the run healed its faults.
   private var lastingFaults: CheckResult?
   /// The nodes that had stopped answering when the run ended; nil if there is none.

@@ -26,6 +26,7 @@ struct FakeProgram {
 
 /// Hosts whose programs only wait, write lines and exit.
 final class FakeHosts: ServiceHosts {
+  var terminated: (Int) -> Void = { _ in }
   private struct Event {
     let time: Instant
     let node: Int

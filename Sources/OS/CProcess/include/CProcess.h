@@ -143,7 +143,12 @@ typedef struct {
 /// The name of a keeper in lists of processes.
 #define EDDY_KEEPER_NAME "node-keeper"
 
-typedef enum : int32_t { EDDY_KEEPER_PAUSE, EDDY_KEEPER_RESUME, EDDY_KEEPER_KILL } eddy_keeper_order;
+typedef enum : int32_t {
+  EDDY_KEEPER_PAUSE,
+  EDDY_KEEPER_RESUME,
+  EDDY_KEEPER_KILL,
+  EDDY_KEEPER_TERMINATE,
+} eddy_keeper_order;
 
 typedef enum : int32_t {
   /// The program runs: `program` is its id, and `keeper` the keeper's id in /proc.

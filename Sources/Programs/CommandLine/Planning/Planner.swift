@@ -102,6 +102,13 @@ struct Planner {
         texts[$0.name] != nil
       }
     }
+    if isBuiltIn, !areFaultsGiven {
+      let hasDisks = promise.isDurable && plan.disks != nil
+      plan.drawRestarts(
+        survivesKills: hasDisks || promise.lossWhenKilled == nil,
+        survivesWipes: hasDisks && promise.isSafeWithoutDisk,
+        isLivenessGiven: texts[PlanOption.liveness.name] != nil)
+    }
     if plan.options.keepsFaults, promise.waitsForReplica, texts[PlanOption.liveness.name] == nil {
       plan.options.livenessBound = nil
     }

@@ -23,7 +23,14 @@ extension NodePromise {
   func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [String] {
     let options = plan.options
     let hasDisks = isDurable && plan.disks != nil
-    var notes = hasDisks || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
+    var notes =
+      hasDisks || !(needsDiskWhenKilled ? plan.kills : plan.crashes)
+      ? [] : [lossWhenKilled].compactMap(\.self)
+    if options.has(.wipe), !isSafeWithoutDisk, lossWhenKilled != nil, !waitsForReplica, !options.has(.stop) {
+      notes.append(
+        "A wipe loses any value that has not reached another node. Use '-- --ack replicated' to prevent that."
+      )
+    }
     guard let promised = models?.first else { return notes }
     let more = options.consistencyModels.filter { !$0.isImplied(by: promised) }.map(\.rawValue)
     if !more.isEmpty {

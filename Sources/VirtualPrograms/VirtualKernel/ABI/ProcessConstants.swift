@@ -16,6 +16,7 @@ let WNOWAIT: Int32 = 0x100_0000
 // signal(7)
 let SIGSEGV: Int32 = 11
 let SIGPIPE: Int32 = 13
+let SIGTERM: Int32 = 15
 let SIGALRM: Int32 = 14
 let SIGCHLD: Int32 = 17
 let SIGCONT: Int32 = 18

@@ -44,6 +44,13 @@ extension Kernel {
     return timeout == 0 ? .passThrough : block(call, thread, on: .signal(mask: ~wanted), timeout: timeout)
   }
 
+  /// Sends SIGTERM from outside the node.
+  package func terminate(_ process: VirtualProcess) {
+    host.send(TimerSignal(number: SIGTERM), to: process)
+    didSignal()
+    deliverSignals(to: process)
+  }
+
   /// Resumes the blocked threads that a pending signal interrupts. The first thread that does not block a signal handles it.
   package func deliverSignals(to process: VirtualProcess) {
     // Only one thread handles a signal that was sent to the process.

@@ -25,6 +25,8 @@ struct NodeEvent {
     case disk
     /// The program has ended after an error of its disk. The node is down.
     case gaveUp
+    /// The node has exited after SIGTERM.
+    case terminated
     /// The bytes are lines with assertions, operations or other events.
     case wrote(EventWriter)
     /// In a self-driven test: the node's program has started.

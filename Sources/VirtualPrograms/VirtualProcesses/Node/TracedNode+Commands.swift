@@ -22,6 +22,10 @@ extension TracedNode {
       }
       kernel.net.losePower()
       stop(losingPower: setup.disks?.conditions.keepsPower != true)
+    case .order(.terminate): terminate()
+    case .order(.wipe):
+      stop(losingPower: false)
+      disk?.wipe()
     case .order(.pause): pause()
     case .order(.resume): resume()
     case .line: deliver(line: command.bytes)

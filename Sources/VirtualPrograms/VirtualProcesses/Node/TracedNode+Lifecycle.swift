@@ -84,6 +84,13 @@ extension TracedNode {
 // MARK: - Stopping programs
 
 extension TracedNode {
+  /// Sends SIGTERM to the main program.
+  func terminate() {
+    guard let main = table.main else { return report(NodeEvent(.terminated)) }
+    isTerminating = true
+    kernel.terminate(main)
+  }
+
   /// Kills all processes. After a power loss, the disk also loses what is not durable.
   func stop(losingPower: Bool) {
     // The files that the kill closes do not count as closed before a power loss.
@@ -99,10 +106,12 @@ extension TracedNode {
     scheduler.reset()
     wakeUps.reset()
     wasPausedAfterDiskError = false
+    isTerminating = false
     let ending: CommandRun.Ending = if case .exited(let ending) = reason { ending } else { .killed }
     if wasUp { output.reportExit(of: nil, ending) }
     if losingPower { disk?.losePower() } else { disk?.programsHaveEnded() }
     if reason == .diskError { report(NodeEvent(.gaveUp)) }
+    if reason == .terminated { report(NodeEvent(.terminated)) }
     guard state != .failed, state != .completed else { return }
     state = ending == .exited(code: 0) && setup.services?.all[number].restart != .always ? .completed : .down
   }
@@ -127,6 +136,7 @@ extension TracedNode: NodeLifecycle {
   func fail(_ cause: RunFailure.Cause, exit: ChildProcess.Exit?) {
     guard mayRun else { return }
     switch cause {
+    case .closed where isTerminating: break
     case .ended where isReactionToDiskError(exit), .crashed where isReactionToDiskError(exit),
       .closed where isReactionToDiskError(exit):
       state = .exiting(.diskError)
@@ -139,6 +149,10 @@ extension TracedNode: NodeLifecycle {
   func halt() { if mayRun { state = .failed } }
 
   func mainProgramExited(_ exit: ChildProcess.Exit?) {
+    if isTerminating, mayRun, exit?.isCrash != true {
+      state = .exiting(.terminated)
+      return
+    }
     guard setup.onExit == .report else {
       return fail(exit == .code(0) ? .ended : .crashed(status: (exit ?? .unknown).explanation), exit: exit)
     }

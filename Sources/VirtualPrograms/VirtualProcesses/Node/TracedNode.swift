@@ -32,6 +32,7 @@ final class TracedNode {
   enum ExitReason: Equatable {
     /// The program could not continue after a disk error. That is a correct reaction, so the program is restarted.
     case diskError
+    case terminated
     case exited(CommandRun.Ending)
   }
 
@@ -59,6 +60,8 @@ final class TracedNode {
   let report: (NodeEvent) -> Void
 
   var state = State.down
+  /// Whether the main program has got SIGTERM, so that it may exit.
+  var isTerminating = false
   /// The number of times that the main program was started.
   var incarnation = 0
   var random: SeededGenerator

@@ -65,23 +65,29 @@ package struct ClusterState: Equatable, Sendable {
   }
 
   /// The nodes that do not run.
-  private var stopped: Set<Int> { nodes(.down).union(nodes(.unpowered)).union(nodes(.ended)) }
+  package var stopped: Set<Int> { Self.endings.reduce(nodes(.ended)) { $0.union(nodes($1.condition)) } }
 
-  /// What ends or starts a node that does not run in one of two states. A node that is down can lose its power; one
-  /// without power cannot be killed.
+  /// The ways to end a node, the most destructive first.
+  private static let endings: [(condition: NodeCondition, order: NodeOrder)] = [
+    (.wiped, .wipe), (.unpowered, .cutPower), (.down, .kill), (.terminated, .terminate),
+  ]
+
+  /// What ends or starts a node that does not run in one of two states. A node that has been ended can only be ended in a
+  /// more destructive way.
   private func order(to next: ClusterState, for node: Int) -> NodeOrder? {
-    if next.nodes(.unpowered).contains(node) { return nodes(.unpowered).contains(node) ? nil : .cutPower }
-    if next.nodes(.down).contains(node) {
-      return nodes(.down).contains(node) || nodes(.unpowered).contains(node) ? nil : .kill
+    guard next.stopped.contains(node) else { return .start }
+    for (condition, order) in Self.endings {
+      if nodes(condition).contains(node) { return nil }
+      if next.nodes(condition).contains(node) { return order }
     }
-    return next.nodes(.ended).contains(node) ? nil : .start
+    return nil
   }
 }
 
 /// A condition in which a fault holds a node. A pause is independent of the others: a node that is started during its
 /// pause runs.
 package enum NodeCondition: Sendable {
-  case down, unpowered, paused
+  case down, unpowered, paused, terminated, wiped
   /// It has ended by itself, so it needs no order to end.
   case ended
   /// It runs, but the network keeps the messages of other nodes to it.
@@ -96,6 +102,10 @@ package enum NodeOrder: Sendable, BitwiseCopyable {
   case kill
   /// End it if it runs. Its disk loses what is not synced.
   case cutPower
+  /// Send it SIGTERM. The driver reports its exit.
+  case terminate
+  /// End it if it runs, and empty its data directory.
+  case wipe
   /// Stop it: its input and its timers wait.
   case pause
   case resume

@@ -9,10 +9,12 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   public static let allCases: [Fault] = [.partition, .kill, .pause, .loss, .duplicate]
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
+  /// The faults of `--nemesis`.
+  package static let random: [Fault] = allWithDisks + [.stop, .wipe]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
-  package static let scriptable: [Fault] = allWithDisks + [.late, .hold]
+  package static let scriptable: [Fault] = random + [.late, .hold]
 
   /// Messages between some nodes are dropped.
   public static let partition = Fault(
@@ -33,6 +35,13 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   public static let powerLoss = Fault(
     "power-loss", .nodes(.unpowered, "without power"), entries: ("cut-power", "restore-power"),
     ending: "restart")
+  /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
+  package static let stop = Fault(
+    "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
+    ending: "restart")
+  /// Nodes are killed, and later start with an empty data directory.
+  package static let wipe = Fault(
+    "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart")
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -44,6 +53,9 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let givingUp = Fault(
     "gave-up", .nodes(.ended, "exited after a disk error"), entries: ("give-up", "start-again"),
     ending: "restart")
+
+  /// The time that a node has to exit after SIGTERM, as in `docker stop`.
+  package static let gracePeriod = Duration.seconds(10)
 
   /// The part of a ``ClusterState`` that a fault changes.
   package enum Effect: Sendable, Equatable {
@@ -69,7 +81,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 
   /// The fault with this name; nil if there is none.
   public init?(rawValue: String) {
-    guard let fault = Self.allWithDisks.first(where: { $0.rawValue == rawValue }) else { return nil }
+    guard let fault = Self.random.first(where: { $0.rawValue == rawValue }) else { return nil }
     self = fault
   }
 
@@ -77,6 +89,12 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package var endsNodes: Bool {
     if case .nodes(let condition, _) = effect { condition != .paused && condition != .held } else { false }
   }
+
+  /// Whether the nemesis picks a single node, as a rolling restart or a broken disk does.
+  package var hitsOneNode: Bool { self == .stop || self == .wipe }
+
+  /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
+  package var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
 
   public var description: String { rawValue }
 }

@@ -62,7 +62,7 @@ extension NodeCondition {
 
   fileprivate var words: String {
     switch self {
-    case .down, .ended: "down"
+    case .down, .ended, .terminated, .wiped: "down"
     case .unpowered: "without power"
     case .paused: "paused"
     case .held: "cut off"

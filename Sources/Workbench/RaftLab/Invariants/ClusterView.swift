@@ -42,6 +42,8 @@ struct ClusterView {
     }
   }
 
+  mutating func forget(_ node: Int) { members[node].state = nil }
+
   /// The running leader with the highest term among some nodes.
   func leader(among nodes: [Int]) -> (node: Int, state: RaftState)? {
     nodes.compactMap { node in members[node].liveState.map { (node: node, state: $0) } }

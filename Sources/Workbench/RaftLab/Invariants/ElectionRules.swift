@@ -37,6 +37,11 @@ struct ElectionRules {
 
   mutating func noteCrash(of node: Int, at time: Instant) { lastCrash[node] = time }
 
+  mutating func forgetVotes(of node: Int) {
+    votes = votes.filter { $0.key.node != node }
+    lastVotes[node] = nil
+  }
+
   /// Takes a state from the middle of a handler. Its vote may be left over from the previous term.
   mutating func take(intermediate step: Transition, _ cluster: ClusterView) throws(RaftFinding) {
     // A candidate may set its vote before it raises its term.

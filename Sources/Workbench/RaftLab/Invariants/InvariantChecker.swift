@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyTiming
 import EddyVerdicts
 
@@ -13,9 +14,17 @@ struct InvariantChecker {
   private var commits: CommitRules
 
   /// The first broken rule; nil if all rules hold. Later violations usually follow from the first.
-  static func firstViolation(in trace: RaftTrace) -> RaftFinding? {
+  static func firstViolation(in trace: RaftTrace, faults: [FaultInterval] = []) -> RaftFinding? {
     var checker = InvariantChecker(trace)
+    var wipes = faults.filter { $0.fault == .wipe }.flatMap { wipe in
+      wipe.record.victims.map { (node: $0, time: wipe.start) }
+    }
     for (index, change) in trace.changes.enumerated() {
+      if change.kind == .restarted {
+        let count = wipes.count
+        wipes.removeAll { $0.node == trace.nodes[change.node] && $0.time <= change.time }
+        if wipes.count < count { checker.noteWipe(of: change.node) }
+      }
       do {
         try checker.check(changeAt: index)
       } catch {
@@ -49,6 +58,12 @@ struct InvariantChecker {
     cluster = ClusterView(trace)
     elections = ElectionRules(trace)
     commits = CommitRules(trace)
+  }
+
+  /// A node whose disk was wiped cannot remember its term and votes. The rules for leaders and commits show any harm.
+  private mutating func noteWipe(of node: Int) {
+    cluster.forget(node)
+    elections.forgetVotes(of: node)
   }
 
   private mutating func check(changeAt index: Int) throws(RaftFinding) {

@@ -152,7 +152,7 @@ struct FaultInjector {
 
   /// Whether a fault keeps a node down or paused.
   func holds(_ node: Int) -> Bool {
-    [NodeCondition.down, .unpowered, .paused, .ended].contains { state.nodes($0).contains(node) }
+    isPaused(node) || state.stopped.contains(node)
   }
 
   /// Starts and stops what is due at `now`.
@@ -412,9 +412,4 @@ extension FaultInjector {
     ended.removeAll { $0.restart <= now }
     return due.flatMap { stop($0.fault, at: now) }
   }
-}
-
-extension Fault {
-  /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
-  var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
 }

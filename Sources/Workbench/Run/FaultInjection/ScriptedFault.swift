@@ -55,9 +55,12 @@ public struct ScriptedFault: Sendable, Hashable {
   /// A loss of power of these nodes, which start again at the end. Its ``effect`` is the nearest one, a kill; ``fault``
   /// tells them apart. `end` must be after `start`, and `start` not negative.
   public static func powerLoss(_ nodes: [String], from start: Duration, to end: Duration? = nil) -> Self {
-    var scripted = Self(kind: .powerLoss, from: start, to: end)
-    scripted.groups = [nodes]
-    return scripted
+    Self(.powerLoss, of: nodes, from: start, to: end)
+  }
+
+  init(_ kind: Fault, of nodes: [String], from start: Duration, to end: Duration?) {
+    self.init(kind: kind, from: start, to: end)
+    groups = [nodes]
   }
 
   /// A fault that concerns nothing yet.

@@ -69,7 +69,9 @@ extension TestRun {
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
-      guard interval.fault == .powerLoss, haveUnusedDisks(running, at: interval.start) else { return nil }
+      guard [.powerLoss, .wipe].contains(interval.fault), haveUnusedDisks(running, at: interval.start) else {
+        return nil
+      }
       let times = running.flatMap { lossesWithConnections[$0] ?? [] }
       if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
       return

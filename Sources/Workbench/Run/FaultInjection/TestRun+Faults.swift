@@ -25,9 +25,15 @@ extension TestRun {
   }
 
   private func give(_ order: NodeOrder, to node: Int) {
+    if terminating[node] != nil, order == .start || order == .terminate {
+      terminating[node]?.restarts = order == .start
+      return
+    }
     context.perform(.order(order, node: node))
     switch order {
-    case .kill: noteEnd(of: node)
+    case .kill, .wipe: noteEnd(of: node)
+    case .terminate:
+      terminating[node] = (context.schedule(.endOfGrace(node: node), at: now + Fault.gracePeriod), false)
     case .cutPower:
       noteEnd(of: node)
       context.network.cutPower(of: node)
@@ -41,9 +47,32 @@ extension TestRun {
   }
 
   private func noteEnd(of node: Int) {
+    if let timer = terminating.removeValue(forKey: node)?.timer { context.cancel(timer) }
     context.raft.noteStop(of: node, at: now)
     context.network.kill(node, at: context.now)
     workloadDriver?.setup.abandon(node, in: &context)
+  }
+
+  /// Whether a node has got SIGTERM, so that it may exit.
+  package func isTerminating(_ node: Int) -> Bool { terminating[node] != nil }
+
+  /// Notes that a node has exited after SIGTERM. Starts it if its fault has already ended.
+  package func noteTermination(of node: Int, at now: Instant) {
+    guard !isFinished, let restarts = terminating[node]?.restarts else { return }
+    move(to: now)
+    noteEnd(of: node)
+    if restarts { give(.start, to: node) }
+    workloadDriver?.enterNextPhase(self)
+  }
+
+  func endGracePeriod(of node: Int) {
+    let warning =
+      "\(options.nodes[node]) did not exit within \(Fault.gracePeriod.components.seconds) s of SIGTERM, so Eddy killed it."
+    if nemesis?.isPaused(node) != true, !evidence.warnings.contains(warning) {
+      evidence.warnings.append(warning)
+    }
+    context.perform(.order(.kill, node: node))
+    noteTermination(of: node, at: now)
   }
 
   /// The time after which a node that has given up is started again, as by a supervisor.

@@ -20,7 +20,7 @@ extension WorkloadDriver {
       let overtime = Overtime(run.options, steps: clients.stepCount)
       run.context.schedule(.endOfOvertime, at: run.now + overtime.duration)
       self.overtime = overtime
-    case .nemesis, .restart: break
+    case .nemesis, .restart, .endOfGrace: break
     case .endOfOvertime: overtime?.hasExpired = true
     case .endOfSilence: beginLiveness(run)
     case .endOfRecovery:
@@ -51,7 +51,7 @@ extension WorkloadDriver {
     switch run.phase {
     case .initializing, .setup:
       if setup.isComplete { beginOperations(run) } else if setup.isSettingUp { run.phase = .setup }
-    case .draining where clients.isIdle:
+    case .draining where clients.isIdle && run.terminating.isEmpty:
       if run.options.keepsFaults { return keepFaults(run) }
       if run.options.raft.isLab { return beginCalm(run) }
       guard run.options.livenessBound != nil else { return beginRecovery(run) }

@@ -33,9 +33,9 @@ public struct Conditions: Sendable, Equatable {
   /// Gives the nodes disks, unless they have some.
   mutating func giveDisks() { if disks == nil { disks = DiskConditions() } }
 
-  /// The disks of a run with these options: a loss of power needs some, and then a kill loses nothing.
+  /// The disks of a run with these options: a wipe or a power loss needs some. Beside power losses, a kill loses nothing.
   package func disks(with options: TestOptions) -> DiskConditions? {
-    guard options.has(.powerLoss) else { return disks }
+    guard options.has(.powerLoss) else { return disks ?? (options.has(.wipe) ? DiskConditions() : nil) }
     var disks = disks ?? DiskConditions()
     disks.areKillsHarmless = true
     return disks

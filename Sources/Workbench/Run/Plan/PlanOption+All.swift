@@ -148,12 +148,11 @@ extension PlanOption {
   // MARK: Faults
 
   public static let nemesis = PlanOption(
-    "nemesis", \.options.faults, .list(of: .choice(of: Fault.allWithDisks) { $0.rawValue }),
+    "nemesis", \.options.faults, .list(of: .choice(of: Fault.random) { $0.rawValue }),
     help: """
-      Inject random faults: crashes, network partitions and more. Separate the faults with commas: \
-      partition (network partition), kill (crash and restart), pause (freeze the process), loss (packet \
-      loss), duplicate (deliver messages twice), power-loss (crash and lose writes without fsync, only in \
-      'eddy simulate').
+      Inject random faults, separated by commas: partition, kill (crash and restart), stop (SIGTERM and \
+      restart), wipe (restart with an empty data directory), pause, loss (of messages), duplicate, and \
+      power-loss (lose writes without fsync; only in 'eddy simulate').
       """)
 
   public static let nemesisTarget = PlanOption(
@@ -234,11 +233,10 @@ extension PlanOption {
   public static let liveness = PlanOption(
     "liveness", \.options.livenessBound, .optional(.seconds),
     help: """
-      Require recovery within this many seconds after the faults end. To count as recovered from the faults, \
-      a node must answer each kind of operation (such as read and write) at least once. With --no-heal, \
-      --liveness exempts nodes that a permanent fault keeps from working. For workloads that do not read the \
-      final state, --no-heal implies '--liveness 10'. In a Compose test, --liveness is the timeout for test \
-      commands to finish and for services to become healthy (300 s by default).
+      Require every node to answer each kind of operation within this many seconds, whenever no fault is \
+      active. With --no-heal, this also applies during faults, to the nodes that can still work, and it \
+      defaults to 10 for workloads without final reads. In a Compose test, it is the timeout for test \
+      commands and health checks (300 s by default).
       """
   )
 

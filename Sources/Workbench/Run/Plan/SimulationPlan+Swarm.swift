@@ -71,11 +71,7 @@ extension SimulationPlan {
       return
     }
     options.faults.removeAll(where: \.endsNodes)
-    for node in random.shuffle(options.nodes).prefix((options.nodes.count - 1) / 2) {
-      let start = Duration.milliseconds(random.below(options.timeLimit.nanoseconds / 1_000_000))
-      let length = Duration.milliseconds(1 + random.below(3_000))
-      options.script.append(ScriptedFault(.kill([node]), from: start, to: start + length))
-    }
+    hitMinority(with: .kill, &random)
   }
 
   private static func disks(isKilled: Bool, _ random: inout SeededGenerator) -> DiskConditions? {

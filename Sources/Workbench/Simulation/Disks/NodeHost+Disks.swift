@@ -8,7 +8,8 @@ extension NodeHost {
   /// Hands a node's storage work to its disk.
   func passStorageWork(of node: Int, at now: Instant) {
     guard !disks.isEmpty, let work = slots[node].node?.takeStorageWork(),
-      let (end, error) = disks[node].take(work, at: now), let position = work.sync
+      let (end, error) = disks[node].take(work, at: now, isStarting: slots[node].node?.owesInitReply == true),
+      let position = work.sync
     else { return }
     let sync = Sync(position: position, error: error)
     events.insert(.sync(sync, node: node, incarnation: slots[node].incarnation), at: end)
@@ -52,7 +53,6 @@ extension NodeHost {
 
   func diskActivity(of node: Int) -> DiskActivity { disks.isEmpty ? DiskActivity() : disks[node].activity }
 
-  // Only failing syncs wait for operations. No node needs a fast disk, or one with room, to answer `init`.
   func beginDiskFaults() { for node in disks.indices { disks[node].mayFail = true } }
 
   func endDiskFaults() { for node in disks.indices { disks[node].mayFail = false } }

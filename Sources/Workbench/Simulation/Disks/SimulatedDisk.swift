@@ -58,7 +58,11 @@ struct SimulatedDisk {
   var activity: DiskActivity { DiskActivity(hasUnsynced: !pending.isEmpty, syncEnd: running?.end) }
 
   /// Takes a node's work. Returns when its sync ends, and whether the disk is full; nil if the work has no sync.
-  mutating func take(_ work: StorageWork, at now: Instant) -> (end: Instant, error: StorageError?)? {
+  ///
+  /// - Parameter isStarting: Whether the node has yet to answer `init`. Its disk has no errors then.
+  mutating func take(_ work: StorageWork, at now: Instant, isStarting: Bool = false) -> (
+    end: Instant, error: StorageError?
+  )? {
     for operation in work.operations { pending.append((operation, now)) }
     guard work.sync != nil else { return nil }
     guard !pending.isEmpty else { return (now, nil) }
@@ -66,8 +70,9 @@ struct SimulatedDisk {
     if conditions.faults.contains(.slow), random.chance(DiskConditions.slowness.probability) {
       latency *= DiskConditions.slowness.factor
     }
-    let isFull = isFull(at: now)
-    let isDoomed = !isFull && mayFail && conditions.syncsFail && random.chance(Self.failureProbability)
+    let isFull = !isStarting && isFull(at: now)
+    let isDoomed =
+      !isStarting && !isFull && mayFail && conditions.syncsFail && random.chance(Self.failureProbability)
     running = RunningSync(start: now, end: now + latency, count: pending.count, isDoomed: isDoomed)
     return (now + latency, isFull ? StorageError("the disk is full") : nil)
   }
@@ -141,7 +146,19 @@ struct SimulatedDisk {
 extension SimulatedDisk {
   /// The node is killed. Unless that counts as a loss of power, nothing is lost, and the kernel finishes a running sync.
   mutating func kill(at now: Instant) {
-    if conditions.killsLosePower { return losePower(at: now) }
+    if conditions.killsLosePower { losePower(at: now) } else { close(at: now) }
+  }
+
+  /// Replaces the disk with an empty one.
+  mutating func wipe() {
+    file = []
+    log = RecordLog(generation: 1, to: &file)
+    pending = []
+    running = nil
+  }
+
+  /// The node's process has ended.
+  mutating func close(at now: Instant) {
     guard let sync = running.take() else { return }
     if sync.isDoomed { refuse(sync) } else { writeFirst(sync.count) }
     report(sync, sync.isDoomed ? .failed : .done, at: now)

@@ -2,7 +2,8 @@ public import EddyHistory
 package import EddyTiming
 import EddyWire
 
-/// Requires that every node answers every function at least once, within a bound after all faults healed.
+/// Requires that every node answers every function at least once, within a bound after all faults healed. The bound
+/// also limits outages while the load runs.
 ///
 /// The demand is an entry of the nemesis, made by `demand`. A history without one is not
 /// judged. Safety checkers alone do not suffice: nodes that never answer violate no safety property.
@@ -30,11 +31,25 @@ public struct LivenessChecker {
   ///
   /// - Complexity: O(n) in the operations.
   public func check(_ history: History) -> CheckResult? {
-    let isHealed = LastingFaults(history) == nil
-    let demands = history.entries { !$0.isClient }.filter { $0.function == Self.function }
-      .compactMap { Demand($0, isHealed: isHealed) }
-    let results = demands.map { check(history, $0) }
+    guard let recovery = checkRecovery(history), let demand = demands(in: history).last else { return nil }
+    guard recovery.validity == .valid else { return recovery }
+    let outages = Outage.all(
+      in: history, longerThan: demand.bound, functions: Set(demand.questions.map(\.function)))
+    guard !outages.isEmpty else { return recovery }
+    return CheckResult(
+      .invalid, details: recovery.details, anomalies: Outage.anomalies(outages, bound: demand.bound))
+  }
+
+  /// Checks only the requests after the time limit.
+  package func checkRecovery(_ history: History) -> CheckResult? {
+    let results = demands(in: history).map { check(history, $0) }
     return results.first { $0.validity != .valid } ?? results.last
+  }
+
+  private func demands(in history: History) -> [Demand] {
+    let isHealed = LastingFaults(history) == nil
+    return history.entries { !$0.isClient }.filter { $0.function == Self.function }
+      .compactMap { Demand($0, isHealed: isHealed) }
   }
 
   private func check(_ history: History, _ demand: Demand) -> CheckResult {

@@ -1,0 +1,55 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+// The graceful stops and replaced disks of a swarm.
+
+extension SimulationPlan {
+  /// Chooses from the plan's seed whether nodes are stopped or wiped, as far as they promise to survive that.
+  package mutating func drawRestarts(survivesKills: Bool, survivesWipes: Bool, isLivenessGiven: Bool) {
+    // A separate generator, so that the rest of the run does not depend on these choices.
+    var random = SeededGenerator(seed: options.seed ^ 0x5_7095)
+    let needsMajority = ProgressRule(options).needsMajority
+    if random.chance(0.25), !options.keepsFaults, options.nodes.count > 1, !needsMajority {
+      return restartInTurn(&random)
+    }
+    if random.chance(0.4), survivesKills { options.faults.append(.stop) }
+    // A lasting fault beside a wipe could leave no majority.
+    guard random.chance(0.4), survivesWipes, !(needsMajority && options.keepsFaults) else { return }
+    if random.chance(0.6) || isLivenessGiven || options.nodes.count < 3 {
+      return hitMinority(with: .wipe, &random)
+    }
+    options.faults.append(.wipe)
+    if needsMajority { options.livenessBound = nil }
+  }
+
+  /// Ends each node of a minority once.
+  mutating func hitMinority(with fault: Fault, _ random: inout SeededGenerator) {
+    for node in random.shuffle(options.nodes).prefix((options.nodes.count - 1) / 2) {
+      let start = drawTime(below: options.timeLimit, &random)
+      let length = Duration.milliseconds(1 + random.below(3_000))
+      options.script.append(ScriptedFault(fault, of: [node], from: start, to: start + length))
+    }
+  }
+
+  /// Replaces the faults with a rolling restart, which even nodes without disks survive.
+  private mutating func restartInTurn(_ random: inout SeededGenerator) {
+    options.faults.removeAll { $0 != .duplicate }
+    options.script = []
+    conditions.disks?.syncsFail = false
+    // Longer than the built-in nodes take to exit.
+    let turn = Duration.seconds(4)
+    var start = drawTime(below: min(turn, options.timeLimit), &random)
+    for node in random.shuffle(options.nodes) where start < options.timeLimit {
+      let wipes = random.chance(0.5) && disks != nil && start + turn < options.timeLimit
+      let end = start + .milliseconds(1) + (wipes ? turn : drawTime(below: .seconds(2), &random))
+      options.script.append(ScriptedFault(.stop, of: [node], from: start, to: end))
+      if wipes { options.script.append(ScriptedFault(.wipe, of: [node], from: start + turn, to: end)) }
+      start += turn + .milliseconds(2)
+    }
+  }
+
+  private func drawTime(below limit: Duration, _ random: inout SeededGenerator) -> Duration {
+    .milliseconds(random.below(max(1, limit.nanoseconds / 1_000_000)))
+  }
+}
