@@ -87,13 +87,14 @@ extension Raft {
   /// The time of a report that answers nothing; nil if there is nothing to say, or nobody to say it to.
   ///
   /// While appends come, the next answer carries the news. The report goes at once if all clients wait for it,
-  /// or if the leader is silent.
+  /// if there is no window, or if the leader is silent.
   private func reportTime(_ follower: Follower) -> Instant? {
     guard contact.leader != nil, queue.hasUnlogged || reads.isWaiting else { return nil }
     guard let lastReport = follower.lastReport else { return .zero }
     guard follower.hasNews else { return lastReport + probeInterval }
-    if activity.isComplete || contact.isQuiet { return .zero }
-    return lastReport + options.window * 5 / 4
+    let isUrgent = activity.isComplete || options.window == .zero
+    if contact.isQuiet || isUrgent && queue.isCheapToRepeat { return .zero }
+    return lastReport + (options.window > .zero ? options.window : options.heartbeat) * 5 / 4
   }
 
   /// The time at which to report a match that waits for commands: at once if no client will bring more; nil if
@@ -131,6 +132,7 @@ extension Raft {
       outcome: outcome, echo: follower.latestStamp, stamp: stamp,
       batch: queue.batch(origin: id, limit: options.messageLimit), isComplete: activity.isComplete,
       read: reads.wanted, isActive: activity.isRecent, isLearner: isLearner)
+    report.rejoin = rejoin
     report.hasMoreCommands = report.batch.map { queue.hasCommands(after: $0) } ?? false
     withFollower { [now, options] in
       $0.lastReport = now
@@ -166,12 +168,15 @@ extension Raft {
     guard store(append.entries, after: append.previous.index) else { return }
     let end = storeEarlyEntries(after: append.previous.index + append.entries.count)
     advanceCommit(to: min(append.commit, end))
+    if append.readmits != nil, append.readmits == rejoin { becomeVoter(under: sender) }
     if let grant = append.grant { accept(grant: grant) }
     if let confirmed = append.confirmedRead, commit >= append.commit {
       reads.confirm(confirmed, index: append.commit)
       serveReads()
     }
-    if append.isQuiet, log.last.index == end, commit == append.commit, !queue.hasUnlogged, !reads.isWaiting {
+    if append.isQuiet, rejoin == nil || follower?.lastReport != nil, log.last.index == end,
+      commit == append.commit, !queue.hasUnlogged, !reads.isWaiting
+    {
       contact.isQuiet = true
       contact.suspicion = nil
     } else {
@@ -235,6 +240,8 @@ extension Raft {
       noteNews()
     }
     contact.hear(leader, term: term, at: now, options)
+    // Only the leader learns that another node may vote again.
+    if options.readmitsLearners, !learners.isEmpty { learners.formIntersection([id]) }
     withFollower { $0.latestStamp = max($0.latestStamp, stamp) }
   }
 
@@ -275,7 +282,7 @@ extension Raft {
   private mutating func accept(grant: Int) {
     // Another process of this node may have sent that report, by another clock.
     guard grant >= startStamp, grant <= stamp else { return }
-    contact.roundTrip.add(sent: Self.instant(ofStamp: grant), held: options.window, at: now)
+    contact.roundTrip.add(sent: Self.instant(ofStamp: grant), held: options.heartbeat, at: now)
     let expiry = Self.instant(ofStamp: grant) + options.shortened(options.readLease)
     withFollower { $0.grantExpiry = max($0.grantExpiry ?? .zero, expiry) }
   }
@@ -319,6 +326,7 @@ extension Raft {
     directives.append(.restore(snapshot))
     let unknown = queue.complete(through: snapshot.sessions[id])
     if !unknown.isEmpty { directives.append(.forget(tokens: unknown)) }
+    queue.continueNumbering(after: executed.last[id])
     rewriteStorage()
     note(.installedSnapshot(index: commit))
     serveReads()

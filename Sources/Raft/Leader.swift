@@ -50,7 +50,7 @@ extension Raft {
     role = .leader(leader)
   }
 
-  private var others: some Sequence<Int> { (0..<count).lazy.filter { [id] in $0 != id } }
+  var others: some Sequence<Int> { (0..<count).lazy.filter { [id] in $0 != id } }
 
   mutating func becomeLeader(_ candidate: Candidate) {
     var logged = executed
@@ -76,7 +76,7 @@ extension Raft {
     proceedAsLeader()
   }
 
-  private mutating func append(_ entry: Entry) {
+  mutating func append(_ entry: Entry) {
     log.append(entry)
     persist(.entries(after: log.last.index - 1, [entry]))
   }
@@ -137,7 +137,13 @@ extension Raft {
       return nil
     }
     guard let lastRound = leader.lastRound else { return .zero }
-    return isAwaited && (leader.isHurried || isComplete(leader)) ? .zero : lastRound + options.window
+    guard isAwaited else { return lastRound + options.heartbeat }
+    if leader.isHurried { return .zero }
+    // Without a window, about four rounds are in flight at most. So an overloaded network gets larger batches.
+    guard options.window > .zero else {
+      return lastRound + min(contact.roundTrip.estimate / 4, options.heartbeat)
+    }
+    return isComplete(leader) ? .zero : lastRound + options.window
   }
 
   /// Whether somebody waits for something that the next round carries.
@@ -193,6 +199,7 @@ extension Raft {
         let progress = leader.progress[node]
         return progress.isUnresponsive(at: now, probeInterval: probeInterval)
           || progress.match == commit && progress.toldCommit == commit && progress.confirmedRead == nil
+            && readmission(of: node, by: leader) == nil
       }
   }
 
@@ -249,6 +256,7 @@ extension Raft {
       previous: previous, entries: entries, commit: commit, stamp: leader.lastStamp, grant: grant,
       confirmedRead: confirmedRead, isQuiet: isQuiet)
     append.hasLostLog = progress.hasLostLog
+    append.readmits = readmission(of: node, by: leader)
     send(.append(append), to: node)
   }
 
@@ -269,14 +277,20 @@ extension Raft {
     // A correct follower echoes only stamps that were sent, and forwards only its own commands.
     guard report.echo <= leader.lastStamp, report.batch.map({ $0.origin == sender }) ?? true else { return }
     var progress = leader.progress[sender]
-    // A learner may have said more before it lost what it had.
-    guard !progress.isLearner || report.stamp >= progress.stamp else { return }
+    guard !progress.isOutdated(report) else { return }
+    if let process = report.rejoin, process != progress.rejoining?.process {
+      beginReadmission(of: process, &progress, stamp: leader.lastStamp)
+    }
     progress.lastReport = now
     progress.hasLostLog = !report.isLearner && (progress.hasLostLog || progress.showsLostLog(report))
     progress.isLearner = report.isLearner || progress.hasLostLog
-    if progress.isLearner { learners.insert(sender) }
+    if progress.isLearner {
+      learners.insert(sender)
+    } else if progress.rejoining != nil {
+      learners.remove(sender)
+    }
     if case .matches(let index) = report.outcome {
-      if index > progress.match { progress.matchedBy = (report.stamp, report.echo) }
+      if index > progress.match { progress.matchedBy = (report.stamp, report.echo, leader.lastStamp) }
       if report.echo > progress.echo ?? 0 {
         contact.roundTrip.add(sent: Self.instant(ofStamp: report.echo), held: options.window / 2, at: now)
       }

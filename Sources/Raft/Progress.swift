@@ -14,8 +14,8 @@ struct Progress {
   var state = State.replicating
   /// The last index at which the follower's durable log is known to agree.
   var match = 0
-  /// The stamps of the report that last raised ``match``.
-  var matchedBy: (stamp: Int, echo: Int)?
+  /// The stamps of the report that last raised ``match``, and the leader's stamp when it arrived.
+  var matchedBy: (stamp: Int, echo: Int, arrival: Int)?
   /// The index of the next entry to send.
   var next: Int
   /// The last index of each append that is not answered.
@@ -38,6 +38,7 @@ struct Progress {
   /// The greatest number of a read request that was noted.
   var notedRead = 0
   var isLearner = false
+  var rejoining: Rejoining?
   /// Whether the follower has lost its log and does not know that yet.
   var hasLostLog = false
   /// Whether all clients of the follower wait for what it has asked for.

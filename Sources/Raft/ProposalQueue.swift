@@ -4,12 +4,14 @@
 /// is sent until it is executed.
 struct ProposalQueue {
   /// The number of the first command of this process.
-  let session: Int
+  private(set) var session: Int
   /// Commands that have a number, from `firstNumber` on, with the host's tokens.
   private var numbered: [(token: Int, command: RaftCommand)] = []
   private var firstNumber: Int
   /// Commands that nobody has seen yet.
-  private var waiting: [(token: Int, command: RaftCommand)] = []
+  private var waiting: ArraySlice<(token: Int, command: RaftCommand)> = []
+  /// The number of those commands with each token.
+  private var waitingTokens: [Int: Int] = [:]
   /// The number of numbered commands in this node's log, from the first on. They need no sending.
   private var loggedCount = 0
   private(set) var byteCount = 0
@@ -26,14 +28,37 @@ struct ProposalQueue {
 
   mutating func add(_ command: RaftCommand, token: Int) {
     waiting.append((token, command))
+    waitingTokens[token, default: 0] += 1
     byteCount += command.count
   }
 
   /// Removes a command that nobody has seen. Returns false if it may be executed.
   mutating func withdraw(_ token: Int) -> Bool {
-    guard let index = waiting.firstIndex(where: { $0.token == token }) else { return false }
-    byteCount -= waiting.remove(at: index).command.count
+    guard waitingTokens[token] != nil, let index = waiting.firstIndex(where: { $0.token == token }) else {
+      return false
+    }
+    byteCount -=
+      (index == waiting.startIndex ? waiting.removeFirst() : waiting.remove(at: index)).command.count
+    noteRemoved(token)
     return true
+  }
+
+  private mutating func noteRemoved(_ token: Int) {
+    waitingTokens[token] = waitingTokens[token].flatMap { $0 > 1 ? $0 - 1 : nil }
+    // A slice keeps the elements before its start alive.
+    if waiting.startIndex > waiting.count { waiting = ArraySlice(Array(waiting)) }
+  }
+
+  /// Whether so few commands are on their way to the leader that the next report may carry them again.
+  var isCheapToRepeat: Bool { numbered.count - loggedCount < 8 }
+
+  /// Starts a new session if an earlier process has executed a higher number than this one has used. That happens after
+  /// a reboot with a lost disk. The commands with lower numbers can no longer be executed, so they get new ones.
+  mutating func continueNumbering(after executed: Int) {
+    guard executed >= firstNumber + numbered.count else { return }
+    session += executed + (1 << 32)
+    firstNumber = session
+    loggedCount = 0
   }
 
   /// The first commands that are not in the log, numbered: as many as weigh at most `limit` bytes, and at least one;
@@ -42,13 +67,16 @@ struct ProposalQueue {
     guard hasUnlogged else { return nil }
     var (end, weight) = (loggedCount, 0)
     while end < numbered.count + waiting.count {
-      weight += (end < numbered.count ? numbered[end] : waiting[end - numbered.count]).command.count + 1
+      weight +=
+        (end < numbered.count ? numbered[end] : waiting[waiting.startIndex + end - numbered.count]).command
+        .count + 1
       if weight > limit, end > loggedCount { break }
       end += 1
     }
     let taken = max(0, end - numbered.count)
     numbered.append(contentsOf: waiting.prefix(taken))
     waiting.removeFirst(taken)
+    for (token, _) in numbered.suffix(taken) { noteRemoved(token) }
     return Batch(
       origin: origin, session: session, first: firstNumber + loggedCount,
       commands: numbered[loggedCount..<end].map(\.command))

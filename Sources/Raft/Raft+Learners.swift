@@ -4,13 +4,23 @@ import EddyTiming
 ///
 /// A learner cannot ask for votes, which is how other nodes find a silent leader. So a learner whose clients wait sends a
 /// report to all nodes. The leader answers it. If the learner has to ask again, the followers check on their leader.
+///
+/// **Readmission.** When the leader first hears from a learner's process, it appends an empty entry, the barrier. The learner
+/// may vote again when the barrier is committed and *every* node has it. Then:
+/// - The learner has all entries that it may have acknowledged before.
+/// - No node was in a later term after the loss, so no candidate has counted a forgotten vote. A vote that is still in the
+///   network names a log without the barrier, and no longer counts.
+///
+/// A majority would not be enough: the candidate with the forgotten vote could be among the other nodes.
 extension Raft {
   /// The time for which a follower remembers that a learner has asked for the leader, in probe intervals.
   private static let searchMemory = 12
 
-  /// The time at which this learner asks all nodes for the leader; nil if it knows one, or no client waits.
+  /// The time at which this learner asks all nodes for the leader; nil if it knows one, or needs none.
   var searchTime: Instant? {
-    guard isLearner, contact.leader == nil, canHaveLeader, queue.hasUnlogged || reads.isWaiting else {
+    guard isLearner, contact.leader == nil,
+      options.readmitsLearners && count > 1 || canHaveLeader && (queue.hasUnlogged || reads.isWaiting)
+    else {
       return nil
     }
     return contact.search.map { $0.latest + probeInterval(afterSilence: $0.latest - $0.first) } ?? .zero
@@ -52,12 +62,58 @@ extension Raft {
   }
 }
 
+// MARK: - Readmission
+
+extension Raft {
+  /// What identifies this process while it waits for its vote.
+  var rejoin: Int? { isLearner && options.readmitsLearners ? startStamp : nil }
+
+  /// Forgets the follower's previous process, whose clock may have been another one, and appends the barrier.
+  mutating func beginReadmission(of process: Int, _ progress: inout Progress, stamp: Int) {
+    let previous = progress
+    progress = Progress(next: previous.next, at: now)
+    progress.grantedUntil = previous.grantedUntil
+    append(Entry(term: term))
+    progress.rejoining = .init(process: process, barrier: log.last.index, since: stamp)
+  }
+
+  /// The process of a learner that may vote again; nil for any other node.
+  func readmission(of node: Int, by leader: Leader) -> Int? {
+    guard leader.progress[node].isLearner, let rejoining = leader.progress[node].rejoining,
+      commit >= rejoining.barrier,
+      others.allSatisfy({ leader.progress[$0].match >= rejoining.barrier })
+    else { return nil }
+    return rejoining.process
+  }
+
+  /// Stores everything. The node may have voted in this term, so it must not vote for anybody but its leader.
+  mutating func becomeVoter(under leader: Int) {
+    learners = []
+    vote = leader
+    rewriteStorage()
+  }
+}
+
 extension Progress {
+  struct Rejoining {
+    let process: Int
+    /// The index of the entry that all nodes must have.
+    let barrier: Int
+    /// The leader's last stamp before it heard of this process. No earlier process has seen a later one.
+    let since: Int
+  }
+
+  /// Whether a report may be from before the follower lost its log.
+  func isOutdated(_ report: RaftMessage.Report) -> Bool {
+    if let rejoining { return report.rejoin != rejoining.process && report.echo <= rejoining.since }
+    return isLearner && report.rejoin == nil && report.stamp < stamp
+  }
+
   /// Whether a report shows that the follower has lost its log: it lacks an entry that an earlier report confirmed.
   ///
-  /// Both clocks must show that the report is the later one. The follower's clock may have gone back at a reboot.
+  /// The follower's clock may have gone back at a reboot, so it alone cannot show that the report is the later one.
   func showsLostLog(_ report: RaftMessage.Report) -> Bool {
     guard case .differs(let index, _) = report.outcome, index <= match, let matchedBy else { return false }
-    return report.stamp > matchedBy.stamp && report.echo >= matchedBy.echo
+    return report.echo > matchedBy.arrival || report.stamp > matchedBy.stamp && report.echo >= matchedBy.echo
   }
 }

@@ -52,6 +52,11 @@ extension Raft {
     advance(to: now)
   }
 
+  /// Whether the leader has yet to ask its successor to be elected.
+  package var isTransferring: Bool {
+    if case .leader(let leader) = role { leader.transfer != nil } else { false }
+  }
+
   /// Asks the target of a transfer to be elected as soon as its log is complete.
   mutating func continueTransfer() {
     guard case .leader(let leader) = role, let transfer = leader.transfer else { return }

@@ -28,13 +28,13 @@ extension Raft {
 
   /// Asks the host to replace everything stored by the snapshot, the vote, and the entries that are kept.
   mutating func rewriteStorage() {
-    guard let snapshot, !isLearner else { return }
+    guard !isLearner else { return }
     durability.write(keeping: log.last.index, lastIndex: log.last.index)
-    directives.append(
-      .rewrite([
-        .snapshot(snapshot, base: log.base), .vote(term: term, candidate: vote),
-        .entries(after: log.base.index, log.entries(from: log.base.index + 1, limit: .max)),
-      ]))
+    let records: [RaftRecord?] = [
+      snapshot.map { .snapshot($0, base: log.base) }, .vote(term: term, candidate: vote),
+      .entries(after: log.base.index, log.entries(from: log.base.index + 1, limit: .max)),
+    ]
+    directives.append(.rewrite(records.compactMap(\.self)))
   }
 }
 

@@ -320,6 +320,7 @@ extension Raft {
 
   private mutating func execute(_ batch: Batch, at index: Int) {
     guard let new = executed.take(batch) else { return }
+    if new.origin == id { queue.continueNumbering(after: new.last) }
     let isOwn = new.origin == id && new.session == queue.session
     let tokens = isOwn ? queue.complete(through: new.last) : nil
     if isOwn { activity.isComplete = false }

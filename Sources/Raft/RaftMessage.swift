@@ -66,6 +66,8 @@ public struct RaftMessage: Hashable, Sendable {
     public var isQuiet: Bool
     /// Whether the receiver has lost entries that it had reported as stored, so that it must become a learner.
     public var hasLostLog = false
+    /// The ``Report/rejoin`` of a learner that may vote again.
+    package var readmits: Int?
 
     public init(
       previous: Position, entries: [Entry], commit: Int, stamp: Int, grant: Int?, confirmedRead: Int?,
@@ -111,6 +113,8 @@ public struct RaftMessage: Hashable, Sendable {
     public var isActive: Bool
     /// Whether the follower has lost its vote, so that its answers do not count for a majority.
     public var isLearner: Bool
+    /// Identifies the process of a learner that wants its vote back.
+    package var rejoin: Int?
 
     public init(
       outcome: Outcome, echo: Int, stamp: Int, batch: Batch?, isComplete: Bool, read: Int, isActive: Bool,

@@ -1,7 +1,7 @@
 /// Options of the protocol. All nodes of a cluster have the same ones: the leases rely on it.
 public struct RaftOptions: Sendable {
   /// The least time between two rounds of a leader, unless all known clients wait. A longer window saves
-  /// messages, and commands wait longer.
+  /// messages, and commands wait longer. With zero, commands wait only while a round has just left.
   public var window = Duration.milliseconds(200)
   /// The time for which a node that has heard the leader does not vote for another. With a longer lease, a
   /// leader survives more lost messages, and a dead leader is replaced later.
@@ -39,7 +39,14 @@ public struct RaftOptions: Sendable {
   /// Whether an idle leader stops sending messages; see ``activityMemory``.
   package var fallsSilent = true
 
+  /// Whether a learner gets its vote back when that is safe. The host must remember `hasLostItsVote` until the next `rewrite`.
+  package var readmitsLearners = false
+  /// The time between two rounds without commands; nil for the longest time that keeps the leases alive.
+  package var fixedHeartbeat: Duration?
+
   public init() {}
+
+  var heartbeat: Duration { fixedHeartbeat ?? max(window, min(electionLease * 2 / 5, readLease / 3)) }
 
   /// Whether so many bytes of commands are a good part of a message: too many to send again without need.
   func isLong(_ byteCount: Int) -> Bool { byteCount > messageLimit / 4 }
