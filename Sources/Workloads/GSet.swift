@@ -10,13 +10,17 @@ public final class GSet: Handler, GossipingHandler {
   var gossip: Gossip { elements.gossip }
 
   /// The default time between two rounds of gossip.
-  public static let defaultWindow = Duration.milliseconds(400)
+  public static let defaultWindow = Broadcast.Options().window
 
   /// - Parameters:
   ///   - window: The time between two rounds of gossip.
   ///   - acknowledgement: The condition for the acknowledgement of an add.
-  public init(window: Duration = defaultWindow, acknowledgement: Acknowledgement = .local) {
-    elements = SharedValues(.init(window: window), acknowledgement: acknowledgement, type: "add_ok")
+  public convenience init(window: Duration = defaultWindow, acknowledgement: Acknowledgement = .local) {
+    self.init(gossip: .init(window: window), acknowledgement: acknowledgement)
+  }
+
+  package init(gossip: Gossip.Options, acknowledgement: Acknowledgement) {
+    elements = SharedValues(gossip, workload: "g-set", acknowledgement: acknowledgement, type: "add_ok")
   }
 
   public func start(on node: Node) { elements.start(on: node) }

@@ -12,21 +12,19 @@ package struct BroadcastFlags: WorkloadFlags {
   /// The default of `--window` with `--direct`: there gossip only repairs what is lost.
   private static let directWindow = Duration.milliseconds(2_000)
 
+  /// With `--simple`, a value waits at both of its hops.
+  private static let simpleWindow = Duration.milliseconds(80)
+
   private static let window = NodeFlag.milliseconds(
     "window", standard: nil,
     help: """
-      Time between gossip rounds, in milliseconds. The default interval is \
-      \(Int(standard.window / .milliseconds(1))), or \(Int(directWindow / .milliseconds(1))) with --direct. \
-      Without faults, a new value waits at most one gossip interval, and then reaches all nodes in two \
-      network hops (four hops in a cluster of more than 64 nodes). Gossip costs at most two messages per \
-      node in each --window interval.
+      \(GossipFlags.windowHelp) The default is \(Int(standard.window / .milliseconds(1))), \
+      \(Int(directWindow / .milliseconds(1))) with --direct, or \(Int(simpleWindow / .milliseconds(1))) with --simple.
       """)
   private static let direct = NodeFlag(
     "direct", "", .none,
     help: """
-      Send each value directly to all nodes. With --direct, a value reaches every node in one network hop, \
-      at a cost of one message per node. If a message that --direct sends is lost, the periodic gossip \
-      delivers the value later.
+      Also send each value to all nodes at once. That takes one network hop, and one message per node.
       """)
   private static let topology = NodeFlag(
     "topology", "tree", .choice(Broadcast.Options.Topology.allCases.map(\.rawValue)),
@@ -36,20 +34,46 @@ package struct BroadcastFlags: WorkloadFlags {
       more than 64 nodes. given: the shortest paths in the topology that the nodes receive.
       """)
 
-  package static let flags = [window, direct, topology, AcknowledgementFlag.flag]
+  private static let simple = NodeFlag(
+    "simple", "", .none,
+    help: """
+      Run SimpleBroadcast.swift, a short solution for learners. It takes only integers, depends on the first \
+      node, and does not survive restarts.
+      """)
+
+  package static let flags = [
+    window, GossipFlags.retransmit, direct, topology, AcknowledgementFlag.flag, simple,
+  ]
 
   private let options: Broadcast.Options
+  private let gossip: Gossip.Options
+  private let isSimple: Bool
 
-  package init(_ values: FlagValues) {
+  package init(_ values: FlagValues) throws(FlagError) {
+    isSimple = values.isOn(Self.simple)
+    if isSimple, let flag = [Self.direct, Self.topology, AcknowledgementFlag.flag].first(where: values.isOn) {
+      throw FlagError("--simple does not support --\(flag.name)")
+    }
     let isDirect = values.isOn(Self.direct)
+    let window = isSimple ? Self.simpleWindow : isDirect ? Self.directWindow : Self.standard.window
+    gossip = GossipFlags.options(values, window: Self.window, standard: window)
     options = Broadcast.Options(
-      window: values.duration(Self.window) ?? (isDirect ? Self.directWindow : Self.standard.window),
+      window: gossip.window,
       topology: values[Self.topology].flatMap(Broadcast.Options.Topology.init(rawValue:)) ?? .relay,
       acknowledgement: AcknowledgementFlag.value(values), isDirect: isDirect)
   }
 
-  package var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, options.acknowledgement) }
-  package func makeHandler() -> any Handler { Broadcast(options) }
+  package var promise: NodePromise {
+    guard isSimple else { return AcknowledgementFlag.promise(Self.workload, options.acknowledgement) }
+    var promise = NodePromise(lossWhenKilled: "With --simple, a node that restarts loses all of its values.")
+    promise.isMinimal = true
+    return promise
+  }
+
+  package func makeHandler() -> any Handler {
+    guard isSimple else { return Broadcast(options, gossip: gossip) }
+    return SimpleBroadcast(flushInterval: gossip.window, retransmitInterval: gossip.tick)
+  }
 }
 
 /// The flags of `eddy-node g-set`.
@@ -58,17 +82,17 @@ package struct GSetFlags: WorkloadFlags {
   package static let abstract = "Run a grow-only set."
   package static let example = "--ack replicated"
 
-  private static let window = NodeFlag.window(GSet.defaultWindow)
-  package static let flags = [window, AcknowledgementFlag.flag]
+  private static let window = GossipFlags.window(GSet.defaultWindow)
+  package static let flags = [window, GossipFlags.retransmit, AcknowledgementFlag.flag]
 
-  private let window: Duration
+  private let gossip: Gossip.Options
   private let acknowledgement: Acknowledgement
 
   package init(_ values: FlagValues) {
-    window = values.duration(Self.window) ?? GSet.defaultWindow
+    gossip = GossipFlags.options(values, window: Self.window, standard: GSet.defaultWindow)
     acknowledgement = AcknowledgementFlag.value(values)
   }
 
   package var promise: NodePromise { AcknowledgementFlag.promise(Self.workload, acknowledgement) }
-  package func makeHandler() -> any Handler { GSet(window: window, acknowledgement: acknowledgement) }
+  package func makeHandler() -> any Handler { GSet(gossip: gossip, acknowledgement: acknowledgement) }
 }

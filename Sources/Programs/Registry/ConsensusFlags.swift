@@ -40,25 +40,31 @@ struct ConsensusFlags {
   private static let window = NodeFlag.milliseconds(
     "window", standard: standard.window,
     help: """
-      Minimum time between the leader's replication rounds, in milliseconds. If every recently active client \
-      is waiting for a reply, the Raft leader replicates without waiting for --window.
+      Time to batch operations into one replication round, in milliseconds. A round starts early if all \
+      active clients are waiting.
       """)
   private static let patience = NodeFlag.milliseconds(
     "patience", standard: standard.patience,
     help:
       """
-      Time to wait for a leader to accept a request, in milliseconds. If no leader accepts a request within \
-      --patience, the request fails with error 11 (temporarily unavailable).
+      Time to wait for a leader to accept a request, in milliseconds. The request then fails with error 11.
       """
   )
-  static let flags = [window, patience]
+  private static let rejoin = NodeFlag(
+    "rejoin", "", .none,
+    help: """
+      The node was a member of this cluster before. If its data directory is empty, it does not vote until it \
+      has caught up. Use this after replacing a disk.
+      """)
+  static let flags = [window, patience, rejoin]
 
-  let options: ConsensusOptions
+  private(set) var options: ConsensusOptions
 
   init(_ values: FlagValues) {
     options = ConsensusOptions(
       window: values.duration(Self.window) ?? Self.standard.window,
       patience: values.duration(Self.patience) ?? Self.standard.patience)
+    options.rejoins = values.isOn(Self.rejoin)
   }
 
   func promise(_ workload: String, consistencyModel: String? = nil) -> NodePromise {

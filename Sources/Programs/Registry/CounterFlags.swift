@@ -36,21 +36,21 @@ struct CounterFlags {
   private static let flush = NodeFlag.milliseconds(
     "flush", standard: standard.flush,
     help: """
-      Maximum time to batch adds into one write, in milliseconds. If every recently active client is waiting \
-      for a reply, the node writes its batch without waiting for --flush.
+      Maximum time to batch adds into one write, in milliseconds. A batch is written early if all active \
+      clients are waiting.
       """)
-  private static let window = NodeFlag.window(standard.window)
-  static let flags = [flush, window]
+  private static let window = GossipFlags.window(standard.window)
+  static let flags = [flush, window, GossipFlags.retransmit]
 
   private let flush: Duration
-  private let window: Duration
+  private let gossip: Gossip.Options
 
   init(_ values: FlagValues) {
     flush = values.duration(Self.flush) ?? Self.standard.flush
-    window = values.duration(Self.window) ?? Self.standard.window
+    gossip = GossipFlags.options(values, window: Self.window, standard: Self.standard.window)
   }
 
   func makeCounter(growsOnly: Bool) -> Counter {
-    Counter(.init(growsOnly: growsOnly, flush: flush, window: window))
+    Counter(.init(growsOnly: growsOnly, flush: flush, window: gossip.window), gossip: gossip)
   }
 }

@@ -14,7 +14,7 @@ package protocol WorkloadFlags: Sendable {
   /// The flags; none by default.
   static var flags: [NodeFlag] { get }
   /// Takes values of ``flags``.
-  init(_ values: FlagValues)
+  init(_ values: FlagValues) throws(FlagError)
   /// The promise of nodes with these flags; by default they survive every fault.
   var promise: NodePromise { get }
   /// The handler of a node with these flags.
@@ -49,7 +49,7 @@ package enum HandlerRegistry {
   /// Throws the reason if the arguments are refused.
   package static func flags(_ name: String, arguments: [String]) throws(FlagError) -> (any WorkloadFlags)? {
     guard let type = all.first(where: { $0.workload == name }) else { return nil }
-    return type.init(try FlagValues(arguments, of: type.flags))
+    return try type.init(FlagValues(arguments, of: type.flags))
   }
 
   /// A function that makes the handler of a node, from a workload's name and arguments; nil if no workload

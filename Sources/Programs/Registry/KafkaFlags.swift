@@ -15,15 +15,16 @@ package struct KafkaFlags: WorkloadFlags {
   private static let window = NodeFlag.milliseconds(
     "window", standard: Kafka.Options().window, atMost: 10_000,
     help: """
-      Maximum time to batch records into one write, in milliseconds. If every recently active client is \
-      waiting for a reply, the node writes its batch without waiting for --window.
+      Maximum time to batch records into one write, in milliseconds. A batch is written early if all active \
+      clients are waiting. Without this flag, so is the first record after a pause.
       """)
   package static let flags = [window]
 
-  private let options: Kafka.Options
+  private var options: Kafka.Options
 
   package init(_ values: FlagValues) {
     options = values.duration(Self.window).map { Kafka.Options(window: $0) } ?? Kafka.Options()
+    options.countsFromLastBatch = !values.isOn(Self.window)
   }
 
   package func makeHandler() -> any Handler { Kafka(options) }

@@ -45,17 +45,6 @@ package struct NodeFlag: Sendable {
       standard: standard.map { "\(Int($0 / .milliseconds(1)))" }, help: help)
   }
 
-  /// The time between two rounds of gossip.
-  static func window(_ standard: Duration) -> NodeFlag {
-    milliseconds(
-      "window", standard: standard,
-      help: """
-        Time between gossip rounds, in milliseconds. Without faults, a new value waits at most one gossip \
-        interval, and then reaches all nodes in two network hops (four hops in a cluster of more than 64 \
-        nodes). Gossip costs at most two messages per node in each --window interval.
-        """)
-  }
-
   /// The flag as the help has it, such as `--window <ms>`.
   package var usage: String { "--\(name)" + (valueName.isEmpty ? "" : " <\(valueName)>") }
 
@@ -119,7 +108,7 @@ package struct FlagValues: Sendable {
   /// The text given for a flag, or else its default.
   package subscript(flag: NodeFlag) -> String? { texts[flag.name] ?? flag.standard }
 
-  /// Whether a flag without a value is given.
+  /// Whether a flag is given.
   package func isOn(_ flag: NodeFlag) -> Bool { texts[flag.name] != nil }
 
   /// A time; nil if it is not given and has no default.

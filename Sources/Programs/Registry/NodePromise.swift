@@ -19,6 +19,9 @@ package struct NodePromise: Sendable, Equatable {
   /// Whether an acknowledgement waits for a second node, so that a node that is left alone gives none.
   package var waitsForReplica = false
 
+  /// Whether nodes do only what the challenges ask: no long values, lasting faults or restarts.
+  package var isMinimal = false
+
   /// Whether nodes get disks in every run that kills them.
   package var needsDiskWhenKilled: Bool { isDurable && !isDiskOptional }
 

@@ -7,12 +7,14 @@ package struct TxnRegisterFlags: WorkloadFlags {
   package static let abstract = "Run register transactions that stay available during network partitions."
   package static let example = "--window 100"
 
-  private static let window = NodeFlag.window(TxnRegister.defaultWindow)
-  package static let flags = [window]
+  private static let window = GossipFlags.window(TxnRegister.defaultWindow)
+  package static let flags = [window, GossipFlags.retransmit]
 
-  private let window: Duration
+  private let gossip: Gossip.Options
 
-  package init(_ values: FlagValues) { window = values.duration(Self.window) ?? TxnRegister.defaultWindow }
+  package init(_ values: FlagValues) {
+    gossip = GossipFlags.options(values, window: Self.window, standard: TxnRegister.defaultWindow)
+  }
 
   /// A write in memory may be lost with its node, which read-atomic allows. A stronger model is not possible
   /// while every node answers during a partition.
@@ -22,5 +24,5 @@ package struct TxnRegisterFlags: WorkloadFlags {
     return promise
   }
 
-  package func makeHandler() -> any Handler { TxnRegister(window: window) }
+  package func makeHandler() -> any Handler { TxnRegister(gossip: gossip) }
 }

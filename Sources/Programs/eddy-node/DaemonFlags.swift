@@ -10,23 +10,20 @@ enum DaemonFlags {
   private static let seed = NodeFlag(
     "seed", "seed", .unsigned,
     help: """
-      Seed for the node's random number generator. Without --seed, the node gets a random seed from Linux. \
-      Give each node of a cluster a different seed.
+      Seed for the node's random numbers; random by default. Each node of a cluster needs a different seed.
       """)
   private static let maxLine = NodeFlag(
     "max-line", "bytes", .integer(1...Int.max, "positive"),
     standard: "\(Daemon.Options.defaultMaximumLineLength)",
     help: """
-      Maximum length of an input line, in bytes. The node drops and logs any input line above the maximum \
-      length.
+      Maximum length of an input line, in bytes. Longer lines are logged and dropped.
       """)
-  private static let dataDir = NodeFlag(
+  static let dataDir = NodeFlag(
     "data-dir", "directory", .text,
     help: """
-      Directory for data that must survive a crash. Only broadcast, g-set, txn-rw-register, lin-kv and \
-      txn-list-append use a data directory. The node creates the data directory if it is missing. To give \
-      each node its own directory, put {node} in the path, which stands for the node's name. Under 'eddy \
-      test' and 'eddy simulate --bin', '--data-dir {dir}' gives each node a new directory.
+      Directory for data that must survive a crash, in broadcast, g-set, txn-rw-register, lin-kv and \
+      txn-list-append. It is created if necessary. {node} in the path stands for the node's name. Under \
+      eddy, use '--data-dir {dir}'.
       """)
 
   static let all = [logLevel, seed, maxLine, dataDir]

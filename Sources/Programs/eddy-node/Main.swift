@@ -8,26 +8,45 @@ import EddyRegistry
 enum Main {
   static func main() {
     let arguments = CommandLine.arguments.dropFirst()
+    if arguments.isEmpty, !System.isInputTerminal { return runWithoutWorkload([]) }
     guard let text = Manual.answer(Array(arguments)) else { return run(arguments) }
     print(text)
   }
 
   /// Runs a workload until standard input ends or a signal ends the process.
   private static func run(_ arguments: ArraySlice<String>) {
+    if arguments.first?.hasPrefix("--") == true { return runWithoutWorkload(arguments) }
     guard let name = arguments.first, let workload = HandlerRegistry.all.first(where: { $0.workload == name })
     else {
       refuse(FlagError("Unexpected argument '\(arguments.first ?? "")'"), nil)
     }
     do throws(FlagError) {
       let values = try FlagValues(arguments.dropFirst(), of: workload.flags + DaemonFlags.all)
-      let flags = workload.init(values)
+      let flags = try workload.init(values)
       let options = DaemonFlags.options(values)
       if options.dataDirectory != nil, !flags.promise.isDurable {
-        throw FlagError("--data-dir is not supported: \(name) nodes store nothing on disk")
+        throw FlagError(
+          "--data-dir is not supported: \(name)\(flags.promise.isMinimal ? " --simple" : "") nodes store nothing on disk"
+        )
       }
       Daemon.run(flags.makeHandler(), options: options)
     } catch {
       refuse(error, workload)
+    }
+  }
+
+  private static func runWithoutWorkload(_ arguments: ArraySlice<String>) {
+    do throws(FlagError) {
+      let needWorkload = HandlerRegistry.all.flatMap { $0.flags } + [DaemonFlags.dataDir]
+      let names = arguments.map { $0.prefix { $0 != "=" } }
+      if let flag = needWorkload.first(where: { names.contains("--\($0.name)") }) {
+        throw FlagError(
+          "--\(flag.name) requires a workload. Put its name first, as in '-- WORKLOAD --\(flag.name)'")
+      }
+      Daemon.run(
+        DetectedWorkload(), options: DaemonFlags.options(try FlagValues(arguments, of: DaemonFlags.all)))
+    } catch {
+      refuse(error, nil)
     }
   }
 

@@ -7,10 +7,11 @@ enum Manual {
   private static let abstract =
     "Run one cluster node that speaks Maelstrom's protocol on standard input and output."
   private static let example = """
-    Each workload is a subcommand. To run a cluster of five nodes:
+    Each workload is a subcommand. Without one, the first message selects it, except
+    for g-set and txn-list-append. To run a cluster of five nodes:
 
       eddy test -w broadcast --bin eddy-node --node-count 5 -- broadcast
-      maelstrom test -w broadcast --bin eddy-node --node-count 5 -- broadcast
+      maelstrom test -w broadcast --bin eddy-node --node-count 5
     """
   private static let general = [("--version", "Show the version."), ("-h, --help", "Show help information.")]
 
@@ -29,7 +30,7 @@ enum Manual {
   }
 
   static func usage(_ workload: (any WorkloadFlags.Type)?) -> String {
-    guard let workload else { return "Usage: eddy-node <subcommand>" }
+    guard let workload else { return "Usage: eddy-node [<subcommand>]" }
     let flags = (workload.flags + DaemonFlags.all).map { "[\($0.usage)]" }
     return "Usage: eddy-node \(workload.workload) \(flags.joined(separator: " "))"
   }

@@ -29,7 +29,7 @@ public final class Broadcast: Handler, GossipingHandler {
 
     /// Options; the default window meets challenge 3d.
     public init(
-      window: Duration = .milliseconds(400), topology: Topology = .relay,
+      window: Duration = .milliseconds(175), topology: Topology = .relay,
       acknowledgement: Acknowledgement = .local, isDirect: Bool = false
     ) {
       self.window = window
@@ -44,11 +44,16 @@ public final class Broadcast: Handler, GossipingHandler {
   var gossip: Gossip { values.gossip }
 
   /// A node before its `init`.
-  public init(_ options: Options = Options()) {
+  public convenience init(_ options: Options = Options()) {
+    self.init(options, gossip: .init(window: options.window))
+  }
+
+  package init(_ options: Options, gossip: Gossip.Options) {
     self.options = options
-    var gossip = Gossip.Options(window: options.window)
+    var gossip = gossip
     gossip.isDirect = options.isDirect
-    values = SharedValues(gossip, acknowledgement: options.acknowledgement, type: "broadcast_ok")
+    values = SharedValues(
+      gossip, workload: "broadcast", acknowledgement: options.acknowledgement, type: "broadcast_ok")
   }
 
   public func start(on node: Node) { values.start(on: node) }

@@ -1,73 +1,84 @@
 import EddyNode
-import EddyRaft
 
 /// Executes a request with the fields `client` and `seq` only once, even if its client retries it on another node.
 ///
-/// Such a request becomes the command `["once", client, seq, command]`. Each client's last `seq` is part of the replicated
-/// state. Its outcome is not, so a node that has only a snapshot answers a retry with an indefinite error.
+/// Each client's last `seq` is part of the replicated state, and so is the order in which the clients were last active. The
+/// outcome is not, so a node that lacks it answers a retry with an indefinite error.
 struct ClientSessions {
   struct Ticket {
     let client: String
     let sequence: Int
   }
 
-  private var latest: [String: (sequence: Int, outcome: Outcome?)] = [:]
-
-  private static let commandPrefix = Array(#"["once","#.utf8)
-  private static let snapshotPrefix = Array(#"{"clients":"#.utf8)
-
-  static func ticket(of request: Message) -> Ticket? {
-    guard request.contains("seq"), let client = try? request.string("client"),
-      let sequence = try? request.integer("seq")
-    else { return nil }
-    return Ticket(client: client, sequence: sequence)
+  private struct Session {
+    var sequence: Int
+    var outcome: Outcome?
+    /// The value of ``clock`` at the client's last request.
+    var lastUsed: Int
   }
 
-  static func wrap(_ command: RaftCommand, with ticket: Ticket?) -> RaftCommand {
-    guard let ticket else { return command }
-    return commandPrefix + "\(RawJSON(string: ticket.client)),\(ticket.sequence),".utf8 + command + "]".utf8
+  /// The number of clients that are remembered at least. All nodes must agree on it.
+  static let capacity = 32_768
+  private static let maximumOutcomeBytes = 64 << 20
+
+  private var sessions: [ByteString: Session] = [:]
+  private var clock = 0
+  private var outcomeBytes = 0
+
+  /// The ticket of a request; nil unless it has both fields. Throws error 12 if one has the wrong type.
+  static func ticket(of request: Message) throws(RPCError) -> Ticket? {
+    guard request.contains("client"), let sequence = try request.optionalInteger("seq") else { return nil }
+    // The prefix tells the client 7 from the client "7".
+    if let number = try? request.integer("client") {
+      return Ticket(client: "\0\(number)", sequence: sequence)
+    }
+    return try request.optionalString("client").map { Ticket(client: $0, sequence: sequence) }
   }
 
-  static func unwrap(_ command: RaftCommand) throws(JSONError) -> (ticket: Ticket?, command: RaftCommand) {
-    guard command.starts(with: commandPrefix) else { return (nil, command) }
-    var reader = JSONReader(command)
-    try reader.beginArray()
-    _ = try String(readingElement: &reader)
-    let ticket = Ticket(
-      client: try String(readingElement: &reader), sequence: try Int(readingElement: &reader))
-    return (ticket, Array(try RawJSON(readingElement: &reader).description.utf8))
+  /// Each client's last ticket, starting with the client that has been silent longest. O(n log n).
+  var tickets: [Ticket] {
+    sessions.sorted { $0.value.lastUsed < $1.value.lastUsed }.map {
+      Ticket(client: $0.key.string, sequence: $0.value.sequence)
+    }
   }
 
   /// Returns the outcome of a request. Calls `execute` unless the request, or a later request of its client, was executed.
   mutating func outcome(of ticket: Ticket, execute: () -> Outcome?) -> Outcome? {
-    if let known = latest[ticket.client], known.sequence >= ticket.sequence {
-      let unknown = RPCError(
-        code: RPCError.Code.crash, text: "the outcome of this retried request is no longer known")
+    if let known = sessions[ByteString(ticket.client)], known.sequence >= ticket.sequence {
+      let unknown = RPCError.crash("the outcome of this retried request is no longer known")
       return (known.sequence == ticket.sequence ? known.outcome : nil) ?? .failure(unknown)
     }
     let outcome = execute()
-    latest[ticket.client] = (ticket.sequence, outcome)
+    record(ticket, outcome)
+    if sessions.count > Self.capacity * 5 / 4 || outcomeBytes > Self.maximumOutcomeBytes { expire() }
     return outcome
   }
 
-  /// A snapshot with the sessions, as `{"clients": {CLIENT: SEQ, …}, "rest": snapshot}`. Without sessions it is unchanged.
-  func added(to snapshot: [UInt8]) -> [UInt8] {
-    guard !latest.isEmpty else { return snapshot }
-    var writer = JSONWriter()
-    writer.object { for client in latest.keys.sorted() { $0.field(key: client, latest[client]?.sequence) } }
-    return Self.snapshotPrefix + writer.bytes + #","rest":"#.utf8 + snapshot + "}".utf8
+  mutating func record(_ ticket: Ticket, _ outcome: Outcome?) {
+    clock += 1
+    let session = Session(sequence: ticket.sequence, outcome: outcome, lastUsed: clock)
+    let previous = sessions.updateValue(session, forKey: ByteString(ticket.client))
+    outcomeBytes += Self.length(of: outcome) - Self.length(of: previous?.outcome)
   }
 
-  /// Replaces the sessions with the sessions of a snapshot. Returns the rest of the snapshot.
-  mutating func restore(from snapshot: [UInt8]) throws(JSONError) -> [UInt8] {
-    latest = [:]
-    guard snapshot.starts(with: Self.snapshotPrefix) else { return snapshot }
-    var reader = JSONReader(snapshot)
-    try reader.beginObject()
-    _ = try reader.nextKey()
-    try reader.beginObject()
-    while let client = try reader.nextKey() { latest[client] = (try Int(reading: &reader), nil) }
-    guard try reader.nextKey() == "rest" else { throw .notAllowed(at: 0) }
-    return Array(try reader.readRaw().description.utf8)
+  /// Drops the oldest sessions and outcomes, many at a time, so that the cost per request is small.
+  private mutating func expire() {
+    // Nodes may have different outcomes, which therefore must not decide when a session ends.
+    let isFull = sessions.count > Self.capacity * 5 / 4
+    for ticket in tickets {
+      let client = ByteString(ticket.client)
+      let ends = isFull && sessions.count > Self.capacity
+      guard ends || outcomeBytes > Self.maximumOutcomeBytes / 2 else { return }
+      outcomeBytes -= Self.length(of: sessions[client]?.outcome.take())
+      if ends { sessions[client] = nil }
+    }
+  }
+
+  private static func length(of outcome: Outcome?) -> Int {
+    switch outcome {
+    case .success(let reply): reply.field?.value.bytes.count ?? 0
+    case .failure(let error): error.text.utf8.count
+    case nil: 0
+    }
   }
 }

@@ -54,10 +54,9 @@ struct CommandBudget {
     return min(length, commandLimit / Self.growth, RaftOptions().messageLimit)
   }
 
-  /// The definite error for a command that cannot travel between nodes; nil if it can.
-  func refusal(of command: RaftCommand) -> RPCError? {
-    guard command.count > commandLimit else { return nil }
-    return line.refusal(of: "the request's command", length: command.count, limit: commandLimit)
+  /// Throws error 12 if a command cannot travel between nodes.
+  func check(_ command: RaftCommand) throws(RPCError) {
+    try Admission.checkLength(command.count, of: "the request's command", limit: commandLimit, in: line)
   }
 
   /// The entry of an append that does not fit a line; nil for all other messages. The engine sends such an entry alone.

@@ -13,43 +13,40 @@ import EddyTiming
 /// may be executed later gets no answer, so that its client records it as indefinite.
 ///
 /// **Long requests.** A command that would not fit a line between nodes is refused with error 12; see ``CommandBudget``.
-/// One of many megabytes is proposed in pieces; see ``SplitCommands``.
+/// One of many megabytes is proposed in pieces; see ``LoggedCommand``.
 /// Results do not travel between nodes: each node executes all commands, and answers its own clients at any length.
 ///
 /// **Restarts.** With a disk the node is the same as before. Without one it has lost its vote, and takes part as a
-/// learner: it forwards commands and has all entries, and counts for no majority.
+/// learner: it forwards commands and has all entries, and counts for no majority. A node with a new disk is a learner
+/// until the leader readmits it.
 ///
 /// **Unreadable data.** A node that cannot read a record of its disk, a committed command or a snapshot stops,
 /// with the reason: if it went on without it, its state would differ from that of the others.
 final class ConsensusHost<Machine: StateMachine>: RaftHandler {
+  private typealias Logged = LoggedCommand<Machine.Command>
+
   private var options: ConsensusOptions
   /// The engine; nil before the start, and once the node has stopped.
   private(set) var raft: Raft?
-  private(set) var machine = Machine()
-  private var split = SplitCommands()
-  private var sessions = ClientSessions()
+  private var replicated = ReplicatedState<Machine>()
+  private var disk: DurableLog?
   private var lab = LabSettings(nil)
   /// Nil for a learner.
   private var stateLines: StateLines?
   private var waiting = WaitingRequests<Machine.Command>()
-  private var groupCommit: GroupCommit
+  private var groupCommit = GroupCommit(memory: .zero)
   private var budget = CommandBudget.unlimited
   private var parts = EntryParts()
   private var indices: [String: Int] = [:]
-  /// Commands of entries that are not known to be committed, as far as they were looked at.
-  private var uncommitted: [Position: [Machine.Command]] = [:]
+  /// The keys that uncommitted entries may change, as far as they were looked at.
+  private var uncommitted: [Position: Set<CanonicalJSON>?] = [:]
   /// The timer for the engine's and the requests' next deadline.
   private var timer: (id: TimerID, deadline: Instant)?
-  /// The number of records written, the number that a requested sync covers, and the number that are durable.
-  private var records = (written: 0, syncing: 0, durable: 0)
+  /// The number of records that the engine has asked to persist.
+  private var recordCount = 0
+  private var isFlushScheduled = false
 
-  /// The time until a full disk is tried again.
-  private let fullDiskDelay = Duration.milliseconds(100)
-
-  init(_ options: ConsensusOptions) {
-    self.options = options
-    groupCommit = GroupCommit(memory: options.window * 4)
-  }
+  init(_ options: ConsensusOptions) { self.options = options }
 
   func start(on node: Node) {
     for (index, name) in node.cluster.enumerated() { indices[name] = index }
@@ -63,22 +60,24 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     lab = LabSettings(node.initMessage)
     lab.apply(to: &raftOptions)
     if let timeout = lab.electionTimeout { options.patience = min(options.patience, timeout * 2) }
+    groupCommit = GroupCommit(memory: raftOptions.window * 4)
     let start: Raft.Start
-    do {
-      start = try recovered(on: node)
+    do throws(RPCError) {
+      let wasMember = node.isRestart || options.rejoins
+      disk = try DurableLog(of: node, workload: Machine.workload)
+      start = try disk?.startRaft(Machine.self, wasMember: wasMember, on: node) ?? (wasMember ? .lost : .new)
     } catch {
-      return stop(node, unreadable: "a record of its disk", error)
+      return node.stopTakingPart("cannot use its data directory: \(error.text)")
     }
-    if case .recovered(let records) = start, !RaftRecord.areWellFormed(records, count: node.cluster.count) {
-      return node.stopTakingPart(
-        "its disk has a record that no node of a cluster of \(node.cluster.count) writes")
+    disk?.didSync = { [unowned self] node in
+      raft?.noteDurable(durableCount, at: node.now)
+      proceed(on: node)
     }
+    raftOptions.readmitsLearners = disk != nil
     raft = Raft(
       id: node.index, count: node.cluster.count, options: raftOptions,
       session: max(1, node.now.nanoseconds / 1000), start: start, at: node.now)
-    if let raft, !raft.isLearner {
-      stateLines = StateLines(raft, includesLog: lab.electionTimeout != nil || node.logLevel == .debug)
-    }
+    beginStateLines(on: node)
     raft?.advance(to: node.now)
     proceed(on: node)
   }
@@ -89,23 +88,23 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
     node.stopTakingPart("cannot read \(what): \(error)")
   }
 
-  /// The engine's start: new, recovered from the disk, or lost.
-  private func recovered(on node: Node) throws -> Raft.Start {
-    guard let storage = node.storage else { return node.isRestart ? .lost : .new }
-    let stored = storage.recovered
-    guard node.isRestart || stored.snapshot != nil || !stored.records.isEmpty else { return .new }
-    return .recovered(
-      try ([stored.snapshot].compactMap { $0 } + stored.records).map(RaftRecord.init(stored:)))
+  private func beginStateLines(on node: Node) {
+    guard let raft, !raft.isLearner else { return }
+    let includesLog = lab.electionTimeout != nil || node.logLevel == .debug
+    stateLines = StateLines(raft, includesLog: includesLog, firstRecord: recordCount)
   }
 
   func stop(on node: Node) {
+    raft?.flush(isComplete: true, at: node.now)
     raft?.transferLeadership(at: node.now)
-    carryOut(on: node)
+    proceed(on: node)
   }
+
+  func isReadyToExit(on node: Node) -> Bool { waiting.isEmpty && raft?.isTransferring != true }
 
   func receive(_ message: Message, on node: Node) throws(RPCError) {
     guard RaftMessage.types.contains(message.type) else {
-      return handle(message, try Machine.Command(request: message), on: node)
+      return try handle(message, Machine.Command(request: message), on: node)
     }
     guard let sender = indices[message.source] else {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
@@ -120,14 +119,14 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 // MARK: - Requests
 
 extension ConsensusHost {
-  private func handle(_ message: Message, _ command: Machine.Command, on node: Node) {
-    let client = message.source
-    groupCommit.hear(client, at: node.now)
+  private func handle(_ message: Message, _ command: Machine.Command, on node: Node) throws(RPCError) {
+    groupCommit.hear(message.source, at: node.now)
     let readability = raft?.readability(at: node.now) ?? .nothing
-    let ticket = command.isReadOnly ? nil : ClientSessions.ticket(of: message)
+    let ticket = command.isReadOnly ? nil : try ClientSessions.ticket(of: message)
     // The leader may read what is committed. A command whose outcome others may still change joins them in the log:
     // it costs no message then, and answering it before them would make it fail more often.
-    let outcome = readability == .nothing || ticket != nil ? nil : machine.outcomeWithoutChange(command)
+    let outcome =
+      readability == .nothing || ticket != nil ? nil : replicated.machine.outcomeWithoutChange(command)
     let mustWait =
       outcome != nil && (readability == .exceptUncommitted || !command.isReadOnly)
       && hasPending(before: command)
@@ -135,16 +134,26 @@ extension ConsensusHost {
       raft?.noteActivity(at: node.now)
       return reply(to: message, outcome, on: node)
     }
-    let encoded = command.isReadOnly ? nil : ClientSessions.wrap(Self.encode(command), with: ticket)
-    if let refusal = encoded.flatMap(budget.refusal) { return node.reject(message, refusal) }
-    var request = WaitingRequests<Machine.Command>.Request(message: message, client: client, command: command)
+    let encoded = command.isReadOnly ? nil : Logged.whole(command, ticket).encoded
+    if let encoded { try budget.check(encoded) }
+    try waiting.admission.checkRoom(on: encoded == nil ? nil : disk)
+    var request = WaitingRequests<Machine.Command>.Request(message: message, command: command)
     if command.isReadOnly { request.read = raft?.requestRead(at: node.now) }
     let token = waiting.add(request, until: node.now + options.patience)
     if let encoded, !propose(encoded, token: token, at: node.now) {
       _ = waiting.remove(token)
       return reply(to: message, .failure(.temporarilyUnavailable("too many requests wait")), on: node)
     }
-    let isComplete = groupCommit.isComplete(at: node.now) { waiting.isWaiting($0) }
+    // A single node has no rounds to share.
+    guard node.cluster.count > 1 else { return flush(on: node) }
+    if !isFlushScheduled { node.after(.zero) { [unowned self] in flush(on: $0) } }
+    isFlushScheduled = true
+  }
+
+  /// Lets the engine send the requests that were read in one turn of the loop.
+  private func flush(on node: Node) {
+    isFlushScheduled = false
+    let isComplete = groupCommit.isComplete(at: node.now) { waiting.admission.isWaiting($0) }
     raft?.flush(isComplete: isComplete, at: node.now)
     proceed(on: node)
   }
@@ -154,7 +163,7 @@ extension ConsensusHost {
     guard let limit = budget.pieceLimit(of: command, above: options.pieceLength) else {
       return raft?.propose(command, token: token, at: now) ?? false
     }
-    let pieces = SplitCommands.pieces(of: command, limit: limit)
+    let pieces = Logged.pieces(of: command, limit: limit)
     let isTaken = pieces.indices.allSatisfy {
       raft?.propose(pieces[$0], token: $0 == pieces.count - 1 ? token : -token, at: now) ?? false
     }
@@ -165,35 +174,28 @@ extension ConsensusHost {
   /// Takes back the pieces of a command that will not be finished, as far as they have not left this node.
   private func withdrawPieces(of token: Int) { while raft?.withdraw(token: -token) == true {} }
 
-  private static func encode(_ command: Machine.Command) -> RaftCommand {
-    var writer = JSONWriter()
-    writer.value(command)
-    return writer.bytes
-  }
-
-  private static func decode(_ bytes: RaftCommand) throws(JSONError) -> Machine.Command {
-    var reader = JSONReader(bytes)
-    let command = try Machine.Command(reading: &reader)
-    try reader.finish()
-    return command
-  }
-
   private func hasPending(before command: Machine.Command) -> Bool {
+    let keys = command.keys
     func isAwaited(_ position: Position, _ batch: Batch) -> Bool {
-      // A command that cannot be read may change anything.
-      commands(of: batch, at: position)?.contains(where: command.dependsOn) ?? true
+      writtenKeys(of: batch, at: position)?.isDisjoint(with: keys) != true
     }
     if command.isReadOnly { return raft?.mayHaveCommitted(isAwaited) ?? false }
-    return waiting.hasCommand(where: command.dependsOn) || raft?.hasPending(isAwaited) ?? false
+    return keys.contains { waiting.hasWrite(to: $0) } || raft?.hasPending(isAwaited) ?? false
   }
 
-  /// The commands of an entry; nil if one cannot be read. Each is decoded once, however many requests ask for it.
-  private func commands(of batch: Batch, at position: Position) -> [Machine.Command]? {
+  /// The keys that an entry may change; nil if they are unknown. An entry is decoded once, however many requests ask.
+  private func writtenKeys(of batch: Batch, at position: Position) -> Set<CanonicalJSON>? {
     if let known = uncommitted[position] { return known }
-    guard let commands = try? batch.commands.map({ try Self.decode(ClientSessions.unwrap($0).command) })
-    else { return nil }
-    uncommitted[position] = commands
-    return commands
+    var keys: Set<CanonicalJSON>? = []
+    for bytes in batch.commands {
+      if case .whole(let command, _)? = try? Logged(bytes) {
+        keys?.formUnion(command.writtenKeys)
+      } else {
+        keys = nil
+      }
+    }
+    uncommitted[position] = .some(keys)
+    return keys
   }
 
   private func reply(to message: Message, _ outcome: Outcome, on node: Node) {
@@ -209,7 +211,7 @@ extension ConsensusHost {
   /// Answers the reads up to a number from the present state.
   private func answerReads(through number: Int, on node: Node) {
     for request in waiting.removeReads(through: number) {
-      guard let outcome = machine.outcomeWithoutChange(request.command) else { continue }
+      guard let outcome = replicated.machine.outcomeWithoutChange(request.command) else { continue }
       reply(to: request.message, outcome, on: node)
     }
   }
@@ -236,7 +238,9 @@ extension ConsensusHost {
     guard let raft, !raft.nodesWithoutVote.isEmpty else { return "no leader has taken the request" }
     let names = raft.nodesWithoutVote.map { node.cluster[$0] }.joined(separator: ", ")
     return (raft.canHaveLeader ? "no leader has taken the request" : "no leader can be elected any more")
-      + "; killed without a disk (--data-dir), and so without a vote: \(names)"
+      + (disk == nil
+        ? "; killed without a disk (--data-dir), and so without a vote: "
+        : "; without a vote after a lost disk: ") + names
   }
 }
 
@@ -253,20 +257,17 @@ extension ConsensusHost {
   private func carryOut(on node: Node) {
     while let directives = raft?.takeDirectives(), !directives.isEmpty {
       for directive in directives { carryOut(directive, on: node) }
-      if node.storage == nil { noteDurable(records.written, on: node) }
+      if disk == nil { raft?.noteDurable(recordCount, at: node.now) }
     }
     if raft != nil {
-      stateLines?.log(raft!, durableCount: records.durable, on: node) {
-        lab.snapshotEntries.map { _ in machine.checksum }
+      stateLines?.log(raft!, durableCount: durableCount, on: node) {
+        lab.snapshotEntries.map { _ in replicated.machine.checksum }
       }
     }
-    sync(on: node)
+    disk?.sync(through: recordCount)
   }
 
-  private func noteDurable(_ count: Int, on node: Node) {
-    records.durable = count
-    raft?.noteDurable(count, at: node.now)
-  }
+  private var durableCount: Int { disk?.durable ?? recordCount }
 
   private func carryOut(_ directive: RaftDirective, on node: Node) {
     // A directive before this one may have stopped the node.
@@ -280,24 +281,26 @@ extension ConsensusHost {
         message.send(part, to: node.cluster[receiver], on: node)
       }
     case .persist(let record):
-      records.written += 1
-      stateLines?.noteWritten(record, number: records.written)
-      node.storage?.append(record.encoded)
+      recordCount += 1
+      stateLines?.noteWritten(record, number: recordCount)
+      disk?.append(record.encoded)
     case .rewrite(let stored):
-      records.written += 1
-      node.storage?.replaceAll(snapshot: stored[0].encoded, records: stored.dropFirst().map(\.encoded))
+      recordCount += 1
+      disk?.replaceAll(snapshot: stored[0].encoded, records: stored.dropFirst().map(\.encoded))
+      guard stateLines == nil else { return }
+      node.log(.info, "has caught up and may vote again")
+      beginStateLines(on: node)
     case .apply(let index, let batch, let tokens):
       // Any order: only which remain.
       if !uncommitted.isEmpty { uncommitted = uncommitted.filter { $0.key.index > index } }
       apply(batch, tokens, on: node)
     case .restore(let snapshot): restore(snapshot, on: node)
     case .forget(let tokens): for token in tokens { _ = waiting.remove(token) }
-    case .takeSnapshot:
-      var writer = JSONWriter()
-      split.writeSnapshot(with: machine, to: &writer)
-      raft?.compact(sessions.added(to: writer.bytes), at: node.now)
+    case .takeSnapshot: raft?.compact(replicated.snapshot, at: node.now)
     case .serveReads(let number): answerReads(through: number, on: node)
-    case .note(let event): log(event, on: node)
+    case .note(let event):
+      if event == .hasLostItsVote, stateLines.take() != nil { disk?.markLost() }
+      log(event, on: node)
     }
   }
 
@@ -305,15 +308,7 @@ extension ConsensusHost {
     for (index, bytes) in batch.commands.enumerated() {
       let request = (tokens?[index]).flatMap { waiting.remove($0) }
       do throws(JSONError) {
-        guard let whole = try split.take(bytes, from: batch.origin) else { continue }
-        let (ticket, encoded) = try ClientSessions.unwrap(whole)
-        let command = if let request { request.command } else { try Self.decode(encoded) }
-        let outcome =
-          if let ticket {
-            sessions.outcome(of: ticket) { machine.execute(command, wantsReply: true) }
-          } else {
-            machine.execute(command, wantsReply: request != nil)
-          }
+        let outcome = try replicated.execute(bytes, from: batch.origin, wantsReply: request != nil)
         if let request, let outcome { reply(to: request.message, outcome, on: node) }
       } catch {
         let text = String(decoding: bytes.prefix(80), as: UTF8.self)
@@ -324,27 +319,9 @@ extension ConsensusHost {
 
   private func restore(_ snapshot: Snapshot, on node: Node) {
     do throws(JSONError) {
-      var reader = JSONReader(try sessions.restore(from: snapshot.data))
-      machine = try split.restore(from: &reader)
-      try reader.finish()
+      replicated = try ReplicatedState(snapshot: snapshot.data)
     } catch {
       stop(node, unreadable: "the snapshot of the state after entry \(snapshot.position.index)", error)
-    }
-  }
-
-  /// Asks for a sync of what was written, unless one that is to come covers it.
-  private func sync(on node: Node) {
-    guard let storage = node.storage, records.written > records.syncing else { return }
-    let count = records.written
-    records.syncing = count
-    storage.sync { [unowned self] error, node in
-      guard error == nil else {
-        records.syncing = 0
-        node.after(fullDiskDelay) { [unowned self] in sync(on: $0) }
-        return
-      }
-      noteDurable(count, on: node)
-      proceed(on: node)
     }
   }
 
@@ -378,7 +355,9 @@ extension ConsensusHost {
     case .hasLostItsVote:
       node.log(
         .warning,
-        "has lost its log and its vote: it takes part as a learner; a --data-dir that is kept prevents this")
+        "has lost its log and its vote: it takes part as a learner"
+          + (disk == nil
+            ? "; a --data-dir that is kept prevents this" : " until the leader has reached all nodes"))
     }
   }
 }
@@ -392,6 +371,6 @@ extension ConsensusHost {
     state.field("leader", raft.leader.map { node.cluster[$0] })
     state.field("log_end", raft.lastPosition.index)
     state.field("commit_index", raft.commit)
-    machine.writeState(to: &state)
+    replicated.machine.writeState(to: &state)
   }
 }

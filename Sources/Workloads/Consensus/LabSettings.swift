@@ -21,6 +21,7 @@ struct LabSettings {
     if let snapshotEntries { options.compactionThreshold = snapshotEntries * Self.bytesPerEntry }
     guard let timeout = electionTimeout else { return }
     options.window = timeout / 5
+    options.fixedHeartbeat = options.window
     options.electionLease = timeout
     options.readLease = timeout * 6 / 5
     options.quorumTimeout = timeout * 4

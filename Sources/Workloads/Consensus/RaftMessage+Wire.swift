@@ -156,6 +156,7 @@ extension RaftMessage.Append {
       grant: try message.optionalCount("grant"), confirmedRead: try message.optionalCount("confirmed"),
       isQuiet: message.contains("quiet"))
     hasLostLog = message.contains("lost_log")
+    readmits = try message.optionalCount("readmits")
   }
 
   fileprivate func write(to body: inout JSONWriter) {
@@ -166,6 +167,7 @@ extension RaftMessage.Append {
     if let grant { body.field("grant", grant) }
     if let confirmedRead { body.field("confirmed", confirmedRead) }
     if isQuiet { body.field("quiet", true) }
+    if let readmits { body.field("readmits", readmits) }
     if hasLostLog { body.field("lost_log", true) }
   }
 }
@@ -182,6 +184,7 @@ extension RaftMessage.Report {
       outcome: try Outcome(message), echo: try message.count("echo"), stamp: try message.count("at"),
       batch: batch, isComplete: message.contains("complete"), read: try message.optionalCount("read") ?? 0,
       isActive: message.contains("active"), isLearner: message.contains("learner"))
+    rejoin = try message.optionalCount("rejoin")
     hasMoreCommands = batch != nil && message.contains("more")
   }
 
@@ -194,6 +197,7 @@ extension RaftMessage.Report {
     if isComplete { body.field("complete", true) }
     if read > 0 { body.field("read", read) }
     if isActive { body.field("active", true) }
+    if let rejoin { body.field("rejoin", rejoin) }
     if isLearner { body.field("learner", true) }
   }
 }

@@ -20,12 +20,15 @@ struct StateLines {
 
   /// Whether lines have the log and the commit index, which change with every batch of commands.
   private let includesLog: Bool
+  private let firstRecord: Int
   private var durable: Ballot
   /// The ballots that are not yet durable, each with the number of its record.
   private var written: [(record: Int, ballot: Ballot)] = []
   private var logged: Summary?
 
-  init(_ raft: Raft, includesLog: Bool) {
+  /// - Parameter firstRecord: The number of the record that holds the current term and vote; 0 if they were recovered.
+  init(_ raft: Raft, includesLog: Bool, firstRecord: Int) {
+    self.firstRecord = firstRecord
     self.includesLog = includesLog
     durable = Ballot(term: raft.term, vote: raft.votedFor)
   }
@@ -42,6 +45,7 @@ struct StateLines {
   ///   - durableCount: The number of records that are durable.
   ///   - checksum: Returns the checksum of the state machine, if lines are to have one.
   mutating func log(_ raft: borrowing Raft, durableCount: Int, on node: Node, checksum: () -> String?) {
+    guard durableCount >= firstRecord else { return }
     while let (record, ballot) = written.first, record <= durableCount {
       durable = ballot
       written.removeFirst()

@@ -5,6 +5,9 @@ import EddyRaft
 protocol StateMachine: SendableMetatype {
   associatedtype Command: ReplicatedCommand
 
+  /// The name that the data directory records.
+  static var workload: String { get }
+
   /// The state before the first command.
   init()
   /// The state that a snapshot holds.
@@ -30,8 +33,10 @@ protocol ReplicatedCommand: JSONEncodable, JSONDecodable, SendableMetatype {
   init(request: Message) throws(RPCError)
   /// Whether the command changes no state.
   var isReadOnly: Bool { get }
-  /// Whether the outcome may depend on whether `pending` was executed before.
-  func dependsOn(_ pending: Self) -> Bool
+  /// The keys on which the outcome depends.
+  var keys: [CanonicalJSON] { get }
+  /// The keys that the command may change.
+  var writtenKeys: [CanonicalJSON] { get }
 }
 
 /// The reply to a client, or the error.
@@ -57,6 +62,8 @@ extension ReplicatedHandler {
   public func start(on node: Node) { host.start(on: node) }
 
   public func stop(on node: Node) { host.stop(on: node) }
+
+  public func isReadyToExit(on node: Node) -> Bool { host.isReadyToExit(on: node) }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     try host.receive(message, on: node)

@@ -2,10 +2,9 @@ import EddyNode
 import EddyTiming
 
 /// The clients' requests that are not answered, by their tokens.
-struct WaitingRequests<Command> {
+struct WaitingRequests<Command: ReplicatedCommand> {
   struct Request {
     var message: Message
-    var client: String
     var command: Command
     /// The number of a read; nil for a command that was proposed.
     var read: Int?
@@ -17,20 +16,23 @@ struct WaitingRequests<Command> {
   /// Tokens with the instants at which patience ends, in order. Some may be answered.
   private var deadlines: [(deadline: Instant, token: Int)] = []
   private var lastToken = 0
-  /// The number of waiting requests of each client.
-  private var counts: [String: Int] = [:]
+  /// Unlike the other workloads, Raft limits only the size of the queue: one round can take any number of requests.
+  private(set) var admission = Admission(maximumRequests: .max)
+  /// The number of waiting writes to each key.
+  private var writes: [CanonicalJSON: Int] = [:]
 
   /// The time at which the next request's patience ends; nil if none waits.
   private(set) var nextDeadline: Instant?
 
-  func isWaiting(_ client: String) -> Bool { counts[client] != nil }
+  var isEmpty: Bool { requests.isEmpty }
 
   /// Adds a request, and returns its token.
   mutating func add(_ request: Request, until deadline: Instant) -> Int {
     lastToken += 1
     requests[lastToken] = request
     if request.read != nil { reads.append(lastToken) }
-    counts[request.client, default: 0] += 1
+    admission.add(request.message)
+    for key in request.command.writtenKeys { writes[key, default: 0] += 1 }
     deadlines.append((deadline, lastToken))
     nextDeadline = nextDeadline ?? deadline
     return lastToken
@@ -38,8 +40,8 @@ struct WaitingRequests<Command> {
 
   mutating func remove(_ token: Int) -> Request? {
     guard let request = requests.removeValue(forKey: token) else { return nil }
-    let count = counts[request.client]! - 1
-    counts[request.client] = count > 0 ? count : nil
+    admission.remove(request.message)
+    for key in request.command.writtenKeys { writes[key] = writes[key].flatMap { $0 > 1 ? $0 - 1 : nil } }
     return request
   }
 
@@ -50,11 +52,7 @@ struct WaitingRequests<Command> {
     return ready.compactMap { remove($0) }
   }
 
-  /// Whether a command waits that satisfies `condition`. O(requests).
-  func hasCommand(where condition: (Command) -> Bool) -> Bool {
-    // Any order: only whether there is one.
-    requests.values.contains { $0.read == nil && condition($0.command) }
-  }
+  func hasWrite(to key: CanonicalJSON) -> Bool { writes[key] != nil }
 
   subscript(token: Int) -> Request? { requests[token] }
 

@@ -14,13 +14,14 @@ public final class Counter: Handler, GossipingHandler {
   public struct Options: Sendable {
     /// Whether negative numbers are refused.
     public var growsOnly: Bool
-    /// The maximum time that an add waits for others to share a write with.
+    /// The maximum time that an add waits for others to share a write with. With zero, it waits only for a write that is
+    /// in flight.
     public var flush: Duration
     /// The minimum time between two rounds of gossip. A longer window saves messages, and reads may be older.
     public var window: Duration
 
     public init(
-      growsOnly: Bool, flush: Duration = .milliseconds(500), window: Duration = .milliseconds(2000)
+      growsOnly: Bool, flush: Duration = .zero, window: Duration = .milliseconds(2000)
     ) {
       self.growsOnly = growsOnly
       self.flush = flush
@@ -34,11 +35,14 @@ public final class Counter: Handler, GossipingHandler {
   private let shard: CounterShard
   private let catchUp: CounterCatchUp
 
-  public init(_ options: Options) {
+  public convenience init(_ options: Options) { self.init(options, gossip: .init(window: options.window)) }
+
+  package init(_ options: Options, gossip: Gossip.Options) {
     self.options = options
     let totals = ShardTotals()
     self.totals = totals
-    let gossip = Gossip(.init(window: options.window)) { gossip, entry, id in
+    let gossip = Gossip(gossip, workload: options.growsOnly ? "g-counter" : "pn-counter") {
+      gossip, entry, id in
       if let superseded = totals.learn(entry, from: id) { gossip.forget(superseded) }
     }
     self.gossip = gossip
@@ -52,6 +56,14 @@ public final class Counter: Handler, GossipingHandler {
     gossip.start(on: node)
     shard.start(on: node)
   }
+
+  public func stop(on node: Node) {
+    shard.stop(on: node)
+    gossip.stop(on: node)
+  }
+
+  /// What is acknowledged is in `seq-kv`, so no peer has to confirm it.
+  public func isReadyToExit(on node: Node) -> Bool { !shard.hasWaitingAdds }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {

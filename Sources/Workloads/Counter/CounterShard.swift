@@ -56,7 +56,7 @@ final class CounterShard {
   private var waiting: [Add] = []
   /// The sum of the waiting adds.
   private var waitingSum: Int128 = 0
-  private var limit = WaitingLimit()
+  private var admission = Admission()
   /// The callers of ``synchronize(on:then:)`` that wait for the next write.
   private var synchronizing: [(Node) -> Void] = []
   private var attempts: [Attempt] = []
@@ -78,6 +78,10 @@ final class CounterShard {
   }
 
   func start(on node: Node) { recover(on: node) }
+
+  func stop(on node: Node) { scheduleFlush(on: node) }
+
+  var hasWaitingAdds: Bool { !waiting.isEmpty }
 }
 
 // MARK: - Gathering
@@ -86,9 +90,9 @@ extension CounterShard {
   /// Adds a number, and acknowledges the request when it is stored. Throws if the key holds no state, or too many adds wait.
   func add(_ delta: Int, for request: Message, on node: Node) throws(RPCError) {
     if isForeign { throw Self.foreign }
-    try limit.check()
+    try admission.checkRoom()
     waiting.append(Add(delta: delta, request: request))
-    limit.add(request)
+    admission.add(request)
     waitingSum += Int128(delta)
     notice(request.source, on: node)
     scheduleFlush(on: node)
@@ -113,8 +117,8 @@ extension CounterShard {
   private func scheduleFlush(on node: Node) {
     guard !isBusy, !waiting.isEmpty || !synchronizing.isEmpty else { return }
     let due = lastFlush.map { $0 + flush } ?? node.now
-    if due <= node.now || changesNothing
-      || groupCommit.isComplete(waiting: Set(waiting.map(\.request.source)), at: node.now)
+    if due <= node.now || node.isStopping || changesNothing
+      || groupCommit.isComplete(at: node.now, admission.isWaiting)
     {
       return write(on: node)
     }
@@ -246,7 +250,7 @@ extension CounterShard {
     let adds = Array(waiting[range])
     waiting.removeSubrange(range)
     for add in adds {
-      limit.remove(add.request)
+      admission.remove(add.request)
       waitingSum -= Int128(add.delta)
     }
     return adds

@@ -31,6 +31,8 @@ struct FailureDetector {
 
   private let options: Gossip.Options
   private var contacts: [Contact]
+  /// The latest round trip to any peer: the best guess for a peer without a sample.
+  private var latestRoundTrip = Duration.zero
   private var jitter = JitterEstimator()
   /// The lateness of this node's own timers: on a busy machine other nodes are late too. In 15 s, it decays to
   /// a tenth.
@@ -88,6 +90,7 @@ extension FailureDetector {
     }
     contacts[peer].roundTrip.add(sample)
     guard sample >= .zero else { return }
+    latestRoundTrip = sample
     queueing.add(roundTrip: sample, at: now)
     congestion = queueing.delay(at: now)
   }
@@ -139,7 +142,21 @@ extension FailureDetector {
 
   /// The time that a peer may take to answer.
   func timeout(of peer: Int) -> Duration {
-    max(max(contacts[peer].roundTrip.timeout, Self.shortestTimeout) + burst, congestion * 3)
+    max(
+      max(contacts[peer].roundTrip.timeout, Self.shortestTimeout, options.tick * 5 / 2) + burst,
+      congestion * 3)
+  }
+
+  /// The time after which entries are sent again if they should have been acknowledged at once.
+  func retransmitTimeout(of peer: Int) -> Duration {
+    let expected =
+      roundTrip(of: peer).map { min($0 * 2, contacts[peer].roundTrip.timeout) } ?? latestRoundTrip * 2
+    return max(options.tick, expected, congestion * 3)
+  }
+
+  /// Whether an acknowledgement would arrive within a tick, so that asking for one repairs a loss sooner than the next round.
+  func isFast(_ peer: Int) -> Bool {
+    roundTrip(of: peer) ?? latestRoundTrip < max(options.tick, .milliseconds(100)) && congestion == .zero
   }
 
   /// The maximum lateness of a parent's round before the parent is suspected or asked for an answer.

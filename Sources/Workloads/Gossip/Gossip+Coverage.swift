@@ -22,6 +22,9 @@ extension Gossip {
     return Set(all).filter { $0 != local.index }.sorted()
   }
 
+  /// The other nodes that the root cannot reach, ascending.
+  var unreachedPeers: [Int] { coverage.unreached.filter { $0 != local.index } }
+
   /// Withdraws both claims, because the tree has changed.
   func unsettle() { (coverage.settledRevision, coverage.subtreeRevision) = (nil, nil) }
 

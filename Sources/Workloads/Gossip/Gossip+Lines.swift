@@ -26,12 +26,9 @@ extension Gossip {
   ///   - subject: What the error calls it, such as `the field "message"`.
   public func checkLength(of entry: RawJSON, called subject: @autoclosure () -> String) throws(RPCError) {
     // Lines that hardly hold an envelope still carry short values, in fragments.
-    let (length, limit) = (entry.bytes.count, max(budget.longestValue, budget.room(beside: 0) / 8))
-    if length > limit { throw budget.refusal(of: subject(), length: length, limit: limit) }
-    var reader = entry.reader
-    if length > 2 * RawJSON.nestingLimit, (try? reader.readRaw()) == nil {
-      throw .malformedRequest("\(subject()) nests more than \(RawJSON.nestingLimit) levels deep")
-    }
+    let limit = max(budget.longestValue, budget.room(beside: 0) / 8)
+    try Admission.checkLength(entry.bytes.count, of: subject(), limit: limit, in: budget)
+    try Admission.checkNesting(of: entry, called: subject())
   }
 
   // MARK: Sending
@@ -41,7 +38,7 @@ extension Gossip {
   private var listRoom: Int { budget.room(beside: Self.frame) / 4 * 3 }
 
   func write(_ message: GossipMessage, to peer: Int, on node: Node) {
-    guard message.lengthBesideEntries + entryRoom <= listRoom else {
+    guard message.lengthBesideEntries + entryRoom <= listRoom, !message.flags.contains(.leaving) else {
       return write(message.write, within: listRoom, to: peer, on: node)
     }
     node.send(to: node.cluster[peer], type: GossipMessage.type) { message.write(to: &$0) }
@@ -80,19 +77,9 @@ extension Gossip {
       carryOut(answer(try FetchRequest(message, nodes: peers.count), of: peer, at: node.now), on: node)
     } else if message.contains("fragment") {
       guard let text = fragments.add(try Fragment(message, from: peer), at: node.now) else { return }
-      try read(Self.message(of: text), from: peer, on: node)
+      try read(Message(fields: text, of: "a fragmented message"), from: peer, on: node)
     } else {
       receive(try GossipMessage(message, nodes: peers.count), from: peer, on: node)
-    }
-  }
-
-  /// The message whose body has these fields.
-  static func message(of fields: [UInt8]) throws(RPCError) -> Message {
-    do throws(JSONError) {
-      return try Message(
-        parsing: Array(#"{"src":"","dest":"","body":{"type":"gossip","#.utf8) + fields + "}}".utf8)
-    } catch {
-      throw .malformedRequest("the fragments are no message: \(error.reason)")
     }
   }
 }

@@ -21,6 +21,13 @@ extension Gossip {
     if tree.isTreeGiven, complete || !peers[peer].knowsThisNode { message.tree = tree.tree }
     let hasEntries = withEntries && lacksEntries(peer)
     if hasEntries { addEntries(for: peer, to: &message) }
+    if !message.backlog.isEmpty { peers[peer].progress.forgetInFlight() }
+    if !message.entries.isEmpty, tree.isNeighbour(peer),
+      replyRequested || detector.isFast(peer) || options.replicatesAtOnce && awaitsReplication && round == nil
+    {
+      if !replyRequested { message.flags.insert(.acknowledgementRequested) }
+      peers[peer].progress.noteInFlight(log.offered, at: now)
+    }
     if peer == tree.parent, hasEntries {
       if schedule.hasUrgentEntries { message.flags.insert(.urgent) }
       schedule.hasUrgentEntries = false
@@ -62,7 +69,8 @@ extension Gossip {
   /// Adds the entries that a peer lacks to a message, or an offer of them if they are too long.
   private func addEntries(for peer: Int, to message: inout GossipMessage) {
     let isProbe = message.flags.isSuperset(of: [.complete, .replyRequested])
-    if let runs = peers[peer].progress.entries(of: log, within: isProbe ? probeRoom : entryRoom) {
+    let room = handOver?.isFirstAttempt == true ? .max : isProbe ? probeRoom : entryRoom
+    if let runs = peers[peer].progress.entries(of: log, within: room) {
       message.entries = runs
     } else {
       message.backlog = counts(of: log.origins(beyond: peers[peer].progress.acknowledged))
@@ -99,6 +107,8 @@ extension Gossip {
       echo: detector.echo(to: peer, at: now), parent: tree.parent, route: route)
     let isPending = peer == tree.parent ? !isSubtreeDone : !isSettled
     if isPending { message.flags = .pending }
+    if handOver != nil { message.flags.insert(.leaving) }
+    if !peers[peer].knowsThisNode || peers[peer].questions.openSince != nil { message.workload = workload }
     if peer == tree.parent {
       message.below = descendants
       coverage.reported = (message.below, isPending)

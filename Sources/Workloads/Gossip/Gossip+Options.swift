@@ -9,8 +9,8 @@ extension Gossip {
     /// The minimum time between two rounds. An entry waits at most this long, in addition to the hops of the
     /// tree. In this time n nodes send at most 2(n − 1) messages.
     public var window: Duration
-    /// The interval between two checks for unanswered messages. A shorter tick detects silence earlier and
-    /// costs more timers.
+    /// The interval of the retransmit timer. On a network that is much faster, entries without an acknowledgement are sent
+    /// again at the first tick at which they are this old.
     public var tick = Duration.milliseconds(100)
     /// The interval at which a node repeats unanswered probes, before it backs off. After a partition, a node may learn
     /// this much later that it is connected again. A shorter interval costs more messages.
@@ -33,6 +33,9 @@ extension Gossip {
     /// Has no effect: a root announces another round until all nodes have its entries.
     public var keepaliveThreshold = 5
 
+    /// Whether entries for whose replication a client waits leave before the next round or batch.
+    package var replicatesAtOnce = false
+
     public init(window: Duration) { self.window = window }
 
     /// The maximum wait of an acknowledgement, in windows. It is more than one, so that under load a round
@@ -54,7 +57,7 @@ extension Gossip {
 
     /// The maximum time that an acknowledgement waits for entries to carry it.
     var acknowledgementDelay: Duration {
-      max(Self.minimumAcknowledgementDelay, window * Self.acknowledgementDelayInWindows)
+      max(Self.minimumAcknowledgementDelay, tick, window * Self.acknowledgementDelayInWindows)
     }
 
     /// The time by which a batch leaves earlier than needed, because a busy machine sometimes delays it.

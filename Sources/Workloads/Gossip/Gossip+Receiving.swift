@@ -32,6 +32,7 @@ extension Gossip {
     carryOut(merge(&turn), on: node)
     var directives = observe(&turn, &node.random)
     directives += schedule(turn)
+    directives += replicate(at: node.now)
     directives += reply(turn, after: directives)
     carryOut(directives, on: node)
   }
@@ -75,6 +76,7 @@ extension Gossip {
     _ = log.index(of: Origin(node: peer, incarnation: message.incarnation))
     if let receiver = message.receiver { _ = log.index(of: Origin(node: local.index, incarnation: receiver)) }
     if message.receiver == incarnation { peers[peer].knowsThisNode = true }
+    if message.flags.contains(.leaving) { peers[peer].isLeaving = true }
     mergeAcknowledgements(turn)
     return mergeEntries(&turn) + noteReplication(to: peer)
   }
@@ -216,8 +218,11 @@ extension Gossip {
   /// Replies to a request, unless this turn has already sent the peer a message, which answers it.
   private func reply(_ turn: Turn, after directives: [Directive]) -> [Directive] {
     let (peer, flags) = (turn.peer, turn.message.flags)
-    guard flags.contains(.replyRequested), !directives.contains(where: { $0.isMessage(to: peer) }) else {
-      return []
+    guard !flags.isDisjoint(with: [.replyRequested, .acknowledgementRequested]),
+      !directives.contains(where: { $0.isMessage(to: peer) })
+    else { return [] }
+    guard flags.contains(.replyRequested) else {
+      return peers[peer].progress.request == nil ? [send(to: peer, at: turn.now, withEntries: false)] : []
     }
     let isNew = peers[peer].progress.noteRequest(forEverything: flags.contains(.complete))
     // One reply is enough for everything that the peer asked during a stall.

@@ -20,6 +20,19 @@ extension Gossip {
     return carryOutBatch(schedule.planBatch(by: due), at: now)
   }
 
+  /// Whether a client waits for another node to have an entry.
+  var awaitsReplication: Bool { replicated != nil && local.replicatedCount < publishedCount }
+
+  /// Sends a neighbour the entries for whose replication clients wait, unless earlier ones are still in flight.
+  func replicate(at now: Instant) -> [Directive] {
+    guard options.replicatesAtOnce, awaitsReplication, local.replicatingCount <= local.replicatedCount,
+      !tree.isElecting,
+      let peer = tree.parent ?? acknowledgementTarget(among: children), lacksEntries(peer)
+    else { return [] }
+    local.replicatingCount = publishedCount
+    return [send(to: peer, at: now)]
+  }
+
   // MARK: Down
 
   func planRound(at now: Instant) -> [Directive] {
@@ -118,7 +131,7 @@ extension Gossip {
   /// The child that is asked to acknowledge this node's entries at once: the one heard from last, which is
   /// the most likely to answer. Nil if no client waits for replication.
   private func acknowledgementTarget(among children: [Int]) -> Int? {
-    guard replicated != nil, local.replicatedCount < publishedCount else { return nil }
+    guard awaitsReplication else { return nil }
     return children.max { detector.lastHeard($0) ?? .zero < detector.lastHeard($1) ?? .zero }
   }
 
@@ -241,7 +254,7 @@ extension Gossip {
     } else if detector.hasProved(parent, child.adoptedAt) {
       schedule.cancelAnswer()
       directives.append(.disarm(.answer))
-      if afterRound, schedule.isKeepalivePromised, let next = schedule.nextFromParent {
+      if schedule.isKeepalivePromised, let next = schedule.nextFromParent, afterRound || now < next {
         directives.append(expectAnswer(by: next + detector.tolerance(of: parent)))
       }
     }

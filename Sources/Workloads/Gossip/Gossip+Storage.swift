@@ -7,10 +7,11 @@ import EddyNode
 extension Gossip {
   /// Starts with the entries on the node's disk, if the node has one. Stops the node if the disk is not its own.
   func start(on node: Node, storing content: GossipJournal.Content) {
-    guard let storage = node.storage else { return start(on: node) }
-    let journal = GossipJournal(storage, content: content)
-    do {
-      try journal.read(on: node) { run in
+    do throws(RPCError) {
+      journal = try DurableLog(of: node, workload: workload ?? content.rawValue).map {
+        GossipJournal($0, content: content)
+      }
+      try journal?.read(on: node) { run in
         var deliveries: [Directive] = []
         defer { carryOut(deliveries, on: node) }
         return apply(run, &deliveries)
@@ -18,8 +19,7 @@ extension Gossip {
     } catch {
       return node.stopTakingPart("cannot use its data directory: \(error.text)")
     }
-    journal.noteRecovered(log)
-    self.journal = journal
+    journal?.noteRecovered(log, on: node)
     start(on: node)
   }
 

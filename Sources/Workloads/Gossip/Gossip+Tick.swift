@@ -12,6 +12,7 @@ extension Gossip {
     fragments.expire(at: now)
     var directives = checkBacklogs(at: now)
     for peer in peers.pendingIndices {
+      directives += retransmitInFlight(to: peer, at: now)
       checkAnswer(of: peer, at: now)
       directives += reply(to: peer, at: now)
       directives += retransmit(to: peer, at: now)
@@ -21,8 +22,22 @@ extension Gossip {
     directives += passDownOverdue(at: now)
     directives += rejoinTree(at: now)
     directives += keepCoverage(at: now)
+    directives += continueHandOver(at: now)
     removeSupersededOrigins()
     return directives
+  }
+
+  /// Sends a neighbour the entries again that it should have acknowledged by now.
+  private func retransmitInFlight(to peer: Int, at now: Instant) -> [Directive] {
+    guard tree.isNeighbour(peer), !peers[peer].questions.isSilent, !hasEverything(peer) else {
+      peers[peer].progress.forgetInFlight()
+      return []
+    }
+    guard peers[peer].progress.takeTimeout(detector.retransmitTimeout(of: peer), at: now) else { return [] }
+    if peer == tree.parent, !tree.isElecting {
+      return ask(peer, timeout: detector.timeout(of: peer), at: now)
+    }
+    return [send(to: peer, at: now, replyRequested: true)]
   }
 
   /// Sends a responsive child its unacknowledged entries again. ``Search`` decides about all other peers.
@@ -103,7 +118,7 @@ extension Gossip {
   /// Frees the local indices of superseded origins for which no peer is owed an acknowledgement.
   private func removeSupersededOrigins() {
     // The pieces of a backlog follow what this node had when it began to fetch them.
-    guard fetches.isEmpty else { return }
+    guard fetches.isEmpty, handOver == nil else { return }
     let removed = log.removeSuperseded { origin in
       !local.origins.contains(origin)
         && !peers.indices.contains { peers[$0].progress.owed.contains(origin) }

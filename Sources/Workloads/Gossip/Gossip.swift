@@ -88,6 +88,8 @@ import EddyTiming
 /// the state and returns directives; `carryOut(_:on:)` alone sends, delivers and sets timers.
 public final class Gossip {
   let options: Options
+  /// The name of the built-in workload; nil for any other.
+  let workload: String?
   /// Runs for every entry that becomes known here, this node's own included, once each.
   private let deliver: (Gossip, RawJSON, EntryID) -> Void
   /// Called, if set, when more of this node's entries are replicated. Rounds with new entries of this node
@@ -115,6 +117,8 @@ public final class Gossip {
   var fragments = FragmentBuffer()
   /// The numbers of fetches that this node has begun, and of messages that it has sent in fragments.
   var (fetchCount, fragmentedCount) = (0, 0)
+  /// Nil until the node stops.
+  @exclusivity(unchecked) var handOver: HandOver?
   /// The timers that are set.
   @exclusivity(unchecked) private(set) var timers: [Timer: TimerID] = [:]
 
@@ -126,7 +130,8 @@ public final class Gossip {
   }
 
   /// - Parameter deliver: Gets with each entry the ID that ``forget(_:)`` takes.
-  init(_ options: Options, deliver: @escaping (Gossip, RawJSON, EntryID) -> Void) {
+  init(_ options: Options, workload: String? = nil, deliver: @escaping (Gossip, RawJSON, EntryID) -> Void) {
+    self.workload = workload
     self.options = options
     self.deliver = deliver
     tree = TreeMembership(.star(1), localIndex: 0, options: options)
@@ -185,7 +190,7 @@ extension Gossip {
     let id = log.append(entry, origin: local.origin)
     carryOut([.deliver([.init(number: id.number, value: entry)], origin: id.origin)], on: node)
     let pushes = options.isDirect ? pushLatest(at: node.now) : []
-    carryOut(pushes + spread(at: node.now), on: node)
+    carryOut(pushes + spread(at: node.now) + replicate(at: node.now), on: node)
   }
 
   /// Notes that other entries known here supersede this one, so that it is no longer sent.
@@ -276,4 +281,10 @@ extension Gossip {
 /// The handler of a workload whose nodes gossip: broadcast, g-set, the counters, txn-rw-register.
 protocol GossipingHandler: Handler {
   var gossip: Gossip { get }
+}
+
+extension GossipingHandler {
+  public func stop(on node: Node) { gossip.stop(on: node) }
+
+  public func isReadyToExit(on node: Node) -> Bool { gossip.isHandedOver }
 }

@@ -20,24 +20,23 @@ final class GossipJournal {
   private static let format = "eddy-gossip-1"
   /// The bytes of records after which a snapshot is taken, unless the last snapshot is longer.
   private static let snapshotInterval = 1 << 20
-  /// The time until a full disk is tried again.
-  private static let fullDiskDelay = Duration.milliseconds(100)
 
-  private let storage: NodeStorage
+  private let disk: DurableLog
   private let content: Content
   /// The entries that were handed to the disk.
   private var written = VersionVector()
-  /// The revisions of the log that were handed to the disk, and that are durable.
-  private var revision = (written: 0, durable: 0)
   /// The bytes of the snapshot, and of the records after it. There is no snapshot before the first write.
   private var length: (snapshot: Int?, records: Int) = (nil, 0)
-  /// The error of the last sync; nil if that succeeded.
-  private var failure: StorageError?
   /// The replies that wait for a revision to be durable, oldest first.
   private var waiting: ArraySlice<Reply> = []
-  private var limit = WaitingLimit()
+  private var admission = Admission()
 
-  init(_ storage: NodeStorage, content: Content) { (self.storage, self.content) = (storage, content) }
+  /// The disk counts changes by the revisions of the log.
+  init(_ disk: DurableLog, content: Content) {
+    self.disk = disk
+    self.content = content
+    disk.didSync = { [unowned self] in sendReplies(on: $0) }
+  }
 
   /// Notes that an origin's local index is given to another origin.
   func reset(_ origin: Int) { written.reset(origin) }
@@ -48,44 +47,42 @@ final class GossipJournal {
 extension GossipJournal {
   /// Passes the stored runs to `apply`, in order. Throws if the disk is not this node's, or `apply` rejects a run.
   func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) {
-    let stored = storage.recovered
+    let stored = disk.recovered
     guard stored.snapshot != nil || !stored.records.isEmpty else { return }
     guard let snapshot = stored.snapshot, let header = try? Self.fields(of: snapshot),
       (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
     else { throw .crash("it holds the data of another workload") }
-    let (name, cluster) = (try header.string("node"), try header.strings("nodes"))
-    guard name == node.id, cluster == node.cluster else {
-      throw .crash("it belongs to node \(name) of the cluster \(cluster.joined(separator: ", "))")
-    }
-    for run in try header.runs(nodes: cluster.count) where !apply(run) { throw Self.gap }
+    try DurableLog.checkOwner(header, is: node)
+    for run in try header.runs(nodes: node.cluster.count) where !apply(run) { throw Self.gap }
     for record in stored.records {
-      for run in try Self.fields(of: record).runs(nodes: cluster.count) where !apply(run) { throw Self.gap }
+      for run in try Self.fields(of: record).runs(nodes: node.cluster.count) where !apply(run) {
+        throw Self.gap
+      }
     }
     length = (snapshot.count, stored.records.reduce(0) { $0 + $1.count })
   }
 
   /// Notes that the log holds exactly what the disk holds.
-  func noteRecovered(_ log: GossipLog) { (written, revision) = (log.offered, (log.revision, log.revision)) }
+  func noteRecovered(_ log: GossipLog, on node: Node) {
+    written = log.offered
+    disk.claim(at: log.revision, on: node)
+  }
 
   private static var gap: RPCError { .crash("a record is missing") }
 
   private static func fields(of object: [UInt8]) throws(RPCError) -> Message {
-    guard object.count > 2, let fields = try? Gossip.message(of: Array(object.dropFirst().dropLast())) else {
-      throw .crash("a record is malformed")
-    }
-    return fields
+    try Message(fields: object.dropFirst().dropLast(), of: "a record")
   }
 }
 
 // MARK: - Writing
 
 extension GossipJournal {
-  func isDurable(_ log: GossipLog) -> Bool { revision.durable == log.revision }
+  func isDurable(_ log: GossipLog) -> Bool { disk.durable == log.revision }
 
   /// Throws error 11 if a request cannot wait for the disk now.
   func checkRoom() throws(RPCError) {
-    if let failure { throw .temporarilyUnavailable("cannot store the data: \(failure.reason)") }
-    try limit.check()
+    try admission.checkRoom(on: disk)
   }
 
   /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
@@ -93,20 +90,19 @@ extension GossipJournal {
     to request: Message, whenDurable log: GossipLog, on node: Node, _ reply: @escaping (Node) -> Void
   ) {
     waiting.append((log.revision, request, reply))
-    limit.add(request)
+    admission.add(request)
     store(log, on: node)
   }
 
   /// Writes what is new in the log, and asks for a sync. Syncs that are requested in one turn share one fsync.
   func store(_ log: GossipLog, on node: Node) {
-    guard revision.written < log.revision, failure == nil else { return }
+    guard disk.written < log.revision, disk.failure == nil else { return }
     if let snapshot = length.snapshot, length.records < max(Self.snapshotInterval, snapshot) {
       appendRecord(of: log)
     } else {
       writeSnapshot(of: log, on: node)
     }
-    revision.written = log.revision
-    sync(on: node)
+    disk.sync(through: log.revision)
   }
 
   private func appendRecord(of log: GossipLog) {
@@ -114,7 +110,7 @@ extension GossipJournal {
     guard !runs.isEmpty else { return }
     var writer = JSONWriter()
     writer.object { runs.write(to: &$0) }
-    storage.append(writer.bytes)
+    disk.append(writer.bytes)
     written.merge(log.offered)
     length.records += writer.count
   }
@@ -128,23 +124,13 @@ extension GossipJournal {
       $0.field("nodes", node.cluster)
       log.runs(beyond: VersionVector()).write(to: &$0)
     }
-    storage.replaceAll(snapshot: writer.bytes)
+    disk.replaceAll(snapshot: writer.bytes)
     (written, length) = (log.offered, (writer.count, 0))
   }
 
-  private func sync(on node: Node) {
-    storage.sync { [unowned self, synced = revision.written] error, node in
-      guard let error else { return noteDurable(synced, on: node) }
-      // The syncs that shared this one fail too, and one retry covers them all.
-      failure = error
-      if synced == revision.written { node.after(Self.fullDiskDelay) { [unowned self] in sync(on: $0) } }
-    }
-  }
-
-  private func noteDurable(_ synced: Int, on node: Node) {
-    (revision.durable, failure) = (max(revision.durable, synced), nil)
-    while waiting.first?.revision ?? .max <= synced, let reply = waiting.popFirst() {
-      limit.remove(reply.request)
+  private func sendReplies(on node: Node) {
+    while waiting.first?.revision ?? .max <= disk.durable, let reply = waiting.popFirst() {
+      admission.remove(reply.request)
       reply.send(node)
     }
     // A slice keeps the elements before its start alive.

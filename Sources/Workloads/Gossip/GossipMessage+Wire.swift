@@ -8,6 +8,11 @@ extension GossipMessage {
   private static let times = -limit..<limit
   /// The valid incarnations. Each has a next one.
   static let incarnations = 0..<(1 << 62)
+  private static let flagNames: [(Flags, String)] = [
+    (.pending, "pending"), (.complete, "complete"), (.push, "push"), (.urgent, "urgent"),
+    (.replyRequested, "reply"),
+    (.acknowledgementRequested, "ack"), (.leaving, "leaving"),
+  ]
 }
 
 // MARK: - Reading
@@ -23,11 +28,7 @@ extension GossipMessage {
     receiver = message.contains("to") ? try message.integer("to", in: Self.incarnations) : nil
     stamp = Timestamp(microseconds: try message.integer("at", in: Self.times))
     parent = message.contains("parent") ? try message.integer("parent", in: indices) : nil
-    if message.contains("complete") { flags.insert(.complete) }
-    if message.contains("push") { flags.insert(.push) }
-    if message.contains("urgent") { flags.insert(.urgent) }
-    if message.contains("reply") { flags.insert(.replyRequested) }
-    if message.contains("pending") { flags.insert(.pending) }
+    for (flag, name) in Self.flagNames where message.contains(name) { flags.insert(flag) }
     below = try message.nodes("below", in: indices)
     unreached = try message.nodes("unreached", in: indices)
     let numbers = try message.integers("route", in: [indices, Self.counts, Self.times])
@@ -142,7 +143,7 @@ extension GossipMessage {
   /// The bytes that the fields other than entries take at most. O(1).
   var lengthBesideEntries: Int {
     let nodes = below.count + unreached.count + (tree?.parents.count ?? 0)
-    return 440 + GossipLog.Run.overhead * (acknowledgements.count + backlog.count) + 8 * nodes
+    return 500 + GossipLog.Run.overhead * (acknowledgements.count + backlog.count) + 8 * nodes
   }
 
   /// Writes the fields beside `type`.
@@ -162,11 +163,8 @@ extension GossipMessage {
     if let tree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
     if !below.isEmpty { body.field("below", below) }
     if !unreached.isEmpty { body.field("unreached", unreached) }
-    if flags.contains(.pending) { body.field("pending", true) }
-    if flags.contains(.complete) { body.field("complete", true) }
-    if flags.contains(.push) { body.field("push", true) }
-    if flags.contains(.urgent) { body.field("urgent", true) }
-    if flags.contains(.replyRequested) { body.field("reply", true) }
+    for (flag, name) in Self.flagNames where flags.contains(flag) { body.field(key: name, true) }
+    if let workload { body.field("workload", workload) }
     entries.write(to: &body)
   }
 }

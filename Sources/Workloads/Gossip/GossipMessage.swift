@@ -53,6 +53,10 @@ struct GossipMessage: Equatable {
     /// To the parent: a node below the sender may lack entries of the sender. To others: any node may, besides
     /// ``GossipMessage/unreached``.
     static let pending = Flags(rawValue: 1 << 4)
+    /// The sender asks for an immediate acknowledgement, without entries.
+    static let acknowledgementRequested = Flags(rawValue: 1 << 5)
+    /// The sender is about to exit, so it will not keep what it acknowledges.
+    static let leaving = Flags(rawValue: 1 << 6)
   }
 
   /// The sender's incarnation.
@@ -80,6 +84,8 @@ struct GossipMessage: Equatable {
   var unreached: [Int] = []
   /// The tree that the sender was given; nil if it was given none.
   var tree: SpanningTree?
+  /// For a receiver that has not been told its workload. It is only written.
+  var workload: String?
 }
 
 /// A point on some node's clock, in microseconds: how messages give times.

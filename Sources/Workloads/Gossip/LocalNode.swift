@@ -15,6 +15,8 @@ struct LocalNode {
   private(set) var lastStamp = Timestamp.zero
   /// The number of its entries that another node has proved to have.
   private(set) var replicatedCount = 0
+  /// The number of its entries that have been sent ahead of a round or batch.
+  var replicatingCount = 0
 
   init(index: Int) { self.index = index }
 

@@ -33,11 +33,17 @@ struct PeerProgress {
   private(set) var request: Request?
 
   private(set) var retransmission = Retransmission()
+  /// The oldest entries that the peer was asked to acknowledge at once and has not, and when they were last sent.
+  private var inFlight: (versions: VersionVector, sent: Instant, retries: Int)?
+  /// The same for the latest such entries.
+  private var latestInFlight: (versions: VersionVector, sent: Instant, retries: Int)?
   /// The send time of the latest message to the peer.
   private(set) var lastSent: Instant?
 
   /// Whether a tick must look at the peer: one of the two nodes owes the other an answer.
-  var isPending: Bool { retransmission.retryAt != nil || owedSince != nil || request != nil }
+  var isPending: Bool {
+    inFlight != nil || retransmission.retryAt != nil || owedSince != nil || request != nil
+  }
 }
 
 // MARK: - Entries to send
@@ -67,6 +73,27 @@ extension PeerProgress {
     sent.merge(versions)
     retransmission.awaitAcknowledgement(since: now, allowance)
   }
+
+  /// Notes that the peer is asked to acknowledge `versions` at once.
+  mutating func noteInFlight(_ versions: VersionVector, at now: Instant) {
+    latestInFlight = (versions, now, 0)
+    if inFlight.map({ acknowledged.covers($0.versions) }) ?? true { inFlight = latestInFlight }
+  }
+
+  /// Whether entries in flight have timed out. They then count as unsent, and the next timeout is twice as long.
+  mutating func takeTimeout(_ timeout: Duration, at now: Instant) -> Bool {
+    if let versions = inFlight?.versions, acknowledged.covers(versions) { inFlight = latestInFlight }
+    guard let (versions, time, retries) = inFlight, !acknowledged.covers(versions) else {
+      forgetInFlight()
+      return false
+    }
+    guard now - time >= timeout * (1 << min(retries, 4)) else { return false }
+    inFlight = (versions, now, retries + 1)
+    sent = acknowledged
+    return true
+  }
+
+  mutating func forgetInFlight() { inFlight = nil }
 
   /// Assumes that the peer gets `versions` from other nodes, until it says itself what it has.
   mutating func assumeDelivered(_ versions: VersionVector, since now: Instant, _ allowance: Allowance) {
@@ -127,6 +154,8 @@ extension PeerProgress {
   mutating func reset(_ origin: Int) {
     acknowledged.reset(origin)
     sent.reset(origin)
+    inFlight?.versions.reset(origin)
+    latestInFlight?.versions.reset(origin)
   }
 
   /// Forgets everything about the peer's previous incarnation.

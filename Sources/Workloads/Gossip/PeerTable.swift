@@ -11,6 +11,8 @@ struct Peer {
   var isSpreading = false
   /// Whether the peer is a child, and was told that the tree is not settled. It then notices if this node falls silent.
   var isWatching = false
+  /// Whether the peer is about to exit, or has exited.
+  var isLeaving = false
   /// The number of the next round to the peer.
   private var nextRound = 0
   /// The number of the next round expected from it.
@@ -25,6 +27,7 @@ struct Peer {
     defer { self.incarnation = incarnation }
     guard let known = self.incarnation, incarnation > known else { return false }
     (knowsThisNode, isSpreading, isWatching) = (false, false, false)
+    isLeaving = false
     progress.reset()
     antiEntropy.reset()
     (nextRound, expectedRound) = (0, 0)

@@ -1,4 +1,4 @@
-import EddyNode
+public import EddyNode
 import EddyTiming
 
 /// Timing of the writes and `append` messages for waiting records and offsets.
@@ -13,6 +13,7 @@ extension Kafka {
     if let timer = flushTimer.take() { node.cancel(timer) }
     guard isReady, !(isOwner(node) && isBusy), let deadline = flushDeadline(on: node) else { return }
     if deadline <= node.now || (isIdle(node) && hasUnsentRecords(node) && isBatchComplete(on: node)) {
+      lastFlush = node.now
       if isOwner(node) { write(on: node) } else { forward(on: node) }
     } else {
       flushTimer = node.after(deadline - node.now) { [unowned self] node in
@@ -25,9 +26,13 @@ extension Kafka {
   /// The time at which something has waited long enough; nil if nothing waits, or only for the owner's answer.
   private func flushDeadline(on node: Node) -> Instant? {
     if owner.appended?.isFull == true, !isOwner(node) { return nil }
-    let records = unsentArrival(node).map { $0 + options.window }
+    let window = node.isStopping ? .zero : options.window
+    let records = unsentArrival(node).map { arrival in
+      options.countsFromLastBatch ? lastFlush.map { min($0, arrival) + window } ?? arrival : arrival + window
+    }
     // While the owner is asked to write, offsets that came later can wait.
-    let commits = owner.appended == nil ? backlog.oldestCommit.map { $0 + Self.commitDelay } : nil
+    let delay = node.isStopping ? .zero : Self.commitDelay
+    let commits = owner.appended == nil ? backlog.oldestCommit.map { $0 + delay } : nil
     return [records, commits].compactMap(\.self).min()
   }
 
@@ -49,6 +54,28 @@ extension Kafka {
 
   private func isBatchComplete(on node: Node) -> Bool {
     let peers = backlog.forwarded.map { node.cluster[$0.batch.origin.node] }
-    return groupCommit.isComplete(waiting: Set(backlog.sends.map(\.client) + peers), at: node.now)
+    return groupCommit.isComplete(at: node.now) { admission.isWaiting($0) || peers.contains($0) }
   }
+}
+
+// MARK: - Stopping
+
+extension Kafka {
+  /// Sends the committed offsets both to lin-kv and to a peer. At the end of its input the node gets no second attempt, and
+  /// the slot may be taken or the peer down.
+  public func stop(on node: Node) {
+    let peer = isOwner(node) ? (node.index + 1) % node.cluster.count : owner.index
+    let firstSlot = store.nextSlot + (owner.isWriting ? 1 : 0)
+    for (slot, commits) in zip(firstSlot..., backlog.commitPortions(of: segmentRoom)) {
+      let segment = KafkaSegment(slot: slot, writer: node.index, batches: [], commits: commits)
+      store.write(segment, on: node) { [unowned self] outcome, node in
+        if outcome == .stored { store.take(segment, on: node) } else { store.catchUp(on: node) }
+      }
+      guard peer != node.index else { continue }
+      sendAppend(KafkaBatch(origin: localOrigin, first: 0, records: []), commits, to: peer, on: node)
+    }
+    if backlog.oldestCommit == nil { flushIfDue(on: node) }
+  }
+
+  public func isReadyToExit(on node: Node) -> Bool { backlog.isEmpty }
 }

@@ -9,10 +9,7 @@ extension Kafka {
   /// Asks the owner to write the waiting records, as many as a segment holds.
   func forward(on node: Node) {
     let portion = backlog.takePortion(of: segmentRoom, origin: localOrigin, withForwarded: false, logs: logs)
-    node.send(to: node.cluster[owner.index], type: "append") {
-      $0.field("batch", portion.own)
-      if !portion.commits.isEmpty { $0.field("commits") { portion.commits.write(to: &$0) } }
-    }
+    sendAppend(portion.own, portion.commits, to: owner.index, on: node)
     if owner.appended == nil {
       owner.appended = .init(end: portion.own.end, since: node.now, timer: awaitOwner(on: node))
     } else {
@@ -20,6 +17,13 @@ extension Kafka {
       owner.appended?.isMeasured = false
     }
     owner.appended?.isFull = portion.isCut || portion.length >= Self.longAppend
+  }
+
+  func sendAppend(_ batch: KafkaBatch, _ commits: [ByteString: Int], to peer: Int, on node: Node) {
+    node.send(to: node.cluster[peer], type: "append") {
+      $0.field("batch", batch)
+      if !commits.isEmpty { $0.field("commits") { commits.write(to: &$0) } }
+    }
   }
 
   /// Takes records that another node forwards, and writes them, whether or not this node is the owner: the
@@ -34,18 +38,23 @@ extension Kafka {
     }
     audience.hear(peer, at: node.now)
     groupCommit.hear(message.source, at: node.now)
+    // A late or repeated append is already written, and does not tell who should write now.
+    guard adopt([batch], commits, on: node) else { return }
+    owner.index = node.index
+    flushIfDue(on: node)
+  }
+
+  /// Adds another node's records and offsets to the backlog. Returns whether any is not stored yet.
+  func adopt(_ batches: [KafkaBatch], _ commits: [ByteString: Int], on node: Node) -> Bool {
+    let newBatches = batches.filter { $0.end > logs.count(from: $0.origin) }
     let newCommits = commits.filter { key, offset in offset > logs.committedOffset(of: key.string) ?? -1 }
     // Offsets without records have already waited long enough at the sender.
-    let since = batch.records.isEmpty ? node.now - Self.commitDelay : node.now
-    let isNew = batch.end > logs.count(from: batch.origin)
-    // A late or repeated append is already written, and does not tell who should write now.
-    guard isNew || !newCommits.isEmpty else { return }
-    if isNew { backlog.addForwarded(batch, at: node.now) }
+    let since = batches.allSatisfy(\.records.isEmpty) ? node.now - Self.commitDelay : node.now
+    for batch in newBatches { backlog.addForwarded(batch, at: node.now) }
     for (key, offset) in newCommits.sorted(by: { $0.key < $1.key }) {
       backlog.commit(offset, of: key, since: since)
     }
-    owner.index = node.index
-    flushIfDue(on: node)
+    return !newBatches.isEmpty || !newCommits.isEmpty
   }
 }
 

@@ -14,8 +14,8 @@ struct StaleReads {
 extension Kafka {
   /// Answers a request after a read of lin-kv that starts after this call. Throws error 11 if too many requests wait.
   func holdUntilCaughtUp(_ request: Message, on node: Node) throws(RPCError) {
-    try limit.check()
-    limit.add(request)
+    try admission.checkRoom()
+    admission.add(request)
     let number = staleReads.next
     let patience = KeyValueStore.linearizable.expectedTimeout(on: node) * 2
     let timer = node.after(patience) { [unowned self] in release(number, isCaughtUp: false, on: $0) }
@@ -42,7 +42,7 @@ extension Kafka {
   private func release(_ number: Int, isCaughtUp: Bool, on node: Node) {
     guard let (request, timer) = staleReads.held.removeValue(forKey: number) else { return }
     node.cancel(timer)
-    limit.remove(request)
+    admission.remove(request)
     do {
       try read(request, on: node)
     } catch {

@@ -25,18 +25,20 @@ import EddyTiming
 /// goes to a slot that is taken: it is fenced off, reads what it missed, and continues after that. When both are
 /// heard again, all nodes follow the one that wrote last.
 ///
+/// **Fairness.** A node that keeps losing slots leaves its records in lin-kv for the winner (`SlotContention`).
+///
 /// **Catching up** means to read lin-kv from the first unknown slot to the first empty one. A node does so after its
 /// start before anything else, when a gap does not close, before it rejects an offset, and when clients read but no
 /// segment has come for a second. An idle cluster is silent.
 ///
-/// **Limits.** Requests that wait for lin-kv are bounded (`WaitingLimit`); further requests get error 11. A node that does not
+/// **Limits.** Requests that wait for lin-kv are bounded (`Admission`); further requests get error 11. A node that does not
 /// answer the owner gets no segments until it does (`SegmentAudience`).
 ///
 /// **Lines.** An append and a segment hold a part of the longest line, or one record; what is left waits for the next. A
 /// record that would not fit alone is refused. A poll returns what fits into a line.
 ///
 /// Committed offsets never fall. They are acknowledged at once, and stored with the next segment, after a second at
-/// the latest. If the node is killed before, clients read some records again.
+/// the latest, or when the node stops. If it is killed before, clients read some records again.
 ///
 /// The log of write-once slots is from CORFU (Balakrishnan et al., "CORFU: A Shared Log Design for Flash Clusters",
 /// 2012), the numbers of records from Kafka's idempotent producers.
@@ -44,6 +46,9 @@ public final class Kafka: Handler {
   public struct Options: Sendable {
     /// The maximum time that a record waits for others to share a write with. A longer window saves writes.
     public var window: Duration
+
+    /// Whether the window counts from the previous batch, so that a record after a pause leaves at once.
+    package var countsFromLastBatch = false
 
     public init(window: Duration = .milliseconds(50)) { self.window = window }
   }
@@ -60,12 +65,14 @@ public final class Kafka: Handler {
 
   var owner = KafkaOwner()
   var flushTimer: TimerID?
+  var lastFlush: Instant?
+  var contention = SlotContention()
 
   /// Requests that wait for the node to catch up after its start; nil from then on.
   private var earlyRequests: [Message]? = []
   /// Requests that wait for the next read of lin-kv.
   var staleReads = StaleReads()
-  var limit = WaitingLimit()
+  var admission = Admission()
   var audience = SegmentAudience(nodes: 0)
 
   /// The bytes of records and offsets in one segment, append or chunk.
@@ -88,7 +95,7 @@ public final class Kafka: Handler {
     store.chunkRoom = segmentRoom
     store.catchUp(on: node) { [unowned self] node in
       for request in earlyRequests.take() ?? [] {
-        limit.remove(request)
+        admission.remove(request)
         do throws(RPCError) { try receive(request, on: node) } catch { node.reply(to: request, error: error) }
       }
     }
@@ -102,8 +109,8 @@ public final class Kafka: Handler {
     default: break
     }
     guard isReady else {
-      try limit.check()
-      limit.add(message)
+      try admission.checkRoom()
+      admission.add(message)
       earlyRequests?.append(message)
       return
     }
@@ -133,7 +140,7 @@ extension Kafka {
       node.reply(to: backlog.sends[number - known].request, type: "send_ok") { $0.field("offset", offset) }
     }
     let stored = logs.count(from: localOrigin) - known
-    for send in backlog.sends.prefix(stored) { limit.remove(send.request) }
+    for send in backlog.sends.prefix(stored) { admission.remove(send.request) }
     backlog.removeStored(segment, own: stored, logs: logs)
     noteAnswer(stored: stored, on: node)
     // After its start a node asks the last writer, until a node sends a segment.
@@ -178,15 +185,14 @@ extension Kafka {
     let record = KafkaBatch.Record(key: try request.string("key"), message: try request.raw("msg"))
     // A network may spell the key again as the request does.
     let length = max(record.length, try request.raw("key").bytes.count + record.message.bytes.count)
-    guard length <= budget.longestValue else {
-      throw budget.refusal(
-        of: "the record, with quotes and backslashes escaped,", length: length, limit: budget.longestValue)
-    }
-    try limit.check()
-    limit.add(request)
-    let client = request.source
-    groupCommit.hear(client, at: node.now)
-    backlog.add(.init(request: request, client: client, record: record, arrival: node.now))
+    try Admission.checkLength(
+      length, of: "the record, with quotes and backslashes escaped,", limit: budget.longestValue, in: budget)
+    // The store takes a whole chunk as one value: segments, batches and records.
+    try Admission.checkNesting(of: record.message, called: "the field \"msg\"", envelope: 5)
+    try admission.checkRoom()
+    admission.add(request)
+    groupCommit.hear(request.source, at: node.now)
+    backlog.add(.init(request: request, record: record, arrival: node.now))
     flushIfDue(on: node)
   }
 

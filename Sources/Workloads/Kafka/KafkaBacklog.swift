@@ -7,7 +7,6 @@ struct KafkaBacklog {
   /// A send that is answered when its record is stored.
   struct Send {
     var request: Message
-    var client: String
     var record: KafkaBatch.Record
     var arrival: Instant
   }
@@ -23,6 +22,8 @@ struct KafkaBacklog {
   private(set) var oldestCommit: Instant?
   /// The number of consecutive portions that have left something behind.
   private var turn = 0
+
+  var isEmpty: Bool { sends.isEmpty && forwarded.isEmpty && commits.isEmpty }
 
   mutating func add(_ send: Send) { sends.append(send) }
 
@@ -118,6 +119,19 @@ extension KafkaBacklog {
     (portion.length, portion.isCut) = (bytes - room.left, room.hasRefused)
     turn = portion.isCut ? turn + 1 : 0
     return portion
+  }
+
+  /// All offsets, in portions of at most `bytes`.
+  func commitPortions(of bytes: Int) -> [[ByteString: Int]] {
+    var rest = self
+    var portions: [[ByteString: Int]] = []
+    while !rest.commits.isEmpty {
+      var room = Room(bytes)
+      let portion = rest.takeCommits(&room)
+      rest.removeStored(portion)
+      portions.append(portion)
+    }
+    return portions
   }
 
   private static func take(_ records: some Sequence<KafkaBatch.Record>, _ room: inout Room) -> [KafkaBatch

@@ -40,8 +40,6 @@ struct KafkaLogs {
   private var logs: [Log] = []
   /// By key: the index of its log.
   private var places: [ByteString: Int] = [:]
-  /// The keys that have records, in the order of ``writeState(to:)``.
-  private var keys: [Key] = []
   /// The number of records of each origin in the logs. There is one entry for each incarnation that has
   /// appended something, so there are fewer entries than records.
   ///
@@ -87,6 +85,7 @@ struct KafkaLogs {
 
   /// Writes each key's records as pairs of offset and message, and its committed offset. O(length of the logs).
   func writeState(to state: inout JSONWriter) {
+    let keys = places.map { Key($0.key.string, place: $0.value) }.sorted()
     state.field("logs") {
       $0.object { members in
         for key in keys {
@@ -103,15 +102,6 @@ struct KafkaLogs {
     }
   }
 
-  private mutating func append(_ message: RawJSON, to key: String) {
-    let place = place(of: key)
-    if logs[place].starts.isEmpty {
-      let new = Key(key, place: place)
-      keys.insert(new, at: keys.countBelow(new))
-    }
-    logs[place].append(message)
-  }
-
   /// Appends what is new in the next segment, and calls `placed` for each new record with its offset.
   ///
   /// A batch may be in several segments, whole or in part: its records count where they come first. A batch that
@@ -125,7 +115,7 @@ struct KafkaLogs {
       guard batch.first <= known, batch.end > known else { continue }
       for (number, record) in zip(batch.first..., batch.records) where number >= known {
         placed(batch.origin, number, end(of: record.key))
-        append(record.message, to: record.key)
+        logs[place(of: record.key)].append(record.message)
       }
       applied[batch.origin] = batch.end
     }

@@ -41,8 +41,12 @@ extension Kafka {
     let segment = KafkaSegment(
       slot: store.nextSlot, writer: node.index, batches: batches, commits: portion.commits)
     owner.isWriting = true
+    if contention.beginWrite(at: node.now) { readMailboxes(on: node) }
+    if contention.hasLost { fillMailbox(with: segment, on: node) }
     store.write(segment, on: node) { [unowned self] outcome, node in
       owner.isWriting = false
+      if outcome == .taken, !contention.hasLost { fillMailbox(with: segment, on: node) }
+      contention.endWrite(hasLost: outcome == .taken, at: node.now)
       guard outcome == .stored else {
         let known = outcome == .taken && segment.slot == store.nextSlot ? 1 : 0
         return store.catchUp(known: known, on: node)

@@ -25,6 +25,8 @@ struct SegmentAudience {
 
   mutating func hear(_ peer: Int, at now: Instant) { listeners[peer] = Listener(lastHeard: now) }
 
+  func lastHeard(_ peer: Int) -> Instant? { listeners[peer].lastHeard }
+
   /// What to send a node for a new segment.
   mutating func plan(for peer: Int, at now: Instant) -> (segment: Bool, ping: Bool) {
     listeners[peer].unanswered += 1

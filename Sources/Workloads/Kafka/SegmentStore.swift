@@ -179,7 +179,11 @@ extension SegmentStore {
           bytes += value.bytes.count
           if slot >= nextSlot { ahead[slot] = Self.segment(value, slot: slot) }
         case .success(nil): foundEnd = true
-        case .failure: failed = true
+        case .failure(let error):
+          if !failed {
+            node.log(.warning, "cannot read a segment", ["slot": "\(slot)", "reason": "\(error)"])
+          }
+          failed = true
         }
         awaited -= 1
         guard awaited == 0 else { return }

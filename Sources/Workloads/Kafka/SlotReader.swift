@@ -19,6 +19,15 @@ final class SlotReader {
     }
   }
 
+  /// A value that may nest more deeply than a client's, because it has such values inside.
+  private struct StoredValue: JSONDecodable {
+    let json: RawJSON
+
+    init(reading reader: inout JSONReader) throws(JSONError) {
+      json = try reader.readSlice().withUnsafeBufferPointer { RawJSON(validated: $0) }
+    }
+  }
+
   /// The shortest time after which a read is repeated.
   private static let timeout = KeyValueStore.linearizable.timeout
   /// The limit of the backoff, unless round trips are longer.
@@ -42,7 +51,8 @@ final class SlotReader {
   private func attempt(_ read: Read, on node: Node) {
     read.attemptsLeft -= 1
     let sent = node.now
-    store.read(read.key, attempts: 1, on: node) { [unowned self] result, node in
+    store.read(read.key, as: StoredValue.self, attempts: 1, on: node) { [unowned self] reply, node in
+      let result = reply.map { $0?.json }
       if case .failure(let error) = result, error == .noReply { return }
       if case .success(let value?) = result, value.bytes.count >= Self.longReply {
         patientUntil = node.now + min(node.now - sent + Self.timeout, Self.longestPatience)

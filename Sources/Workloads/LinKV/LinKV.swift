@@ -14,6 +14,8 @@ public final class LinKV: Handler, ReplicatedHandler {
 
 /// A key-value store. Keys and values are any JSON, equal if their meanings are.
 struct KeyValueMachine: StateMachine {
+  static let workload = "lin-kv"
+
   private var values: [CanonicalJSON: RawJSON] = [:]
 
   init() {}
@@ -82,9 +84,8 @@ struct KeyValueCommand: ReplicatedCommand {
 
   var isReadOnly: Bool { if case .read = request.action { true } else { false } }
 
-  func dependsOn(_ pending: KeyValueCommand) -> Bool {
-    request.key == pending.request.key && !pending.isReadOnly
-  }
+  var keys: [CanonicalJSON] { [request.key] }
+  var writtenKeys: [CanonicalJSON] { isReadOnly ? [] : keys }
 
   func encode(into writer: inout JSONWriter) {
     let key = request.key.json

@@ -32,3 +32,17 @@ extension JSONReader {
     return numbers
   }
 }
+
+extension Message {
+  /// A message whose body has these fields, given as JSON without braces.
+  ///
+  /// - Parameter subject: What the error calls them.
+  init(fields: some Sequence<UInt8>, of subject: String) throws(RPCError) {
+    do throws(JSONError) {
+      try self.init(
+        parsing: Array(#"{"src":"","dest":"","body":{"type":"gossip","#.utf8) + fields + "}}".utf8)
+    } catch {
+      throw .malformedRequest("\(subject) is malformed: \(error.reason)")
+    }
+  }
+}

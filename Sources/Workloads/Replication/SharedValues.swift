@@ -13,14 +13,14 @@ final class SharedValues {
   /// The requests that wait for replication, each with the number of this node's entries that must be
   /// replicated.
   private var waiting: [(count: Int, request: Message)] = []
-  private var limit = WaitingLimit()
+  private var admission = Admission()
 
   /// - Parameter type: The type of the message that acknowledges a value.
-  init(_ options: Gossip.Options, acknowledgement: Acknowledgement, type: StaticString) {
+  init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
     self.acknowledgement = acknowledgement
     acknowledgementType = type
     // Clients may give the same value to two nodes. One entry is enough.
-    gossip = Gossip(options) { [values] gossip, value, id in
+    gossip = Gossip(options, workload: workload) { [values] gossip, value, id in
       if !values.insert(value) { gossip.forget(id) }
     }
     guard acknowledgement == .replicated else { return }
@@ -56,7 +56,7 @@ final class SharedValues {
     let meaning = CanonicalJSON(value)
     let isNew = !values.contains(meaning)
     try gossip.checkDisk(isUpdate: isNew)
-    if acknowledgement == .replicated { try limit.check() }
+    if acknowledgement == .replicated { try admission.checkRoom() }
     if isNew {
       gossip.publish(value, on: node)
       if acknowledgement == .replicated, node.cluster.count > 1 {
@@ -65,7 +65,7 @@ final class SharedValues {
     }
     if let count = unreplicated[meaning] {
       waiting.append((count, request))
-      limit.add(request)
+      admission.add(request)
     } else {
       acknowledge(request, on: node)
     }
@@ -82,7 +82,7 @@ final class SharedValues {
     let due = waiting.filter { $0.count <= count }
     waiting.removeAll { $0.count <= count }
     for (_, request) in due {
-      limit.remove(request)
+      admission.remove(request)
       acknowledge(request, on: node)
     }
   }

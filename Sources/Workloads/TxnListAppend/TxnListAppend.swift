@@ -15,17 +15,13 @@ public final class TxnListAppend: Handler, ReplicatedHandler {
 /// A list is kept as the text of its elements. An append adds to the text, and a read copies it into the reply: no
 /// transaction copies a list otherwise.
 struct ListMachine: StateMachine {
+  static let workload = "txn-list-append"
+
   private var lists: [CanonicalJSON: ElementText] = [:]
-  /// The keys of ``lists`` in their order.
-  private var keys: [CanonicalJSON] = []
 
   /// The elements of a list as JSON, with commas between them.
   private struct ElementText {
     var bytes: [UInt8] = []
-
-    init() {}
-
-    init(_ element: RawJSON) { bytes = Array(element.bytes) }
 
     mutating func append(_ element: RawJSON) {
       if !bytes.isEmpty { bytes.append(UInt8(ascii: ",")) }
@@ -39,19 +35,11 @@ struct ListMachine: StateMachine {
     var writer = JSONWriter()
     writer.array {
       for operation in command.operations {
-        if let element = operation.element { append(element, to: operation.key) }
+        if let element = operation.element { lists[operation.key, default: ElementText()].append(element) }
         if wantsReply { write(operation, to: &$0) }
       }
     }
     return wantsReply ? Self.outcome(writer) : nil
-  }
-
-  private mutating func append(_ element: RawJSON, to key: CanonicalJSON) {
-    if lists[key]?.append(element) == nil { insert(ElementText(element), for: key) }
-  }
-
-  private mutating func insert(_ list: ElementText, for key: CanonicalJSON) {
-    if lists.updateValue(list, forKey: key) == nil { keys.insert(key, at: keys.countBelow(key)) }
   }
 
   func outcomeWithoutChange(_ command: ListTransaction) -> Outcome? {
@@ -83,7 +71,7 @@ struct ListMachine: StateMachine {
   /// Keys and lists alternate, in the order of the keys.
   func writeSnapshot(to writer: inout JSONWriter) {
     writer.array {
-      for key in keys {
+      for key in lists.keys.sorted() {
         $0.value(key.json)
         $0.array { $0.encoded(lists[key]!.bytes[...]) }
       }
@@ -93,7 +81,7 @@ struct ListMachine: StateMachine {
   func writeState(to state: inout JSONWriter) {
     state.field("lists") {
       $0.object { members in
-        for key in keys {
+        for key in lists.keys.sorted() {
           members.field(key: key.json.description) { $0.array { $0.encoded(lists[key]!.bytes[...]) } }
         }
       }
@@ -108,7 +96,7 @@ struct ListMachine: StateMachine {
       try snapshot.beginArray()
       var list = ElementText()
       while try snapshot.nextElement() { list.append(try snapshot.readRaw()) }
-      insert(list, for: key)
+      lists[key] = list
     }
   }
 }
@@ -146,11 +134,8 @@ struct ListTransaction: ReplicatedCommand {
 
   var isReadOnly: Bool { operations.allSatisfy { $0.element == nil } }
 
-  func dependsOn(_ pending: ListTransaction) -> Bool {
-    operations.contains { operation in
-      pending.operations.contains { $0.element != nil && $0.key == operation.key }
-    }
-  }
+  var keys: [CanonicalJSON] { operations.map(\.key) }
+  var writtenKeys: [CanonicalJSON] { operations.compactMap { $0.element == nil ? nil : $0.key } }
 
   func encode(into writer: inout JSONWriter) {
     writer.array {

@@ -24,10 +24,12 @@ public final class TxnRegister: Handler, GossipingHandler {
   public static let defaultWindow = Duration.milliseconds(250)
 
   /// - Parameter window: The time between two rounds of gossip.
-  public init(window: Duration = defaultWindow) {
+  public convenience init(window: Duration = defaultWindow) { self.init(gossip: .init(window: window)) }
+
+  package init(gossip options: Gossip.Options) {
     let registers = Registers()
     self.registers = registers
-    gossip = Gossip(.init(window: window)) { gossip, entry, id in
+    gossip = Gossip(options, workload: "txn-rw-register") { gossip, entry, id in
       if let set = WriteSet(entry) { registers.apply(set, from: id) } else { gossip.forget(id) }
     }
     registers.superseded = { [unowned gossip] in gossip.forget($0) }

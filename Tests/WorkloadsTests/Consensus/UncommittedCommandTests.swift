@@ -37,6 +37,7 @@ import Testing
 
 /// A key-value store that counts the commands it decodes.
 private struct CountingMachine: StateMachine {
+  static let workload = "counting"
   private var base = KeyValueMachine()
 
   init() {}
@@ -64,5 +65,6 @@ private struct CountingCommand: ReplicatedCommand {
   }
   func encode(into writer: inout JSONWriter) { base.encode(into: &writer) }
   var isReadOnly: Bool { base.isReadOnly }
-  func dependsOn(_ pending: CountingCommand) -> Bool { base.dependsOn(pending.base) }
+  var keys: [CanonicalJSON] { base.keys }
+  var writtenKeys: [CanonicalJSON] { base.writtenKeys }
 }

@@ -12,18 +12,18 @@ import Testing
     var clients = GroupCommit(memory: .milliseconds(100))
     clients.hear("c1", at: at(0))
     clients.hear("c2", at: at(10))
-    let withoutOne = clients.isComplete(waiting: ["c1"], at: at(20))
-    let withAll = clients.isComplete(waiting: ["c1", "c2", "c3"], at: at(20))
+    let withoutOne = clients.isComplete(at: at(20), Set<String>(["c1"]).contains)
+    let withAll = clients.isComplete(at: at(20), Set<String>(["c1", "c2", "c3"]).contains)
     #expect(!withoutOne && withAll)
   }
 
   @Test func whoIsSilentForLongIsForgotten() {
     var clients = GroupCommit(memory: .milliseconds(100))
     clients.hear("c1", at: at(0))
-    let atOnce = clients.isComplete(waiting: [], at: at(100))
-    let later = clients.isComplete(waiting: [], at: at(101))
+    let atOnce = clients.isComplete(at: at(100), Set<String>([]).contains)
+    let later = clients.isComplete(at: at(101), Set<String>([]).contains)
     clients.hear("c1", at: at(150))
-    let whenBack = clients.isComplete(waiting: [], at: at(160))
+    let whenBack = clients.isComplete(at: at(160), Set<String>([]).contains)
     #expect([atOnce, later, whenBack] == [false, true, false])
   }
 
@@ -57,7 +57,7 @@ import Testing
       guard random.below(50) == 0 else { continue }
       let awaited = lastHeard.filter { now - $0.value <= .milliseconds(100) }.keys
       let waiting = Set(awaited.filter { _ in random.below(20) > 0 })
-      if clients.isComplete(waiting: waiting, at: now) {
+      if clients.isComplete(at: now, Set<String>(waiting).contains) {
         completed += 1
         #expect(awaited.allSatisfy(waiting.contains))
       }

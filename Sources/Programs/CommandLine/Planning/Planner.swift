@@ -95,7 +95,8 @@ struct Planner {
     }
     try plan.apply(texts.merging(defaults) { given, _ in given })
     // Only the built-in nodes are known to take any JSON as a value, and to survive lasting faults.
-    let isBuiltIn = target.kind == .builtIn && options.workload != HandlerRegistry.own?.workload
+    let isBuiltIn =
+      target.kind == .builtIn && options.workload != HandlerRegistry.own?.workload && !promise.isMinimal
     if isBuiltIn { plan.drawLongValues() }
     if isBuiltIn || flags.run.noHeal {
       plan.drawLastingFaults(isBuiltIn: isBuiltIn, mayGiveDisks: isBuiltIn && !flags.simulation.noDisk) {

@@ -24,7 +24,7 @@ extension NodePromise {
     let options = plan.options
     let hasDisks = isDurable && plan.disks != nil
     var notes =
-      hasDisks || !(needsDiskWhenKilled ? plan.kills : plan.crashes)
+      hasDisks || !(needsDiskWhenKilled || isMinimal ? plan.kills : plan.crashes)
       ? [] : [lossWhenKilled].compactMap(\.self)
     if options.has(.wipe), !isSafeWithoutDisk, lossWhenKilled != nil, !waitsForReplica, !options.has(.stop) {
       notes.append(

@@ -15,6 +15,8 @@ struct GroupCommit {
   /// The time for which a silent client is expected to send another request.
   let memory: Duration
   private var lastHeard: [String: Instant] = [:]
+  /// A client that was not waiting at the last check.
+  private var missing: String?
   /// The time at which all names were forgotten.
   private var lastOverflow: Instant?
   /// The number of names at which old ones are looked for again.
@@ -38,17 +40,16 @@ struct GroupCommit {
     pruningThreshold = max(64, 2 * lastHeard.count)
   }
 
-  /// Whether `isWaiting` holds for every recently heard client. O(names).
+  /// Whether `isWaiting` holds for every recently heard client. O(1) while the same client is missing, otherwise O(names).
   mutating func isComplete(at now: Instant, _ isWaiting: (String) -> Bool) -> Bool {
     if let lastOverflow, now - lastOverflow <= memory { return false }
     lastOverflow = nil
-    // Any order: the result is one truth value for all. Nothing is pruned, because every request calls this.
-    return lastHeard.allSatisfy { name, heard in now - heard > memory || isWaiting(name) }
-  }
-
-  /// Whether every recently heard client is in `waiting`. O(names).
-  mutating func isComplete(waiting: Set<String>, at now: Instant) -> Bool {
-    isComplete(at: now, waiting.contains)
+    if let missing, let heard = lastHeard[missing], now - heard <= memory, !isWaiting(missing) {
+      return false
+    }
+    // Any order: only whether there is one.
+    missing = lastHeard.first { name, heard in now - heard <= memory && !isWaiting(name) }?.key
+    return missing == nil
   }
 
   private mutating func prune(at now: Instant) { lastHeard = lastHeard.filter { now - $0.value <= memory } }

@@ -7,7 +7,7 @@ struct LineBudget {
   private static let envelope = 320
 
   /// The length of the longest line.
-  private let line: Int
+  let line: Int
   /// The bytes that the names of a sender and a receiver take at most.
   private let names: Int
 
@@ -34,14 +34,6 @@ struct LineBudget {
   /// - Parameter cap: The bound for long lines. A node that reads a message does nothing else meanwhile.
   func part(atMost cap: Int) -> Int { min(line / 4, longestValue, cap) }
 
-  /// The definite error for something that is too long to be sent.
-  ///
-  /// - Parameter subject: What is too long, such as `the field "message"`.
-  func refusal(of subject: String, length: Int, limit: Int) -> RPCError {
-    .malformedRequest(
-      "\(subject) takes \(length) bytes, more than the limit of \(limit): a line between nodes has at most \(line) bytes"
-    )
-  }
 }
 
 /// The space that is left in a message. The first item always fits, so that each message makes progress.
