@@ -39,7 +39,7 @@ import Testing
   @Test(arguments: hostFlags, [SIGINT, SIGKILL])
   func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
     guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
-    let run = try family(flags + ["--time-limit", "600", "--fault", "pause n0 0.1..600"])
+    let run = try family(flags + ["--time-limit", "6000", "--fault", "pause n0 0.1..6000"])
     try await run.start()
     try await eventually("the pause") { try areStopped() == [true, true, true, true] }
     var counts: [Int] = []
@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test func allGoOnAfterAPause() async throws {
-    let run = try family(["--time-limit", "600", "--fault", "pause n0 0.1..0.2"])
+    let run = try family(["--time-limit", "6000", "--fault", "pause n0 0.1..0.2"])
     try await run.start()
     #expect(holdsSoon { run.stored("history.jsonl").contains("resume") })
     let before = hops
@@ -70,7 +70,7 @@ import Testing
     guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "0.5", "--fault", "kill n0 at 0.2, restart at 0.201"])
     let stranger = Process()
-    (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["600"])
+    (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["6000"])
     try stranger.run()
     defer { kill(stranger.processIdentifier, SIGKILL) }
     #expect(try await run.exitCode() <= 2, "\(run.errors)")
