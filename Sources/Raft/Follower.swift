@@ -14,7 +14,7 @@ struct Follower {
   var hasNews = false
   /// The snapshot that is arriving.
   var incoming: IncomingSnapshot?
-  /// Long appends that have overtaken others, without what they say beside their entries.
+  /// Appends that have overtaken others, without what they say beside their entries.
   var early: [(previous: Position, entries: [Entry])] = []
   /// The numbers of the last long batch that a report has carried, the number of times, and the time of the next.
   var lastLongBatch: (first: Int, last: Int, count: Int, due: Instant)?
@@ -159,7 +159,10 @@ extension Raft {
     hear(sender, stamp: append.stamp)
     if append.hasLostLog { becomeLearner() }
     guard agrees(at: append.previous) else {
-      if keepIfEarly(append) { return report(.none) }
+      // Long entries are not worth sending twice. If the earlier ones are lost, a later round shows it.
+      if keepIfEarly(append), options.isLong(append.entries.reduce(0) { $0 + $1.byteCount }) {
+        return report(.none)
+      }
       let index = log.lastIndex(
         ofTermAtMost: append.previous.term, from: min(append.previous.index - 1, log.last.index))
       let hint = log.position(at: index) ?? log.base
@@ -184,11 +187,10 @@ extension Raft {
     }
   }
 
-  /// Keeps the entries of a long append that may have overtaken others. If those are lost, a later round shows it.
+  /// Keeps the entries of an append that may have overtaken others.
   private mutating func keepIfEarly(_ append: RaftMessage.Append) -> Bool {
     guard append.previous.index > log.last.index, let count = follower?.early.count,
-      count < 2 * Progress.inFlightLimit, !append.entries.isEmpty,
-      options.isLong(append.entries.reduce(0) { $0 + $1.byteCount })
+      count < 2 * Progress.inFlightLimit, !append.entries.isEmpty
     else { return false }
     withFollower {
       $0.early.removeAll { $0.previous == append.previous }

@@ -59,7 +59,7 @@ extension Raft {
     }
     var progress = Array(repeating: Progress(next: log.last.index + 1, at: now), count: count)
     // Grants of the last leader may still hold. That leader itself has none: nobody grants it any.
-    for node in others where node != candidate.predecessor?.leader {
+    for node in others where term > 1 && node != candidate.predecessor?.leader {
       progress[node].grantedUntil = now + options.lengthened(options.readLease)
     }
     var leader = Leader(progress: progress, logged: logged, firstIndex: log.last.index + 1)

@@ -9,7 +9,8 @@ import Testing
 @Suite struct ProcessTests {
   /// Starts a long run, and waits until operations are under way.
   private func longRun() async throws -> WorkbenchRun {
-    let run = try WorkbenchRun("echo", on: "echo", "--node-count", "3", "--rate", "50", "--time-limit", "600")
+    let run = try WorkbenchRun(
+      "echo", on: "echo", "--node-count", "3", "--rate", "50", "--time-limit", "6000")
     try await run.start()
     try await run.waitForOperations()
     return run
@@ -31,7 +32,7 @@ import Testing
 
   @Test(arguments: [SIGKILL, SIGTERM])
   func whatNodesStartedDiesWithTheWorkbench(signal: Int32) async throws {
-    let run = try WorkbenchRun("echo", on: "helped", "--node-count", "2", "--time-limit", "600")
+    let run = try WorkbenchRun("echo", on: "helped", "--node-count", "2", "--time-limit", "6000")
     try await run.start()
     try await run.waitForOperations()
     let helpers = try (0..<2).map { node in

@@ -29,7 +29,7 @@ public final class Broadcast: Handler, GossipingHandler {
 
     /// Options; the default window meets challenge 3d.
     public init(
-      window: Duration = .milliseconds(175), topology: Topology = .relay,
+      window: Duration = .milliseconds(200), topology: Topology = .relay,
       acknowledgement: Acknowledgement = .local, isDirect: Bool = false
     ) {
       self.window = window

@@ -28,8 +28,6 @@ extension Gossip {
     case round
     /// ``RoundSchedule/batchDue``.
     case batch
-    /// ``RoundSchedule/answer``.
-    case answer
     /// ``TreeMembership/Election/deadline``.
     case election
     /// Reply to a peer that has asked for everything. The delay lets others that lost the same parent report
@@ -39,8 +37,14 @@ extension Gossip {
 
   /// An event for the node's log.
   enum Event {
-    case suspects(parent: Int)
+    case suspects(parent: Int, Suspicion)
     case follows(parent: Int, root: Int)
     case becomesRoot
+  }
+
+  /// Why a node gives up its parent.
+  enum Suspicion: String {
+    case noAnswer = "no answer"
+    case searchedFor = "the root cannot reach this node"
   }
 }

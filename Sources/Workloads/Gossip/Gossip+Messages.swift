@@ -2,40 +2,47 @@ import EddyTiming
 
 /// Makes and sends messages.
 extension Gossip {
-  /// Sends a peer the entries that it lacks and the acknowledgements that it is owed.
-  ///
-  /// - Parameters:
-  ///   - round: The round to pass down; nil for any other message.
-  ///   - complete: Whether to acknowledge everything known here, and not only what the peer has sent.
-  ///   - withEntries: False for a message that only acknowledges.
-  func send(
-    to peer: Int, at now: Instant, round: GossipMessage.Round? = nil, complete: Bool = false,
-    replyRequested: Bool = false, withEntries: Bool = true
-  ) -> Directive {
+  /// What a message carries beside the acknowledgements that its receiver is owed.
+  enum Purpose {
+    /// Nothing else. Entries would have to be acknowledged in turn.
+    case acknowledgement
+    /// The entries that the receiver lacks.
+    case entries
+    /// These entries, and a request for an immediate reply.
+    case question
+    /// These entries, and the number of entries here of every origin.
+    case status
+    /// A status that asks for the receiver's status.
+    case probe
+  }
+
+  /// - Parameter round: The round to pass down; nil for any other message.
+  func send(_ purpose: Purpose, to peer: Int, at now: Instant, round: GossipMessage.Round? = nil) -> Directive
+  {
+    let isComplete = purpose == .status || purpose == .probe
     var message = makeMessage(to: peer, at: now)
     message.round = round
-    message.acknowledgements = counts(of: originsToAcknowledge(to: peer, complete: complete))
-    if complete { message.flags.insert(.complete) }
-    if replyRequested { requestReply(to: &message, from: peer) }
+    message.acknowledgements = counts(of: originsToAcknowledge(to: peer, complete: isComplete))
+    if isComplete { message.flags.insert(.complete) }
+    if purpose == .question || purpose == .probe { requestReply(to: &message, from: peer) }
     // A peer that does not know this node may have been restarted, without having been given the tree.
-    if tree.isTreeGiven, complete || !peers[peer].knowsThisNode { message.tree = tree.tree }
-    let hasEntries = withEntries && lacksEntries(peer)
-    if hasEntries { addEntries(for: peer, to: &message) }
-    if !message.backlog.isEmpty { peers[peer].progress.forgetInFlight() }
-    if !message.entries.isEmpty, tree.isNeighbour(peer),
-      replyRequested || detector.isFast(peer) || options.replicatesAtOnce && awaitsReplication && round == nil
-    {
-      if !replyRequested { message.flags.insert(.acknowledgementRequested) }
-      peers[peer].progress.noteInFlight(log.offered, at: now)
+    if tree.isTreeGiven, isComplete || !peers[peer].knowsThisNode { message.tree = tree.tree }
+    if purpose != .acknowledgement, lacksEntries(peer) { addEntries(for: peer, to: &message, at: now) }
+    if !message.flags.isDisjoint(with: [.replyRequested, .acknowledgementRequested]), !hasEverything(peer) {
+      peers[peer].progress.retransmission.expect(log.offered, since: now)
     }
-    if peer == tree.parent, hasEntries {
-      if schedule.hasUrgentEntries { message.flags.insert(.urgent) }
-      schedule.hasUrgentEntries = false
-    }
-    peers[peer].progress.noteSent(at: now)
+    peers[peer].progress.lastSent = now
     peers[peer].progress.clearOwedAcknowledgements()
-    if hasEntries { peers[peer].progress.noteSent(log.offered, at: now, allowance(of: peer)) }
     return .send(message, to: peer)
+  }
+
+  /// Whether entries for a peer should be acknowledged at once, and not with its next batch or round.
+  private func needsAcknowledgement(from peer: Int, isRound: Bool, at now: Instant) -> Bool {
+    guard tree.isNeighbour(peer) else { return false }
+    if pacing.isFast(peer) || options.replicatesAtOnce && awaitsReplication && !isRound { return true }
+    let progress = peers[peer].progress
+    return !progress.retransmission.isWaiting
+      && now - (progress.unacknowledgedSince ?? now) >= options.acknowledgementDelay
   }
 
   /// The origins whose entries a peer has sent, or all origins. The peer may have sent an origin that is superseded here.
@@ -56,25 +63,35 @@ extension Gossip {
   func repeatProbe(of peer: Int, at now: Instant) -> Directive {
     var message = makeMessage(to: peer, at: now)
     requestReply(to: &message, from: peer)
-    let (progress, room) = (peers[peer].progress, repeatedProbeRoom)
+    let (progress, room) = (peers[peer].progress, transport.repeatedProbeRoom)
     if let runs = log.runs(beyond: progress.acknowledged, within: room)
       ?? progress.entries(of: log, within: room)
     {
       message.entries = runs
-      peers[peer].progress.noteSent(log.offered, at: now, allowance(of: peer))
+      peers[peer].progress.noteSent(log.offered, at: now)
     }
     return .send(message, to: peer)
   }
 
   /// Adds the entries that a peer lacks to a message, or an offer of them if they are too long.
-  private func addEntries(for peer: Int, to message: inout GossipMessage) {
+  private func addEntries(for peer: Int, to message: inout GossipMessage, at now: Instant) {
     let isProbe = message.flags.isSuperset(of: [.complete, .replyRequested])
-    let room = handOver?.isFirstAttempt == true ? .max : isProbe ? probeRoom : entryRoom
+    let room = handOver?.isFirstAttempt == true ? .max : isProbe ? transport.probeRoom : transport.entryRoom
     if let runs = peers[peer].progress.entries(of: log, within: room) {
       message.entries = runs
     } else {
       message.backlog = counts(of: log.origins(beyond: peers[peer].progress.acknowledged))
     }
+    if !message.flags.contains(.replyRequested),
+      needsAcknowledgement(from: peer, isRound: message.round != nil, at: now)
+    {
+      message.flags.insert(.acknowledgementRequested)
+    }
+    if peer == tree.parent, schedule.hasUrgentEntries {
+      message.flags.insert(.urgent)
+      schedule.clearUrgency()
+    }
+    peers[peer].progress.noteSent(log.offered, at: now)
   }
 
   /// The number of entries that are known here of each origin, given by its local index.
@@ -85,14 +102,14 @@ extension Gossip {
   /// Pushes the latest published entry to all peers, unless it is long. They acknowledge it along the tree, not in answer
   /// to this message.
   func pushLatest(at now: Instant) -> [Directive] {
-    guard let run = log.latest(of: local.origin, within: entryRoom - GossipLog.Run.overhead) else {
+    guard let run = log.latest(of: local.origin, within: transport.entryRoom - GossipLog.Run.overhead) else {
       return []
     }
     return peers.indices.filter { $0 != local.index }.map { peer in
       var message = makeMessage(to: peer, at: now)
       message.flags.insert(.push)
       message.entries = [run]
-      peers[peer].progress.noteSent(at: now)
+      peers[peer].progress.lastSent = now
       return .send(message, to: peer)
     }
   }
@@ -111,7 +128,7 @@ extension Gossip {
     if !peers[peer].knowsThisNode || peers[peer].questions.openSince != nil { message.workload = workload }
     if peer == tree.parent {
       message.below = descendants
-      coverage.reported = (message.below, isPending)
+      coverage.noteReport(below: message.below, isPending: isPending)
     } else {
       message.unreached = coverage.unreached
     }
@@ -121,8 +138,4 @@ extension Gossip {
   /// Whether something known here has not been sent to a peer. O(origins).
   func lacksEntries(_ peer: Int) -> Bool { peers[peer].progress.lacksEntries(of: log) }
 
-  /// The time that a peer's acknowledgement may take.
-  func allowance(of peer: Int) -> PeerProgress.Allowance {
-    .init(acknowledgementDelay: options.acknowledgementDelay, timeout: detector.timeout(of: peer))
-  }
 }

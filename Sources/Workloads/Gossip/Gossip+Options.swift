@@ -21,13 +21,13 @@ extension Gossip {
     /// The maximum lateness of a timer in normal operation. A node whose timer fires later was stalled, and
     /// reads its input before it suspects a peer.
     public var stallThreshold = Duration.milliseconds(10)
-    /// The maximum time by which a batch leaves earlier than needed, unless this node's timers are late. An early
+    /// The maximum time by which a batch leaves earlier than needed. An early
     /// batch delays its entries by that time, a late one by a whole window.
     public var maximumBatchMargin = Duration.milliseconds(100)
     /// The time for which urgent entries are gathered: when a parent is cut off, several nodes notice at the
     /// same time.
     public var gatheringDelay = Duration.milliseconds(10)
-    /// The minimum lateness of a parent's round at which the parent is suspected or asked. A shorter timeout
+    /// The minimum lateness of a parent's round at which the parent is asked. A shorter timeout
     /// leaves more time for a detour, but mistakes slow processes for dead ones.
     public var suspicionTimeout = Duration.milliseconds(45)
     /// Has no effect: a root announces another round until all nodes have its entries.
@@ -47,15 +47,13 @@ extension Gossip {
     /// The minimum difference, in windows, between a lost root's new stamp and the one known when it was lost. Only
     /// then does the new stamp prove that the root is alive: stamps that were in transit at the loss are older.
     static let newRootStamp = Ratio(1, 2)
-    /// The time that an election waits for better parents after the first answer, in round trips.
-    static let electionSpread = Ratio(1, 4)
     /// The number of peers that an election asks because of their rank, because they were heard last, and in total.
     static let candidates = (byRank: 3, byContact: 2, total: 8)
     /// The number of random bits at the end of an incarnation. They distinguish two starts within a
     /// millisecond.
     static let incarnationRandomBits = 8
 
-    /// The maximum time that an acknowledgement waits for entries to carry it.
+    /// The time after which a node asks for an acknowledgement that no batch or round has carried.
     var acknowledgementDelay: Duration {
       max(Self.minimumAcknowledgementDelay, tick, window * Self.acknowledgementDelayInWindows)
     }

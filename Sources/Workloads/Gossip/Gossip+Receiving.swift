@@ -44,8 +44,8 @@ extension Gossip {
     for run in message.entries where !run.isForgotten { _ = apply(run, of: message, &deliveries) }
     carryOut(deliveries, on: node)
     let spreading = deliveries.isEmpty ? [] : spread(at: node.now)
-    let mayAsk = peers[peer].antiEntropy.mayAsk(at: node.now, interval: detector.timeout(of: peer))
-    carryOut(spreading + (mayAsk ? [send(to: peer, at: node.now, complete: true)] : []), on: node)
+    let mayAsk = peers[peer].takeCorrection(at: node.now, interval: pacing.timeout(of: peer))
+    carryOut(spreading + (mayAsk ? [send(.status, to: peer, at: node.now)] : []), on: node)
   }
 
   /// Whether a message is meant for another incarnation of this node, and assumes that this one has the same
@@ -70,7 +70,8 @@ extension Gossip {
       noteAnswer(of: peer, at: turn.now)
     }
     if peers[peer].noteIncarnation(message.incarnation) {
-      detector.forgetStamps(of: peer)
+      detector.noteRestart(of: peer)
+      pacing.noteRestart(of: peer)
       turn.hasToAsk = true
     }
     _ = log.index(of: Origin(node: peer, incarnation: message.incarnation))
@@ -78,7 +79,9 @@ extension Gossip {
     if message.receiver == incarnation { peers[peer].knowsThisNode = true }
     if message.flags.contains(.leaving) { peers[peer].isLeaving = true }
     mergeAcknowledgements(turn)
-    return mergeEntries(&turn) + noteReplication(to: peer)
+    let deliveries = mergeEntries(&turn)
+    peers[peer].progress.endWaits(offered: log.offered)
+    return deliveries + noteReplication(to: peer)
   }
 
   private func mergeAcknowledgements(_ turn: Turn) {
@@ -93,7 +96,7 @@ extension Gossip {
         peers[peer].progress.noteHas(log.index(of: entry.origin), entry.count)
       }
     }
-    if !turn.message.acknowledgements.isEmpty { peers[peer].progress.noteAcknowledgement() }
+
   }
 
   private func mergeEntries(_ turn: inout Turn) -> [Directive] {
@@ -103,22 +106,22 @@ extension Gossip {
       if turn.message.flags.contains(.push) {
         peers[turn.peer].progress.noteHas(log.index(of: run.origin), run.end)
       } else {
-        noteArrival(of: run.origin, upTo: run.end, from: turn.peer, at: turn.now)
+        noteArrival(of: run.origin, upTo: run.end, from: turn.peer)
       }
       if !apply(run, of: turn.message, &deliveries) { turn.hasToAsk = true }
     }
     for offer in turn.message.backlog {
-      noteArrival(of: offer.origin, upTo: offer.count, from: turn.peer, at: turn.now)
+      noteArrival(of: offer.origin, upTo: offer.count, from: turn.peer)
     }
     turn.hasLearnt = log.revision != revision
     return deliveries
   }
 
   /// Notes that a peer has sent or offered entries: it has them, and waits for an acknowledgement.
-  func noteArrival(of origin: Origin, upTo count: Int, from peer: Int, at now: Instant) {
+  func noteArrival(of origin: Origin, upTo count: Int, from peer: Int) {
     let index = log.index(of: origin)
     peers[peer].progress.noteHas(index, count)
-    peers[peer].progress.noteOwedAcknowledgement(of: index, since: now)
+    peers[peer].progress.noteOwedAcknowledgement(of: index)
   }
 
   /// Applies a run of a message. Returns whether it could be applied.
@@ -153,9 +156,12 @@ extension Gossip {
   /// Updates what is known about latencies and the tree, and changes the parent if necessary.
   private func observe(_ turn: inout Turn, _ random: inout SeededGenerator) -> [Directive] {
     let (message, peer) = (turn.message, turn.peer)
-    detector.noteMessage(message.stamp, from: peer, at: turn.now)
+    detector.noteMessage(
+      message.stamp, from: peer, at: turn.now, isDelayed: pacing.isAfterLongStall(at: turn.now))
+    if !turn.isOvertaken { pacing.noteMessage(message.stamp, from: peer, at: turn.now) }
     if let echo = message.echo, message.receiver == incarnation {
-      detector.noteEcho(echo, from: peer, at: turn.now)
+      detector.noteEcho(echo, from: peer)
+      pacing.noteEcho(echo, from: peer, at: turn.now)
       if let asked = peers[peer].questions.openSince, asked <= echo.stamp.instant {
         noteAnswer(of: peer, at: turn.now)
       }
@@ -176,10 +182,9 @@ extension Gossip {
       noteCoverage(message, from: peer, hasMoved: hasMoved, at: turn.now)
       if isSearchedFor(by: message, of: peer, at: turn.now) {
         setUnreached(message.unreached, at: turn.now)
-        directives += suspectParent(at: turn.now)
+        directives += suspectParent(because: .searchedFor, at: turn.now)
       }
     }
-    if hasLostOurParent(message) { directives += suspectParent(at: turn.now) }
     return directives + hastenElection(afterAnswerOf: peer, at: turn.now)
   }
 }
@@ -187,19 +192,18 @@ extension Gossip {
 // MARK: - Schedule
 
 extension Gossip {
-  /// Decides when to pull missing entries and when to forward new ones.
+  /// Decides when to ask for missing entries and when to forward new ones.
   private func schedule(_ turn: Turn) -> [Directive] {
     let (message, peer, now) = (turn.message, turn.peer, turn.now)
-    comparePeer(peer, pullAt: now + max(options.acknowledgementDelay, detector.congestion))
     var directives = message.backlog.isEmpty ? [] : considerOffer(message, of: peer, at: now)
     if turn.hasToAsk, !message.flags.contains(.replyRequested) { directives += askForMissing(peer, at: now) }
     if peer == tree.parent, !turn.isOvertaken {
       if let round = message.round { directives += passDown(round, at: now) }
-      directives += settleAnswer(afterRound: message.round != nil, at: now)
+      directives += planBatch(at: now)
     }
     // Entries that arrive outside of the tree are late: a node has lost its parent or found a new one.
     let isLate = turn.isFromNeighbour ? message.flags.contains(.urgent) : !message.flags.contains(.push)
-    if turn.hasLearnt, isLate { schedule.hasUrgentEntries = true }
+    if turn.hasLearnt, isLate { markUrgent() }
     if turn.showsRestart { return directives + callRoll(at: now) }
     if turn.hasLearnt || message.flags.contains(.complete) { directives += spread(at: now) }
     return directives
@@ -207,8 +211,8 @@ extension Gossip {
 
   /// Asks a peer for the missing entries, at most once per timeout.
   private func askForMissing(_ peer: Int, at now: Instant) -> [Directive] {
-    guard peers[peer].antiEntropy.mayAsk(at: now, interval: detector.timeout(of: peer)) else { return [] }
-    return [send(to: peer, at: now, complete: true, replyRequested: true)]
+    guard peers[peer].takeCorrection(at: now, interval: pacing.timeout(of: peer)) else { return [] }
+    return [send(.probe, to: peer, at: now)]
   }
 }
 
@@ -222,11 +226,11 @@ extension Gossip {
       !directives.contains(where: { $0.isMessage(to: peer) })
     else { return [] }
     guard flags.contains(.replyRequested) else {
-      return peers[peer].progress.request == nil ? [send(to: peer, at: turn.now, withEntries: false)] : []
+      return peers[peer].progress.request == nil ? [send(.acknowledgement, to: peer, at: turn.now)] : []
     }
     let isNew = peers[peer].progress.noteRequest(forEverything: flags.contains(.complete))
     // One reply is enough for everything that the peer asked during a stall.
-    guard isNew, !detector.isCatchingUp(at: turn.now) else { return [] }
+    guard isNew, !pacing.isCatchingUp(at: turn.now) else { return [] }
     guard peers[peer].progress.request == .everything else { return reply(to: peer, at: turn.now) }
     let timer = Timer.reply(to: peer)
     return timers[timer] == nil ? [.arm(timer, at: turn.now + options.gatheringDelay)] : []
@@ -235,14 +239,14 @@ extension Gossip {
   /// Answers the pending request of a peer, if there is one.
   func reply(to peer: Int, at now: Instant) -> [Directive] {
     guard let request = peers[peer].progress.request else { return [] }
-    if peer == tree.parent, detector.roundTrip(of: peer) == nil, schedule.answer?.askedAt == nil,
+    if peer == tree.parent, pacing.roundTrip(of: peer) == nil, peers[peer].questions.openSince == nil,
       !tree.isElecting,
       request == .entries
     {
       // The first batch would have to ask for the round trip anyway.
-      return ask(peer, timeout: detector.timeout(of: peer), at: now)
+      return [send(.question, to: peer, at: now)]
     }
     let round = roundUnderWay(for: peer, at: now)
-    return [send(to: peer, at: now, round: round, complete: request == .everything)]
+    return [send(request == .everything ? .status : .entries, to: peer, at: now, round: round)]
   }
 }

@@ -21,9 +21,8 @@ import EddyTiming
 /// # Messages
 /// There is one type (`GossipMessage`), and each message may carry entries, acknowledge entries, and measure
 /// the round trip. Entries are numbered by their origin, so what a node knows is a version vector, and applying
-/// an entry twice is impossible (`GossipLog`). Acknowledgements ride on entries; only a node that had
-/// nothing to send for an acknowledgement delay acknowledges in a message of its own, which carries no entries,
-/// or two nodes would acknowledge each other for ever.
+/// an entry twice is impossible (`GossipLog`). On a slow network, acknowledgements ride on batches and rounds. On a fast one
+/// they are sent at once, so that the retransmit timer can repeat a lost message after one tick (`Retransmission`).
 ///
 /// # Roles
 /// A node is a root, a child, or electing a parent (`TreeMembership.Role`).
@@ -36,16 +35,11 @@ import EddyTiming
 /// nodes arrive together and just in time: an entry waits one window at most. No synchronized clocks are needed,
 /// and under steady load n nodes send 2(n − 1) messages a window, however much is published (`RoundSchedule`).
 ///
-/// A round may be late by a part of the window, and by what rounds and this node's own timers have been late before.
-/// Then a child asks the parent for an answer, unless latencies hardly vary: a late round is then a lost one. If no
-/// answer comes the child is **electing**: it pushes to a few candidates what the parent has not passed on, and follows the
-/// best placed node that answers, or becomes a root. Pushed entries are late already, and therefore urgent: others pass
-/// them on before the next round. When the configured parent is heard again the node returns to it.
+/// If a promised round or an answer is overdue, the child is **electing**: it pushes to a few candidates what the parent has
+/// not acknowledged, and follows the best placed node that answers, or becomes a root. Pushed entries are late already, and
+/// therefore urgent: others pass them on before the next round. When the configured parent is heard again the node returns.
 ///
-/// When delays grow far beyond the usual, the network is overloaded (`CongestionEstimator`). Timeouts then follow those
-/// delays, rounds and batches become rarer and probes are paced, until the queue has drained.
-///
-/// Whatever a neighbour is known to have and a node lacks, it pulls (`AntiEntropy`).
+/// `Pacing` has all timeouts, and the rules for an overloaded network.
 ///
 /// # Disk
 /// A built-in workload on a node with a disk stores the log there, and replies only when it is durable (`GossipJournal`).
@@ -71,7 +65,7 @@ import EddyTiming
 /// # Sources, and what differs
 /// - Eager push, lazy push, graft: Plumtree (Leitão et al., "Epidemic broadcast trees", 2007). Here pushes along
 ///   the tree are batched in rounds, acknowledgements take the place of IHAVE, and a graft is an election.
-/// - Anti-entropy: Scuttlebutt (van Renesse et al., 2008), without its flow control (`AntiEntropy`). A complete
+/// - Anti-entropy: Scuttlebutt (van Renesse et al., 2008), without its flow control. A complete
 ///   message names all that its sender has; what it does not name the sender lacks.
 /// - Root election by lowest rank, and each node's route as its distance vector: the spanning tree of IEEE 802.1D.
 ///   There are no fixed links: any node can become the parent of any other.
@@ -104,19 +98,14 @@ public final class Gossip {
   @exclusivity(unchecked) var peers = PeerTable(count: 0)
   @exclusivity(unchecked) var tree: TreeMembership
   @exclusivity(unchecked) var schedule: RoundSchedule
-  @exclusivity(unchecked) var detector: FailureDetector
+  @exclusivity(unchecked) var detector = FailureDetector(peers: 0)
+  @exclusivity(unchecked) var pacing: Pacing
   @exclusivity(unchecked) var coverage = Coverage()
   @exclusivity(unchecked) var search: Search
   @exclusivity(unchecked) var rejoin: RejoinProbes
   /// The log on the node's disk; nil if it is only in memory.
   @exclusivity(unchecked) var journal: GossipJournal?
-  @exclusivity(unchecked) private(set) var budget = LineBudget()
-  /// By peer: the latest backlog that it has asked for, and the one that this node is fetching from it.
-  var transfers: [Int: Transfer] = [:]
-  var fetches: [Int: Fetch] = [:]
-  var fragments = FragmentBuffer()
-  /// The numbers of fetches that this node has begun, and of messages that it has sent in fragments.
-  var (fetchCount, fragmentedCount) = (0, 0)
+  @exclusivity(unchecked) var transport = Transport(LineBudget())
   /// Nil until the node stops.
   @exclusivity(unchecked) var handOver: HandOver?
   /// The timers that are set.
@@ -138,7 +127,7 @@ public final class Gossip {
     search = Search(options: options, nodeCount: 1)
     rejoin = RejoinProbes(interval: options.rejoinInterval, at: .zero)
     schedule = RoundSchedule(options)
-    detector = FailureDetector(peers: 0, options: options, at: .zero)
+    pacing = Pacing(peers: 0, options: options, at: .zero)
   }
 }
 
@@ -147,18 +136,20 @@ public final class Gossip {
 extension Gossip {
   /// Takes this node's place in `tree`, by default ``SpanningTree/balanced(_:)``; call it when the node starts.
   public func start(on node: Node, tree: SpanningTree? = nil) {
-    budget = LineBudget(node)
+    transport = Transport(LineBudget(node))
     let isRestart = node.isRestart || log.originCount > 0
     local = LocalNode(index: node.index)
     local.takeIncarnation(in: &log, at: node.now, &node.random)
     let count = node.cluster.count
     peers = PeerTable(count: count)
     self.tree = TreeMembership(tree ?? .balanced(count), localIndex: node.index, options: options)
-    detector = FailureDetector(peers: count, options: options, at: node.now)
+    detector = FailureDetector(peers: count)
+    pacing = Pacing(peers: count, options: options, at: node.now)
     search = Search(options: options, nodeCount: count)
     rejoin = RejoinProbes(interval: options.rejoinInterval, at: node.now)
-    (coverage.reported.below, coverage.lastSignOfRoot) = (descendants, node.now)
-    coverage.lastGrowth.time = node.now
+    coverage.noteReport(below: descendants)
+    coverage.noteSignOfRoot(at: node.now)
+    coverage.noteGrowth(to: 0, at: node.now)
     node.every(options.tick) { [unowned self] node in
       carryOut(tick(at: node.now), on: node)
       journal?.store(log, on: node)
@@ -175,12 +166,9 @@ extension Gossip {
   /// Replaces the configured tree. What the old tree has confirmed stays true, but all else has to be found out again.
   func changeTree(at now: Instant, _ change: (inout TreeMembership) -> Void) {
     change(&tree)
-    coverage.lastSignOfRoot = now
-    guard log.revision > 0 else {
-      coverage.reported.below = descendants
-      return
-    }
-    unsettle()
+    coverage.noteSignOfRoot(at: now)
+    guard log.revision > 0 else { return coverage.noteReport(below: descendants) }
+    coverage.unsettle()
   }
 
   /// Appends an entry of this node's own and spreads it.
@@ -215,9 +203,9 @@ extension Gossip {
   func carryOut(_ directives: [Directive], on node: Node) {
     for directive in directives {
       switch directive {
-      case .send(let message, let peer): write(message, to: peer, on: node)
-      case .fetch(let request, let peer): write(request, to: peer, on: node)
-      case .sendPiece(let piece, let peer): write(piece, to: peer, on: node)
+      case .send(let message, let peer): transport.write(message, as: incarnation, to: peer, on: node)
+      case .fetch(let request, let peer): transport.write(request, as: incarnation, to: peer, on: node)
+      case .sendPiece(let piece, let peer): transport.write(piece, as: incarnation, to: peer, on: node)
       case .deliver(let entries, let origin):
         for entry in entries { deliver(self, entry.value, EntryID(origin: origin, number: entry.number)) }
       case .reportReplication(let count): replicated?(count, node)
@@ -244,7 +232,6 @@ extension Gossip {
     switch timer {
     case .round: roundTimerFired(at: now)
     case .batch: batchTimerFired(at: now)
-    case .answer: answerTimerFired(at: now)
     case .election: electionTimerFired(at: now)
     case .reply(let peer): reply(to: peer, at: now)
     }
@@ -252,7 +239,8 @@ extension Gossip {
 
   private func log(_ event: Event, on node: Node) {
     switch event {
-    case .suspects(let parent): node.log(.info, "suspects its parent", ["parent": node.cluster[parent]])
+    case .suspects(let parent, let reason):
+      node.log(.info, "suspects its parent", ["parent": node.cluster[parent], "reason": reason.rawValue])
     case .follows(let parent, let root):
       node.log(.info, "follows", ["parent": node.cluster[parent], "root": node.cluster[root]])
     case .becomesRoot: node.log(.info, "becomes the root")

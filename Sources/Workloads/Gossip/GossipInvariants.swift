@@ -105,7 +105,7 @@ extension GossipInvariants {
   private func timers(of node: Gossip) -> [String] {
     let due: [(Gossip.Timer, Instant?)] = [
       (.round, node.schedule.roundDue), (.batch, node.schedule.batchDue),
-      (.answer, node.schedule.answer?.deadline.due), (.election, node.tree.election?.deadline.due),
+      (.election, node.tree.election?.deadline),
     ]
     return due.filter { (node.timers[$0] == nil) != ($1 == nil) }.map {
       "5: the timer \($0) is \(node.timers[$0] == nil ? "not set" : "set"), due: \($1.map(\.description) ?? "never")"

@@ -1,3 +1,5 @@
+import EddyTiming
+
 /// A node's knowledge of one peer, except for its place in the tree and its latency.
 struct Peer {
   /// The peer's latest known incarnation; nil if none is known. All other properties are about this one.
@@ -5,7 +7,6 @@ struct Peer {
   /// Whether the peer has shown that it knows this node's incarnation.
   var knowsThisNode = false
   var progress = PeerProgress()
-  var antiEntropy = AntiEntropy()
   var questions = PeerQuestions()
   /// Whether the peer is a child, and has said that a node below it may lack entries.
   var isSpreading = false
@@ -17,9 +18,10 @@ struct Peer {
   private var nextRound = 0
   /// The number of the next round expected from it.
   private var expectedRound = 0
+  private var lastCorrected: Instant?
 
   /// Whether a tick must look at the peer.
-  var isPending: Bool { progress.isPending || antiEntropy.isPending || questions.isPending }
+  var isPending: Bool { progress.isPending || questions.isPending }
 
   /// Notes the peer's incarnation, which must not be earlier than the known one. Returns whether the peer was
   /// restarted. If so, forgets everything about the previous incarnation.
@@ -28,9 +30,15 @@ struct Peer {
     guard let known = self.incarnation, incarnation > known else { return false }
     (knowsThisNode, isSpreading, isWatching) = (false, false, false)
     isLeaving = false
-    progress.reset()
-    antiEntropy.reset()
+    progress = PeerProgress()
     (nextRound, expectedRound) = (0, 0)
+    return true
+  }
+
+  /// Whether to answer a gap or a mistake of the peer with a complete message: at most once per `interval`.
+  mutating func takeCorrection(at now: Instant, interval: Duration) -> Bool {
+    if let lastCorrected, now - lastCorrected < interval { return false }
+    lastCorrected = now
     return true
   }
 

@@ -19,13 +19,15 @@ struct RoundTripEstimator {
 
   /// The timeout before the first sample; one second in RFC 6298, rule 2.1.
   var initialTimeout = Duration.seconds(1)
+  /// The variation after the first sample, as a part of that sample; a half in RFC 6298.
+  var initialVariation = Ratio(1, 2)
   /// The smoothed round-trip time; nil before the first sample.
   private(set) var smoothed: Duration?
   private(set) var variation = Duration.zero
 
   /// The time after a round trip at which an answer is overdue: four variations, at least 50 ms, and at most
   /// one second or another round trip, whichever is longer.
-  private var retransmissionMargin: Duration {
+  var retransmissionMargin: Duration {
     min(
       max(variation * Self.variationsInMargin, Self.minimumMargin), max(smoothed ?? .zero, Self.maximumMargin)
     )
@@ -43,7 +45,7 @@ struct RoundTripEstimator {
     let sample = min(sample, timeout * Self.maximumSampleInTimeouts)
     guard let previous = smoothed else {
       smoothed = sample
-      variation = sample / 2
+      variation = sample * initialVariation
       return
     }
     let deviation = previous > sample ? previous - sample : sample - previous

@@ -22,14 +22,14 @@ private struct Model {
   private var batchesAsked: [Instant] = []
   /// The latest round of the parent: when the next is due, and how much earlier a batch has to be there.
   private var parentRound: (next: Instant, offset: Duration)?
-  private var answer: (due: Instant, isPostponed: Bool)?
+  var isAsking = false
 
   private var nextRound: Instant? { sent.last { $0.isDue }.map { $0.at + Self.window } }
 
   // MARK: Down
 
   mutating func noteUrgent() {
-    schedule.hasUrgentEntries = true
+    schedule.markUrgent()
     isUrgent = true
   }
 
@@ -50,7 +50,7 @@ private struct Model {
     isUrgent = false
     let expected = RoundSchedule.Announcement(
       next: next <= now ? Self.window : next - now, isKeepalivePromised: hasEntries, isDue: next <= now)
-    let announcement = schedule.announceRound(at: now, isSettled: !hasEntries)
+    let announcement = schedule.announceRound(at: now, isSettled: !hasEntries, interval: Self.window)
     #expect(announcement == expected)
     guard hasReceivers else { return }
     schedule.promise(announcement.isKeepalivePromised)
@@ -69,10 +69,9 @@ private struct Model {
   // MARK: The parent
 
   mutating func hearParent(next: Duration, offset: Duration) {
-    var expected = RoundSchedule.Arrival(lateness: nil, hasBatchMissedSlot: false)
+    var expected = false
     if let expectedAt = parentRound?.next {
-      if answer != nil, now - expectedAt < .milliseconds(200) { expected.lateness = now - expectedAt }
-      expected.hasBatchMissedSlot =
+      expected =
         batchesAsked.min().map { $0 < expectedAt && now + next - expectedAt > .milliseconds(200) } ?? false
     }
     let round = GossipMessage.Round(number: 0, due: next, batchOffset: offset)
@@ -83,21 +82,22 @@ private struct Model {
 
   mutating func forgetParent() {
     schedule.forgetParent()
-    (parentRound, answer, batchesAsked) = (nil, nil, [])
+    (parentRound, batchesAsked) = (nil, [])
   }
 
   // MARK: Up
 
   mutating func planBatch(duration: Duration?, tolerance: Duration) {
     let expected = expectedBatch(duration, tolerance)
-    #expect(schedule.planBatch(at: now, duration: duration, tolerance: tolerance) == expected)
+    #expect(
+      schedule.planBatch(at: now, duration: duration, tolerance: tolerance, isAsking: isAsking) == expected)
     if case .wait(let due) = expected { batchesAsked.append(due) }
   }
 
   private func expectedBatch(_ duration: Duration?, _ tolerance: Duration) -> RoundSchedule.Action {
     guard batchesAsked.isEmpty else { return .none }
     guard let duration else { return .send }
-    guard let parentRound, now - parentRound.next < tolerance else { return answer == nil ? .send : .none }
+    guard let parentRound, now - parentRound.next < tolerance else { return isAsking ? .none : .send }
     let slots = [Duration.zero, Self.window].map { parentRound.next + $0 - duration - parentRound.offset }
     if now <= slots[0] { return .wait(until: slots[0]) }
     return .wait(until: max(now, min(slots[1], parentRound.next + tolerance)))
@@ -111,24 +111,8 @@ private struct Model {
 
   mutating func fireBatch() {
     guard let due = batchesAsked.min(), due <= now else { return }
-    _ = schedule.takeBatchTimer(at: now)
+    schedule.takeBatchTimer()
     batchesAsked = []
-  }
-
-  mutating func expectAnswer(by due: Instant) {
-    schedule.expectAnswer(by: due)
-    answer = (due, false)
-  }
-
-  mutating func fireAnswer() {
-    guard let answer, answer.due <= now else { return }
-    if !answer.isPostponed, now - answer.due > .milliseconds(10) {
-      self.answer = (now + Self.tick, true)
-      #expect(schedule.takeAnswerTimer(at: now) == .wait(until: now + Self.tick))
-    } else {
-      self.answer = nil
-      #expect(schedule.takeAnswerTimer(at: now) == .overdue(askedAt: nil))
-    }
   }
 
   func check() {
@@ -136,7 +120,6 @@ private struct Model {
     #expect(schedule.nextRound == nextRound)
     #expect(schedule.batchDue == batchesAsked.min())
     #expect(schedule.nextFromParent == parentRound?.next)
-    #expect(schedule.answer?.deadline.due == answer?.due)
     #expect(schedule.isKeepalivePromised == isPromised)
     #expect(schedule.hasUrgentEntries == isUrgent)
   }
@@ -153,7 +136,6 @@ private struct Model {
       model.now += random.chance(0.5) ? .milliseconds(random.below(30)) : .milliseconds(random.below(200))
       model.fireRound(hasEntries: random.chance(0.9), hasReceivers: random.chance(0.95))
       if random.chance(0.7) { model.fireBatch() }
-      if random.chance(0.7) { model.fireAnswer() }
       model.check()
       switch random.below(9) {
       case 0, 1, 2: model.planRound()
@@ -161,7 +143,7 @@ private struct Model {
       case 4: model.hearParent(next: draw(500), offset: draw(150))
       case 5: model.planBatch(duration: random.chance(0.9) ? draw(250) : nil, tolerance: draw(60))
       case 6: model.planUrgentBatch(by: model.now + draw(100))
-      case 7: model.expectAnswer(by: model.now + draw(300))
+      case 7: model.isAsking.toggle()
       default: if random.chance(0.2) { model.forgetParent() }
       }
       model.check()
@@ -173,7 +155,8 @@ private struct Model {
     var schedule = RoundSchedule(.init(window: .milliseconds(400)))
     let round = GossipMessage.Round(number: 0, due: .milliseconds(380), batchOffset: .milliseconds(50))
     _ = schedule.takeRound(round, at: .zero)
-    let action = schedule.planBatch(at: .zero, duration: .milliseconds(225), tolerance: .milliseconds(20))
+    let action = schedule.planBatch(
+      at: .zero, duration: .milliseconds(225), tolerance: .milliseconds(20), isAsking: false)
     #expect(action == .wait(until: .zero + .milliseconds(105)))
     #expect(schedule.batchDue == .zero + .milliseconds(105))
   }

@@ -80,14 +80,13 @@ private struct Model {
   }
 
   mutating func hasten(to due: Instant) {
-    let isEarlier = electionDue.map { due < $0 } ?? false
-    #expect(membership.hastenElection(to: due) == isEarlier)
-    if isEarlier { electionDue = due }
+    membership.endElection(at: due)
+    if electionDue != nil { electionDue = due }
   }
 
   mutating func passRound() {
     let isLater = passed.last.map { $0.root != route.root || $0.rootStamp < route.rootStamp } ?? true
-    #expect(membership.notePassedRound(acknowledged: VersionVector()) == isLater)
+    #expect(membership.notePassedRound() == isLater)
     passed.append(route)
   }
 
@@ -96,7 +95,7 @@ private struct Model {
   func check() {
     #expect(membership.parent == parent)
     #expect(membership.isElecting == isElecting)
-    #expect(membership.election?.deadline.due == electionDue)
+    #expect(membership.election?.deadline == electionDue)
     #expect(membership.route == route)
     #expect(membership.offeredRoute.rootStamp == (isElecting ? .zero : route.rootStamp))
     #expect(membership.configuredParent == configured[me])
@@ -104,11 +103,7 @@ private struct Model {
     for peer in parents.indices where peer != me {
       #expect(membership.isNeighbour(peer) == (peer == parent || parents[peer] == me))
       guard peer != parent else { continue }
-      for passesRound in [false, true] {
-        let expected: TreeMembership.Standing =
-          isBetter(peer) ? .better : passesRound && routes[peer] != nil ? .mistaken : .irrelevant
-        #expect(membership.standing(of: peer, passesRound: passesRound) == expected)
-      }
+      #expect(membership.isBetterParent(peer) == isBetter(peer))
     }
     for code in 0..<(1 << parents.count) {
       let answered = parents.indices.filter { $0 != me && code >> $0 & 1 == 1 }

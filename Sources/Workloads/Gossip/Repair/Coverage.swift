@@ -5,27 +5,53 @@ import EddyTiming
 /// The two claims are stored as revisions of the log, so a new entry withdraws them.
 struct Coverage {
   /// The revision at which every node of the cluster had all entries, except for ``unreached``; nil if that is not known.
-  var settledRevision: Int? = 0
+  private(set) var settledRevision: Int? = 0
   /// The revision at which every responsive node below this one had all entries; nil if that is not known.
-  var subtreeRevision: Int? = 0
+  private(set) var subtreeRevision: Int? = 0
   /// The nodes that the root cannot reach and that may lack entries, ascending.
-  var unreached: [Int] = []
+  private(set) var unreached: [Int] = []
   /// Whether no round has carried the current ``unreached`` yet.
-  var hasNews = false
+  private(set) var hasNews = false
 
   /// What the latest message to the parent said about the nodes below this one.
-  var reported: (below: [Int], isPending: Bool) = ([], false)
+  private(set) var reported: (below: [Int], isPending: Bool) = ([], false)
   /// The stamp of the latest report that the parent must confirm before this node is settled.
-  var reportStamp = Timestamp.zero
+  private(set) var reportStamp = Timestamp.zero
   /// The last time at which this node was settled, changed its parent or saw a newer stamp of its root.
-  var lastSignOfRoot = Instant.zero
+  private(set) var lastSignOfRoot = Instant.zero
   /// The revision of the log at the latest tick, and the first tick that saw it.
-  var lastGrowth = (revision: 0, time: Instant.zero)
+  private(set) var lastGrowth = (revision: 0, time: Instant.zero)
 
   /// Two earlier states of the log. The first probe to a node assumes that the node has the older one.
   private(set) var older = VersionVector()
   private var newer = VersionVector()
   private var lastSnapshot = Instant.zero
+
+  mutating func noteSettled(at revision: Int) { settledRevision = revision }
+  mutating func noteSubtreeDone(at revision: Int) { subtreeRevision = revision }
+  mutating func withdrawSettled() { settledRevision = nil }
+  mutating func withdrawSubtree() { subtreeRevision = nil }
+
+  /// Withdraws both claims, because the tree has changed.
+  mutating func unsettle() {
+    withdrawSettled()
+    withdrawSubtree()
+  }
+
+  mutating func setUnreached(_ nodes: [Int]) {
+    unreached = nodes
+    hasNews = true
+  }
+
+  mutating func awaitConfirmation(of report: Timestamp) {
+    reportStamp = report
+    withdrawSettled()
+  }
+
+  mutating func noteRound() { hasNews = false }
+  mutating func noteReport(below: [Int], isPending: Bool = false) { reported = (below, isPending) }
+  mutating func noteSignOfRoot(at now: Instant) { lastSignOfRoot = now }
+  mutating func noteGrowth(to revision: Int, at now: Instant) { lastGrowth = (revision, now) }
 
   /// Takes a snapshot of the log's versions once per interval.
   mutating func age(_ versions: VersionVector, at now: Instant, interval: Duration) {

@@ -2,20 +2,12 @@ import EddyTiming
 
 /// The search for a parent that answers.
 extension Gossip {
-  /// The time after which an election without any answer is not extended again, unless the network is overloaded.
-  private static let longestElection = Duration.seconds(1)
 
   /// Decides after a message whether its sender is a better parent.
   func reconsiderParent(after message: GossipMessage, from peer: Int, at now: Instant) -> [Directive] {
     guard message.parent != local.index, detector.isProved(peer) else { return [] }
     guard peer != tree.parent else { return followParent(at: now) }
-    switch tree.standing(of: peer, passesRound: message.round != nil) {
-    case .better: return adopt(peer, at: now)
-    case .mistaken:
-      guard peers[peer].antiEntropy.mayAsk(at: now, interval: options.window) else { return [] }
-      return [send(to: peer, at: now, complete: true)]
-    case .irrelevant: return []
-    }
+    return tree.isBetterParent(peer) ? adopt(peer, at: now) : []
   }
 
   /// Updates this node's route from the parent's. An election ends: the parent was only slow.
@@ -24,43 +16,27 @@ extension Gossip {
     let route = tree.route
     tree.followParent()
     if tree.route.root != route.root { rejoin.restart(at: now, atOnce: true) }
-    if tree.route.root != route.root || tree.route.isLater(than: route) { coverage.lastSignOfRoot = now }
-    guard tree.isElecting else { return [] }
-    detector.noteFalseSuspicion(of: parent, at: now)
-    return adopt(parent, at: now)
+    if tree.route.root != route.root || tree.route.isLater(than: route) { coverage.noteSignOfRoot(at: now) }
+    return tree.isElecting ? adopt(parent, at: now) : []
   }
 
-  /// Whether a peer has lost the parent that it shares with this node, and this node has never heard from
-  /// that parent either. If this node waited for the parent as well, the detour of the peer's entries would
-  /// take twice as long.
-  func hasLostOurParent(_ message: GossipMessage) -> Bool {
-    guard let parent = tree.parent, message.parent == parent, detector.lastHeard(parent) == nil else {
-      return false
-    }
-    return message.flags.isSuperset(of: [.complete, .replyRequested])
-      && !(message.entries.isEmpty && message.backlog.isEmpty)
-  }
-
-  /// Suspects the parent: pushes the entries that it has not passed on to a few candidates, and waits a round trip for
+  /// Suspects the parent: pushes the entries that it has not acknowledged to a few candidates, and waits a round trip for
   /// answers. If no candidate is suitable this node becomes a root, and searches for all others.
-  ///
-  /// - Parameter silentSince: The send time of the question that the parent has not answered.
-  func suspectParent(silentSince: Instant? = nil, at now: Instant) -> [Directive] {
+  func suspectParent(because reason: Suspicion, at now: Instant) -> [Directive] {
     guard let parent = tree.parent, !tree.isElecting else { return [] }
-    detector.suspect(parent, since: silentSince ?? now)
+    detector.suspect(parent, since: peers[parent].questions.openSince ?? now)
     peers[parent].progress.resetToAcknowledged()
-    peers[parent].progress.cancelRetransmission()
     schedule.forgetParent()
-    let due = now + detector.timeout(of: parent) + options.gatheringDelay
+    let due = now + pacing.timeout(of: parent) + options.gatheringDelay
     tree.beginElection(at: now, choosingAt: due)
-    coverage.settledRevision = nil
+    coverage.withdrawSettled()
     let others = (candidates(insteadOf: parent) + [parent]).sorted()
     for peer in others where peer != parent {
-      // Only entries that the parent has not passed on must be pushed.
-      peers[peer].progress.assumeDelivered(tree.passedOn, since: now, allowance(of: peer))
+      // Only entries that the parent has not acknowledged must be pushed.
+      peers[peer].progress.assumeDelivered(peers[parent].progress.acknowledged)
     }
-    let pushes = others.map { send(to: $0, at: now, complete: true, replyRequested: true) }
-    return [.log(.suspects(parent: parent)), .disarm(.answer), .disarm(.batch)] + pushes + [
+    let pushes = others.map { send(.probe, to: $0, at: now) }
+    return [.log(.suspects(parent: parent, reason)), .disarm(.batch)] + pushes + [
       .arm(.election, at: due)
     ]
   }
@@ -89,16 +65,15 @@ extension Gossip {
 
   /// Shortens an election after the first answer: it then waits only for peers that are slightly slower.
   func hastenElection(afterAnswerOf peer: Int, at now: Instant) -> [Directive] {
-    guard let election = tree.election, detector.hasProved(peer, sentSince: election.since),
-      let roundTrip = detector.roundTrip(of: peer)
-    else { return [] }
-    let due = now + roundTrip * Options.electionSpread + options.gatheringDelay
-    return tree.hastenElection(to: due) ? [.arm(.election, at: due)] : []
+    guard let election = tree.election, detector.hasProved(peer, sentSince: election.since) else { return [] }
+    let due = now + (now - election.since) / 4 + options.gatheringDelay
+    guard due < election.deadline else { return [] }
+    tree.endElection(at: due)
+    return [.arm(.election, at: due)]
   }
 
   /// Ends an election: the best placed of the peers that have answered becomes the parent.
   func electionTimerFired(at now: Instant) -> [Directive] {
-    if let due = tree.postponeElection(at: now) { return [.arm(.election, at: due)] }
     guard let election = tree.election else { return [] }
     let answered = peers.indices.filter {
       $0 != local.index && detector.hasProved($0, sentSince: election.since)
@@ -106,9 +81,9 @@ extension Gossip {
     // Messages arrive, but no answer does: the answers may be waiting in a queue, which a new root's probes would lengthen.
     let waited = now - election.since
     if answered.isEmpty, detector.lastHeard > election.since,
-      waited < max(Self.longestElection, detector.congestion * 3)
+      waited < pacing.longestElection
     {
-      tree.extendElection(to: now + waited)
+      tree.endElection(at: now + waited)
       return [.arm(.election, at: now + waited)]
     }
     return adopt(tree.bestParent(among: answered), at: now)
@@ -119,9 +94,9 @@ extension Gossip {
     let (former, formerRoot) = (tree.parent, tree.route.root)
     let wasElecting = tree.isElecting
     schedule.forgetParent()
-    unsettle()
-    coverage.lastSignOfRoot = now
-    var directives: [Directive] = [.disarm(.election), .disarm(.answer), .disarm(.batch)]
+    coverage.unsettle()
+    coverage.noteSignOfRoot(at: now)
+    var directives: [Directive] = [.disarm(.election), .disarm(.batch)]
     if let peer {
       directives += follow(peer, insteadOf: former, at: now)
     } else {
@@ -129,26 +104,25 @@ extension Gossip {
     }
     if former != peer { rejoin.restart(at: now, atOnce: !wasElecting && tree.route.root != formerRoot) }
     if let former, former != peer, !detector.isSuspected(former) {
-      directives.append(send(to: former, at: now))
+      directives.append(send(.entries, to: former, at: now))
     }
     return directives
   }
 
   private func follow(_ peer: Int, insteadOf former: Int?, at now: Instant) -> [Directive] {
     detector.trust(peer)
-    detector.measureBurst(among: [])
+    peers[peer].questions.noteAnswer()
     // A root's targets are not those of a member.
     if former == nil { search.setTargets(coverage.unreached, at: now) }
     tree.follow(peer)
     if let former, former != peer {
       peers[peer].progress.assumeDelivered(
-        peers[former].progress.acknowledged, since: now, allowance(of: peer))
+        peers[former].progress.acknowledged)
     }
     // Tells the parent of its new child and of the child's entries.
-    let introduction = ask(peer, complete: true, timeout: detector.timeout(of: peer), at: now)
-    tree.noteAdoption(local.lastStamp)
-    coverage.reportStamp = local.lastStamp
-    return [.log(.follows(parent: peer, root: tree.route.root))] + introduction
+    let introduction = send(.probe, to: peer, at: now)
+    coverage.awaitConfirmation(of: local.lastStamp)
+    return [.log(.follows(parent: peer, root: tree.route.root)), introduction]
   }
 
   private func becomeRoot(at now: Instant) -> [Directive] {

@@ -25,9 +25,6 @@ extension Gossip {
   /// The other nodes that the root cannot reach, ascending.
   var unreachedPeers: [Int] { coverage.unreached.filter { $0 != local.index } }
 
-  /// Withdraws both claims, because the tree has changed.
-  func unsettle() { (coverage.settledRevision, coverage.subtreeRevision) = (nil, nil) }
-
   // MARK: Observations
 
   /// Takes what a message says about the spread of entries.
@@ -37,8 +34,8 @@ extension Gossip {
     peers[peer].isSpreading = message.parent == local.index && message.flags.contains(.pending)
     guard peer == tree.parent else {
       let isNews = tree.isNeighbour(peer) ? hasMoved || !isDone(peer) : hasMoved || !hasEverything(peer)
-      if isNews { coverage.subtreeRevision = nil }
-      if isNews, tree.parent == nil { unsettle() }
+      if isNews { coverage.withdrawSubtree() }
+      if isNews, tree.parent == nil { coverage.unsettle() }
       return
     }
     // A node that takes this node for its parent reports on its subtree, not on the cluster.
@@ -47,7 +44,7 @@ extension Gossip {
     let isConfirmed =
       !message.flags.contains(.pending) && !tree.isElecting && hasEverything(peer)
       && detector.hasProved(peer, coverage.reportStamp)
-    coverage.settledRevision = isConfirmed ? log.revision : nil
+    if isConfirmed { coverage.noteSettled(at: log.revision) } else { coverage.withdrawSettled() }
   }
 
   /// Notes that a peer hears this node and is heard by it.
@@ -57,24 +54,24 @@ extension Gossip {
     peers[peer].questions.noteAnswer()
     guard questions.isSilent else { return }
     peers[peer].progress.resetToAcknowledged()
-    coverage.subtreeRevision = nil
+    coverage.withdrawSubtree()
     guard tree.parent == nil else { return }
-    unsettle()
+    coverage.unsettle()
     if questions.openCount > 1 { search.restart(at: now) }
   }
 
   /// Marks a peer as silent if its answer is overdue.
   func checkAnswer(of peer: Int, at now: Instant) {
-    let timeout = detector.timeout(of: peer)
+    let timeout = pacing.timeout(of: peer)
     guard peers[peer].questions.checkAnswer(at: now, timeout: timeout) else { return }
-    coverage.subtreeRevision = nil
-    if tree.parent == nil { unsettle() }
+    coverage.withdrawSubtree()
+    if tree.parent == nil { coverage.unsettle() }
   }
 
   /// Whether a message shows that the root of this node has lost it: another member of the tree is searching for it.
   func isSearchedFor(by message: GossipMessage, of peer: Int, at now: Instant) -> Bool {
     guard let parent = tree.parent, peer != parent, message.unreached.contains(local.index),
-      message.route.isLater(than: tree.route), !detector.isCatchingUp(at: now)
+      message.route.isLater(than: tree.route), !pacing.isCatchingUp(at: now)
     else { return false }
     return detector.lastHeard(parent).map { now - $0 > longestPause(of: parent) } ?? true
   }
@@ -82,7 +79,7 @@ extension Gossip {
   /// Takes the list of unreached nodes from a parent, or from the node that has found this node.
   func setUnreached(_ nodes: [Int], at now: Instant) {
     guard nodes != coverage.unreached else { return }
-    (coverage.unreached, coverage.hasNews) = (nodes, true)
+    coverage.setUnreached(nodes)
     search.setTargets(nodes.filter { $0 != local.index }, at: now)
   }
 
@@ -90,7 +87,7 @@ extension Gossip {
   func reviewCoverage(at now: Instant) {
     if isSettled, coverage.subtreeRevision == log.revision { return }
     let children = children
-    if children.allSatisfy(isDone) { coverage.subtreeRevision = log.revision }
+    if children.allSatisfy(isDone) { coverage.noteSubtreeDone(at: log.revision) }
     guard tree.parent == nil else { return }
     let outsiders = outsiders(of: children)
     search.setTargets(outsiders, at: now)
@@ -98,10 +95,10 @@ extension Gossip {
     let unreached = lacking.filter { peers[$0].questions.isSilent }
     if unreached != coverage.unreached {
       // Another node may reach these nodes, and must learn of them before the next round is due.
-      if !Set(unreached).isSubset(of: coverage.unreached) { schedule.hasUrgentEntries = true }
-      (coverage.unreached, coverage.hasNews) = (unreached, true)
+      if !Set(unreached).isSubset(of: coverage.unreached) { markUrgent() }
+      coverage.setUnreached(unreached)
     }
-    if isSubtreeDone, unreached.count == lacking.count { coverage.settledRevision = log.revision }
+    if isSubtreeDone, unreached.count == lacking.count { coverage.noteSettled(at: log.revision) }
   }
 
   /// The other nodes that are neither among these children nor below them, ascending.
@@ -122,7 +119,7 @@ extension Gossip {
   func keepCoverage(at now: Instant) -> [Directive] {
     if coverage.lastGrowth.revision != log.revision {
       if tree.parent == nil, now - coverage.lastGrowth.time > options.window + .seconds(1) { search.hasten() }
-      coverage.lastGrowth = (log.revision, now)
+      coverage.noteGrowth(to: log.revision, at: now)
     }
     coverage.age(log.offered, at: now, interval: options.window + .seconds(2))
     reviewCoverage(at: now)
@@ -137,29 +134,40 @@ extension Gossip {
 
   /// The longest time between two messages of a parent whose tree is not settled.
   private func longestPause(of parent: Int) -> Duration {
-    max(options.window, options.tick) + detector.timeout(of: parent)
+    max(options.window, options.tick) + pacing.timeout(of: parent)
   }
 
-  /// Reports changes of the subtree to the parent, and asks a parent that has not said that the tree is settled.
+  /// Whether the parent's answer is overdue. A parent that is still heard gets twice the time: its answer may be in a queue.
+  private func isLost(_ parent: Int, at now: Instant) -> Bool {
+    guard peers[parent].questions.isSilent, let asked = peers[parent].questions.openSince else {
+      return false
+    }
+    return detector.lastHeard(parent) ?? .zero < asked || now - asked > pacing.timeout(of: parent) * 2
+  }
+
+  /// Suspects a silent parent, reports changes of the subtree, and asks a parent that has not said that the tree is settled.
   private func watchParent(_ parent: Int, at now: Instant) -> [Directive] {
-    if isSettled { coverage.lastSignOfRoot = now }
+    if isSettled { coverage.noteSignOfRoot(at: now) }
     // In a cycle of parents everybody answers, but no root confirms anything.
     guard now - coverage.lastSignOfRoot < (longestPause(of: parent) + .seconds(1)) * 3 else {
       return leaveTree(at: now)
     }
-    // An overloaded network gets the report with the next batch, or when the parent asks.
-    if descendants != coverage.reported.below, detector.congestion == .zero {
-      let report = ask(parent, timeout: detector.timeout(of: parent), at: now)
-      (coverage.reportStamp, coverage.settledRevision) = (local.lastStamp, nil)
-      return report
+    if !isSettled, isLost(parent, at: now) { return suspectParent(because: .noAnswer, at: now) }
+    if schedule.takeMissingRound(at: now, tolerance: pacing.tolerance(of: parent)) {
+      return [send(.probe, to: parent, at: now)]
+    }
+    if descendants != coverage.reported.below {
+      let report = send(.question, to: parent, at: now)
+      coverage.awaitConfirmation(of: local.lastStamp)
+      return [report]
     }
     guard schedule.batchDue == nil else { return [] }
-    if coverage.reported.isPending, isSubtreeDone { return [send(to: parent, at: now, withEntries: false)] }
-    guard coverage.settledRevision != log.revision, schedule.answer == nil,
+    if coverage.reported.isPending, isSubtreeDone { return [send(.acknowledgement, to: parent, at: now)] }
+    guard coverage.settledRevision != log.revision, peers[parent].questions.openSince == nil,
       schedule.nextFromParent ?? .zero < now,
       now - (detector.lastHeard(parent) ?? .zero) > longestPause(of: parent)
     else { return [] }
-    return ask(parent, timeout: detector.timeout(of: parent), at: now)
+    return [send(.question, to: parent, at: now)]
   }
 
   /// Probes the nodes outside of the tree that may lack entries, as far as ``Search`` allows.
@@ -168,18 +176,17 @@ extension Gossip {
     let place: Search.Place =
       tree.parent != nil ? .member : 2 * search.count >= peers.count ? .minorityRoot : .root
     var search = search
-    let network = Search.Network(congestion: detector.congestion, lastProved: detector.lastProved)
-    let probes = search.takeProbes(at: now, from: place, network) { peer in
-      hasEverything(peer) ? nil : .init(questions: peers[peer].questions, timeout: detector.timeout(of: peer))
+    let probes = search.takeProbes(at: now, from: place, lastProved: detector.lastProved) { peer in
+      hasEverything(peer) ? nil : .init(questions: peers[peer].questions, timeout: pacing.timeout(of: peer))
     }
     self.search = search
     return probes.map { peer, isFirst in
       guard isFirst else { return repeatProbe(of: peer, at: now) }
       // Without an assumption the probe would carry the whole log. The answer corrects a wrong assumption.
       if !detector.hasProved(peer, sentSince: now - options.window - options.acknowledgementDelay) {
-        peers[peer].progress.assumeDelivered(coverage.older, since: now, allowance(of: peer))
+        peers[peer].progress.assumeDelivered(coverage.older)
       }
-      return send(to: peer, at: now, complete: true, replyRequested: true)
+      return send(.probe, to: peer, at: now)
     }
   }
 }

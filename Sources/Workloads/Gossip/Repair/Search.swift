@@ -3,7 +3,7 @@ import EddyTiming
 /// The nodes that the tree does not reach, and when this node probes each of them.
 ///
 /// The first probe of a node leaves at once, because an update may be waiting for it. Repeated probes back off, and a node
-/// sends only a few of them per retry interval. On an overloaded network that limit applies to all probes. So neither a
+/// sends only a few of them per retry interval. So neither a
 /// dead node nor an overloaded network attracts more and more traffic.
 struct Search {
   /// A node that is searched for.
@@ -29,15 +29,6 @@ struct Search {
   struct Contact {
     let questions: PeerQuestions
     let timeout: Duration
-  }
-
-  /// What this node has seen of the network.
-  struct Network {
-    /// The delay in the queue of an overloaded network; zero if it is not overloaded.
-    let congestion: Duration
-    /// The send time of the latest message that any peer has answered. An earlier question without an answer is lost, and not
-    /// just waiting in a queue (RACK, RFC 8985).
-    let lastProved: Instant
   }
 
   /// The place from which a node searches.
@@ -86,9 +77,12 @@ struct Search {
 
   /// The nodes to probe now. `isFirst` is false for the repetition of a probe that got no answer. O(targets).
   ///
-  /// - Parameter contact: The state of a target; nil if it has all entries of this node.
+  /// - Parameters:
+  ///   - lastProved: The send time of the latest message that any peer has answered. An earlier question without an answer
+  ///     is lost, and not just waiting in a queue (RACK, RFC 8985).
+  ///   - contact: The state of a target; nil if it has all entries of this node.
   mutating func takeProbes(
-    at now: Instant, from place: Place, _ network: Network, contact: (Int) -> Contact?
+    at now: Instant, from place: Place, lastProved: Instant, contact: (Int) -> Contact?
   ) -> [(peer: Int, isFirst: Bool)] {
     var (prompt, paced): ([Probe], [Probe]) = ([], [])
     for (index, target) in targets.enumerated() {
@@ -96,8 +90,8 @@ struct Search {
       else {
         continue
       }
-      let isLost = contact.questions.openSince == nil || probe.lastAsked + options.tick <= network.lastProved
-      if probe.isFirst, isLost, network.congestion == .zero {
+      let isLost = contact.questions.openSince == nil || probe.lastAsked + options.tick <= lastProved
+      if probe.isFirst, isLost {
         prompt.append(probe)
       } else {
         paced.append(probe)
@@ -105,7 +99,7 @@ struct Search {
     }
     let limit = max(1, Self.probesPerTick / nodeCount) * (place == .member ? 1 : 16)
     return
-      (prompt.prefix(limit) + takePaced(among: paced, from: place, at: now, congestion: network.congestion))
+      (prompt.prefix(limit) + takePaced(among: paced, from: place, at: now))
       .map {
         probe in
         targets[probe.index].isHastened = false
@@ -137,17 +131,17 @@ struct Search {
 
   /// Chooses the nodes that have waited longest, at most once per retry interval or window.
   private mutating func takePaced(
-    among due: [Probe], from place: Place, at now: Instant, congestion: Duration
+    among due: [Probe], from place: Place, at now: Instant
   ) -> [Probe] {
     guard let first = due.first else { return [] }
     let isRelaxed = place == .minorityRoot && now - targets[first.index].since >= Self.minorityHaste
     // Nobody expects an update sooner than a window, so a long window allows a slower pace.
     let pace = max(options.maximumRetryInterval * (isRelaxed ? 2 : 1), min(options.window, .seconds(1)))
-    if let lastPaced, now - lastPaced < max(pace, congestion) { return [] }
+    if let lastPaced, now - lastPaced < pace { return [] }
     lastPaced = now
     let oldest = due.sorted { ($0.lastAsked, $0.index) < ($1.lastAsked, $1.index) }
     // At first the silence may come from a full queue. Later, more probes at a time find a single healed link sooner.
-    let isLasting = now - targets[oldest[0].index].since > Self.longestRootInterval && congestion == .zero
+    let isLasting = now - targets[oldest[0].index].since > Self.longestRootInterval
     return Array(oldest.prefix(isLasting ? max(1, due.count / 8) : 1))
   }
 

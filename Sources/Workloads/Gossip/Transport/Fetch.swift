@@ -24,7 +24,6 @@ struct Fetch {
   private(set) var askedAt: Instant
   /// The time of the latest request or new piece.
   private(set) var lastActive: Instant
-  private var isSilenceNoted = false
 
   init(_ name: TransferName, sender: Int, wanted: [GossipMessage.Acknowledgement], at now: Instant) {
     (self.name, self.sender, self.wanted) = (name, sender, wanted)
@@ -42,7 +41,7 @@ struct Fetch {
     guard piece.count == count ?? piece.count, piece.index >= next, early[piece.index] == nil else {
       return nil
     }
-    (count, end, lastActive, isSilenceNoted) = (piece.count, max(end, piece.end), now, false)
+    (count, end, lastActive) = (piece.count, max(end, piece.end), now)
     early[piece.index] = piece.entries
     var runs: [GossipLog.Run] = []
     while let entries = early.removeValue(forKey: next) {
@@ -58,15 +57,10 @@ struct Fetch {
   mutating func request(
     known: @autoclosure () -> [GossipMessage.Acknowledgement], at now: Instant
   ) -> FetchRequest {
-    (askedAt, lastActive, isSilenceNoted) = (now, now, false)
+    (askedAt, lastActive) = (now, now)
     let missing = (next..<end).lazy.filter { [early] in early[$0] == nil }.prefix(Transfer.burst.pieces)
     return FetchRequest(
       name: name, receiver: sender, next: end, missing: Array(missing), known: count == nil ? known() : nil)
   }
 
-  /// Notes that no piece has come in time. Returns whether that is new.
-  mutating func noteSilence() -> Bool {
-    defer { isSilenceNoted = true }
-    return !isSilenceNoted
-  }
 }

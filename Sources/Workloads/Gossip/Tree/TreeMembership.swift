@@ -21,8 +21,6 @@ struct TreeMembership {
     var parent: Int
     /// This node's route, derived from the parent's latest message.
     var route: RootRoute
-    /// The stamp of the message that told the parent of its new child; zero in the configured tree.
-    fileprivate(set) var adoptedAt = Timestamp.zero
   }
 
   struct Election {
@@ -31,7 +29,7 @@ struct TreeMembership {
     /// A peer can become the parent if it answers a message sent since then.
     fileprivate(set) var since: Instant
     /// The time at which the parent is chosen.
-    fileprivate(set) var deadline: AnswerDeadline
+    fileprivate(set) var deadline: Instant
   }
 
   /// A peer's place in the tree.
@@ -58,9 +56,6 @@ struct TreeMembership {
   private var lostRoute: RootRoute?
   /// This node's route when it last passed on a round.
   private var passedRoute: RootRoute?
-  /// The entries that the parent had acknowledged by its latest round, and by the one before. A parent that
-  /// passes anything on has passed on the latter.
-  private var acknowledged = (byLastRound: VersionVector(), before: VersionVector())
   /// The number of peers that report this node as their parent.
   private var childCount = 0
 
@@ -185,20 +180,11 @@ extension TreeMembership {
 extension TreeMembership {
   /// Notes that a round of the parent is passed on. Returns whether the root was heard from since the
   /// previous one.
-  mutating func notePassedRound(acknowledged versions: VersionVector) -> Bool {
+  mutating func notePassedRound() -> Bool {
     defer { passedRoute = route }
-    acknowledged = (versions, acknowledged.byLastRound)
     return route.root != passedRoute?.root || route.isLater(than: passedRoute)
   }
 
-  /// The entries that the parent has passed on, if it passes on anything.
-  var passedOn: VersionVector { acknowledged.before }
-
-  /// Notes that an origin's local index is given to another origin.
-  mutating func reset(_ origin: Int) {
-    acknowledged.byLastRound.reset(origin)
-    acknowledged.before.reset(origin)
-  }
 }
 
 // MARK: - A better parent
@@ -213,28 +199,12 @@ extension TreeMembership {
     self.child = child
   }
 
-  /// The result of comparing another peer with the parent.
-  enum Standing {
-    case better
-    /// It passes rounds to this node, which it mistakes for its child.
-    case mistaken
-    case irrelevant
-  }
-
-  /// Compares a peer's route with the parent's.
-  ///
-  /// - Parameter passesRound: Whether the peer has just passed a round to this node.
-  func standing(of peer: Int, passesRound: Bool) -> Standing {
-    guard let offered = positions[peer].route else { return .irrelevant }
-    return isBetter(offered, by: peer) ? .better : passesRound ? .mistaken : .irrelevant
-  }
-
   /// Whether the way up from a peer leads to a higher root, or back to the configured place in the tree.
   ///
   /// It must not lead through this node. That is certain if the peer is the root itself, or has heard from the root
   /// later than this node.
-  private func isBetter(_ offered: RootRoute, by peer: Int) -> Bool {
-    guard ranks[offered.root] < ranks[localIndex] else { return false }
+  func isBetterParent(_ peer: Int) -> Bool {
+    guard let offered = positions[peer].route, ranks[offered.root] < ranks[localIndex] else { return false }
     let isReturnToRoot = peer == configuredParent && peer == offered.root
     guard offered.root == route.root else {
       return ranks[offered.root] < ranks[route.root] && (isReturnToRoot || isAlive(offered))
@@ -257,34 +227,14 @@ extension TreeMembership {
   mutating func beginElection(at now: Instant, choosingAt due: Instant) {
     guard case .child(let child) = role else { preconditionFailure("a child alone elects a parent") }
     lostRoute = child.route
-    role = .electing(Election(former: child, since: now, deadline: AnswerDeadline(due)))
+    role = .electing(Election(former: child, since: now, deadline: due))
   }
 
-  /// Ends the election at `due` if that is earlier than planned. Returns whether it is.
-  mutating func hastenElection(to due: Instant) -> Bool {
-    guard case .electing(var election) = role, due < election.deadline.due else { return false }
-    election.deadline = AnswerDeadline(due)
-    role = .electing(election)
-    return true
-  }
-
-  /// Moves the end of the election to a later time.
-  mutating func extendElection(to due: Instant) {
+  /// Moves the end of the election.
+  mutating func endElection(at due: Instant) {
     guard case .electing(var election) = role else { return }
-    election.deadline = AnswerDeadline(due)
+    election.deadline = due
     role = .electing(election)
-  }
-
-  /// The new deadline of an election whose timer fires late, because this node was stalled; nil if the
-  /// election is over.
-  mutating func postponeElection(at now: Instant) -> Instant? {
-    guard case .electing(var election) = role, let later = election.deadline.postponed(at: now, options)
-    else {
-      return nil
-    }
-    election.deadline = later
-    role = .electing(election)
-    return later.due
   }
 
   /// The best placed of the peers that have answered: the one nearest to the live root of lowest rank; if none
@@ -316,14 +266,6 @@ extension TreeMembership {
   mutating func follow(_ peer: Int) {
     let route = positions[peer].route?.below ?? route
     role = .child(Child(parent: peer, route: route))
-  }
-
-  /// Notes the message that told the parent of its new child. The parent confirms the adoption by proving
-  /// that it has this message or a later one.
-  mutating func noteAdoption(_ stamp: Timestamp) {
-    guard case .child(var child) = role else { preconditionFailure("a child alone is adopted") }
-    child.adoptedAt = stamp
-    role = .child(child)
   }
 
   /// Makes this node a root.

@@ -1,9 +1,8 @@
 import EddyTiming
 
-/// Schedules rounds down the tree, batches up the tree, and the parent's answer, with one timer each.
+/// Schedules rounds down the tree and batches up the tree, with one flush timer each.
 ///
-/// It contains times only. The caller knows which peers lack entries and how long messages take. The three
-/// are one schedule because each is planned from the times of the others.
+/// It contains times only. The caller knows which peers lack entries and how long messages take.
 struct RoundSchedule {
   /// The action that is due for a round or a batch.
   enum Action: Equatable {
@@ -25,16 +24,6 @@ struct RoundSchedule {
     var isDue = true
   }
 
-  /// The parent's answer that this node awaits.
-  struct Answer: Equatable {
-    var deadline: AnswerDeadline
-    /// The stamp of the message that asked for an immediate answer; nil if there was none.
-    var askedAt: Timestamp?
-  }
-
-  /// The time between two rounds on an overloaded network, at most.
-  private static let longestInterval = Duration.seconds(2)
-
   private let options: Gossip.Options
 
   // Down, at a root.
@@ -49,6 +38,8 @@ struct RoundSchedule {
   // Down, at a child.
   /// The time at which the parent's next round is due.
   private(set) var nextFromParent: Instant?
+  /// The same, if that round comes even without entries.
+  private var promisedRound: Instant?
   /// The time before that round at which a batch must arrive at the parent, which passes it up in turn.
   private(set) var batchOffset = Duration.zero
   /// The time at which to send the children the entries that arrived outside of rounds; nil if there are none.
@@ -58,11 +49,14 @@ struct RoundSchedule {
 
   // Up.
   private(set) var batchDue: Instant?
-  private(set) var answer: Answer?
-  /// Whether this node has entries that are late, because a node has lost its parent or found a new one.
-  var hasUrgentEntries = false
+  /// Whether this node has entries that are late, and should not wait for the next round.
+  private(set) var hasUrgentEntries = false
 
   init(_ options: Gossip.Options) { self.options = options }
+
+  mutating func markUrgent() { hasUrgentEntries = true }
+
+  mutating func clearUrgency() { hasUrgentEntries = false }
 }
 
 // MARK: - Rounds of a root
@@ -99,10 +93,9 @@ extension RoundSchedule {
   ///
   /// - Parameters:
   ///   - isSettled: Whether all nodes have all entries. The first round in that state ends the series.
-  ///   - congestion: The delay in the queue of an overloaded network, or zero. Rarer rounds let its queue drain.
-  ///   - pause: The time by which the next round is postponed.
+  ///   - interval: The time until the next round.
   mutating func announceRound(
-    at now: Instant, isSettled: Bool, congestion: Duration = .zero, pause: Duration = .zero
+    at now: Instant, isSettled: Bool, interval: Duration
   ) -> Announcement {
     hasUrgentEntries = false
     let isPromised = options.areRoundsRare && !isSettled
@@ -110,12 +103,7 @@ extension RoundSchedule {
     guard next <= now else {
       return Announcement(next: next - now, isKeepalivePromised: isPromised, isDue: false)
     }
-    return Announcement(next: window(under: congestion) + pause, isKeepalivePromised: isPromised)
-  }
-
-  /// The time between two rounds, or two batches, if messages wait so long in the network's queue.
-  func window(under congestion: Duration) -> Duration {
-    max(options.window, min(congestion, Self.longestInterval))
+    return Announcement(next: interval, isKeepalivePromised: isPromised)
   }
 
   /// Notes that a round was sent to at least one child.
@@ -131,38 +119,28 @@ extension RoundSchedule {
 // MARK: - Rounds of a parent
 
 extension RoundSchedule {
-  /// The observations at the arrival of a parent's round.
-  struct Arrival: Equatable {
-    /// The time by which it arrived later than announced; nil if that says nothing about the parent.
-    var lateness: Duration?
-    /// Whether a batch is still waiting for the slot of this round.
-    var hasBatchMissedSlot: Bool
-  }
 
-  /// Takes a round of the parent, which announces the next one.
-  mutating func takeRound(_ round: GossipMessage.Round, at now: Instant) -> Arrival {
+  /// Takes a round of the parent, which announces the next one. Returns whether a batch was still waiting for this round.
+  /// With a slow clock or late timers that would happen in every round, and the batch would never leave.
+  mutating func takeRound(_ round: GossipMessage.Round, at now: Instant) -> Bool {
     let next = now + round.due
-    let arrival = Arrival(lateness: lateness(at: now), hasBatchMissedSlot: isBatchLate(forRoundBefore: next))
+    let isBatchLate =
+      if let batchDue, let expected = nextFromParent {
+        batchDue < expected && next > expected + options.halfWindow
+      } else { false }
     nextFromParent = next
+    promisedRound = round.isKeepalivePromised ? next : nil
     batchOffset = round.batchOffset
     batchDue = nil
     passDownDue = nil
-    return arrival
+    return isBatchLate
   }
 
-  /// Nil if no answer is awaited: the parent may only have been idle.
-  private func lateness(at now: Instant) -> Duration? {
-    guard answer != nil, let expected = nextFromParent, now - expected < options.halfWindow else {
-      return nil
-    }
-    return now - expected
-  }
-
-  /// Whether a batch is still waiting for the slot of the round that has arrived. With a slow clock or late
-  /// timers this would happen in every round, and the batch would never leave.
-  private func isBatchLate(forRoundBefore next: Instant) -> Bool {
-    guard let batchDue, let expected = nextFromParent else { return false }
-    return batchDue < expected && next > expected + options.halfWindow
+  /// Whether the round that the parent has promised is overdue. True once.
+  mutating func takeMissingRound(at now: Instant, tolerance: Duration) -> Bool {
+    guard let due = promisedRound, now - due >= tolerance else { return false }
+    promisedRound = nil
+    return true
   }
 
   /// Notes that entries arrived outside of a round that is passed on. With sparse traffic no round may
@@ -178,9 +156,12 @@ extension RoundSchedule {
     return true
   }
 
-  /// Forgets the rounds, the batch and the answer of the previous parent.
+  /// Forgets the rounds and the batch of the previous parent.
   mutating func forgetParent() {
-    (nextFromParent, batchOffset, batchDue, answer) = (nil, .zero, nil, nil)
+    nextFromParent = nil
+    promisedRound = nil
+    batchOffset = .zero
+    batchDue = nil
   }
 }
 
@@ -193,12 +174,17 @@ extension RoundSchedule {
   ///   - duration: The time before a round at which a batch must leave; nil if the round trip is unknown. Then the
   ///     batch leaves at once.
   ///   - tolerance: The lateness that is tolerated of the parent's rounds.
-  mutating func planBatch(at now: Instant, duration: Duration?, tolerance: Duration) -> Action {
+  ///   - isAsking: Whether the parent has yet to answer a question.
+  mutating func planBatch(at now: Instant, duration: Duration?, tolerance: Duration, isAsking: Bool) -> Action
+  {
     guard batchDue == nil else { return .none }
-    guard let duration else { return .send }
+    guard let duration else {
+      // The answer that measures the round trip is under way, and a distant round leaves time to wait for it.
+      return isAsking && nextFromParent ?? now > now + .seconds(1) ? .none : .send
+    }
     guard let next = nextFromParent, now < next + tolerance else {
       // No round is expected, except for the answer to the last batch.
-      return answer == nil ? .send : .none
+      return isAsking ? .none : .send
     }
     let slot = next - duration - batchOffset
     guard now > slot else { return planBatch(by: slot) }
@@ -214,39 +200,5 @@ extension RoundSchedule {
     return .wait(until: due)
   }
 
-  /// Notes that the batch's timer has fired. Returns how late it is.
-  mutating func takeBatchTimer(at now: Instant) -> Duration {
-    defer { batchDue = nil }
-    return batchDue.map { now - $0 } ?? .zero
-  }
-}
-
-// MARK: - The parent's answer
-
-extension RoundSchedule {
-  /// Expects the parent's answer by `due`.
-  mutating func expectAnswer(by due: Instant, askedAt stamp: Timestamp? = nil) {
-    answer = Answer(deadline: AnswerDeadline(due), askedAt: stamp)
-  }
-
-  /// Stops waiting for an answer.
-  mutating func cancelAnswer() { answer = nil }
-
-  /// The action that is due when the answer's timer fires.
-  enum Overdue: Equatable {
-    /// Wait again: this node was stalled.
-    case wait(until: Instant)
-    case overdue(askedAt: Timestamp?)
-  }
-
-  /// Notes that the answer's timer has fired at `now`. Returns nil if no answer is awaited.
-  mutating func takeAnswerTimer(at now: Instant) -> Overdue? {
-    guard let answer else { return nil }
-    if let later = answer.deadline.postponed(at: now, options) {
-      self.answer?.deadline = later
-      return .wait(until: later.due)
-    }
-    self.answer = nil
-    return .overdue(askedAt: answer.askedAt)
-  }
+  mutating func takeBatchTimer() { batchDue = nil }
 }

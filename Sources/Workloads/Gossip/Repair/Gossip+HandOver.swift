@@ -25,10 +25,10 @@ extension Gossip {
     let acknowledged = staying.reduce(into: VersionVector()) { $0.merge(peers[$1].progress.acknowledged) }
     for peer in neighbours + others { peers[peer].progress.resetToAcknowledged() }
     for peer in others {
-      peers[peer].progress.assumeDelivered(acknowledged, since: node.now, allowance(of: peer))
+      peers[peer].progress.assumeDelivered(acknowledged)
     }
     carryOut(
-      (neighbours + others).map { send(to: $0, at: node.now, complete: true, replyRequested: true) }, on: node
+      (neighbours + others).map { send(.probe, to: $0, at: node.now) }, on: node
     )
     handOver?.isFirstAttempt = false
   }
@@ -49,7 +49,7 @@ extension Gossip {
     guard handOver != nil else { return [] }
     let asked = tree.peersByRank.map { (time: peers[$0].questions.lastAsked ?? .zero, peer: $0) }
     return asked.sorted { $0 < $1 }.prefix(Self.handOverFanOut).map {
-      send(to: $0.peer, at: now, complete: true, replyRequested: true)
+      send(.probe, to: $0.peer, at: now)
     }
   }
 
