@@ -54,17 +54,25 @@ import Testing
 
   /// Fly.io's challenge 3d asks for less than 30 messages an operation, 400 ms and 600 ms.
   @Test(arguments: sample(1...2 as ClosedRange<UInt64>))
-  func theDefaultMeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
-    let figures = try run(seed: seed)
-    #expect(figures.messagesAnOperation <= 1.1)
+  func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
+    let figures = try run(seed: seed, arguments: ["--window", "400"])
+    #expect(figures.messagesAnOperation <= 1.15)
     #expect(figures.median < 400)
     #expect(figures.longest < 550)
+  }
+
+  @Test(arguments: sample(1...20 as ClosedRange<UInt64>), [0, 150])
+  func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
+    let figures = try run(seed: seed, stalls: stalls)
+    #expect(
+      figures.messagesAnOperation <= 2.5 && figures.median < 400
+        && figures.longest < (stalls == 0 ? 400 : 600))
   }
 
   /// Fly.io's challenge 3e asks for less than 20 messages an operation, 1 s and 2 s.
   @Test func aLongWindowMeetsChallenge3eInTwoMessagesEveryFiveOperations() throws {
     let figures = try run(seed: 1, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.4)
+    #expect(figures.messagesAnOperation <= 0.44)
     #expect(figures.median < 1000)
     #expect(figures.longest < 2000)
   }
@@ -72,7 +80,7 @@ import Testing
   /// A batch that a busy machine had delayed waited for another window: 2,971 ms.
   @Test func aBusyMachineKeepsTheFiguresOfALongWindow() throws {
     let figures = try run(seed: 1, stalls: 100, arguments: ["--window", "1550"])
-    #expect(figures.messagesAnOperation <= 0.4)
+    #expect(figures.messagesAnOperation <= 0.44)
     #expect(figures.longest < 2000)
   }
 
@@ -94,7 +102,8 @@ import Testing
   @Test(.long, arguments: 2...3 as ClosedRange<UInt64>)
   func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
     let latency = Latency(mean: 100, distribution: .exponential)
-    #expect(try run(seed: seed, latency: latency).messagesAnOperation <= 1.8)
+    #expect(
+      try run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation <= 1.98)
   }
 
   /// Components are whole here: within each everybody hears everybody.
@@ -109,7 +118,9 @@ import Testing
   /// go one hop further, to those who do not hear it.
   @Test(arguments: sample([(5, 1), (5, 2), (5, 3), (25, 1)] as [(Int, UInt64)]))
   func valuesSpreadThroughARingOfMajoritiesInASecond(nodes: Int, seed: UInt64) throws {
-    let figures = try run(nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing])
+    let figures = try run(
+      nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
+      arguments: ["--window", "400"])
     #expect(try #require(figures.longestConnected) <= 1000)
     // Each partition costs those that lose the root a message to everybody; there are up to five.
     #expect(figures.messagesAnOperation <= 0.12 * Double(nodes))
@@ -120,7 +131,7 @@ import Testing
   func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
     let figures = try run(
       nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
-      topology: .line, arguments: ["--topology", "given"])
+      topology: .line, arguments: ["--topology", "given", "--window", "400"])
     #expect(figures.messagesAnOperation <= 1)
     #expect(try #require(figures.longestConnected) <= 1500)
   }

@@ -22,6 +22,11 @@ import Testing
     return try #require(plan.run { _ in makeHandler() })
   }
 
+  /// Rounds that leave room in a network of limited capacity.
+  private func batching() throws -> (() -> any Handler)? {
+    try HandlerRegistry.factory("broadcast", arguments: ["--window", "400"])
+  }
+
   /// Sends its values straight to all other nodes, again and again, and never relays.
   private final class DirectSender: Handler {
     private var (own, all): ([Int], Set<Int>) = ([], [])
@@ -156,7 +161,8 @@ import Testing
 
   /// Each round alone waits a quarter of a second in the queue, which is as long as the shortest timeout.
   @Test(.long) func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
-    let outcome = try run("broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"])
+    let outcome = try run(
+      "broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"], handler: batching())
     #expect(outcome.results.validity == .valid)
     #expect(
       outcome.run.network.journal.records(since: .zero).count {
@@ -205,7 +211,7 @@ import Testing
       "node-count": "\(nodes)", "capacity": "\(capacity)", "fault": fault, "rate": "100", "latency": "0",
       "time-limit": "55", "receivers": "independent",
     ]
-    let outcome = try run("broadcast", flags)
+    let outcome = try run("broadcast", flags, handler: batching())
     let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
       $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
     }

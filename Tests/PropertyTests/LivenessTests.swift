@@ -31,6 +31,44 @@ import Testing
     }
   }
 
+  /// An echo node. The second node fails all requests for some time after second 2.
+  private final class Absent: Handler {
+    let seconds: Int
+    let sendsErrors: Bool
+
+    init(for seconds: Int, sendsErrors: Bool) { (self.seconds, self.sendsErrors) = (seconds, sendsErrors) }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      let echo = try message.raw("echo")
+      guard node.index == 1, (Duration.seconds(2) ..< .seconds(2 + seconds)).contains(node.now - .zero) else {
+        return node.reply(to: message, type: "echo_ok") { $0.field("echo", echo) }
+      }
+      if sendsErrors { throw .temporarilyUnavailable("busy") }
+    }
+  }
+
+  @Test(
+    arguments: [
+      ([:], 20, false), ([:], 9, true), (["fault": "partition n0|n1 1.."], 20, true),
+      (["fault": "partition n0|n1 1..", "no-heal": "yes"], 20, false),
+      (["fault": "partition n0|n1 1..; pause n1 1..25", "no-heal": "yes"], 20, true),
+    ] as [([String: String], Int, Bool)], [true, false])
+  func `an outage under load is found unless a fault excuses it`(
+    run: ([String: String], Int, Bool), sendsErrors: Bool
+  ) throws {
+    let flags = ["workload": "echo", "node-count": "2", "time-limit": "30", "liveness": "10"]
+    let outcome = try SimulationPlan(flags.merging(run.0) { $1 }).run { _ in
+      Absent(for: run.1, sendsErrors: sendsErrors)
+    }
+    let results = try #require(outcome).results
+    #expect(results.validity == (run.2 ? .valid : .invalid))
+    #expect(
+      run.2
+        || results.consoleText.contains(
+          /n1 completed none of the \d+ `echo` requests that clients sent from 2/)
+    )
+  }
+
   @Test(arguments: sample(workloads.sorted()), Trigger.allCases)
   func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
     var (found, bound): (Anomaly?, Duration?)

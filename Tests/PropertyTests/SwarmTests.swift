@@ -17,7 +17,10 @@ import Testing
   func noSeedOfASwarmViolatesTheWorkload(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in sample(1...25 as ClosedRange<UInt64>, first: 2) {
-      let plan = try SimulationPlan.promised(workload, seed: seed)
+      var plan = try SimulationPlan.promised(workload, seed: seed)
+      let isRaft = ["lin-kv", "txn-list-append"].contains(workload)
+      plan.drawRestarts(
+        survivesKills: plan.disks != nil, survivesWipes: plan.disks != nil && isRaft, isLivenessGiven: false)
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
     }

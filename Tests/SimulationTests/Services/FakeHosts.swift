@@ -69,7 +69,7 @@ final class FakeHosts: ServiceHosts {
     case .start:
       schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
       launch(services[node].program.arguments[0], as: nil, on: node)
-    case .kill, .cutPower: end(nil, on: node, .killed)
+    case .terminate, .wipe, .kill, .cutPower: end(nil, on: node, .killed)
     case .pause, .resume: break
     }
   }

@@ -1,0 +1,43 @@
+import Skipping
+import Testing
+
+/// The faults `stop` and `wipe`, for programs.
+@Suite struct StopAndWipeTests {
+  /// The output of a run, followed by the node's starts and stops on one line.
+  private func run(_ command: String, _ faults: String, _ reaction: String) throws -> String {
+    try ProjectFolder(services: "").shell(
+      """
+      eddy \(command) -w echo --bin '\(Files.node("stoppable"))' --node-count 1 --time-limit 2 --liveness 30 \
+        --fault '\(faults)' -- '{dir}' \(reaction)
+      grep -oE 'start [0-9]|stopped' store/latest/node-logs/n0.log | xargs
+      """
+    ).text
+  }
+
+  private func check(_ command: String) throws {
+    for (fault, lines) in [("stop", "start 0 stopped start 1"), ("wipe", "start 0 start 0")] {
+      let text = try run(command, "\(fault) n0 1..1.005", "linger")
+      #expect(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
+    }
+    #expect(try run(command, "stop n0 0.1..1", "crash").contains("SIGABRT"))
+  }
+
+  @Test func `a node exits before it restarts, and a wipe empties its directory`() throws {
+    try check("test")
+  }
+
+  @Test(.needsPtrace) func `the same holds in virtual time`() throws { try check("simulate") }
+
+  @Test(.needsPtrace) func `a node that ignores SIGTERM is killed`() throws {
+    let text = try run("simulate", "stop n0 1..1.5", "ignore")
+    #expect(
+      text.contains("n0 did not exit within 10 s of SIGTERM") && text.hasSuffix("start 0 start 1\n"),
+      "\(text)")
+  }
+
+  @Test(arguments: ["test", "simulate"]) func `a wipe without a directory is rejected`(command: String) throws
+  {
+    let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w kafka --nemesis wipe")
+    #expect(code == 254 && text.contains("wipe would be the same as kill"), "\(text)")
+  }
+}

@@ -1,0 +1,69 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRegistry
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Skipping
+import Testing
+
+/// The latency and the cost of the built-in nodes, with default flags and with batching.
+@Suite struct DefaultsTests {
+  private func run(_ subject: String, _ flags: [String: String]) throws -> SimulationOutcome {
+    let words = subject.split(separator: " ").map(String.init)
+    let standard = [
+      "workload": words[0], "node-count": "3", "concurrency": "4n", "rate": "100", "time-limit": "5",
+    ]
+    let makeHandler = try #require(try HandlerRegistry.factory(words[0], arguments: Array(words.dropFirst())))
+    let outcome = try #require(try SimulationPlan(standard.merging(flags) { $1 }).run { _ in makeHandler() })
+    #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
+    #expect(!outcome.run.history.operations.contains { $0.error?.name == "net-timeout" })
+    return outcome
+  }
+
+  private func number(_ value: JSONValue?) throws -> Double {
+    try #require(value.flatMap { Double($0.description) })
+  }
+
+  @Test(
+    arguments: [
+      ("lin-kv", "write", 2), ("txn-list-append", "txn", 2), ("g-counter", "add", 1),
+      ("pn-counter", "add", 1),
+      ("broadcast --ack replicated", "broadcast", 1),
+    ], [0, 100])
+  func `a write takes at most one more round trip than it needs`(write: (String, String, Int), latency: Int)
+    throws
+  {
+    let perf = try run(write.0, ["latency": "\(latency)", "node-count": "5"]).results.perf
+    #expect(
+      try number(perf.details["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"])
+        <= Double((write.2 + 1) * 2 * latency))
+  }
+
+  @Test(
+    arguments: sample(
+      [
+        ("txn-list-append --window 1", "4n", "100", 10), ("txn-list-append --window 0", "4n", "100", 10),
+        ("txn-list-append --window 200", "4n", "100", 0.42), ("lin-kv --window 200", "4n", "30", 0.8),
+        ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.25),
+        ("kafka", "2n", "1000", 0.5),
+      ] as [(String, String, String, Double)]))
+  func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double) throws
+  {
+    let flags = [
+      "concurrency": clients, "rate": rate, "time-limit": "20", "node-count": subject == "kafka" ? "2" : "3",
+    ]
+    #expect(try number(run(subject, flags).results.net.details["servers"]?["msgs-per-op"]) <= limit)
+  }
+
+  @Test(arguments: sample([2, 5])) func `no kafka node starves`(nodes: Int) throws {
+    let fault = "partition \(TestOptions.nodeNames(nodes).joined(separator: "|")) 1.."
+    _ = try run(
+      "kafka",
+      [
+        "node-count": "\(nodes)", "concurrency": "20n", "latency": "100", "time-limit": "15", "fault": fault,
+        "no-heal": "yes",
+      ])
+  }
+}

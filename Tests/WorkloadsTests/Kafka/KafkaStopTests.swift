@@ -1,0 +1,21 @@
+import EddyNode
+import EddySimulation
+import Testing
+
+@Suite struct KafkaStopTests {
+  @Test(arguments: [(1, 0), (3, 0), (3, 1)], [true, false])
+  func `committed offsets survive a stop`(place: (nodes: Int, node: Int), hasInput: Bool) throws {
+    let kafka: Subject = "kafka"
+    let name = "n\(place.node)"
+    for isWriting in [false, true] {
+      let cluster = try kafka.cluster(nodes: place.nodes) { hasInput ? $0 : WithoutInput($0) }
+      try kafka.add(0, at: place.node, cluster)
+      if isWriting { cluster.post(name, "send", ["key": "other", "msg": 1]) }
+      try cluster.request(name, "commit_offsets", ["offsets": ["0": 0]])
+      cluster.stop(place.node)
+      cluster.advance(by: .seconds(1))
+      (0..<place.nodes).forEach(cluster.restart)
+      #expect(try cluster.request("n0", "list_committed_offsets", ["keys": ["0"]])["offsets"] == ["0": 0])
+    }
+  }
+}
