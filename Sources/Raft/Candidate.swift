@@ -30,9 +30,11 @@ extension Raft {
     guard !isLearner else { return }
     note(.suspectsLeader(term: term))
     guard count > 1 else { return startElection() }
+    // A late answer also counts for the next attempt. So a round trip that a pause has inflated need not delay that.
+    let length = min(campaignLength, options.electionLease * (2 << Self.doublings))
     var candidate = Candidate(
       isPreliminary: true, term: term + 1, last: log.last, supporters: [id], voteRecord: 0,
-      deadline: now + campaignLength, predecessor: contact.latest)
+      deadline: now + length, predecessor: contact.latest)
     if case .candidate(let earlier) = role { candidate.predecessor = earlier.predecessor }
     role = .candidate(candidate)
     requestVotes(candidate)

@@ -177,7 +177,7 @@ extension Raft {
       reads.confirm(confirmed, index: append.commit)
       serveReads()
     }
-    if append.isQuiet, rejoin == nil || follower?.lastReport != nil, log.last.index == end,
+    if append.isQuiet, rejoin == nil, log.last.index == end,
       commit == append.commit, !queue.hasUnlogged, !reads.isWaiting
     {
       contact.isQuiet = true

@@ -131,7 +131,7 @@ extension Raft {
   private func roundTime(_ leader: Leader) -> Instant? {
     guard count > 1 else { return queue.hasUnlogged ? .zero : nil }
     let isAwaited = isAwaited(leader)
-    if leader.isQuiet, !isAwaited,
+    if leader.isQuiet, !isAwaited, !hasRejoiningLearner(leader),
       !leader.progress.contains(where: { $0.takesSnapshot(at: now, probeInterval: probeInterval) })
     {
       return nil
@@ -194,12 +194,12 @@ extension Raft {
   private func mayFallSilent(_ leader: Leader) -> Bool {
     options.fallsSilent && now - activity.last > options.activityMemory && commit == log.last.index
       && !reads.isWaiting
-      && leader.pendingReads.isEmpty && leader.transfer == nil
+      && leader.pendingReads.isEmpty && leader.transfer == nil && !hasRejoiningLearner(leader)
       && others.allSatisfy { node in
         let progress = leader.progress[node]
         return progress.isUnresponsive(at: now, probeInterval: probeInterval)
           || progress.match == commit && progress.toldCommit == commit && progress.confirmedRead == nil
-            && readmission(of: node, by: leader) == nil
+
       }
   }
 
@@ -305,7 +305,8 @@ extension Raft {
     if case .snapshot(let index, let received) = report.outcome {
       continueSnapshot(at: index, to: sender, received: received, echo: report.echo)
     }
-    if let batch = report.batch {
+    // A successor could never catch up with a log that keeps growing. Followers send their commands again.
+    if let batch = report.batch, leader.transfer == nil {
       let end = log.last.index
       let index = append(batch)
       withLeader { [now] in

@@ -77,6 +77,13 @@ extension Raft {
     progress.rejoining = .init(process: process, barrier: log.last.index, since: stamp)
   }
 
+  /// Whether a learner waits for its vote, so that the leader must keep trying to reach all nodes.
+  func hasRejoiningLearner(_ leader: Leader) -> Bool {
+    leader.progress.contains {
+      $0.isLearner && $0.rejoining != nil && !$0.isUnresponsive(at: now, probeInterval: probeInterval)
+    }
+  }
+
   /// The process of a learner that may vote again; nil for any other node.
   func readmission(of node: Int, by leader: Leader) -> Int? {
     guard leader.progress[node].isLearner, let rejoining = leader.progress[node].rejoining,

@@ -20,7 +20,8 @@ import Testing
         switch directive {
         case .setPartition(let partition): self.partition = partition
         case .setShare(.lost, let probability): loss = probability
-        case .setShare(.late, _), .setLateness, .setHeld, .release: Issue.record("unexpected \(directive)")
+        case .setShare(.late, _), .setLateness, .setHeld, .release, .order(.terminate, _), .order(.wipe, _):
+          Issue.record("unexpected \(directive)")
         case .setShare(.duplicated, let probability): duplication = probability
         case .order(.kill, let node), .order(.cutPower, let node): #expect(down.insert(node).inserted)
         case .order(.start, let node): #expect(down.remove(node) != nil)

@@ -54,7 +54,7 @@ struct ConsensusFlags {
     "rejoin", "", .none,
     help: """
       The node was a member of this cluster before. If its data directory is empty, it does not vote until it \
-      has caught up. Use this after replacing a disk.
+      has caught up. Use this after replacing a disk, while a majority of the nodes still have theirs.
       """)
   static let flags = [window, patience, rejoin]
 

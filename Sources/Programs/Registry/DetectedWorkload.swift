@@ -1,14 +1,29 @@
 package import EddyNode
 
 /// A node without a workload argument. It runs the workload of the first request or peer message that identifies one.
+///
+/// A plain `read` identifies none, and a restarted node may get no other message. Then the node asks its peers.
 package final class DetectedWorkload: Handler {
   private var chosen: (name: String, handler: any Handler)?
 
+  /// The messages that wait for the peers' answers; nil if no question is open.
+  private var held: [Message]?
+
   package init() {}
 
+  package func start(on node: Node) {
+    node.after(node.isRestart ? .zero : .seconds(1)) { [unowned self] in askPeers(on: $0) }
+  }
+
   package func receive(_ message: Message, on node: Node) throws(RPCError) {
-    if chosen == nil { try choose(for: message, on: node) }
-    guard let (name, handler) = chosen else { return }
+    guard message.type != "which_workload" else {
+      return node.reply(to: message, type: "which_workload_ok") { $0.field("workload", chosen?.name) }
+    }
+    if chosen == nil, let name = Self.workload(of: message) {
+      guard !Self.ambiguous.contains(name) else { return giveUp(message, belongsTo: name, on: node) }
+      choose(name, on: node)
+    }
+    guard let (name, handler) = chosen else { return try hold(message, on: node) }
     if let others = Self.lookalikes[name], let other = Self.workload(of: message), others.contains(other) {
       return giveUp(message, belongsTo: other, on: node)
     }
@@ -19,22 +34,53 @@ package final class DetectedWorkload: Handler {
 
   package func isReadyToExit(on node: Node) -> Bool { chosen?.handler.isReadyToExit(on: node) ?? true }
 
-  private func choose(for message: Message, on node: Node) throws(RPCError) {
-    // In Fly.io's challenges, a broadcast node gets `topology` first, but not again after a restart.
-    let isCounterRead = message.type == "read" && !node.isRestart
-    guard let name = Self.workload(of: message) ?? (isCounterRead ? Self.counter : nil) else {
-      // A peer sends its gossip again, with the name of the workload.
-      guard message.type != "gossip" else { return }
-      throw RPCError(
-        code: message.type == "read" ? RPCError.Code.temporarilyUnavailable : RPCError.Code.notSupported,
-        text: "cannot tell the workload from \"\(message.type)\". Add '-- WORKLOAD' to the command")
+  private func choose(_ name: String, on node: Node) {
+    guard chosen == nil, let handler = (try? HandlerRegistry.flags(name, arguments: []))?.makeHandler() else {
+      return
     }
-    guard !Self.ambiguous.contains(name),
-      let handler = (try? HandlerRegistry.flags(name, arguments: []))?.makeHandler()
-    else { return giveUp(message, belongsTo: name, on: node) }
     chosen = (name, handler)
     node.log(.info, "detected the workload", ["workload": name])
     handler.start(on: node)
+    for message in held.take() ?? [] {
+      do { try receive(message, on: node) } catch { node.reject(message, error) }
+    }
+  }
+
+  private func hold(_ message: Message, on node: Node) throws(RPCError) {
+    guard ["read", "gossip"].contains(message.type) else {
+      throw RPCError(code: RPCError.Code.notSupported, text: Self.advice(for: message))
+    }
+    if held == nil { askPeers(holding: [message], on: node) } else { held?.append(message) }
+  }
+
+  private func askPeers(holding messages: [Message] = [], on node: Node) {
+    guard chosen == nil, held == nil else { return }
+    held = messages
+    let peers = node.peers.prefix(4)
+    var awaited = peers.count
+    for peer in peers {
+      node.call(peer, type: "which_workload", timeout: .milliseconds(500)) { _ in
+      } then: { [unowned self] result, node in
+        if let name = try? result.get().string("workload") { choose(name, on: node) }
+        awaited -= 1
+        if awaited == 0 { guess(on: node) }
+      }
+    }
+    if peers.isEmpty { guess(on: node) }
+  }
+
+  /// Among Fly.io's challenges, only the counter can begin with a `read`: a new broadcast node gets `topology` first.
+  private func guess(on node: Node) {
+    if !node.isRestart, held?.contains(where: { $0.type == "read" }) == true {
+      choose(Self.counter, on: node)
+    }
+    for message in held.take() ?? [] {
+      node.reject(message, .temporarilyUnavailable(Self.advice(for: message)))
+    }
+  }
+
+  private static func advice(for message: Message) -> String {
+    "cannot tell the workload from \"\(message.type)\". Add '-- WORKLOAD' to the command"
   }
 
   /// Stops the node, because it or its peers may already have given wrong answers.

@@ -8,12 +8,14 @@ struct ClientSessions {
   struct Ticket {
     let client: String
     let sequence: Int
+    /// False for what version 0.3 has stored. Its logs must replay as they ran, and its snapshots have no order.
+    var expires = true
   }
 
   private struct Session {
     var sequence: Int
     var outcome: Outcome?
-    /// The value of ``clock`` at the client's last request.
+    /// The value of ``clock`` at the client's last request; 0 if the session does not expire.
     var lastUsed: Int
   }
 
@@ -23,6 +25,7 @@ struct ClientSessions {
 
   private var sessions: [ByteString: Session] = [:]
   private var clock = 0
+  private var expiringCount = 0
   private var outcomeBytes = 0
 
   /// The ticket of a request; nil unless it has both fields. Throws error 12 if one has the wrong type.
@@ -37,8 +40,8 @@ struct ClientSessions {
 
   /// Each client's last ticket, starting with the client that has been silent longest. O(n log n).
   var tickets: [Ticket] {
-    sessions.sorted { $0.value.lastUsed < $1.value.lastUsed }.map {
-      Ticket(client: $0.key.string, sequence: $0.value.sequence)
+    sessions.sorted { ($0.value.lastUsed, $0.key) < ($1.value.lastUsed, $1.key) }.map {
+      Ticket(client: $0.key.string, sequence: $0.value.sequence, expires: $0.value.lastUsed > 0)
     }
   }
 
@@ -50,27 +53,30 @@ struct ClientSessions {
     }
     let outcome = execute()
     record(ticket, outcome)
-    if sessions.count > Self.capacity * 5 / 4 || outcomeBytes > Self.maximumOutcomeBytes { expire() }
+    if expiringCount > Self.capacity * 5 / 4 || outcomeBytes > Self.maximumOutcomeBytes { expire() }
     return outcome
   }
 
   mutating func record(_ ticket: Ticket, _ outcome: Outcome?) {
     clock += 1
-    let session = Session(sequence: ticket.sequence, outcome: outcome, lastUsed: clock)
+    let session = Session(sequence: ticket.sequence, outcome: outcome, lastUsed: ticket.expires ? clock : 0)
     let previous = sessions.updateValue(session, forKey: ByteString(ticket.client))
+    expiringCount += (ticket.expires ? 1 : 0) - (previous?.lastUsed ?? 0 > 0 ? 1 : 0)
     outcomeBytes += Self.length(of: outcome) - Self.length(of: previous?.outcome)
   }
 
   /// Drops the oldest sessions and outcomes, many at a time, so that the cost per request is small.
   private mutating func expire() {
     // Nodes may have different outcomes, which therefore must not decide when a session ends.
-    let isFull = sessions.count > Self.capacity * 5 / 4
+    let isFull = expiringCount > Self.capacity * 5 / 4
     for ticket in tickets {
       let client = ByteString(ticket.client)
-      let ends = isFull && sessions.count > Self.capacity
-      guard ends || outcomeBytes > Self.maximumOutcomeBytes / 2 else { return }
+      let ends = isFull && ticket.expires && expiringCount > Self.capacity
+      guard ends || outcomeBytes > Self.maximumOutcomeBytes / 2 else { continue }
       outcomeBytes -= Self.length(of: sessions[client]?.outcome.take())
-      if ends { sessions[client] = nil }
+      guard ends else { continue }
+      sessions[client] = nil
+      expiringCount -= 1
     }
   }
 

@@ -241,6 +241,8 @@ extension ConsensusHost {
       + (disk == nil
         ? "; killed without a disk (--data-dir), and so without a vote: "
         : "; without a vote after a lost disk: ") + names
+      + (disk == nil || raft.canHaveLeader
+        ? "" : ". To accept a loss of data, empty their directories and start them as new nodes")
   }
 }
 

@@ -20,6 +20,9 @@ extension DurableLog {
     throws(RPCError) -> Raft.Start
   {
     if wasEmpty {
+      guard !wasMember || node.cluster.count > 1 else {
+        throw .crash("it is empty after a restart, and there is no other node to copy the data from")
+      }
       // The mark comes first, because a power loss may keep only the first of the two records.
       if wasMember { markLost() }
       claim(on: node)

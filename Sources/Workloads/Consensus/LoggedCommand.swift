@@ -4,7 +4,7 @@ import EddyRaft
 /// A command as the log holds it:
 ///
 ///     COMMAND
-///     ["once", client, seq, COMMAND]
+///     ["once", client, seq, COMMAND, true]    without `true`, the session does not expire
 ///     ["piece", offset, total length, text]
 ///
 /// A line of many megabytes takes longer than the timers of elections allow, and would be sent again for ever. So a long
@@ -18,9 +18,11 @@ enum LoggedCommand<Command: ReplicatedCommand> {
     try reader.beginArray()
     switch try reader.nextElement() && reader.peek() == .string ? try reader.readString() : nil {
     case "once":
-      let ticket = try ClientSessions.Ticket(
+      var ticket = try ClientSessions.Ticket(
         client: String(readingElement: &reader), sequence: Int(readingElement: &reader))
-      self = .whole(try Command(readingElement: &reader), ticket)
+      let command = try Command(readingElement: &reader)
+      ticket.expires = try reader.nextElement()
+      self = .whole(command, ticket)
     case "piece":
       self = try .piece(
         offset: Int(readingElement: &reader), total: Int(readingElement: &reader),
@@ -42,6 +44,7 @@ enum LoggedCommand<Command: ReplicatedCommand> {
         $0.value(ticket.client)
         $0.value(ticket.sequence)
         $0.value(command)
+        if ticket.expires { $0.value(true) }
       }
     case .piece(let offset, let total, let text):
       writer.array {

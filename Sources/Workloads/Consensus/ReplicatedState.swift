@@ -5,7 +5,7 @@ import EddyRaft
 ///
 /// A snapshot has only the layers that are not empty:
 ///
-///     {"clients": {CLIENT: SEQ, …}, "rest": {"state": [MACHINE], "ORIGIN": text, …}}
+///     {"clients": {CLIENT: SEQ, …}, "rest": {"state": [MACHINE], "ORIGIN": text, …}, "expiring": {CLIENT: SEQ, …}}
 struct ReplicatedState<Machine: StateMachine> {
   private(set) var machine = Machine()
   private var sessions = ClientSessions()
@@ -45,13 +45,16 @@ extension ReplicatedState {
       writeRest(to: &writer)
     } else {
       writer.object { layer in
-        layer.field("clients") {
-          $0.object { for ticket in tickets { $0.field(key: ticket.client, ticket.sequence) } }
-        }
+        layer.field("clients") { Self.write(tickets.filter { !$0.expires }, to: &$0) }
         layer.field("rest") { writeRest(to: &$0) }
+        layer.field("expiring") { Self.write(tickets.filter(\.expires), to: &$0) }
       }
     }
     return writer.bytes
+  }
+
+  private static func write(_ tickets: [ClientSessions.Ticket], to writer: inout JSONWriter) {
+    writer.object { for ticket in tickets { $0.field(key: ticket.client, ticket.sequence) } }
   }
 
   private func writeRest(to writer: inout JSONWriter) {
@@ -79,10 +82,11 @@ extension ReplicatedState {
     var hasMachine = false
     while let key = try reader.nextKey() {
       switch key {
-      case "clients":
+      case "clients", "expiring":
         try reader.beginObject()
         while let client = try reader.nextKey() {
-          sessions.record(.init(client: client, sequence: try reader.readInt()), nil)
+          sessions.record(
+            .init(client: client, sequence: try reader.readInt(), expires: key == "expiring"), nil)
         }
       case "rest", "state":
         try readLayer(&reader)

@@ -48,6 +48,7 @@ public final class Counter: Handler, GossipingHandler {
     self.gossip = gossip
     shard = CounterShard(flush: options.flush) { state, node in
       gossip.publish(ShardTotals.entry(state, of: node.index), on: node)
+      if node.isStopping { gossip.stop(on: node) }
     }
     catchUp = CounterCatchUp(gossip: gossip, shard: shard, totals: totals, window: options.window)
   }

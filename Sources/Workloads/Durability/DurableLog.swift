@@ -74,6 +74,9 @@ final class DurableLog {
     written = position
     durable = position
     guard !wasClaimed else { return }
+    if !wasEmpty {
+      node.log(.info, "records itself as the owner of a data directory from an earlier version")
+    }
     storage.append(owner)
     node.postponesInitReply = wasEmpty
     requestSync()

@@ -125,7 +125,7 @@ extension Gossip {
     let isPending = peer == tree.parent ? !isSubtreeDone : !isSettled
     if isPending { message.flags = .pending }
     if handOver != nil { message.flags.insert(.leaving) }
-    if !peers[peer].knowsThisNode || peers[peer].questions.openSince != nil { message.workload = workload }
+    if !peers[peer].knowsThisNode || handOver != nil { message.workload = workload }
     if peer == tree.parent {
       message.below = descendants
       coverage.noteReport(below: message.below, isPending: isPending)

@@ -274,5 +274,5 @@ protocol GossipingHandler: Handler {
 extension GossipingHandler {
   public func stop(on node: Node) { gossip.stop(on: node) }
 
-  public func isReadyToExit(on node: Node) -> Bool { gossip.isHandedOver }
+  public func isReadyToExit(on node: Node) -> Bool { gossip.isHandedOver(at: node.now) }
 }

@@ -1,4 +1,4 @@
-public import EddyNode
+import EddyNode
 import EddyTiming
 
 /// Timing of the writes and `append` messages for waiting records and offsets.
@@ -56,26 +56,4 @@ extension Kafka {
     let peers = backlog.forwarded.map { node.cluster[$0.batch.origin.node] }
     return groupCommit.isComplete(at: node.now) { admission.isWaiting($0) || peers.contains($0) }
   }
-}
-
-// MARK: - Stopping
-
-extension Kafka {
-  /// Sends the committed offsets both to lin-kv and to a peer. At the end of its input the node gets no second attempt, and
-  /// the slot may be taken or the peer down.
-  public func stop(on node: Node) {
-    let peer = isOwner(node) ? (node.index + 1) % node.cluster.count : owner.index
-    let firstSlot = store.nextSlot + (owner.isWriting ? 1 : 0)
-    for (slot, commits) in zip(firstSlot..., backlog.commitPortions(of: segmentRoom)) {
-      let segment = KafkaSegment(slot: slot, writer: node.index, batches: [], commits: commits)
-      store.write(segment, on: node) { [unowned self] outcome, node in
-        if outcome == .stored { store.take(segment, on: node) } else { store.catchUp(on: node) }
-      }
-      guard peer != node.index else { continue }
-      sendAppend(KafkaBatch(origin: localOrigin, first: 0, records: []), commits, to: peer, on: node)
-    }
-    if backlog.oldestCommit == nil { flushIfDue(on: node) }
-  }
-
-  public func isReadyToExit(on node: Node) -> Bool { backlog.isEmpty }
 }

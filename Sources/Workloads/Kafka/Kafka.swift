@@ -93,7 +93,7 @@ public final class Kafka: Handler {
     budget = LineBudget(node)
     audience = SegmentAudience(nodes: node.cluster.count)
     store.chunkRoom = segmentRoom
-    store.catchUp(on: node) { [unowned self] node in
+    recover(on: node) { [unowned self] node in
       for request in earlyRequests.take() ?? [] {
         admission.remove(request)
         do throws(RPCError) { try receive(request, on: node) } catch { node.reply(to: request, error: error) }
@@ -222,12 +222,15 @@ extension Kafka {
     for (key, offset) in offsets where offset >= logs.end(of: key) {
       throw .preconditionFailed("the key \"\(key)\" ends at offset \(logs.end(of: key)), before \(offset)")
     }
-    for (key, offset) in offsets where offset > logs.committedOffset(of: key) ?? -1 {
-      logs.commit(offset, of: key)
-      backlog.commit(offset, of: ByteString(key), since: node.now)
-    }
+    for (key, offset) in offsets { commit(offset, of: key, on: node) }
     node.reply(to: request, type: "commit_offsets_ok")
     flushIfDue(on: node)
+  }
+
+  func commit(_ offset: Int, of key: String, on node: Node) {
+    guard offset > logs.committedOffset(of: key) ?? -1 else { return }
+    logs.commit(offset, of: key)
+    backlog.commit(offset, of: ByteString(key), since: node.now)
   }
 
   private func listCommittedOffsets(_ request: Message, on node: Node) throws(RPCError) {

@@ -26,16 +26,21 @@ import Testing
     func write(_ clients: Range<Int>, to state: inout ReplicatedState<KeyValueMachine>) throws {
       for client in clients {
         _ = try state.execute(
-          Array(#"["once","\#(client)",1,["write",1,1]]"#.utf8), from: 0, wantsReply: false)
+          Array(#"["once","\#(client)",1,["write",1,1],true]"#.utf8), from: 0, wantsReply: false)
       }
     }
-    var state = ReplicatedState<KeyValueMachine>()
+    var state = try ReplicatedState<KeyValueMachine>(
+      snapshot: Array(#"{"clients":{"old":1},"rest":[]}"#.utf8))
     try write(0..<40_000, to: &state)
     var restored = try ReplicatedState<KeyValueMachine>(snapshot: state.snapshot)
     try write(40_000..<40_961, to: &state)
     try write(40_000..<40_961, to: &restored)
     let isSame = state.snapshot == restored.snapshot
-    #expect(isSame && state.snapshot.starts(with: #"{"clients":{"\#(40_961 - 32_768)":1,"#.utf8))
+    #expect(
+      isSame
+        && state.snapshot.starts(
+          with: #"{"clients":{"old":1},"rest":[1,1],"expiring":{"\#(40_961 - 32_768)":1,"#.utf8)
+    )
   }
 
   @Test(arguments: ["lin-kv", "lin-kv --window 200"] as [Subject], ["n0", "n1"])

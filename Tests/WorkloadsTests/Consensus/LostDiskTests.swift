@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyNode
 import EddySimulation
 import Testing
@@ -25,6 +26,13 @@ import Testing
     cluster.heal()
     cluster.advance(by: .seconds(10))
     #expect(try subject.count(at: 2, cluster) == 2 && hasRejoined(cluster))
+  }
+
+  @Test(arguments: 0..<3) func `an idle cluster readmits a node`(node: Int) throws {
+    let cluster = try Subject.raft[0].cluster(hasDisks: true)
+    cluster.wipe(node)
+    cluster.restart(node)
+    #expect(cluster.advance(until: { hasRejoined(cluster) }, limit: .seconds(5)))
   }
 
   @Test func `a majority is not enough to give a vote back`() throws {
@@ -55,10 +63,11 @@ import Testing
   }
 
   @Test func `the flag tells a node that it has lost its disk`() throws {
-    let host = try NodeOnDisk("lin-kv --rejoin")
+    let host = try NodeOnDisk("lin-kv --rejoin", cluster: ["n0", "n1", "n2"])
     host.sync()
     host.send(Subject.raft[0].update(0))
     host.sync()
-    #expect(host.replies.last?["code"] == 11)
+    #expect(host.replies.last?["text"]?.description.contains("after a lost disk: n0") == true)
+    #expect(try NodeOnDisk("lin-kv --rejoin").replies.map { $0["code"] } == [13])
   }
 }

@@ -37,6 +37,7 @@ import Testing
     ),
     ("nor does one with disks", Subject.durable, { try restartsInTurn($0, hasDisks: true) }),
     ("the end of input loses nothing", Subject.stateful + ["broadcast --simple"], survivesEndOfInput),
+    ("nor does it if the parent has just died", Subject.sets + ["txn-rw-register"], survivesDeadParent),
     ("a stop is bounded", Subject.stateful, stopsInTime),
     (
       "a power loss loses nothing", Subject.durable, { try survives($0, crashOf: [0, 1, 2], hasDisks: true) }
@@ -119,7 +120,9 @@ private func retransmits(_ subject: Subject, after tick: Int) throws {
 }
 
 extension MessageRecord {
-  fileprivate var carriesUpdates: Bool { type == "batch" || String(decoding: line, as: UTF8.self).contains("entries") }
+  fileprivate var carriesUpdates: Bool {
+    type == "batch" || String(decoding: line, as: UTF8.self).contains("entries")
+  }
 }
 
 private func fallsSilent(_ subject: Subject) throws {
@@ -134,6 +137,8 @@ private func isDetected(_ subject: Subject) throws {
   try subject.add(0, at: 2, cluster)
   cluster.advance(by: .seconds(5))
   #expect(try [0, 1, 2].map { try subject.count(at: $0, cluster) } == [1, 1, 1])
+  cluster.restart(1)
+  try expect(1, at: 1, subject, cluster)
 }
 
 // MARK: - Stops and crashes
@@ -171,6 +176,17 @@ private func survivesEndOfInput(_ subject: Subject) throws {
     // A poll returns what fits into a line.
     try expect(subject.name == "kafka" ? 1 : 9, at: 2, subject, cluster)
   }
+}
+
+private func survivesDeadParent(_ subject: Subject) throws {
+  let cluster = try subject.cluster(wrap: WithoutInput.init)
+  cluster.drop(from: 0, to: 2)
+  try subject.add(0, at: 1, cluster)
+  cluster.advance(by: .milliseconds(50))
+  cluster.kill(0)
+  try subject.add(1, at: 1, cluster)
+  cluster.stop(1)
+  try expect(2, at: 2, subject, cluster)
 }
 
 private func stopsInTime(_ subject: Subject) throws {

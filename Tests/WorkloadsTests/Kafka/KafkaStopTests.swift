@@ -3,6 +3,22 @@ import EddySimulation
 import Testing
 
 @Suite struct KafkaStopTests {
+  @Test func `offsets survive when all inputs end together`() throws {
+    let kafka: Subject = "kafka"
+    let cluster = try kafka.cluster(wrap: WithoutInput.init)
+    for node in 0..<3 { try kafka.add(node, at: node, cluster) }
+    for node in 0..<3 {
+      try cluster.request("n\(node)", "commit_offsets", ["offsets": .object(["\(node)": 0])])
+    }
+    (0..<3).forEach(cluster.stop)
+    cluster.advance(by: .seconds(1))
+    cluster.restart(1)
+    #expect(
+      try cluster.request("n1", "list_committed_offsets", ["keys": ["0", "1", "2"]])["offsets"] == [
+        "0": 0, "1": 0, "2": 0,
+      ])
+  }
+
   @Test(arguments: [(1, 0), (3, 0), (3, 1)], [true, false])
   func `committed offsets survive a stop`(place: (nodes: Int, node: Int), hasInput: Bool) throws {
     let kafka: Subject = "kafka"

@@ -14,17 +14,19 @@ extension Gossip {
 
   /// The number of peers that are asked at a time, beside the neighbours.
   private static let handOverFanOut = 2
+  private static let longLog = 4 << 20
 
   func stop(on node: Node) {
     guard log.revision > 0 else { return }
     journal?.store(log, on: node)
     handOver = HandOver(versions: log.offered, since: local.takeStamp(at: node.now).instant)
-    // A neighbour may be down without this node knowing, so others get what no peer has acknowledged.
+    // A neighbour may be down without this node knowing, so others get all entries too. Of a long log, they get only
+    // what no peer has acknowledged.
     let neighbours = children + [tree.parent].compactMap(\.self)
     let others = staying.filter { !neighbours.contains($0) }.prefix(Self.handOverFanOut)
     let acknowledged = staying.reduce(into: VersionVector()) { $0.merge(peers[$1].progress.acknowledged) }
     for peer in neighbours + others { peers[peer].progress.resetToAcknowledged() }
-    for peer in others {
+    for peer in others where peers[peer].progress.entries(of: log, within: Self.longLog) == nil {
       peers[peer].progress.assumeDelivered(acknowledged)
     }
     carryOut(
@@ -34,9 +36,11 @@ extension Gossip {
   }
 
   /// Whether a staying peer has confirmed the entries, or the whole cluster is stopping.
-  var isHandedOver: Bool {
+  func isHandedOver(at now: Instant) -> Bool {
     guard let handOver else { return true }
     let answered = tree.peersByRank.filter { detector.hasProved($0, sentSince: handOver.since) }
+    // The others have probably exited already, and the disk has everything.
+    if answered.isEmpty, journal != nil, now - handOver.since > .milliseconds(1500) { return true }
     return answered.count { peers[$0].isLeaving } == peers.count - 1
       || answered.contains {
         !peers[$0].isLeaving
