@@ -27,14 +27,14 @@ import Testing
   }
 
   @Test func aDefaultIsTheWorkloadsOwn() throws {
-    for (workload, window) in [("g-set", 400), ("g-counter", 2000), ("kafka", 50), ("txn-rw-register", 250)] {
+    for (workload, window) in [("g-set", 200), ("g-counter", 2000), ("kafka", 50), ("txn-rw-register", 250)] {
       let words = try DaemonProcess.run([workload, "--help"], on: []).output.flatMap {
         $0.split(separator: " ")
       }
       #expect(words.contains("\(window))"), "\(workload)")
     }
     let broadcast = try DaemonProcess.run(["broadcast", "--help"], on: []).output.joined(separator: " ")
-    #expect(broadcast.contains(/interval\s+is\s+400,\s+or\s+2000\s+with\s+--direct/), "\(broadcast)")
+    #expect(broadcast.contains(/default\s+is\s+200,\s+2000\s+with\s+--direct/), "\(broadcast)")
   }
 
   @Test(arguments: ["eddy", "eddy-node"])

@@ -117,7 +117,10 @@ import Testing
   @Test func aDiskWithACommandThatCannotBeReadStopsTheNodeWithWords() throws {
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     var bytes: [UInt8] = []
-    let records = [#"["vote",1,0]"#, #"["entries",0,[1],[1,0,5,5,["frobnicate",1]]]"#]
+    let records = [
+      #"{"owner":{"workload":"lin-kv","node":"n1","nodes":["n1"]}}"#, #"["vote",1,0]"#,
+      #"["entries",0,[1],[1,0,5,5,["frobnicate",1]]]"#,
+    ]
     _ = RecordLog(generation: 1, records: records.map { Array($0.utf8) }, to: &bytes)
     try Data(bytes).write(to: directory.appending(path: "log"))
     let node = try DaemonProcess(["lin-kv", "--data-dir", directory.path])

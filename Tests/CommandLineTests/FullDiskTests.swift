@@ -68,15 +68,12 @@ import Testing
       node.log.contains {
         $0.hasPrefix("error ") && $0.contains("cannot write \(path)/data/log: \(Self.full)")
       })
-    // More requests, and time for the node to try again: no write is acknowledged.
-    let tries = node.log.count
-    node.write(Self.write(acknowledged + 2))
-    try node.run { node.log.count >= tries + 2 }
-    #expect(node.output.count == acknowledged + 1)
+    #expect(try node.ask(Self.write(acknowledged + 2)).contains(#""code":11"#))
     try makeRoom(node)
     try node.run { node.output.count == acknowledged + 3 }
-    #expect(node.output.dropFirst().allSatisfy { $0.contains("write_ok") })
-    for key in 1...(acknowledged + 2) { #expect(try node.ask(Self.read(key)).contains("read_ok")) }
+    #expect(node.output.count { $0.contains("write_ok") } == acknowledged + 1)
+    for key in 1...(acknowledged + 1) { #expect(try node.ask(Self.read(key)).contains("read_ok")) }
+    #expect(try node.ask(Self.read(acknowledged + 2)).contains(#""code":20"#))
     #expect(try node.finish().exit == .code(0))
   }
 

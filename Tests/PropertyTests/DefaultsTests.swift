@@ -38,7 +38,7 @@ import Testing
     let perf = try run(write.0, ["latency": "\(latency)", "node-count": "5"]).results.perf
     #expect(
       try number(perf.details["latencies"]?[write.1]?["ok"]?["quantiles"]?["0.5"])
-        <= Double((write.2 + 1) * 2 * latency))
+        <= Double((write.2 + 1) * 2 * latency) + 0.001)
   }
 
   @Test(

@@ -121,11 +121,14 @@ import Testing
     #expect(acknowledged() == [])
     cluster.advance(by: .seconds(2))
     #expect(acknowledged() == ids)
+    cluster.advance(by: .seconds(10))
+    let sent = cluster.messages(ofType: "gossip").count
     let start = cluster.now
     for node in cluster.nodes { try add(1, at: node, cluster, workload) }
     #expect(cluster.now == start, "it is known to be elsewhere")
     for node in cluster.nodes { #expect(try read(cluster, node, workload) == [1]) }
-    #expect(cluster.messages(ofType: "gossip").count { $0.contains("entries") } == 2)
+    cluster.advance(by: .seconds(2))
+    #expect(cluster.messages(ofType: "gossip").count == sent)
   }
 
   /// A restarted node numbers its values anew: what was acknowledged of its former life says nothing of

@@ -45,6 +45,8 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   /// The number of records that the engine has asked to persist.
   private var recordCount = 0
   private var isFlushScheduled = false
+  /// Until this time, requests wait for a new cluster's first election.
+  private var endOfStartup = Instant.zero
 
   init(_ options: ConsensusOptions) { self.options = options }
 
@@ -73,6 +75,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
       raft?.noteDurable(durableCount, at: node.now)
       proceed(on: node)
     }
+    if case .new = start { endOfStartup = node.now + options.patience * 2 }
     raftOptions.readmitsLearners = disk != nil
     raft = Raft(
       id: node.index, count: node.cluster.count, options: raftOptions,
@@ -221,7 +224,7 @@ extension ConsensusHost {
   private func giveUp(on node: Node) {
     let isHeard = raft?.hearsLeader(at: node.now) ?? false
     for token in waiting.takeImpatient(at: node.now) {
-      if isHeard {
+      if isHeard || raft?.commit == 0 && node.now <= endOfStartup {
         waiting.postpone(token, to: node.now + options.patience)
         continue
       }

@@ -109,7 +109,8 @@ import Testing
       let node = Node(LinKV(), seed: 1, storage: storage)
       let body = #"{"type":"init","msg_id":1,"node_id":"n0","node_ids":[\#(names)]}"#
       node.receive(#"{"src":"c0","dest":"n0","body":\#(body)}"#, at: .zero)
-      let failure = "its disk has a record that no node of a cluster of 1 writes"
+      let failure =
+        "cannot use its data directory: its disk has a record that no node of a cluster of 1 writes"
       #expect(node.storageFailure == (names == #""n0""# ? failure : nil))
     }
   }

@@ -80,7 +80,6 @@ import Testing
     node.answer(try #require(node.take("read")), "read_ok", ["value": [9, 8]])
     #expect(node.take("add_ok")?.inReplyTo == first)
     #expect(node.take("add_ok") == nil)
-    node.advance(by: .seconds(1))
     try node.expectWrite(from: [9, 8], to: [10, 18], answer: .done)
     #expect(node.take("add_ok")?.inReplyTo == second)
     #expect(try node.sum() == 18)

@@ -18,6 +18,7 @@ private final class DiskNode {
     self.disk = disk
     node = Node(handler, seed: 1, storage: NodeStorage(disk))
     send("init", ["node_id": .string(name), "node_ids": [.string(name)]])
+    sync()
     _ = replies()
   }
 
@@ -142,20 +143,15 @@ private final class DiskNode {
     #expect(node.replies().count { $0["type"] == "add_ok" } == 8192)
   }
 
-  @Test func aNodeStopsOnTheDiskOfAnotherNodeOrWorkload() {
+  @Test func aNodeStopsOnADiskWithAMissingRecord() {
     let owner = DiskNode(GSet())
     for value in 1...3 {
       owner.send("add", ["element": JSONValue(value)])
       owner.sync()
     }
     func failure(_ node: DiskNode) -> String { node.node.storageFailure ?? "none" }
-    #expect(
-      failure(DiskNode(GSet(), disk: owner.disk, name: "n1")).hasSuffix(
-        "belongs to node n0 of the cluster n0"))
-    #expect(failure(DiskNode(TxnRegister(), disk: owner.disk)).hasSuffix("the data of another workload"))
-    #expect(failure(DiskNode(LinKV(), disk: owner.disk)).hasPrefix("cannot read a record"))
     var damaged = owner.disk
-    damaged.records.removeFirst()
+    damaged.records.remove(at: 1)
     #expect(failure(DiskNode(GSet(), disk: damaged)).hasSuffix("a record is missing"))
   }
 

@@ -12,7 +12,8 @@ import Testing
     node.receive("broadcast", ["message": 3])
     let batch = try #require(node.take("gossip"))
     node.advance(by: .seconds(1))
-    let push = try #require(node.take("gossip"), "the root is silent")
+    var push = try #require(node.take("gossip"), "the root is silent")
+    while let retry = node.take("gossip") { push = retry }
     node.receive("broadcast", ["message": 5])
     #expect(node.take("gossip") == nil, "who the parent will be is not known yet")
     root.answer(push, to: node, having: [[1, try batch.value("incarnation"), 1]])

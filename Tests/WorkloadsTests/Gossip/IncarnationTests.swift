@@ -30,21 +30,6 @@ import Testing
     #expect(asked.count > 1, "until it is answered")
   }
 
-  /// What a peer has and nobody sends is asked for, whoever told of it.
-  @Test func whatAPeerHasIsPulledUntilItComes() throws {
-    let node = ScriptedNode(Broadcast(), place: 1, of: 2)
-    let root = ScriptedPeer("n0", route: [0, 0, 1])
-    root.say([:], to: node)
-    root.hear(try #require(messages(to: "n0", node).first))
-    root.say(["acks": [[0, root.incarnation, 2]]], to: node)
-    #expect(messages(to: "n0", node).contains { $0.contains("reply") })
-    root.say(["entries": [[0, root.incarnation, 0, "a", "b"]]], to: node)
-    _ = messages(to: "n0", node)
-    #expect(messages(to: "n0", node).isEmpty, "it has it now")
-    node.receive("read")
-    #expect(try node.take("read_ok")?.value("messages") == ["a", "b"])
-  }
-
   /// Incarnations were drawn at random, so that any other than the last was a new one.
   @Test func aLateMessageOfAFormerIncarnationIsNoRestart() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)

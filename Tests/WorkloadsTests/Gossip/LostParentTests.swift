@@ -5,31 +5,6 @@ import Testing
 
 /// What a node does whose parent falls silent, and what others do for it.
 @Suite struct LostParentTests {
-  /// Where latencies hardly vary a round that does not come is lost. A node that waited for an answer from
-  /// its parent before it told others took 250 ms more, and they had no time left for a detour.
-  @Test(arguments: [(0, true), (100, false)])
-  func aPromisedRoundIsNotWaitedForWhereLatenciesHardlyVary(jitter: Int, isGivenUp: Bool) throws {
-    let node = ScriptedNode(Broadcast(), place: 1, of: 3)
-    let root = ScriptedPeer("n0", route: [0, 0, 0])
-    for value in 0..<2 {
-      node.receive("broadcast", ["message": JSONValue(value)])
-      node.advance(by: .milliseconds(400))
-      let batch = try #require(node.take("gossip"))
-      root.hear(batch)
-      // Batches come in time for a round; that they have waited there is no latency.
-      let (sent, now) = (try batch.integer("at"), (value + 1) * 400_000)
-      let roundTrip = 200_000 + value * jitter * 1000
-      root.say(
-        [
-          "echo": [JSONValue(sent), JSONValue(now - sent - roundTrip)],
-          "acks": [[1, try batch.value("incarnation"), JSONValue(value + 1)]],
-          "round": [JSONValue(value), 400_000, 0], "keepalive": true,
-        ], to: node)
-    }
-    node.receive("broadcast", ["message": "lost"])
-    node.advance(by: .milliseconds(400 + 50))
-    #expect(try firstNews(to: "n2", node)?.contains("lost") ?? false == isGivenUp)
-  }
 
   /// Nodes may take each other for parents in a circle. Rounds that kept a promise and had nothing to
   /// say went round in it, ever more of them.

@@ -9,7 +9,7 @@ import Testing
 @Suite struct StallTests {
   /// Messages between 25 nodes in the second after one of them has been frozen.
   private func thaw(_ victim: Int, after duration: Duration) -> (total: Int, byVictim: Int) {
-    let cluster = Simulation(nodes: 25, seed: 7) { Broadcast() }
+    let cluster = Simulation(nodes: 25, seed: 7) { Broadcast(.init(window: .milliseconds(400))) }
     var value = 0
     func publish(for duration: Duration, except frozen: Int? = nil) {
       let end = cluster.now + duration
