@@ -20,6 +20,8 @@ import Testing
       #expect(text.contains("Valid: ") && text.hasSuffix("\n\(lines)\n"), "\(text)")
     }
     #expect(try run(command, "stop n0 0.1..1", "crash").contains("SIGABRT"))
+    #expect(try run(command, "stop n0 0.1..1", "fail").contains("n0 failed while it shut down"))
+    #expect(try run(command, "stop n0 0.1..1", "default").contains("SIGTERM killed n0"))
   }
 
   @Test func `a node exits before it restarts, and a wipe empties its directory`() throws {
@@ -33,6 +35,18 @@ import Testing
     #expect(
       text.contains("n0 did not exit within 10 s of SIGTERM") && text.hasSuffix("start 0 start 1\n"),
       "\(text)")
+  }
+
+  @Test(.needsPtrace) func `a stop ends in the history when the node restarts`() throws {
+    let text = try run(
+      "simulate", "stop n0 1..1.5", "ignore; grep start-terminated store/latest/history.jsonl")
+    #expect(text.contains(/"time":11\d{9},/), "\(text)")
+  }
+
+  @Test func `a stop of a dead node has no effect`() throws {
+    let text = try ProjectFolder(services: "").eddy("simulate -w echo --fault 'kill n0 1..4; stop n0 2..3'")
+      .text
+    #expect(text.contains("Unknown") && text.contains("another fault had already killed n0"), "\(text)")
   }
 
   @Test(arguments: ["test", "simulate"]) func `a wipe without a directory is rejected`(command: String) throws

@@ -49,7 +49,9 @@ import Testing
 
   @Test(
     arguments: [
-      ([:], 20, false), ([:], 9, true), (["fault": "partition n0|n1 1.."], 20, true),
+      ([:], 20, false), ([:], 9, true), (["fault": "partition n0|n1 1..25"], 20, true),
+      (["fault": "kill n0 8..9; kill n0 15..16; partition n0|n1 25..", "no-heal": "yes"], 20, false),
+      (["fault": "stop n1 1..1.5"], 17, false),
       (["fault": "partition n0|n1 1..", "no-heal": "yes"], 20, false),
       (["fault": "partition n0|n1 1..; pause n1 1..25", "no-heal": "yes"], 20, true),
     ] as [([String: String], Int, Bool)], [true, false])

@@ -161,9 +161,19 @@ extension Errno {
 extension ChildProcess.Exit {
   init(_ end: eddy_exit) { self = end.signalled ? .signal(Signal(rawValue: end.status)) : .code(end.status) }
 
-  /// Whether the program died of SIGILL, SIGABRT, SIGBUS, SIGFPE or SIGSEGV. A shell adds 128 to its child's signal.
+  /// Whether the program died of SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE or SIGSEGV. A shell adds 128 to its child's signal.
   package var isCrash: Bool {
-    [4, 6, 7, 8, 11].contains { self == .signal(Signal(rawValue: $0)) || self == .code(128 + $0) }
+    [4, 5, 6, 7, 8, 11].contains { self == .signal(Signal(rawValue: $0)) || self == .code(128 + $0) }
+  }
+
+  /// A warning about this exit of a node that got SIGTERM; nil if the node shut down in an orderly way.
+  package func warningAfterSIGTERM(to node: String) -> String? {
+    switch self {
+    case .code(0), .code(128 + 15): nil
+    case .signal(Signal(rawValue: 15)):
+      "SIGTERM killed \(node). If a script starts the program, use exec, so that the program gets the signal."
+    default: "\(node) failed while it shut down after SIGTERM (\(self))."
+    }
   }
 
   /// Says how a program ended that this process has not killed: a SIGKILL came from elsewhere.

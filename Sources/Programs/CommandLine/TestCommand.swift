@@ -103,7 +103,8 @@ struct TestCommand: ParsableCommand {
     let program = try findProgram()
     if try flags.plan().options.has(.wipe), !program.needsDirectory {
       throw ValidationError(
-        "wipe would be the same as kill: there is no data directory. Add {dir} to the program's arguments, or use kill instead"
+        "wipe would be the same as kill: there is no data directory. Use kill instead"
+          + (bins.isEmpty ? "" : ", or add {dir} to the program's arguments")
       )
     }
     for entry in env {
@@ -170,7 +171,7 @@ struct TestCommand: ParsableCommand {
       let workload = arguments.first,
       !arguments.contains(where: { $0.hasPrefix("--data-dir") }),
       let promise = (try? HandlerRegistry.flags(workload, arguments: []))?.promise, promise.isDurable,
-      let loss = promise.lossWhenKilled
+      let loss = promise.lossWhenKilled, promise.notes(on: plan, areModelsGiven: true).contains(loss)
     else { return nil }
     return
       "The nodes are killed but have no data directories. Add: -- \(workload) --data-dir {dir}\n  \(loss)"

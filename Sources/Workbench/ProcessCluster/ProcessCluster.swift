@@ -286,6 +286,11 @@ extension ProcessCluster {
       fail(.overlongLine(length: length, limit: NodeProcess.maximumLineLength), node)
     case .closed where run.isTerminating(node): break
     case .ended(let exit) where run.isTerminating(node) && !exit.isCrash:
+      if let warning = exit.warningAfterSIGTERM(to: run.options.nodes[node]),
+        !run.evidence.warnings.contains(warning)
+      {
+        run.evidence.warnings.append(warning)
+      }
       kill(node)
       readLog(of: node)
       run.noteTermination(of: node, at: loop.now)

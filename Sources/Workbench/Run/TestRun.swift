@@ -38,6 +38,8 @@ public final class TestRun {
   var nemesisTimer: TimerID?
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
   var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
+  /// The history entries for the ends of those faults.
+  var pendingRestarts: [Operation] = []
   /// The Raft events before the start of the nemesis.
   var earlyEvents: [(event: RaftTrigger, node: Int)] = []
   /// Whether ``noteUsage(by:to:length:)`` has anything to count.

@@ -65,7 +65,9 @@ public struct Shrinker {
     var candidate = plan
     change(&candidate)
     // Nodes without disks would fail for another reason.
-    if plan.options.has(.powerLoss), !candidate.options.has(.powerLoss) { candidate.giveDisks() }
+    for fault in [Fault.powerLoss, .wipe] where plan.options.has(fault) && !candidate.options.has(fault) {
+      candidate.giveDisks()
+    }
     // A command line refuses what has no effect.
     if plan.losesPower, !candidate.losesPower { candidate.conditions.disks?.isStrict = false }
     guard attempts > 0, candidate != plan else { return false }

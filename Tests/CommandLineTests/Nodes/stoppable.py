@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An echo node that counts its starts in a directory. At SIGTERM it lingers, ignores the signal or crashes."""
+"""An echo node that counts its starts in a directory. The second argument says what it does at SIGTERM."""
 
 import json
 import os
@@ -11,13 +11,16 @@ import time
 def stop(_signal, _frame):
     if sys.argv[2] == "crash":
         os.abort()
+    if sys.argv[2] == "fail":
+        sys.exit(1)
     if sys.argv[2] == "linger":
         time.sleep(0.3)
         print("stopped", file=sys.stderr)
         sys.exit(143)
 
 
-signal.signal(signal.SIGTERM, stop)
+if sys.argv[2] != "default":
+    signal.signal(signal.SIGTERM, stop)
 count = len(os.listdir(sys.argv[1]))
 os.mkdir(f"{sys.argv[1]}/{count}")
 print("start", count, file=sys.stderr)

@@ -23,10 +23,17 @@ extension NodePromise {
   func notes(on plan: SimulationPlan, areModelsGiven: Bool) -> [String] {
     let options = plan.options
     let hasDisks = isDurable && plan.disks != nil
-    var notes =
-      hasDisks || !(needsDiskWhenKilled || isMinimal ? plan.kills : plan.crashes)
-      ? [] : [lossWhenKilled].compactMap(\.self)
-    if options.has(.wipe), !isSafeWithoutDisk, lossWhenKilled != nil, !waitsForReplica, !options.has(.stop) {
+    // A node that is stopped hands over its data, unless it is alone or another fault is in the way.
+    let kinds = options.faults + options.script.map(\.fault)
+    let handsOver =
+      !needsDiskWhenKilled && !isMinimal && options.nodes.count > 1
+      && kinds.allSatisfy { $0 == .stop || $0 == .duplicate }
+    var notes = hasDisks || handsOver || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
+    if options.has(.wipe), needsDiskWhenKilled {
+      notes.append(
+        "A wiped node votes again only when a leader reaches all nodes. That requires a majority with intact disks."
+      )
+    } else if options.has(.wipe), lossWhenKilled != nil, !waitsForReplica {
       notes.append(
         "A wipe loses any value that has not reached another node. Use '-- --ack replicated' to prevent that."
       )

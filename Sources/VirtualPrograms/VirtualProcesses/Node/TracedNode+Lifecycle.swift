@@ -150,6 +150,7 @@ extension TracedNode: NodeLifecycle {
 
   func mainProgramExited(_ exit: ChildProcess.Exit?) {
     if isTerminating, mayRun, exit?.isCrash != true {
+      if let warning = exit?.warningAfterSIGTERM(to: name) { kernel.didWarn(warning) }
       state = .exiting(.terminated)
       return
     }

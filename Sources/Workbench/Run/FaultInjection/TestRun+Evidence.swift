@@ -69,6 +69,9 @@ extension TestRun {
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
+      if interval.fault == .stop, running.allSatisfy({ wasKilled($0, before: interval) }) {
+        return "another fault had already killed \(running.enumerated(limit: 4))"
+      }
       guard [.powerLoss, .wipe].contains(interval.fault), haveUnusedDisks(running, at: interval.start) else {
         return nil
       }
@@ -76,9 +79,16 @@ extension TestRun {
       if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
       return
         """
-        it affected no files, because \(running.enumerated(limit: 4)) had written nothing to a simulated \
-        disk. \(diskAdvice)
+        it affected no files, because \(running.enumerated(limit: 4)) had written nothing to \
+        \(interval.fault == .wipe ? "the data directory" : "a simulated disk"). \(diskAdvice)
         """
+    }
+  }
+
+  private func wasKilled(_ node: String, before stop: FaultInterval) -> Bool {
+    history.faults.contains { other in
+      other.fault.endsNodes && other.fault != .stop && other.record.victims.contains(node)
+        && other.start <= stop.start && other.end.map { $0 > stop.start } ?? true
     }
   }
 

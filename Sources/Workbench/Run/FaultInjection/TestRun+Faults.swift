@@ -8,6 +8,7 @@ extension TestRun {
   /// Carries out what the nemesis decided, in order.
   func apply(_ directives: [FaultDirective]) {
     for directive in directives { apply(directive) }
+    recordRestarts()
   }
 
   private func apply(_ directive: FaultDirective) {
@@ -20,8 +21,23 @@ extension TestRun {
     case .setHeld(let nodes): context.network.heldNodes = nodes
     case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): give(order, to: node)
-    case .record(let operation): context.history.append(operation)
+    case .record(let entry) where entry.function == Fault.stop.entries.stop:
+      pendingRestarts.append(entry)
+      recordRestarts()
+    case .record(let entry):
+      recordRestarts(isForced: entry.function == Fault.stop.entries.start)
+      context.history.append(entry)
     }
+  }
+
+  /// A stop ends in the history when its nodes have really restarted, or when the next stop begins.
+  private func recordRestarts(isForced: Bool = false) {
+    guard isForced || !terminating.values.contains(where: \.restarts) else { return }
+    for var entry in pendingRestarts {
+      entry.time = context.relativeNow
+      context.history.append(entry)
+    }
+    pendingRestarts = []
   }
 
   private func give(_ order: NodeOrder, to node: Int) {
@@ -62,6 +78,7 @@ extension TestRun {
     move(to: now)
     noteEnd(of: node)
     if restarts { give(.start, to: node) }
+    recordRestarts()
     workloadDriver?.enterNextPhase(self)
   }
 
@@ -98,6 +115,14 @@ extension TestRun {
 extension TestRun {
   /// The number of faults that have started, those that the options skip included.
   public var startedFaultCount: Int { nemesis?.startedCount ?? 0 }
+
+  /// The periods in which a simulated disk was full, on the clock of the history.
+  var fullDiskPeriods: [Range<Instant>] {
+    disks.events.compactMap { event in
+      guard case .full(let end) = event.kind else { return nil }
+      return (.zero + (event.time - origin))..<(.zero + (max(end, event.time) - origin))
+    }
+  }
 
   /// Whether a fault keeps a node down or paused.
   package func isHeldByFault(_ node: Int) -> Bool { nemesis?.holds(node) ?? false }

@@ -130,7 +130,8 @@ extension WorkloadDriver {
     let functions = clients.workload.probedFunctions.joined()
     run.context.history.append(
       LivenessChecker.demand(
-        functions, of: nodes.map { run.options.nodes[$0] }, within: bound, at: run.context.relativeNow))
+        functions, of: nodes.map { run.options.nodes[$0] }, within: bound, at: run.context.relativeNow,
+        fullDisks: run.fullDiskPeriods))
     run.context.schedule(.endOfLiveness(groupsLeft: probeGroups.count), at: run.now + bound)
     clients.openProbes(of: nodes, in: &run.context)
   }

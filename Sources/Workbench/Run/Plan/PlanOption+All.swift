@@ -176,15 +176,11 @@ extension PlanOption {
   public static let fault = PlanOption(
     "fault", OptionFormat<[ScriptedFault]>.script, standard: nil, isAlwaysWritten: false,
     help: """
-      Inject a crash, network partition or other fault at a fixed time. Times in --fault are in seconds, \
-      counted from the first operation, or from the start of the test phase in a Compose test. \
-      Examples: 'partition n0,n1|n2 2..5', 'partition n0>n1 2..5' \
-      (blocks only n0 to n1), 'kill n2 at 3, restart at 4' (or 'kill n2 3..4'), 'pause n1 2..4', 'loss 30% \
-      1..3' (packet loss), 'duplicate 1..3', 'power-loss n0,n1 8..9'. In --fault, 'leader' stands for the \
-      current leader, and 'others' for all nodes that the fault does not name. You can repeat --fault and \
-      combine it with --nemesis. 'late 10% 0.1..1.5' delays 10% of the messages by 0.1 to 1.5 s. With Raft \
-      nodes, a fault can follow an event: 'on leader after 0.3..1: partition it|others for 1..2'. See \
-      docs/reference/faults.md.
+      Inject a fault at a fixed time, in seconds from the first operation or from the start of a Compose \
+      test's test phase. Examples: 'partition n0,n1|n2 2..5', 'partition n0>n1 2..5' (one way), 'kill n2 \
+      3..4' (likewise stop, wipe, pause and power-loss), 'loss 30% 1..3', 'duplicate 1..3'. 'leader' stands \
+      for the current leader, and 'others' for the nodes not named. Can be repeated, and combined with \
+      --nemesis. See docs/reference/faults.md for late messages and for faults that follow Raft events.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.script = try OptionFormat.script.parse(text) },
     writer: { OptionFormat.script.print($0.options.script) })
@@ -192,10 +188,8 @@ extension PlanOption {
   package static let noHeal = PlanOption(
     "no-heal", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
-      Keep the last faults active until the run ends. With --no-heal, the last partition, kill, pause and \
-      power loss that --nemesis injects are permanent. A partition, kill, pause or power loss from --fault \
-      is permanent if you give it no end time. With --no-heal, Eddy checks that the nodes that are still \
-      connected continue to serve requests.
+      Keep the last faults of --nemesis, and each --fault without an end time, active until the run ends, \
+      and check that the connected nodes still serve requests. Packet loss and duplication end as usual.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.keepsFaults = try presence.parse(text) },
     writer: { presence.print($0.options.keepsFaults) }

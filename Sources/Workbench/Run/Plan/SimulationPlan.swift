@@ -31,9 +31,6 @@ public struct SimulationPlan: Sendable, Equatable {
   /// Whether nodes are killed or lose their power.
   public var kills: Bool { (options.faults + options.script.map(\.fault)).contains(where: \.endsNodes) }
 
-  /// Whether nodes end without a chance to hand over their data.
-  package var crashes: Bool { [Fault.kill, .powerLoss, .wipe].contains(where: options.has) }
-
   /// Gives the nodes disks with default conditions, unless they have some.
   public mutating func giveDisks() { conditions.giveDisks() }
 

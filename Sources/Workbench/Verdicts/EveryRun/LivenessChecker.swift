@@ -16,15 +16,23 @@ public struct LivenessChecker {
   public init() {}
 
   /// An entry that demands answers from its time on.
+  ///
+  /// - Parameter fullDisks: The periods so far in which a disk was full, which excuse outages.
   package static func demand(
-    _ functions: some Sequence<String>, of nodes: [String], within bound: Duration, at time: Instant
+    _ functions: some Sequence<String>, of nodes: [String], within bound: Duration, at time: Instant,
+    fullDisks: [Range<Instant>] = []
   ) -> Operation {
-    let value: JSONValue = [
+    var value: JSONObject = [
       "bound": JSONValue(bound.milliseconds / 1000), "nodes": .array(nodes.map { .string($0) }),
       "functions": .array(functions.map { .string($0) }),
     ]
+    if !fullDisks.isEmpty {
+      value["full-disks"] = .array(
+        fullDisks.map { [JSONValue($0.lowerBound.nanoseconds), JSONValue($0.upperBound.nanoseconds)] })
+    }
     return Operation(
-      time: time, process: .nemesis, kind: .info, function: function, value: RawJSON(encoding: value))
+      time: time, process: .nemesis, kind: .info, function: function,
+      value: RawJSON(encoding: JSONValue.object(value)))
   }
 
   /// Checks a history; returns nil if it has no demand.
@@ -34,7 +42,8 @@ public struct LivenessChecker {
     guard let recovery = checkRecovery(history), let demand = demands(in: history).last else { return nil }
     guard recovery.validity == .valid else { return recovery }
     let outages = Outage.all(
-      in: history, longerThan: demand.bound, functions: Set(demand.questions.map(\.function)))
+      in: history, longerThan: demand.bound, functions: Set(demand.questions.map(\.function)),
+      fullDisks: demand.fullDisks)
     guard !outages.isEmpty else { return recovery }
     return CheckResult(
       .invalid, details: recovery.details, anomalies: Outage.anomalies(outages, bound: demand.bound))
@@ -111,6 +120,7 @@ private struct Demand {
   var questions: [Question]
   /// Whether all faults had ended.
   var isHealed: Bool
+  var fullDisks: [Range<Instant>] = []
 
   /// The demanded period in words.
   var period: String {
@@ -134,6 +144,13 @@ private struct Demand {
         guard case .string(let node) = node, case .string(let function) = function else { return nil }
         return Question(node: node, function: function)
       }
+    }
+    guard case .array(let periods)? = value["full-disks"] else { return }
+    for case .array(let ends) in periods {
+      guard case .integer(let start)? = ends.first, case .integer(let end)? = ends.last, start <= end else {
+        continue
+      }
+      fullDisks.append(Instant(nanoseconds: Int(start))..<Instant(nanoseconds: Int(end)))
     }
   }
 }

@@ -1,13 +1,14 @@
 import EddyHistory
 import EddyTiming
 
-/// Consecutive failed requests of one type to one node, while the faults did not change and allowed the node to work.
+/// Consecutive failed requests to one node, while the faults did not change and allowed the node to work.
 ///
 /// Its length counts from the first request to the last one, so the clients' timeout does not lengthen it.
 struct Outage {
   private struct Subject: Hashable {
     let node: String
-    let function: String
+    /// The request type; nil for all types together.
+    let function: String?
     /// The index of a period of ``StablePeriods``.
     let period: Int
   }
@@ -21,8 +22,19 @@ struct Outage {
   private var latest: Operation
 
   /// The outages that lasted longer than `bound`, in the order of their starts. O(operations · log faults).
-  static func all(in history: History, longerThan bound: Duration, functions: Set<String>) -> [Outage] {
-    let periods = StablePeriods(history)
+  static func all(
+    in history: History, longerThan bound: Duration, functions: Set<String>, fullDisks: [Range<Instant>]
+  ) -> [Outage] {
+    var periods = StablePeriods(history, fullDisks: fullDisks)
+    let ofOneType = find(history, bound, functions, &periods, byType: true)
+    // Clients that wait for timeouts send few requests of each type.
+    return ofOneType.isEmpty ? find(history, bound, functions, &periods, byType: false) : ofOneType
+  }
+
+  private static func find(
+    _ history: History, _ bound: Duration, _ functions: Set<String>, _ periods: inout StablePeriods,
+    byType: Bool
+  ) -> [Outage] {
     let answers = LegalAnswers(history)
     var outages: [Outage] = []
     var open: [Subject: Int] = [:]
@@ -30,13 +42,15 @@ struct Outage {
     for completion in history.clientEntries where completion.kind != .invoke && !completion.isFinal {
       guard let node = completion.node, functions.contains(completion.function) else { continue }
       let subject = Subject(
-        node: node, function: completion.function, period: periods.index(of: completion.time))
+        node: node, function: byType ? completion.function : nil,
+        period: periods.index(of: completion.time, for: node))
       guard completion.kind != .ok, !answers.contains(completion.index) else {
         open[subject] = nil
         lastAnswers[subject] = completion.time
         continue
       }
-      guard let sent = history.invocation(of: completion)?.time, periods.index(of: sent) == subject.period,
+      guard let sent = history.invocation(of: completion)?.time,
+        periods.index(of: sent, for: node) == subject.period,
         sent >= lastAnswers[subject] ?? sent
       else { continue }
       // Nothing is known about a long time without requests.
@@ -61,7 +75,7 @@ struct Outage {
 
   static func anomalies(_ outages: [Outage], bound: Duration) -> [Anomaly] {
     let nodes = outages.map(\.subject.node).uniqued().enumerated(limit: 4)
-    let functions = outages.map { "`\($0.subject.function)`" }.uniqued().enumerated(limit: 8)
+    let functions = outages.map { "`\($0.latest.function)`" }.uniqued().enumerated(limit: 8)
     return Anomaly.group(
       "unresponsive", .unavailable, outages,
       "\(nodes) did not complete some request types successfully for more than \(bound.short) under load: \(functions).",
@@ -69,35 +83,47 @@ struct Outage {
   }
 
   private var example: Anomaly.Example {
-    Anomaly.Example(
+    let type = subject.function.map { "`\($0)` " } ?? ""
+    return Anomaly.Example(
       """
-      \(subject.node) completed none of the \(failures.count) `\(subject.function)` requests that clients sent from \
+      \(subject.node) completed none of the \(failures.count) \(type)requests that clients sent from \
       \(requests.lowerBound.seconds) to \(requests.upperBound.seconds)\(latest.error.map { " (last error: \($0))" } ?? ""). \
-      No fault started or ended in that time.
+      No fault in that time accounts for this.
       """, operations: Array(failures.prefix(Anomaly.operationLimit)))
   }
 }
 
-/// The periods of a history in which no fault starts or ends.
+/// The periods of a history in which no fault starts or ends that can keep a node from answering.
 private struct StablePeriods {
   private let faults: [(record: FaultRecord, times: Range<Instant>)]
-  private let changes: [Instant]
+  private let fullDisks: [Range<Instant>]
   private let lasting: LastingFaults?
+  private var changes: [String: [Instant]] = [:]
 
-  init(_ history: History) {
+  init(_ history: History, fullDisks: [Range<Instant>]) {
     faults = history.faults.map {
-      // A stopped node may use its whole grace period before it restarts.
-      let earliestEnd = $0.fault == .stop ? $0.start + Fault.gracePeriod : $0.start
-      return ($0.record, $0.start..<max($0.end ?? Instant(nanoseconds: .max), earliestEnd))
+      ($0.record, $0.start..<max($0.start, $0.end ?? Instant(nanoseconds: .max)))
     }
-    changes = faults.flatMap { [$0.times.lowerBound, $0.times.upperBound] }.sorted()
+    self.fullDisks = fullDisks
     lasting = LastingFaults(history)
   }
 
-  func index(of time: Instant) -> Int { changes.partitioningIndex { $0 > time } }
+  mutating func index(of time: Instant, for node: String) -> Int {
+    if changes[node] == nil {
+      let periods = faults.filter { concerns($0.record, node) }.map(\.times) + fullDisks
+      changes[node] = periods.flatMap { [$0.lowerBound, $0.upperBound] }.sorted()
+    }
+    return changes[node, default: []].partitioningIndex { $0 > time }
+  }
+
+  /// With `--no-heal`, a node that needs no majority must answer whatever happens to the others.
+  private func concerns(_ record: FaultRecord, _ node: String) -> Bool {
+    lasting?.needsMajority != false || !record.fault.canLast || record.victims.contains(node)
+  }
 
   /// Whether a node must answer. Without `--no-heal`, no node must while any fault is active.
   func allowsProgress(of node: String, at time: Instant) -> Bool {
+    if fullDisks.contains(where: { $0.contains(time) }) { return false }
     let active = faults.filter { $0.times.contains(time) }.map(\.record)
     guard !active.isEmpty else { return true }
     guard let lasting, active.allSatisfy(\.fault.canLast) else { return false }
