@@ -34,9 +34,9 @@ def measure_broadcast(results):
         "Broadcast: 25 nodes, 100 operations per second, 100 ms between nodes, 20 s", "run", "receivers",
         "messages per operation", "median latency", "maximum latency", "target", "target met")
     for name, node_flags, most, median, longest in [
-        ("3d, `--window 400`", [], 1.1, 400, 600),
-        ("3d, `--window 375`", ["--window", 375], 1.1, 400, 600),
-        ("3e, `--window 1550`", ["--window", 1550], 0.4, 1000, 2000),
+        ("3d", [], 2.5, 400, 400),
+        ("3d, `--window 400`", ["--window", 400], 1.2, 400, 600),
+        ("3e, `--window 1550`", ["--window", 1550], 0.44, 1000, 2000),
         ("`--direct`", ["--direct"], 13, 110, 120),
     ]:
         for receivers in RECEIVERS:
@@ -68,7 +68,7 @@ def measure_partitions(results):
             lost = sum(run.results["workload"]["lost-count"] for run in runs)
             results.row(
                 name, receivers, spread([run.messages_per_operation for run in runs]), f"{longest:,} ms", lost,
-                "1,400 ms, 0", verdict((longest, 1400), (lost, 0)))
+                "1,200 ms, 0", verdict((longest, 1200), (lost, 0)))
 
 
 # Other workloads.
@@ -76,16 +76,13 @@ def measure_partitions(results):
 
 def measure_others(results):
     results.table("Other workloads, 20 s", "run", "messages per operation", "availability", "target", "target met")
-    counter = {"node_count": 3, "rate": 100, "nemesis": "partition"}
+    counter = {"node_count": 3, "concurrency": "10n", "rate": 100, "nemesis": "partition"}
     pair = {"node_count": 2, "concurrency": "2n"}
     transactions = {**pair, "nemesis": "partition", "consistency_models": "read-committed", "availability": "total"}
     for name, workload, most, flags in [
-        ("g-counter, `--concurrency 1n`", "g-counter", 0.2, {**counter, "concurrency": "1n"}),
-        ("g-counter, `--concurrency 10n`", "g-counter", 0.2, {**counter, "concurrency": "10n"}),
-        ("pn-counter, `--concurrency 1n`", "pn-counter", 0.3, {**counter, "concurrency": "1n"}),
-        ("pn-counter, `--concurrency 10n`", "pn-counter", 0.2, {**counter, "concurrency": "10n"}),
-        ("g-set, `--concurrency 1n`", "g-set", 0.3, {**counter, "concurrency": "1n"}),
-        ("g-set, `--concurrency 10n`", "g-set", 0.2, {**counter, "concurrency": "10n"}),
+        ("g-counter, `--flush 500`", "g-counter", 0.25, {**counter, "node_flags": ["--flush", 500]}),
+        ("pn-counter, `--flush 500`", "pn-counter", 0.25, {**counter, "node_flags": ["--flush", 500]}),
+        ("g-set, `--window 400`", "g-set", 0.25, {**counter, "node_flags": ["--window", 400]}),
         ("kafka 5c", "kafka", 0.5, {**pair, "rate": 1000}),
         ("txn 6c, rate 100", "txn-rw-register", 0.2, {**transactions, "rate": 100}),
         ("txn 6c, rate 1,000", "txn-rw-register", 0.2, {**transactions, "rate": 1000}),
@@ -98,24 +95,22 @@ def measure_others(results):
 
 def measure_consensus(results):
     results.table(
-        "Consensus: 3 nodes, no latency", "workload", "clients per node", "operations per second", "seconds", "faults",
+        "Consensus: 3 nodes, 12 clients, no latency", "workload", "`--window`", "operations per second", "seconds", "faults",
         "messages per operation", "fraction of operations that succeed", "median latency of `write` or `txn`")
-    for workload, function, clients, rate, seconds, faults in [
-        ("lin-kv", "write", 4, 30, 60, {}),
-        ("lin-kv", "write", 4, 30, 60, {"nemesis": "partition"}),
-        ("lin-kv", "write", 4, 100, 30, {}),
-        ("lin-kv", "write", 2, 100, 30, {}),
-        ("txn-list-append", "txn", 1, 100, 30, {}),
-        ("txn-list-append", "txn", 4, 100, 30, {}),
-        ("txn-list-append", "txn", 10, 100, 30, {}),
+    for workload, function, window, rate, seconds, faults in [
+        ("lin-kv", "write", 0, 30, 60, {}),
+        ("lin-kv", "write", 0, 30, 60, {"nemesis": "partition"}),
+        ("lin-kv", "write", 200, 30, 60, {}),
+        ("txn-list-append", "txn", 0, 100, 30, {}),
+        ("txn-list-append", "txn", 200, 100, 30, {}),
     ]:
         runs = [
-            simulate(workload, seed, node_count=3, concurrency=f"{clients}n", rate=rate, time_limit=seconds, **faults)
+            simulate(workload, seed, ["--window", window], node_count=3, concurrency="4n", rate=rate, time_limit=seconds, **faults)
             for seed in SEEDS
         ]
         latency = statistics.median(run.results["perf"]["latencies"][function]["ok"]["quantiles"]["0.5"] for run in runs)
         results.row(
-            workload, clients, rate, seconds, faults.get("nemesis", "none"),
+            workload, window, rate, seconds, faults.get("nemesis", "none"),
             spread([run.messages_per_operation for run in runs]),
             spread([run.results["availability"]["ok-fraction"] for run in runs]), f"{latency:.0f} ms")
 

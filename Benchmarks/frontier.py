@@ -127,7 +127,7 @@ def beside(solution, words, classes):
 def window_name(solution):
     """The label of a window; those of the first and of the challenges' solutions have more text."""
     window = int(solution.name)
-    return {0: "--window 0", 400: "400, the default: 3d", 1550: "1,550: 3e"}.get(window, f"{window:,}")
+    return {0: "--window 0", 200: "200, the default: 3d", 1550: "1,550: 3e"}.get(window, f"{window:,}")
 
 
 def draw(direct, windows):

@@ -33,6 +33,25 @@ import Testing
     #expect(result?.details["slowest-answer"] == 2000.0)
   }
 
+  /// Requests of alternating types time out for six seconds, before the demand.
+  private func outage(fullDisks: [Range<Instant>]) -> CheckResult? {
+    let functions = ["read", "write", "cas"]
+    var history = History(
+      (0..<6).map {
+        op(functions[$0 % 3], (1000 * $0)...(1000 * $0 + 999), on: "n0", .info, error: "net-timeout")
+      })
+    history.append(
+      LivenessChecker.demand(
+        functions, of: ["n0"], within: .seconds(4), at: .zero + .seconds(7), fullDisks: fullDisks))
+    for entry in History(functions.map { op($0, 7100...7200, on: "n0") }).operations { history.append(entry) }
+    return LivenessChecker().check(history)
+  }
+
+  @Test func `an outage counts across request types, unless a disk is full`() {
+    #expect(outage(fullDisks: [])?.names == ["unresponsive"])
+    #expect(outage(fullDisks: [.zero ..< .zero + .seconds(6)])?.validity == .valid)
+  }
+
   @Test func aNodeWhoseAttemptsTimeOutIsNamed() throws {
     let result = try timeouts()
     #expect(result?.validity == .invalid)

@@ -65,7 +65,12 @@ final class DaemonProcess {
 
   /// Runs the loop until `condition` holds, which may depend on what the loop does not see.
   func run(until condition: () -> Bool) throws {
-    while !condition() { try loop.runOnce(maximumWait: .milliseconds(1)) }
+    var turns = 0
+    while !condition() {
+      turns += 1
+      try #require(turns < 300_000, "the daemon has not done what the test waits for")
+      try loop.runOnce(maximumWait: .milliseconds(1))
+    }
   }
 
   /// Sends a request and waits for one more line of output, which is returned.

@@ -44,9 +44,9 @@ import Testing
   }
 
   @Test func `a stop of a dead node has no effect`() throws {
-    let text = try ProjectFolder(services: "").eddy("simulate -w echo --fault 'kill n0 1..4; stop n0 2..3'")
+    let text = try ProjectFolder(services: "").eddy("simulate -w echo --fault 'kill n1 1..4; stop n1 2..3'")
       .text
-    #expect(text.contains("Unknown") && text.contains("another fault had already killed n0"), "\(text)")
+    #expect(text.contains("Unknown") && text.contains("another fault had already killed n1"), "\(text)")
   }
 
   @Test(arguments: ["test", "simulate"]) func `a wipe without a directory is rejected`(command: String) throws

@@ -41,7 +41,7 @@ draw broadcast-3b --from 0.3
 run broadcast 3 --seed 2 --rate 3 --time-limit 3 --latency 100 --operations 2 --fault 'partition n0,n1|n2 0..0.6'
 draw broadcast-3c --to 1.15
 
-run broadcast 4 --seed 1 --rate 8 --time-limit 4 --latency 100
+run broadcast 4 --seed 1 --rate 8 --time-limit 4 --latency 100 -- --window 400
 draw broadcast-3d --from 2.2 --to 2.84
 
 run broadcast 3 --seed 1 --rate 6 --time-limit 6 --latency 100 -- --window 1550

@@ -63,11 +63,11 @@ import Testing
       Absent(for: run.1, sendsErrors: sendsErrors)
     }
     let results = try #require(outcome).results
-    #expect(results.validity == (run.2 ? .valid : .invalid))
+    #expect(results.liveness?.validity == (run.2 ? .valid : .invalid))
     #expect(
       run.2
         || results.consoleText.contains(
-          /n1 completed none of the \d+ `echo` requests that clients sent from 2/)
+          /n1 completed none of the \d+ `echo` requests that clients sent from [23]/)
     )
   }
 

@@ -38,6 +38,8 @@ import Testing
     ("nor does one with disks", Subject.durable, { try restartsInTurn($0, hasDisks: true) }),
     ("the end of input loses nothing", Subject.stateful + ["broadcast --simple"], survivesEndOfInput),
     ("nor does it if the parent has just died", Subject.sets + ["txn-rw-register"], survivesDeadParent),
+    ("a stopping node rejects requests", Subject.all, rejectsWhileStopping),
+    ("crashes in turn lose nothing", Subject.replicatedSets, survivesCrashesInTurn),
     ("a stop is bounded", Subject.stateful, stopsInTime),
     (
       "a power loss loses nothing", Subject.durable, { try survives($0, crashOf: [0, 1, 2], hasDisks: true) }
@@ -198,6 +200,23 @@ private func stopsInTime(_ subject: Subject) throws {
   #expect(cluster.now - start <= .seconds(3))
 }
 
+private func rejectsWhileStopping(_ subject: Subject) throws {
+  let host = try NodeOnDisk(subject)
+  host.sync()
+  host.node.stop(at: host.node.now)
+  host.send(subject.update(0))
+  #expect(host.replies.map { $0["code"] } == [nil, 11])
+}
+
+private func survivesCrashesInTurn(_ subject: Subject) throws {
+  let cluster = try subject.cluster()
+  for node in 0..<3 {
+    try subject.add(node, at: node, cluster)
+    cluster.restart(node)
+    try expect(node + 1, at: node, subject, cluster)
+  }
+}
+
 private func survives(_ subject: Subject, crashOf nodes: [Int], hasDisks: Bool) throws {
   let cluster = try subject.cluster(hasDisks: hasDisks)
   for number in 0..<5 { try subject.add(number, at: 1, cluster) }
@@ -281,7 +300,8 @@ private func rejectsOrKeeps(_ subject: Subject) throws {
     cluster.advance(by: .seconds(1))
     codes.append(try #require(cluster.reply(to: id)).body["code"])
   }
-  #expect(Set(codes) == [nil, 12] && codes.suffix(2) == [12, 12])
+  let deepest = ["kafka": 251, "txn-rw-register": 254][subject.name] ?? 256
+  #expect(codes == (250...257).map { $0 <= deepest ? nil : 12 } + [12])
   (0..<3).forEach(cluster.restart)
   try expect(codes.count { $0 == nil }, at: 2, subject, cluster)
 }
