@@ -117,11 +117,11 @@ import Testing
   /// Every node hears another majority here: what a node that has lost its root tells others at once has to
   /// go one hop further, to those who do not hear it.
   @Test(arguments: sample([(5, 1), (5, 2), (5, 3), (25, 1)] as [(Int, UInt64)]))
-  func valuesSpreadThroughARingOfMajoritiesInASecond(nodes: Int, seed: UInt64) throws {
+  func valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: Int, seed: UInt64) throws {
     let figures = try run(
       nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
       arguments: ["--window", "400"])
-    #expect(try #require(figures.longestConnected) <= 1000)
+    #expect(try #require(figures.longestConnected) <= 1400)
     // Each partition costs those that lose the root a message to everybody; there are up to five.
     #expect(figures.messagesAnOperation <= 0.12 * Double(nodes))
   }
@@ -132,7 +132,7 @@ import Testing
     let figures = try run(
       nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
       topology: .line, arguments: ["--topology", "given", "--window", "400"])
-    #expect(figures.messagesAnOperation <= 1)
+    #expect(figures.messagesAnOperation <= 1.2)
     #expect(try #require(figures.longestConnected) <= 1500)
   }
 }

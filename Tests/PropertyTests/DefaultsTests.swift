@@ -57,6 +57,49 @@ import Testing
     #expect(try number(run(subject, flags).results.net.details["servers"]?["msgs-per-op"]) <= limit)
   }
 
+  private static let challenge = [
+    "node-count": "25", "concurrency": "25", "latency": "100", "time-limit": "20",
+  ]
+  private static let partitions = [
+    "nemesis": "partition", "nemesis-interval": "5", "rate": "20",
+    "partitions": "one,majority,minority-third,majorities-ring",
+  ]
+
+  /// Each row exceeds its limit without the rule of gossip that its comment names.
+  @Test(
+    .long,
+    arguments: [
+      // A batch that has missed its round leaves at once.
+      ("", ["stalls": "150"], 4, 600),
+      // A child joins the election of a sibling.
+      ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 1200),
+      // Late entries are urgent.
+      ("--window 1550", partitions, 10, 2550),
+      // Batches from deeper nodes leave earlier.
+      ("--window 400 --topology given", ["topology": "grid"], 1, 1300),
+      // An answer announces the next round.
+      (
+        "--window 1550", ["node-count": "100", "concurrency": "100", "rate": "40", "time-limit": "10"], 1,
+        2100
+      ),
+      // Timeouts follow a short queue.
+      (
+        "--window 400",
+        ["node-count": "50", "concurrency": "50", "capacity": "200", "rate": "20", "latency": "20"], 12, 4000
+      ),
+    ] as [(String, [String: String], Int, Double)])
+  func `a broadcast arrives in time`(words: String, flags: [String: String], seeds: Int, limit: Double) throws
+  {
+    var flags = Self.challenge.merging(flags) { $1 }
+    for seed in 1...seeds {
+      flags["seed"] = "\(seed)"
+      let details = try run("broadcast " + words, flags).results.workload.details
+      #expect(
+        try number(details[flags["nemesis"] == nil ? "stable-latencies" : "connected-latencies"]?["1"])
+          <= limit, "seed \(seed)")
+    }
+  }
+
   @Test(arguments: sample([2, 5])) func `no kafka node starves`(nodes: Int) throws {
     let fault = "partition \(TestOptions.nodeNames(nodes).joined(separator: "|")) 1.."
     _ = try run(

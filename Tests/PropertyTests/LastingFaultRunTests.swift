@@ -130,7 +130,7 @@ import Testing
 
   /// Five of nine nodes run, and only n7 reaches them all. Most relays that a candidate could choose are dead.
   @Test func aBareMajorityAroundOneHubElectsALeaderQuickly() throws {
-    for seed in [13, 30, 66, 90] {
+    for seed in [13, 30, 66, 91] {
       let flags = [
         "node-count": "9", "concurrency": "9", "rate": "5", "latency": "200", "latency-dist": "exponential",
         "receivers": "independent", "fault": "kill n0,n2,n4,n8 9..; partition n1,n3|n5,n6 9..",

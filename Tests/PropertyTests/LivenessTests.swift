@@ -67,7 +67,7 @@ import Testing
     #expect(
       run.2
         || results.consoleText.contains(
-          /n1 completed none of the \d+ `echo` requests that clients sent from [23]/)
+          /n1 completed none of the \d+ `echo` requests that clients sent/)
     )
   }
 

@@ -107,7 +107,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(outcome.digest == 10_499_090_608_533_239_955)
+    #expect(outcome.digest == 12_926_437_756_795_355_446)
   }
 
   @Test func sameSeedGivesTheSameHistoryToTheByte() throws {

@@ -30,9 +30,6 @@ extension Gossip {
     case batch
     /// ``TreeMembership/Election/deadline``.
     case election
-    /// Reply to a peer that has asked for everything. The delay lets others that lost the same parent report
-    /// first what they have.
-    case reply(to: Int)
   }
 
   /// An event for the node's log.
@@ -45,6 +42,6 @@ extension Gossip {
   /// Why a node gives up its parent.
   enum Suspicion: String {
     case noAnswer = "no answer"
-    case searchedFor = "the root cannot reach this node"
+    case lostBySibling = "another child has lost it"
   }
 }

@@ -47,8 +47,8 @@ extension Gossip {
     /// The minimum difference, in windows, between a lost root's new stamp and the one known when it was lost. Only
     /// then does the new stamp prove that the root is alive: stamps that were in transit at the loss are older.
     static let newRootStamp = Ratio(1, 2)
-    /// The number of peers that an election asks because of their rank, because they were heard last, and in total.
-    static let candidates = (byRank: 3, byContact: 2, total: 8)
+    /// The number of peers that an election asks because of their rank, and in total.
+    static let candidates = (byRank: 3, total: 8)
     /// The number of random bits at the end of an incarnation. They distinguish two starts within a
     /// millisecond.
     static let incarnationRandomBits = 8

@@ -67,11 +67,10 @@ extension Gossip {
     turn.showsRestart = log.latestIncarnation(of: peer).map { $0 < message.incarnation } ?? false
     // Questions to a process that had not started, or has ended, say nothing about this process.
     if peers[peer].incarnation != message.incarnation, turn.showsRestart || message.receiver == nil {
-      noteAnswer(of: peer, at: turn.now)
+      noteAnswer(of: peer)
     }
     if peers[peer].noteIncarnation(message.incarnation) {
       detector.noteRestart(of: peer)
-      pacing.noteRestart(of: peer)
       turn.hasToAsk = true
     }
     _ = log.index(of: Origin(node: peer, incarnation: message.incarnation))
@@ -158,34 +157,25 @@ extension Gossip {
     let (message, peer) = (turn.message, turn.peer)
     detector.noteMessage(
       message.stamp, from: peer, at: turn.now, isDelayed: pacing.isAfterLongStall(at: turn.now))
-    if !turn.isOvertaken { pacing.noteMessage(message.stamp, from: peer, at: turn.now) }
     if let echo = message.echo, message.receiver == incarnation {
       detector.noteEcho(echo, from: peer)
       pacing.noteEcho(echo, from: peer, at: turn.now)
       if let asked = peers[peer].questions.openSince, asked <= echo.stamp.instant {
-        noteAnswer(of: peer, at: turn.now)
+        noteAnswer(of: peer)
       }
-    }
-    if let round = message.round, !isMistaken(message), peers[peer].noteRound(round.number) {
-      turn.hasToAsk = true
     }
     if let given = message.tree, !tree.isTreeGiven { changeTree(at: turn.now) { $0.take(given: given) } }
     local.takeIncarnation(in: &log, at: turn.now, &random)
     if isMistaken(message) { turn.hasToAsk = true }
 
-    var directives: [Directive] = []
-    if !turn.isOvertaken {
-      let hasMoved = tree.notePosition(
-        of: peer, parent: message.parent, route: message.route, below: message.below)
-      if !tree.isNeighbour(peer) { peers[peer].isWatching = false }
-      directives += reconsiderParent(after: message, from: peer, at: turn.now)
-      noteCoverage(message, from: peer, hasMoved: hasMoved, at: turn.now)
-      if isSearchedFor(by: message, of: peer, at: turn.now) {
-        setUnreached(message.unreached, at: turn.now)
-        directives += suspectParent(because: .searchedFor, at: turn.now)
-      }
-    }
-    return directives + hastenElection(afterAnswerOf: peer, at: turn.now)
+    guard !turn.isOvertaken else { return [] }
+    let hasMoved = tree.notePosition(
+      of: peer, parent: message.parent, route: message.route, below: message.below)
+    if !tree.isNeighbour(peer) { peers[peer].isWatching = false }
+    let directives = reconsiderParent(after: message, from: peer, at: turn.now)
+    noteCoverage(message, from: peer, hasMoved: hasMoved, at: turn.now)
+    guard turn.hasLearnt, confirmsLostParent(message, at: turn.now) else { return directives }
+    return directives + suspectParent(because: .lostBySibling, at: turn.now)
   }
 }
 
@@ -228,20 +218,16 @@ extension Gossip {
     guard flags.contains(.replyRequested) else {
       return peers[peer].progress.request == nil ? [send(.acknowledgement, to: peer, at: turn.now)] : []
     }
-    let isNew = peers[peer].progress.noteRequest(forEverything: flags.contains(.complete))
-    // One reply is enough for everything that the peer asked during a stall.
-    guard isNew, !pacing.isCatchingUp(at: turn.now) else { return [] }
-    guard peers[peer].progress.request == .everything else { return reply(to: peer, at: turn.now) }
-    let timer = Timer.reply(to: peer)
-    return timers[timer] == nil ? [.arm(timer, at: turn.now + options.gatheringDelay)] : []
+    peers[peer].progress.noteRequest(forEverything: flags.contains(.complete))
+    // The next tick sends one reply for everything that the peer asked during a stall.
+    return pacing.isCatchingUp(at: turn.now) ? [] : reply(to: peer, at: turn.now)
   }
 
   /// Answers the pending request of a peer, if there is one.
   func reply(to peer: Int, at now: Instant) -> [Directive] {
     guard let request = peers[peer].progress.request else { return [] }
     if peer == tree.parent, pacing.roundTrip(of: peer) == nil, peers[peer].questions.openSince == nil,
-      !tree.isElecting,
-      request == .entries
+      !tree.isElecting, request == .entries, options.window > .seconds(1)
     {
       // The first batch would have to ask for the round trip anyway.
       return [send(.question, to: peer, at: now)]

@@ -25,7 +25,7 @@ import EddyTiming
 /// they are sent at once, so that the retransmit timer can repeat a lost message after one tick (`Retransmission`).
 ///
 /// # Roles
-/// A node is a root, a child, or electing a parent (`TreeMembership.Role`).
+/// A node is a root, a child, or electing a parent (`TreeMembership`).
 ///
 /// The **root** sends a round to its children at most once a window, and at once after idleness; they pass it
 /// down at once. A round says when the next is due. Until the tree is settled it promises the next one, a
@@ -233,7 +233,6 @@ extension Gossip {
     case .round: roundTimerFired(at: now)
     case .batch: batchTimerFired(at: now)
     case .election: electionTimerFired(at: now)
-    case .reply(let peer): reply(to: peer, at: now)
     }
   }
 
@@ -252,17 +251,10 @@ extension Gossip {
   /// Writes the node's place in the tree: `parent`, the name of the node that it sends its values up to. It is null
   /// at the root, and while the node elects another parent.
   func writeState(to state: inout JSONWriter, on node: Node) {
-    let parent: Int? = if case .child(let child) = tree.role { child.parent } else { nil }
+    let parent = tree.isElecting ? nil : tree.parent
+    let role: StaticString = tree.isElecting ? "electing" : parent == nil ? "root" : "child"
     state.field("role", role)
     state.field("parent", parent.map { node.cluster[$0] })
-  }
-
-  private var role: StaticString {
-    switch tree.role {
-    case .root: "root"
-    case .child: "child"
-    case .electing: "electing"
-    }
   }
 }
 

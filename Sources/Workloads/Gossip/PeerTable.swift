@@ -14,10 +14,6 @@ struct Peer {
   var isWatching = false
   /// Whether the peer is about to exit, or has exited.
   var isLeaving = false
-  /// The number of the next round to the peer.
-  private var nextRound = 0
-  /// The number of the next round expected from it.
-  private var expectedRound = 0
   private var lastCorrected: Instant?
 
   /// Whether a tick must look at the peer.
@@ -31,7 +27,6 @@ struct Peer {
     (knowsThisNode, isSpreading, isWatching) = (false, false, false)
     isLeaving = false
     progress = PeerProgress()
-    (nextRound, expectedRound) = (0, 0)
     return true
   }
 
@@ -42,17 +37,6 @@ struct Peer {
     return true
   }
 
-  /// Numbers the round that is about to be sent.
-  mutating func takeRoundNumber() -> Int {
-    defer { nextRound += 1 }
-    return nextRound
-  }
-
-  /// Notes the number of a round that has arrived. Returns whether an earlier round is missing.
-  mutating func noteRound(_ number: Int) -> Bool {
-    defer { expectedRound = max(expectedRound, number + 1) }
-    return number > expectedRound
-  }
 }
 
 /// A node's knowledge of all nodes of its cluster, by their indices.

@@ -11,7 +11,7 @@ import Testing
       echo: .init(stamp: Timestamp(microseconds: 99), held: .microseconds(5)), parent: 2,
       route: RootRoute(root: 0, depth: 1, rootStamp: Timestamp(microseconds: 40)),
       round: .init(
-        number: 3, due: .milliseconds(350), batchOffset: .microseconds(8), isKeepalivePromised: true),
+        due: .milliseconds(350), batchOffset: .microseconds(8), isKeepalivePromised: true),
       entries: [
         .init(
           origin: Origin(node: 0, incarnation: 5), first: 2, content: .entries([RawJSON(17), RawJSON(19)])),

@@ -50,10 +50,9 @@ import Testing
     #expect(progress.sent == vector(4))
   }
 
-  @Test func aSecondRequestIsNewOnlyIfItAsksForMore() {
+  @Test func theLargestRequestIsKept() {
     var progress = PeerProgress()
-    let areNew = [false, false, true, false].map { progress.noteRequest(forEverything: $0) }
-    #expect(areNew == [true, false, true, false])
+    for isComplete in [false, true, false] { progress.noteRequest(forEverything: isComplete) }
     #expect(progress.request == .everything)
   }
 }
@@ -131,11 +130,11 @@ import Testing
     var pacing = fresh
     func receive(sent: Int, after delay: Int) {
       for tick in [-200, -100, 0] { _ = pacing.noteTick(at: at(sent + delay + tick)) }
-      pacing.noteMessage(Timestamp(at(sent)), from: 1, at: at(sent + delay))
+      pacing.noteEcho(.init(stamp: Timestamp(at(sent)), held: .zero), from: 1, at: at(sent + delay))
     }
     receive(sent: 1000, after: 0)
     receive(sent: 1001, after: 1000)
-    #expect(pacing.allowsEarlySend && pacing.isFast(1), "one long delay is bad luck")
+    #expect(pacing.allowsEarlySend, "one long delay is bad luck")
     receive(sent: 1400, after: 1000)
     let waits = [
       pacing.timeout(of: 1), pacing.retransmitTimeout(of: 1), pacing.tolerance(of: 1), pacing.longestElection,

@@ -24,18 +24,6 @@ import Testing
     }
   }
 
-  /// Nodes that lose their parent find out at the same moment, and not all of them hear each other.
-  @Test func questionsOfTheSameMomentAreAnsweredWithEachOthersNews() throws {
-    let node = ScriptedNode(Broadcast(), place: 3, of: 4)
-    let first = ScriptedPeer("n1", route: [0, 1, 0])
-    let second = ScriptedPeer("n2", route: [0, 1, 0])
-    let question: JSONObject = ["parent": 0, "complete": true, "reply": true]
-    first.say(question, to: node)
-    second.say(question.merging(["entries": [[2, second.incarnation, 0, "late"]]]), to: node)
-    node.advance(by: .milliseconds(10))
-    #expect(try firstNews(to: "n1", node) == ["late"])
-  }
-
   /// The entries of the first message to a peer; nil if there is none.
   private func firstNews(to peer: String, _ node: ScriptedNode) throws -> [JSONValue]? {
     while let message = node.take("gossip") {

@@ -74,7 +74,7 @@ private struct Model {
       expected =
         batchesAsked.min().map { $0 < expectedAt && now + next - expectedAt > .milliseconds(200) } ?? false
     }
-    let round = GossipMessage.Round(number: 0, due: next, batchOffset: offset)
+    let round = GossipMessage.Round(due: next, batchOffset: offset)
     #expect(schedule.takeRound(round, at: now) == expected)
     parentRound = (now + next, offset)
     batchesAsked = []
@@ -153,7 +153,7 @@ private struct Model {
   /// Three things are on their way: a batch, the round that it is for, and the rounds of the nodes above.
   @Test func aBatchArrivesJustBeforeTheRoundThatTakesItUp() {
     var schedule = RoundSchedule(.init(window: .milliseconds(400)))
-    let round = GossipMessage.Round(number: 0, due: .milliseconds(380), batchOffset: .milliseconds(50))
+    let round = GossipMessage.Round(due: .milliseconds(380), batchOffset: .milliseconds(50))
     _ = schedule.takeRound(round, at: .zero)
     let action = schedule.planBatch(
       at: .zero, duration: .milliseconds(225), tolerance: .milliseconds(20), isAsking: false)

@@ -24,11 +24,12 @@ struct Pacing {
 
   private let options: Gossip.Options
   private var roundTrips: [RoundTripEstimator]
-  private var oneWayDelays: [OneWayDelay]
   /// The latest round trip to any peer: the best guess for a peer without a sample.
   private var latestRoundTrip = Duration.zero
   private var queue = CongestionEstimator()
   private var congestion = Duration.zero
+  /// The time that timeouts allow for the queue.
+  private var slack = Duration.zero
   private var lastTick: Instant
   /// The stall before that tick; zero if it came in time.
   private var lastStall = Duration.zero
@@ -38,7 +39,6 @@ struct Pacing {
     // Less cautious than RFC 6298: a false suspicion costs a few messages, and a late one delays all updates.
     let unmeasured = RoundTripEstimator(initialTimeout: .milliseconds(500), initialVariation: Ratio(1, 8))
     roundTrips = Array(repeating: unmeasured, count: count)
-    oneWayDelays = Array(repeating: OneWayDelay(), count: count)
     lastTick = now
   }
 }
@@ -46,14 +46,6 @@ struct Pacing {
 // MARK: - Measurements
 
 extension Pacing {
-  /// Notes the arrival of a peer's newest message.
-  mutating func noteMessage(_ stamp: Timestamp, from peer: Int, at now: Instant) {
-    guard !isAfterLongStall(at: now), let delay = oneWayDelays[peer].measure(stamp, at: now) else {
-      return
-    }
-    queue.add(delay: delay, at: now)
-    congestion = queue.delay(at: now)
-  }
 
   /// Measures a round trip without synchronized clocks, as RTCP does (RFC 3550, section 6.4.1).
   mutating func noteEcho(_ echo: GossipMessage.Echo, from peer: Int, at now: Instant) {
@@ -63,18 +55,20 @@ extension Pacing {
     roundTrips[peer].add(sample)
     latestRoundTrip = sample
     queue.add(roundTrip: sample, at: now)
-    congestion = queue.delay(at: now)
+    readQueue(at: now)
   }
 
-  /// A restarted peer may have another clock.
-  mutating func noteRestart(of peer: Int) { oneWayDelays[peer] = OneWayDelay() }
+  private mutating func readQueue(at now: Instant) {
+    congestion = queue.delay(at: now)
+    slack = queue.expectedDelay(at: now) * 3
+  }
 
   /// Notes a tick. Returns whether it is the first after a stall, so that answers may be waiting in the input.
   mutating func noteTick(at now: Instant) -> Bool {
     let wasLate = lastStall > .zero
     lastStall = stall(at: now)
     lastTick = now
-    if congestion > .zero { congestion = queue.delay(at: now) }
+    readQueue(at: now)
     // On a machine whose ticks are all a little late, retransmission must go on.
     return lastStall > (wasLate ? options.tick : .zero)
   }
@@ -90,16 +84,15 @@ extension Pacing {
   func timeout(of peer: Int) -> Duration {
     max(
       roundTrips[peer].timeout, Self.shortestTimeout, options.tick * 5 / 2,
-      congestion * 3)
+      slack + (roundTrip(of: peer) ?? .zero))
   }
 
   /// The time after which entries are sent again if they should have been acknowledged at once.
   func retransmitTimeout(of peer: Int) -> Duration {
     let expected = roundTrip(of: peer) == nil ? latestRoundTrip * 2 : roundTrips[peer].timeout
-    return max(
-      options.tick, isFast(peer) ? (roundTrip(of: peer) ?? latestRoundTrip) * 3 / 2 : expected,
-      congestion * 3
-    )
+    return isFast(peer)
+      ? max(options.tick, (roundTrip(of: peer) ?? latestRoundTrip) * 3 / 2)
+      : max(options.tick, expected, slack)
   }
 
   /// Whether an acknowledgement arrives so soon that asking for one repairs a loss before the next round would.
@@ -110,19 +103,13 @@ extension Pacing {
 
   /// The time by which a parent's round may be late.
   func tolerance(of parent: Int) -> Duration {
-    max(
-      options.patience, roundTrips[parent].retransmissionMargin,
-      congestion * 3)
+    max(options.patience, roundTrips[parent].retransmissionMargin, slack)
   }
 
   /// The time after which an election without any answer is not extended again.
   var longestElection: Duration { max(.seconds(1), congestion * 3) }
 
-  var roundInterval: Duration {
-    max(
-      options.window,
-      min(congestion, Self.longestRoundInterval))
-  }
+  var roundInterval: Duration { max(options.window, min(congestion, Self.longestRoundInterval)) }
 
   /// Whether a message may leave ahead of the regular rounds and batches.
   var allowsEarlySend: Bool { congestion == .zero }

@@ -40,7 +40,10 @@ extension Gossip {
     }
     // A node that takes this node for its parent reports on its subtree, not on the cluster.
     guard message.parent != local.index else { return }
-    setUnreached(message.unreached, at: now)
+    if message.unreached != coverage.unreached {
+      coverage.setUnreached(message.unreached)
+      search.setTargets(unreachedPeers, at: now)
+    }
     let isConfirmed =
       !message.flags.contains(.pending) && !tree.isElecting && hasEverything(peer)
       && detector.hasProved(peer, coverage.reportStamp)
@@ -48,16 +51,14 @@ extension Gossip {
   }
 
   /// Notes that a peer hears this node and is heard by it.
-  func noteAnswer(of peer: Int, at now: Instant) {
+  func noteAnswer(of peer: Int) {
     let questions = peers[peer].questions
     guard questions.openSince != nil else { return }
     peers[peer].questions.noteAnswer()
     guard questions.isSilent else { return }
     peers[peer].progress.resetToAcknowledged()
     coverage.withdrawSubtree()
-    guard tree.parent == nil else { return }
-    coverage.unsettle()
-    if questions.openCount > 1 { search.restart(at: now) }
+    if tree.parent == nil { coverage.unsettle() }
   }
 
   /// Marks a peer as silent if its answer is overdue.
@@ -68,19 +69,12 @@ extension Gossip {
     if tree.parent == nil { coverage.unsettle() }
   }
 
-  /// Whether a message shows that the root of this node has lost it: another member of the tree is searching for it.
-  func isSearchedFor(by message: GossipMessage, of peer: Int, at now: Instant) -> Bool {
-    guard let parent = tree.parent, peer != parent, message.unreached.contains(local.index),
-      message.route.isLater(than: tree.route), !pacing.isCatchingUp(at: now)
+  /// Whether a message comes from the election of another child of the parent, which this node has not heard lately either.
+  func confirmsLostParent(_ message: GossipMessage, at now: Instant) -> Bool {
+    guard let parent = tree.parent, message.parent == parent, message.route.rootStamp == .zero,
+      message.flags.contains(.replyRequested), pacing.allowsEarlySend, !pacing.isCatchingUp(at: now)
     else { return false }
     return detector.lastHeard(parent).map { now - $0 > longestPause(of: parent) } ?? true
-  }
-
-  /// Takes the list of unreached nodes from a parent, or from the node that has found this node.
-  func setUnreached(_ nodes: [Int], at now: Instant) {
-    guard nodes != coverage.unreached else { return }
-    coverage.setUnreached(nodes)
-    search.setTargets(nodes.filter { $0 != local.index }, at: now)
   }
 
   /// Renews the claims that are true now. A root also lists the nodes outside of its tree. O(nodes · origins) at worst.
@@ -176,7 +170,7 @@ extension Gossip {
     let place: Search.Place =
       tree.parent != nil ? .member : 2 * search.count >= peers.count ? .minorityRoot : .root
     var search = search
-    let probes = search.takeProbes(at: now, from: place, lastProved: detector.lastProved) { peer in
+    let probes = search.takeProbes(at: now, from: place) { peer in
       hasEverything(peer) ? nil : .init(questions: peers[peer].questions, timeout: pacing.timeout(of: peer))
     }
     self.search = search

@@ -16,7 +16,6 @@ extension Gossip {
       checkAnswer(of: peer, at: now)
       directives += reply(to: peer, at: now)
     }
-    directives += passDownOverdue(at: now)
     directives += rejoinTree(at: now)
     directives += keepCoverage(at: now)
     directives += continueHandOver(at: now)
@@ -27,7 +26,7 @@ extension Gossip {
   /// Whether another peer has answered a message that left at the same time or later. If none has, the network may only be slow.
   private func showsLoss(_ peer: Int) -> Bool {
     guard let since = peers[peer].progress.retransmission.since else { return false }
-    return since <= detector.lastProved + .milliseconds(1)
+    return detector.lastProved > .zero && since <= detector.lastProved + .milliseconds(1)
   }
 
   /// Sends a responsive neighbour the entries again that it should have acknowledged. ``Search`` handles all other peers.

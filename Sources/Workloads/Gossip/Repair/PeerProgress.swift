@@ -112,11 +112,8 @@ extension PeerProgress {
   /// Notes that entries of `origin` have arrived, which this node must acknowledge.
   mutating func noteOwedAcknowledgement(of origin: Int) { owed.insert(origin) }
 
-  /// Notes a request of the peer. Returns whether it asks for more than the pending request.
-  mutating func noteRequest(forEverything: Bool) -> Bool {
-    let asked: Request = forEverything || request == .everything ? .everything : .entries
-    defer { request = asked }
-    return request != asked
+  mutating func noteRequest(forEverything: Bool) {
+    if request != .everything { request = forEverything ? .everything : .entries }
   }
 
   /// Notes that all owed acknowledgements are sent. The message also answers a pending request.

@@ -9,8 +9,6 @@ struct PeerQuestions {
   private(set) var openSince: Instant?
   /// The send time of the latest question.
   private(set) var lastAsked: Instant?
-  /// The number of questions since the last answer.
-  private(set) var openCount = 0
   /// Whether the answer is overdue. A silent peer gets no rounds, only the probes of ``Search``.
   private(set) var isSilent = false
 
@@ -19,10 +17,9 @@ struct PeerQuestions {
 
   mutating func noteQuestion(at time: Instant) {
     (openSince, lastAsked) = (openSince ?? time, time)
-    openCount += 1
   }
 
-  mutating func noteAnswer() { (openSince, openCount, isSilent) = (nil, 0, false) }
+  mutating func noteAnswer() { (openSince, isSilent) = (nil, false) }
 
   /// Marks the peer as silent if its answer is overdue. Returns whether that is new.
   mutating func checkAnswer(at now: Instant, timeout: Duration) -> Bool {

@@ -69,43 +69,26 @@ struct Search {
     targets = peers.map { known[$0] ?? Target(peer: $0, since: now) }
   }
 
-  /// Starts all backoffs again, because a link has healed and others may have healed too.
-  mutating func restart(at now: Instant) { targets = targets.map { Target(peer: $0.peer, since: now) } }
-
   /// Lets the next probe of each node skip the backoff, because a new update waits for it.
   mutating func hasten() { for index in targets.indices { targets[index].isHastened = true } }
 
   /// The nodes to probe now. `isFirst` is false for the repetition of a probe that got no answer. O(targets).
   ///
-  /// - Parameters:
-  ///   - lastProved: The send time of the latest message that any peer has answered. An earlier question without an answer
-  ///     is lost, and not just waiting in a queue (RACK, RFC 8985).
-  ///   - contact: The state of a target; nil if it has all entries of this node.
+  /// - Parameter contact: The state of a target; nil if it has all entries of this node.
   mutating func takeProbes(
-    at now: Instant, from place: Place, lastProved: Instant, contact: (Int) -> Contact?
+    at now: Instant, from place: Place, contact: (Int) -> Contact?
   ) -> [(peer: Int, isFirst: Bool)] {
-    var (prompt, paced): ([Probe], [Probe]) = ([], [])
-    for (index, target) in targets.enumerated() {
-      guard let contact = contact(target.peer), let probe = plan(target, index, contact, from: place, at: now)
-      else {
-        continue
-      }
-      let isLost = contact.questions.openSince == nil || probe.lastAsked + options.tick <= lastProved
-      if probe.isFirst, isLost {
-        prompt.append(probe)
-      } else {
-        paced.append(probe)
-      }
+    let due = targets.enumerated().compactMap { index, target in
+      contact(target.peer).flatMap { plan(target, index, $0, from: place, at: now) }
     }
     let limit = max(1, Self.probesPerTick / nodeCount) * (place == .member ? 1 : 16)
-    return
-      (prompt.prefix(limit) + takePaced(among: paced, from: place, at: now))
-      .map {
-        probe in
-        targets[probe.index].isHastened = false
-        if probe.isFirst { (targets[probe.index].isFresh, targets[probe.index].since) = (false, now) }
-        return (targets[probe.index].peer, probe.isFirst)
-      }
+    let probes =
+      due.filter(\.isFirst).prefix(limit) + takePaced(among: due.filter { !$0.isFirst }, from: place, at: now)
+    for probe in probes {
+      targets[probe.index].isHastened = false
+      if probe.isFirst { (targets[probe.index].isFresh, targets[probe.index].since) = (false, now) }
+    }
+    return probes.map { (targets[$0.index].peer, $0.isFirst) }
   }
 
   /// The probe that is due for a target; nil if none is.

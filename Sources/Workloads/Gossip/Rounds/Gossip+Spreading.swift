@@ -11,7 +11,6 @@ extension Gossip {
   func spread(at now: Instant) -> [Directive] {
     guard !tree.isElecting else { return [] }
     guard let parent = tree.parent else { return planRound(at: now) }
-    schedule.notePassDown(at: now)
     if !lacksEntries(parent) { schedule.clearUrgency() }
     guard schedule.hasUrgentEntries else { return planBatch(at: now) }
     let due = schedule.urgentDue(after: peers[parent].progress.lastSent, at: now)
@@ -73,12 +72,6 @@ extension Gossip {
     return [.disarm(.batch)] + messages + (isBatchLate ? sendBatch(at: now) : [])
   }
 
-  /// Sends the children the entries that no round has carried.
-  func passDownOverdue(at now: Instant) -> [Directive] {
-    guard schedule.takePassDown(at: now) else { return [] }
-    return children.filter(lacksEntries).map { send(.entries, to: $0, at: now) }
-  }
-
   /// - Parameter isFromRoot: Whether the root has made this round since the last one. Only then do children get a round
   ///   without entries. Otherwise such a round would circulate in a cycle of parents.
   private func sendRound(
@@ -96,7 +89,7 @@ extension Gossip {
     let hasEntries = receivers.contains(where: lacksEntries)
     return receivers.map { child in
       let round = GossipMessage.Round(
-        number: peers[child].takeRoundNumber(), due: announcement.next, batchOffset: batchOffset,
+        due: announcement.next, batchOffset: batchOffset,
         isKeepalivePromised: announcement.isKeepalivePromised)
       let needsReply = child == target || isPending && needsAnswer(from: child, hasEntries: hasEntries)
       peers[child].isWatching = isPending
@@ -126,7 +119,7 @@ extension Gossip {
     guard let next, next > now, children.contains(child) else { return nil }
     peers[child].isWatching = !isSettled
     return .init(
-      number: peers[child].takeRoundNumber(), due: next - now,
+      due: next - now,
       batchOffset: tree.parent == nil ? .zero : passedBatchOffset,
       isKeepalivePromised: schedule.isKeepalivePromised)
   }

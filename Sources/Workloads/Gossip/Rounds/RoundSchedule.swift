@@ -42,8 +42,6 @@ struct RoundSchedule {
   private var promisedRound: Instant?
   /// The time before that round at which a batch must arrive at the parent, which passes it up in turn.
   private(set) var batchOffset = Duration.zero
-  /// The time at which to send the children the entries that arrived outside of rounds; nil if there are none.
-  private var passDownDue: Instant?
   /// Whether this node's latest round promised another one.
   private(set) var isKeepalivePromised = false
 
@@ -132,7 +130,6 @@ extension RoundSchedule {
     promisedRound = round.isKeepalivePromised ? next : nil
     batchOffset = round.batchOffset
     batchDue = nil
-    passDownDue = nil
     return isBatchLate
   }
 
@@ -140,19 +137,6 @@ extension RoundSchedule {
   mutating func takeMissingRound(at now: Instant, tolerance: Duration) -> Bool {
     guard let due = promisedRound, now - due >= tolerance else { return false }
     promisedRound = nil
-    return true
-  }
-
-  /// Notes that entries arrived outside of a round that is passed on. With sparse traffic no round may
-  /// follow.
-  mutating func notePassDown(at now: Instant) {
-    passDownDue = passDownDue ?? now + options.acknowledgementDelay
-  }
-
-  /// Whether the children must now be sent the entries that no round has carried.
-  mutating func takePassDown(at now: Instant) -> Bool {
-    guard let due = passDownDue, due <= now else { return false }
-    passDownDue = nil
     return true
   }
 

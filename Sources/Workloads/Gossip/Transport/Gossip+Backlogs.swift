@@ -101,7 +101,7 @@ extension Gossip {
   /// Sends the pieces that a peer asks for. Its first request says what it has, and so what the pieces are.
   func answer(_ request: FetchRequest, of peer: Int, at now: Instant) -> [Directive] {
     guard request.receiver == incarnation else { return [] }
-    noteAnswer(of: peer, at: now)
+    noteAnswer(of: peer)
     if let counts = request.known, transport.transfers[peer].map({ $0.name < request.name }) ?? true {
       // If the peer's clock goes back, it must learn of this incarnation: it names its transfers by a later one.
       _ = log.index(of: Origin(node: peer, incarnation: request.name.incarnation))

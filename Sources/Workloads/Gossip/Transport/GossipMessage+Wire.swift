@@ -42,7 +42,7 @@ extension GossipMessage {
     if message.contains("round") {
       let numbers = try message.integers("round", in: [Self.counts, Self.times, Self.times])
       round = Round(
-        number: numbers[0], due: .microseconds(numbers[1]), batchOffset: .microseconds(numbers[2]),
+        due: .microseconds(numbers[1]), batchOffset: .microseconds(numbers[2]),
         isKeepalivePromised: message.contains("keepalive"))
     }
     entries = try message.runs(nodes: nodes)
@@ -155,7 +155,7 @@ extension GossipMessage {
     if let parent { body.field("parent", parent) }
     body.field("route", [route.root, route.depth, route.rootStamp.microseconds])
     if let round {
-      body.field("round", [round.number, round.due.microseconds, round.batchOffset.microseconds])
+      body.field("round", [0, round.due.microseconds, round.batchOffset.microseconds])
       if round.isKeepalivePromised { body.field("keepalive", true) }
     }
     if !acknowledgements.isEmpty { body.field("acks", acknowledgements) }

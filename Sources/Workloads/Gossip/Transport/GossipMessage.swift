@@ -3,20 +3,18 @@ import EddyTiming
 /// A message between nodes. It may carry entries, acknowledge entries, and measure the round trip.
 ///
 ///     {"type": "gossip", "incarnation": 81726, "to": 29181, "at": 71200, "echo": [68100, 900],
-///      "route": [0, 1, 71000], "parent": 0, "round": [7, 370000, 0], "keepalive": true,
+///      "route": [0, 1, 71000], "parent": 0, "round": [0, 370000, 0], "keepalive": true,
 ///      "acks": [[5, 29181, 12]], "entries": [[3, 81726, 4, 17, 19]], "forgotten": [[3, 81726, 6, 2]]}
 ///
 /// Times are microseconds on the sender's clock, or durations in microseconds. An origin is a node's index
 /// and an incarnation. `acks` has origins, each with the number of its entries that the sender has. `entries`
 /// has origins, each with the number of the first entry and then the entries; `forgotten` has a count instead
-/// of the entries. `backlog` has the form of `acks`.
+/// of the entries. `backlog` has the form of `acks`. The first number of `round` is unused.
 struct GossipMessage: Equatable {
   static let type: StaticString = "gossip"
 
   /// A root's round, passed down the tree.
   struct Round: Equatable {
-    /// Counts the rounds to this peer, so that it notices a missing one.
-    var number: Int
     /// The time until the next round.
     var due: Duration
     /// The time before the next round at which the receiver's batch must arrive at the sender to be passed up in time.

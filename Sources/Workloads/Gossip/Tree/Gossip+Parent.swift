@@ -41,16 +41,14 @@ extension Gossip {
     ]
   }
 
-  /// The peers that an election asks: the likely next roots, the peers that were heard last, and peers from all over the
+  /// The peers that an election asks: the likely next roots, and peers from all over the
   /// cluster. If every child asked every node, a short pause of the root would flood the network.
   private func candidates(insteadOf parent: Int) -> [Int] {
     let limit = Options.candidates
     let others = tree.peersByRank.filter { $0 != parent && !tree.isNeighbour($0) }
     guard others.count > limit.total else { return others }
     let roots = others.lazy.filter { !self.peers[$0].questions.isSilent }.prefix(limit.byRank)
-    let heard = others.compactMap { peer in detector.lastHeard(peer).map { (time: $0, peer: peer) } }
-    let latest = heard.sorted { $0 > $1 }.prefix(limit.byContact).map(\.peer)
-    var chosen = Array(roots) + latest.filter { !roots.contains($0) }
+    var chosen = Array(roots)
     let rest = others.filter { !chosen.contains($0) }
     let count = limit.total - chosen.count
     chosen += (0..<count).map { rest[(local.index + $0 * rest.count / count) % rest.count] }
@@ -61,15 +59,6 @@ extension Gossip {
   func leaveTree(at now: Instant) -> [Directive] {
     tree.abandonRoute()
     return adopt(nil, at: now)
-  }
-
-  /// Shortens an election after the first answer: it then waits only for peers that are slightly slower.
-  func hastenElection(afterAnswerOf peer: Int, at now: Instant) -> [Directive] {
-    guard let election = tree.election, detector.hasProved(peer, sentSince: election.since) else { return [] }
-    let due = now + (now - election.since) / 4 + options.gatheringDelay
-    guard due < election.deadline else { return [] }
-    tree.endElection(at: due)
-    return [.arm(.election, at: due)]
   }
 
   /// Ends an election: the best placed of the peers that have answered becomes the parent.

@@ -8,14 +8,6 @@ import EddyTiming
 /// another one only if the way up from there does not lead back to it, so there is no cycle of parents in which
 /// distances count to infinity.
 struct TreeMembership {
-  /// The state of a node in the tree: without a parent, with one, or in search of another.
-  enum Role {
-    /// It has no parent. All nodes below it follow its rounds.
-    case root
-    case child(Child)
-    /// Its parent is silent. It waits for peers that could replace the parent, and sends nothing up.
-    case electing(Election)
-  }
 
   struct Child {
     var parent: Int
@@ -24,8 +16,6 @@ struct TreeMembership {
   }
 
   struct Election {
-    /// The node's previous role; nil if it became the root of a new configured tree during the election.
-    fileprivate(set) var former: Child?
     /// A peer can become the parent if it answers a message sent since then.
     fileprivate(set) var since: Instant
     /// The time at which the parent is chosen.
@@ -50,7 +40,10 @@ struct TreeMembership {
   private var ranks: [Int] = []
   /// Whether this node was given the tree, and does not use the initial one.
   private(set) var isTreeGiven = false
-  private(set) var role: Role
+  /// Nil at the root. During an election it still has the silent parent.
+  private var child: Child?
+  /// While the node waits for peers that could replace its parent, it sends nothing up.
+  private(set) var election: Election?
   private var positions: [Position]
   /// This node's route when its parent last fell silent.
   private var lostRoute: RootRoute?
@@ -64,7 +57,6 @@ struct TreeMembership {
     self.options = options
     self.tree = tree
     positions = tree.parents.map { Position(parent: $0) }
-    role = .root
     enter(tree)
   }
 }
@@ -74,27 +66,6 @@ struct TreeMembership {
 extension TreeMembership {
   /// The node that batches go up to, or went up to before the election; nil at the root.
   var parent: Int? { child?.parent }
-
-  /// The state of a child, also while it elects another parent; nil at the root.
-  private(set) var child: Child? {
-    get {
-      switch role {
-      case .root: nil
-      case .child(let child): child
-      case .electing(let election): election.former
-      }
-    }
-    set {
-      if case .electing(var election) = role {
-        election.former = newValue
-        role = .electing(election)
-      } else {
-        role = newValue.map { .child($0) } ?? .root
-      }
-    }
-  }
-
-  var election: Election? { if case .electing(let election) = role { election } else { nil } }
 
   var isElecting: Bool { election != nil }
 
@@ -136,14 +107,9 @@ extension TreeMembership {
         positions[child].below.append(node)
       }
     }
-    guard let parent = configuredParent else {
-      child = nil
-      return
+    child = configuredParent.map {
+      Child(parent: $0, route: RootRoute(root: tree.root, depth: 1, rootStamp: .zero))
     }
-    let route = RootRoute(root: tree.root, depth: 1, rootStamp: .zero)
-    var child = child ?? Child(parent: parent, route: route)
-    (child.parent, child.route) = (parent, route)
-    self.child = child
   }
 
   /// Notes the place that a peer reports. Returns whether it differs from the known place, apart from the route.
@@ -225,17 +191,13 @@ extension TreeMembership {
 extension TreeMembership {
   /// Gives up the parent, and waits until `due` for peers that could replace it.
   mutating func beginElection(at now: Instant, choosingAt due: Instant) {
-    guard case .child(let child) = role else { preconditionFailure("a child alone elects a parent") }
-    lostRoute = child.route
-    role = .electing(Election(former: child, since: now, deadline: due))
+    precondition(child != nil && election == nil, "only a child elects a parent")
+    lostRoute = route
+    election = Election(since: now, deadline: due)
   }
 
   /// Moves the end of the election.
-  mutating func endElection(at due: Instant) {
-    guard case .electing(var election) = role else { return }
-    election.deadline = due
-    role = .electing(election)
-  }
+  mutating func endElection(at due: Instant) { election?.deadline = due }
 
   /// The best placed of the peers that have answered: the one nearest to the live root of lowest rank; if none
   /// knows such a root, the peer of lowest rank below this node's that has lost its root too, and will become
@@ -265,11 +227,15 @@ extension TreeMembership {
   /// Takes `peer` as the parent.
   mutating func follow(_ peer: Int) {
     let route = positions[peer].route?.below ?? route
-    role = .child(Child(parent: peer, route: route))
+    child = Child(parent: peer, route: route)
+    election = nil
   }
 
   /// Makes this node a root.
-  mutating func becomeRoot() { role = .root }
+  mutating func becomeRoot() {
+    child = nil
+    election = nil
+  }
 
   /// Gives up the route of a child without an election.
   mutating func abandonRoute() { lostRoute = route }
