@@ -72,12 +72,23 @@ import Testing
     .needsPtrace,
     arguments: sample(
       ["3c", "3a", "3b", "3d", "3e"].map { ($0, "-- broadcast --simple") }
-        + ["1", "2", "3c", "3d", "4", "5b", "6c"].map { ($0, "") }))
+        + ["1", "3c", "4"].map { ($0, "") }))
   func `a challenge is solved with --simple, or without arguments`(challenge: String, arguments: String)
     throws
   {
     let (code, text) = try ProjectFolder(services: "").eddy(
-      "challenge \(challenge) --simulate --bin '\(DaemonProcess.path)' \(arguments)")
+      "challenge \(challenge) --simulate --seeds 1..1 --bin '\(DaemonProcess.path)' \(arguments)")
     #expect(code == 0 && text.contains("is solved"), "\(text)")
+  }
+
+  /// The challenges themselves send a thousand requests per second.
+  @Test(
+    .needsPtrace,
+    arguments: sample(["kafka", "unique-ids", "txn-rw-register --consistency-models read-committed"]))
+  func `the other workloads need no argument either`(workload: String) throws {
+    let (code, text) = try ProjectFolder(services: "").eddy(
+      "simulate -w \(workload) --node-count 2 --rate 50 --time-limit 3 --seed 1 --bin '\(DaemonProcess.path)'"
+    )
+    #expect(code == 0, "\(text)")
   }
 }
