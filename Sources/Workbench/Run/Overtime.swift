@@ -14,11 +14,9 @@ struct Overtime {
   /// Whether the duration has passed.
   var hasExpired = false
 
-  init(_ options: TestOptions, steps: Int) {
+  init(_ options: TestOptions, _ policy: RunPolicy, steps: Int) {
     // A run with lasting faults goes through both phases twice.
-    let phases =
-      ((ProgressRule(options).livenessBound ?? .zero) + options.recoveryWait)
-      * (options.keepsFaults ? 2 : 1)
+    let phases = ((policy.livenessBound ?? .zero) + policy.recoveryTime) * (options.keepsFaults ? 2 : 1)
     duration = phases + max(.seconds(120), min(options.timeLimit, .seconds(86_400)) * 10)
     earlierSteps = steps
   }

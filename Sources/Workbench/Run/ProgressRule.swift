@@ -1,18 +1,12 @@
 import EddyCheckers
 import EddyHistory
-import EddyRaftLab
 
 /// Which nodes must make progress after the time limit, and how a run checks that.
 struct ProgressRule {
-  /// The liveness bound of a run with lasting faults, unless `--liveness` is given.
-  private static let standardBound = Duration.seconds(10)
-
   /// Whether a node can only answer with the help of a majority. Custom workloads are assumed to need one.
   let needsMajority: Bool
   /// Whether the final reads show that connected nodes have exchanged their updates.
   let comparesFinalReads: Bool
-  /// The time within which nodes must answer probes; nil if they are not probed.
-  let livenessBound: Duration?
 
   init(_ options: TestOptions) {
     switch options.workload {
@@ -26,9 +20,6 @@ struct ProgressRule {
       (needsMajority, comparesFinalReads) = (false, false)
     default: (needsMajority, comparesFinalReads) = (true, false)
     }
-    livenessBound =
-      options.livenessBound ?? (options.raft.isLab && options.rate > 0 ? options.raft.patience : nil)
-      ?? (options.keepsFaults && !comparesFinalReads ? Self.standardBound : nil)
   }
 
   /// Whether any node must answer although these faults last.

@@ -24,7 +24,7 @@ extension Results {
       self = ofInterruptedRun(because: "\(failure)")
     }
     // The built-in nodes log their Raft log only on request.
-    if !run.hasPrograms, !run.options.raft.isLab,
+    if !run.hasPrograms, !run.policy.requiresRaftStates,
       !WorkloadRegistry.functions(of: run.options.workload).isEmpty
     {
       raft?.remark = nil

@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyNetwork
-import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -39,6 +38,7 @@ struct RunContext {
   }
 
   let options: TestOptions
+  let policy: RunPolicy
   /// The driver's time at its last call.
   var now = Instant.zero
   /// The instant at which operations began: the zero of the history's times.
@@ -49,7 +49,7 @@ struct RunContext {
   var disks = DiskRecord()
   var testRecord = TestRecord()
   var evidence = Evidence()
-  var raft: RaftRecorder
+  var raft: RaftObserver
   var observationLines = ObservationLines()
   var operationLines = OperationLines()
   /// The network clients, open and closed.
@@ -66,7 +66,8 @@ struct RunContext {
 
   init(_ options: TestOptions, network: Network, random: SeededGenerator) {
     self.options = options
-    raft = RaftRecorder(nodes: options.nodes)
+    policy = RunPolicy(options)
+    raft = RaftObserver(options, policy)
     serviceNetwork = ServiceNetwork(network, nodes: options.nodes, seed: options.seed)
     self.random = random
   }

@@ -1,5 +1,4 @@
 import EddyHistory
-import EddyRaftLab
 package import EddyTiming
 import EddyWire
 
@@ -46,7 +45,8 @@ extension TestRun {
     nemesis = FaultInjector(
       options, profile: driver.faultProfile, random: context.random.split(), start: now, origin: origin,
       disks: diskProbe)
-    nemesis?.eventFaults.events = earlyEvents.map { ($0, $1, now) }
+    let earlyEvents = context.raft.takeEvents(at: now)
+    nemesis?.eventFaults.events = earlyEvents
   }
 
   func scheduleNemesis() {

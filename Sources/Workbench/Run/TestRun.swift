@@ -1,6 +1,5 @@
 public import EddyHistory
 public import EddyNetwork
-import EddyRaftLab
 public import EddyTiming
 package import EddyWire
 
@@ -40,10 +39,6 @@ public final class TestRun {
   var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
   /// The history entries for the ends of those faults.
   var pendingRestarts: [Operation] = []
-  /// The Raft events before the start of the nemesis.
-  var earlyEvents: [(event: RaftTrigger, node: Int)] = []
-  /// Whether ``noteUsage(by:to:length:)`` has anything to count.
-  private let countsUsage: Bool
   /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
   package var disksUnusedUntil: [String: Instant] = [:]
   /// For each node, the times of the power losses that found its disk unused but left connections half-open.
@@ -87,7 +82,6 @@ public final class TestRun {
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)
-    countsUsage = options.raft.isLab || options.raft.forbidsServices
     self.driver = driver
     workloadDriver = driver as? WorkloadDriver
   }
@@ -98,6 +92,8 @@ public final class TestRun {
 extension TestRun {
   /// The options of the run.
   public var options: TestOptions { context.options }
+
+  package var policy: RunPolicy { context.policy }
 
   /// The network, with its statistics and its journal.
   public package(set) var network: Network {
@@ -167,7 +163,7 @@ extension TestRun {
         if driver.discardsMessages(to: kind.destination) { return }
         throw RunFailure(.unknownDestination(kind.destination, Array(line)), node: options.nodes[node])
       }
-      if countsUsage { noteUsage(by: node, to: receiver, length: line.count) }
+      if context.raft.countsUsage { context.raft.noteMessage(from: node, to: receiver, length: line.count) }
       context.network.send(
         parsed.line, parsed: parsed.message, kind: kind, from: .node(node), to: receiver, at: context.now)
       pump()

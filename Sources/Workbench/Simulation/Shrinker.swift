@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyNetwork
 import EddyNode
-import EddyRaftLab
 import EddyRun
 import EddyTiming
 
@@ -117,8 +116,7 @@ extension Shrinker {
       return minimize(&plan, from: 1, to: plan.options.concurrency) { $0.options.concurrency = $1 }
     }
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
-    // A smaller Raft cluster tolerates no fault, and would miss the requirements for other reasons.
-    let fewest = plan.options.raft.isLab ? 3 : 1
+    let fewest = RunPolicy(plan.options).smallestCluster
     search: for count in fewest..<max(fewest, plan.options.nodes.count) {
       for step in 0..<Self.seedsTried {
         let isFound = attempt(&plan) {

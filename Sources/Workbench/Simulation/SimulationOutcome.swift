@@ -50,7 +50,7 @@ public struct SimulationOutcome {
     }
     HistoryFile.encode(run.history) { add($0) }
     // A test of elections may have an empty history.
-    for change in plan.options.raft.isLab ? run.raftTrace.changes : [] {
+    for change in run.policy.requiresRaftStates ? run.raftTrace.changes : [] {
       add("\(change.node) \(change.time.nanoseconds) \(change.state?.term ?? 0)".utf8)
     }
     guard plan.options.isSelfDriven else { return digest }

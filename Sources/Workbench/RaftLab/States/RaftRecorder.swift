@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 package import EddyTiming
 
 /// Turns the nodes' log lines into a ``RaftTrace`` while a run lasts, and knows which node leads.

@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// What a node has logged about its Raft state since it last started. A field is nil until the node logs it.
 package struct RaftState: Equatable, Sendable {
   package enum Role: String, Sendable {
@@ -34,19 +36,7 @@ package struct RaftState: Equatable, Sendable {
   func leads(_ term: Int) -> Bool { role == .leader && self.term == term }
 }
 
-/// A change of state that can trigger a fault.
-package enum RaftTrigger: String, CaseIterable, Sendable {
-  /// A node became the leader.
-  case leader
-  /// A node started an election.
-  case candidate
-  /// A node voted for another node.
-  case vote
-  /// A leader advanced its commit index.
-  case commit
-  /// A node took or installed a snapshot.
-  case snapshot
-
+extension RaftTrigger {
   /// - Parameter old: Nil for the first state of a process, whose vote and snapshot come from its disk.
   func occurs(from old: RaftState?, to new: RaftState, on node: Int) -> Bool {
     switch self {

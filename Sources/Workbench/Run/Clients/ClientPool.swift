@@ -1,5 +1,4 @@
 import EddyHistory
-import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -46,8 +45,8 @@ struct ClientPool {
 extension ClientPool {
   /// Opens a worker for each client thread.
   mutating func open(in context: inout RunContext) {
-    if context.options.raft.retriesRequests { retries = RequestRetries() }
-    fixedTimeout = context.options.raft.requestTimeout
+    if context.policy.retriesRequests { retries = RequestRetries() }
+    fixedTimeout = context.policy.requestTimeout
     for thread in 0..<context.options.concurrency {
       open(process: thread, node: thread % context.options.nodes.count, in: &context)
     }
@@ -127,7 +126,7 @@ extension ClientPool {
       on: context.options.nodes[node(of: worker, in: context)], at: context.relativeNow)
     // A probe tests one particular node.
     if workers[worker].probe == nil, let request = retries?.retry(on: worker) {
-      context.raft.trace.usage.retries += 1
+      context.raft.noteRetry()
       return send(request, pending.invocation, worker, in: &context)
     }
     let error = OperationError(name: "net-timeout")

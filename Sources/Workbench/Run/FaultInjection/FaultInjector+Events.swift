@@ -1,5 +1,4 @@
 import EddyHistory
-import EddyRaftLab
 import EddyTiming
 import EddyWire
 

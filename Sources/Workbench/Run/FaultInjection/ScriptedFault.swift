@@ -1,5 +1,4 @@
 public import EddyHistory
-import EddyRaftLab
 import EddyWire
 
 /// A fault at fixed times of a run: `--fault 'partition n0,n1|n2 2..5'`.

@@ -1,6 +1,5 @@
 package import EddyHistory
 import EddyNetwork
-import EddyRaftLab
 import EddyTiming
 
 // Which of the requested faults took effect. Each item is named after the flag that requests it.
@@ -162,7 +161,7 @@ extension TestRun {
           reason
         } else if !hasRaftStates {
           "no node logged a Raft state line, such as role=leader term=1"
-        } else if rule.eventCount == 0, !hasPrograms, options.raft.announcedTimeout == nil {
+        } else if rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
           "no node logged a \(event) event. The built-in nodes log commits and snapshots only with --raft or --election-timeout"
         } else if rule.eventCount == 0 {
           "no \(event) event occurred before the time limit"

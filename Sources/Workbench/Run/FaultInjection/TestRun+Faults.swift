@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyNetwork
-import EddyRaftLab
 package import EddyTiming
 import EddyWire
 

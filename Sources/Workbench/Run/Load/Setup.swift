@@ -1,6 +1,5 @@
 import EddyHistory
 import EddyNetwork
-import EddyRaftLab
 import EddyWire
 
 /// Starts the nodes and initializes them. When all have answered `init`, it sends each the workload's setup
@@ -47,13 +46,14 @@ struct Setup {
   /// - Parameter isRestart: Whether the node was killed before. Then `init` says so in a field of Eddy's own: a
   ///   node without a disk has lost what it promised.
   mutating func initialize(_ node: Int, isRestart: Bool = false, in context: inout RunContext) {
-    let (names, raft) = (context.options.nodes, context.options.raft)
+    let names = context.options.nodes
+    let policy = context.policy
     let request = Request("init") {
       $0.field("node_id", names[node])
       $0.field("node_ids") { $0.value(names) }
       if isRestart { $0.field("restarted", true) }
-      if let timeout = raft.announcedTimeout { $0.field("election_timeout_ms", timeout) }
-      if let count = raft.snapshotEntries { $0.field("snapshot_entries", count) }
+      if let timeout = policy.electionTimeout { $0.field("election_timeout_ms", timeout) }
+      if let count = policy.snapshotEntries { $0.field("snapshot_entries", count) }
     }
     awaited[node] = context.open(
       { .initializing(node: node, timer: $0) }, request: request, to: node,

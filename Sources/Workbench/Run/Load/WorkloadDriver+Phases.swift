@@ -1,6 +1,5 @@
 import EddyCheckers
 import EddyHistory
-import EddyRaftLab
 import EddyTiming
 import EddyWire
 
@@ -17,7 +16,7 @@ extension WorkloadDriver {
       run.phase = .draining
       if run.diskProbe != nil { run.context.perform(.setDiskFaults(false)) }
       clients.endOperations(at: run.now)
-      let overtime = Overtime(run.options, steps: clients.stepCount)
+      let overtime = Overtime(run.options, run.policy, steps: clients.stepCount)
       run.context.schedule(.endOfOvertime, at: run.now + overtime.duration)
       self.overtime = overtime
     case .nemesis, .restart, .endOfGrace: break
@@ -53,7 +52,7 @@ extension WorkloadDriver {
       if setup.isComplete { beginOperations(run) } else if setup.isSettingUp { run.phase = .setup }
     case .draining where clients.isIdle && run.terminating.isEmpty:
       if run.options.keepsFaults { return keepFaults(run) }
-      if run.options.raft.isLab { return beginCalm(run) }
+      if run.policy.recoversBeforeProbes { return beginCalm(run) }
       guard run.options.livenessBound != nil else { return beginRecovery(run) }
       run.heal()
       probeGroups = [Array(run.options.nodes.indices)]
@@ -90,7 +89,7 @@ extension WorkloadDriver {
     requiredNodes = Array(run.options.nodes.indices)
     probeGroups = [Array(run.options.nodes.indices)]
     run.phase = .recovering
-    run.context.schedule(.endOfSilence, at: run.now + run.options.recoveryWait)
+    run.context.schedule(.endOfSilence, at: run.now + run.policy.recoveryTime)
   }
 
   /// Ends the faults that do not last, records what is left of the cluster, and plans the checks of progress.
@@ -109,7 +108,7 @@ extension WorkloadDriver {
     run.context.history.append(lasting.entry(at: run.context.relativeNow))
     let required = rule.requiredNodes(lasting, among: run.options.nodes)
     requiredNodes = required
-    guard rule.livenessBound != nil, let first = run.context.random.pick(required) else {
+    guard run.policy.livenessBound != nil, let first = run.context.random.pick(required) else {
       return beginRecovery(run)
     }
     probeGroups = [[first], required]
@@ -122,7 +121,7 @@ extension WorkloadDriver {
   /// Their operations are ordinary ones, which all checkers check. A nemesis entry marks the beginning, and tells
   /// ``LivenessChecker`` what is required.
   private func beginLiveness(_ run: TestRun) {
-    guard !probeGroups.isEmpty, let bound = ProgressRule(run.options).livenessBound else {
+    guard !probeGroups.isEmpty, let bound = run.policy.livenessBound else {
       return beginRecovery(run)
     }
     let nodes = probeGroups.removeFirst()
@@ -144,7 +143,6 @@ extension WorkloadDriver {
     }
     run.heal()
     run.phase = .recovering
-    run.context.schedule(
-      .endOfRecovery, at: run.now + (run.options.raft.isLab ? .zero : TestOptions.recoveryTime))
+    run.context.schedule(.endOfRecovery, at: run.now + run.policy.waitBeforeFinalOperations)
   }
 }

@@ -1,5 +1,4 @@
 public import EddyCheckers
-import EddyRaftLab
 public import EddyWire
 
 /// The data type that the transactions of a workload read and change.
@@ -57,7 +56,7 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
     hasFinalReads = options.finalReads || options.keepsFaults && ProgressRule(options).comparesFinalReads
-    readsEverywhere = options.keepsFaults || options.raft.isLab
+    readsEverywhere = RunPolicy(options).readsEverywhere
     padding = ValuePadding(options)
   }
 
