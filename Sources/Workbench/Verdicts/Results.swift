@@ -4,39 +4,63 @@ public import EddyWire
 
 /// The results of all checkers on one run, and the verdict that follows from them.
 public struct Results: Sendable {
+  /// The checkers' fields of `results.json`, in its order.
+  private enum Part: String, CaseIterable, Sendable {
+    case raft, perf
+    /// Always valid and empty: Maelstrom draws a page of operations here, which Eddy's report contains.
+    case timeline
+    case exceptions, stats, availability, assertions, liveness
+    /// What was left of the cluster, and whether connected nodes agree. Missing if the run healed its faults.
+    case lastingFaults = "lasting-faults"
+    case silence, net, workload
+  }
+
+  private var table: [Part: CheckResult] = [:]
+
   /// Latencies.
-  public private(set) var perf: CheckResult
-  /// Always valid and empty: Maelstrom draws a page of operations here, which Eddy's report contains.
-  private var timeline = CheckResult(.valid)
+  public var perf: CheckResult { result(of: .perf) }
   /// Malformed replies.
-  public private(set) var exceptions: CheckResult
+  public var exceptions: CheckResult { result(of: .exceptions) }
   /// A sentence about malformed replies; nil if there were none.
   package let malformedReplies: String?
   /// Counts of outcomes.
-  public internal(set) var stats: CheckResult
+  public internal(set) var stats: CheckResult {
+    get { result(of: .stats) }
+    set { table[.stats] = newValue }
+  }
   /// Whether enough operations succeeded.
-  public private(set) var availability: CheckResult
+  public var availability: CheckResult { result(of: .availability) }
   /// Whether every node answered after all faults had healed; nil if the history does not demand it.
-  public package(set) var liveness: CheckResult?
-  /// What was left of the cluster, and whether connected nodes agree; nil if the run healed its faults.
-  private var lastingFaults: CheckResult?
+  public package(set) var liveness: CheckResult? {
+    get { table[.liveness] }
+    set { table[.liveness] = newValue }
+  }
   /// The nodes that had stopped answering when the run ended; nil if there is none.
-  public var silence: CheckResult? { clients?.silence }
+  public var silence: CheckResult? { table[.silence] }
   /// What only a history of Eddy's clients shows; nil for a self-driven test, whose programs invoke what they like.
   package var clients: ClientResults?
   /// Message counts of the network.
-  public private(set) var net: CheckResult
+  public var net: CheckResult { result(of: .net) }
   /// Whether another run from the same seed gives the same messages; nil if that cannot be known. It affects
   /// no verdict.
   package var reproducibility: JSONValue?
   /// What most likely went wrong, as far as messages and logs tell; see `explained(by:)` of EddyDiagnosis. It affects no verdict.
   package var likelyCauses: [Anomaly.Example] = []
   /// The result of the workload's own checker.
-  public internal(set) var workload: CheckResult
+  public internal(set) var workload: CheckResult {
+    get { result(of: .workload) }
+    set { table[.workload] = newValue }
+  }
   /// The verdict on the Raft states that nodes logged; nil if there was nothing to check.
-  package var raft: CheckResult?
+  package var raft: CheckResult? {
+    get { table[.raft] }
+    set { table[.raft] = newValue }
+  }
   /// The verdict on assertions, commands and services; nil if the run has none.
-  package internal(set) var assertions: CheckResult?
+  package internal(set) var assertions: CheckResult? {
+    get { table[.assertions] }
+    set { table[.assertions] = newValue }
+  }
   /// How each assertion, command and service has fared.
   package var checks: [CheckTally] = []
   /// Whether a checker has seen operations.
@@ -64,27 +88,30 @@ public struct Results: Sendable {
     self.init(
       history, net: net, stats: stats.check(history), availability: availability,
       workload: workload.check(history),
-      clients: ClientResults(silence: found?.result, silent: found?.finding))
+      clients: ClientResults(silent: found?.finding), silence: found?.result)
   }
 
   /// Runs the checkers that apply to every history.
   init(
     _ history: History, net: CheckResult, stats: CheckResult, availability: Availability?,
     workload: CheckResult,
-    clients: ClientResults?
+    clients: ClientResults?, silence: CheckResult? = nil
   ) {
-    perf = LatencyChecker().check(history)
-    exceptions = MalformedRepliesChecker().check(history)
+    assert(clients != nil || silence == nil, "only Eddy's clients can show that a node is silent")
     malformedReplies = MalformedRepliesChecker.remark(on: history)
-    self.stats = stats
-    self.availability = AvailabilityChecker(availability).check(history)
-    liveness = LivenessChecker().check(history)
-    lastingFaults = LastingFaultsChecker().check(history)
     self.clients = clients
-    self.net = net
-    self.workload = workload
+    table[.perf] = LatencyChecker().check(history)
+    table[.timeline] = CheckResult(.valid)
+    table[.exceptions] = MalformedRepliesChecker().check(history)
+    table[.stats] = stats
+    table[.availability] = AvailabilityChecker(availability).check(history)
+    table[.liveness] = LivenessChecker().check(history)
+    table[.lastingFaults] = LastingFaultsChecker().check(history)
+    table[.silence] = silence
+    table[.net] = net
+    table[.workload] = workload
     // Without a running node there were no final operations to show what nodes have.
-    if lastingFaults != nil,
+    if table[.lastingFaults] != nil,
       let reason = LastingFaults(history).flatMap(LastingFaultsChecker.reasonForNoProgress)
     {
       leaveOut(\.needsFinalReads, because: reason)
@@ -97,55 +124,18 @@ public struct Results: Sendable {
     }
   }
 
-  /// The members of `results.json`, in its order.
-  private var parts: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] {
-    let optional: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] =
-      (assertions == nil ? [] : [("assertions", \.foundAssertions)])
-      + (liveness == nil ? [] : [("liveness", \.demandedLiveness)])
-      + (lastingFaults == nil ? [] : [("lasting-faults", \.foundLastingFaults)])
-      + (silence == nil ? [] : [("silence", \.foundSilence)])
-    let raft: [(name: String, path: any WritableKeyPath<Results, CheckResult> & Sendable)] =
-      raft == nil ? [] : [("raft", \.foundRaft)]
-    return raft + [
-      ("perf", \.perf), ("timeline", \.timeline), ("exceptions", \.exceptions), ("stats", \.stats),
-      ("availability", \.availability),
-    ] + optional + [("net", \.net), ("workload", \.workload)]
-  }
+  /// The results that the run has, in the order of `results.json`.
+  private var parts: [CheckResult] { Part.allCases.compactMap { table[$0] } }
 
-  /// ``raft`` of a run that has a verdict on Raft.
-  private var foundRaft: CheckResult {
-    get { raft! }
-    set { raft = newValue }
+  private func result(of part: Part) -> CheckResult {
+    guard let result = table[part] else { preconditionFailure("every run has the part \(part.rawValue)") }
+    return result
   }
 
   /// Accepts a history without operations, in a test that has no clients on purpose.
   package mutating func acceptEmptyHistory() {
     mapParts { if $0.validity == .unknown { $0 = CheckResult(.valid, details: $0.details) } }
     isJudged = false
-  }
-
-  /// ``liveness`` of a history that demands it.
-  private var demandedLiveness: CheckResult {
-    get { liveness! }
-    set { liveness = newValue }
-  }
-
-  /// ``lastingFaults`` of a run that did not heal its faults.
-  private var foundLastingFaults: CheckResult {
-    get { lastingFaults! }
-    set { lastingFaults = newValue }
-  }
-
-  /// ``assertions`` of a run that has some.
-  private var foundAssertions: CheckResult {
-    get { assertions! }
-    set { assertions = newValue }
-  }
-
-  /// ``silence`` of a history with silent nodes.
-  private var foundSilence: CheckResult {
-    get { silence! }
-    set { clients?.silence = newValue }
   }
 
   /// A sentence about silent nodes, for a verdict that does not say it; nil if there are none.
@@ -155,24 +145,21 @@ public struct Results: Sendable {
 
   /// The worst verdict of all checkers. Unknown instead of valid if a requested check or fault did not happen.
   public var validity: Validity {
-    .merge(
-      parts.map { self[keyPath: $0.path].validity } + [
-        evidence.items.contains(where: \.leavesRunUnknown) ? .unknown : .valid
-      ])
+    let ofEvidence: Validity = evidence.items.contains(where: \.leavesRunUnknown) ? .unknown : .valid
+    return .merge(parts.map(\.validity) + [ofEvidence])
   }
 
   /// The anomalies of all checkers: a broken Raft rule first, then the workload's.
   public var anomalies: [Anomaly] {
-    (raft?.anomalies ?? []) + workload.anomalies
-      + parts.filter { $0.name != "workload" && $0.name != "raft" }.flatMap {
-        self[keyPath: $0.path].anomalies
-      }
+    let first: [Part] = [.raft, .workload]
+    let order: [Part] = first + Part.allCases.filter { !first.contains($0) }
+    return order.compactMap { table[$0] }.flatMap(\.anomalies)
   }
 
   /// Why the verdict is unknown, in a sentence or two: the first reason that a checker gives. Nil for other verdicts.
   package var reason: String? {
     guard validity == .unknown else { return nil }
-    let part = parts.lazy.map { self[keyPath: $0.path] }.first { $0.reason != nil } ?? evidenceResult
+    let part = parts.first { $0.reason != nil } ?? evidenceResult
     let advice =
       (part?.reason == nil || part?.needsMore == true) && likelyCauses.isEmpty ? clients?.advice : nil
     return [part?.reason ?? "there were too few operations to check.", advice].compactMap(\.self).joined(
@@ -195,13 +182,17 @@ public struct Results: Sendable {
   }
 
   /// The sentences on what the verdicts do not prove.
-  package var remarks: [String] { parts.compactMap { self[keyPath: $0.path].remark } }
+  package var remarks: [String] { parts.compactMap(\.remark) }
 
   /// ``remarks`` without the list of the faults that lasted, which is different in every seed.
-  package var remarksForSweep: [String] { remarks.filter { $0 != lastingFaults?.remark } }
+  package var remarksForSweep: [String] { remarks.filter { $0 != table[.lastingFaults]?.remark } }
 
   mutating func mapParts(_ change: (inout CheckResult) -> Void) {
-    for (_, path) in parts { change(&self[keyPath: path]) }
+    for part in Part.allCases {
+      guard var result = table[part] else { continue }
+      change(&result)
+      table[part] = result
+    }
   }
 
   /// The same results with every anomaly transformed.
@@ -214,7 +205,7 @@ public struct Results: Sendable {
   /// Maelstrom's `results.edn` as JSON, with the same keys and meanings.
   public var json: JSONValue {
     var object = JSONObject()
-    for (name, path) in parts { object[name] = self[keyPath: path].json }
+    for part in Part.allCases { object[part.rawValue] = table[part]?.json }
     object["evidence"] = evidenceResult?.json
     object["coverage"] = coverage.map { .string($0) }
     if !likelyCauses.isEmpty { object["likely-causes"] = JSONValue(strings: likelyCauses.map(\.explanation)) }
@@ -292,8 +283,6 @@ extension Results {
 
 /// The results that assume Eddy's clients, which send requests to every node until the end.
 package struct ClientResults: Sendable {
-  /// The verdict on the nodes that had stopped answering when the run ended; nil if there is no such node.
-  var silence: CheckResult?
   package let silent: SilentNodes?
   /// What would give the run more operations, in a sentence; nil if it is not known.
   package var advice: String?
