@@ -33,11 +33,10 @@ extension TestRun {
       switch command {
       case .deliver(let line, let node): .deliver(line: line, node: node)
       case .order(.start, let node): .start(node: node)
-      case .order(.kill, let node), .order(.cutPower, let node), .order(.wipe, let node): .kill(node: node)
       case .order(.pause, let node): .pause(node: node)
       case .order(.resume, let node): .resume(node: node)
-      // The kill follows after the grace period.
-      case .order(.terminate, _): nil
+      // After SIGTERM, the kill follows at the end of the grace period.
+      case .order(let order, let node): order.endsAtOnce ? Action.kill(node: node) : nil
       case .setDiskFaults, .startSide, .killSide: nil
       }
     }

@@ -64,7 +64,7 @@ public struct Shrinker {
     var candidate = plan
     change(&candidate)
     // Nodes without disks would fail for another reason.
-    for fault in [Fault.powerLoss, .wipe] where plan.options.has(fault) && !candidate.options.has(fault) {
+    for fault in Fault.needingDisks where plan.options.has(fault) && !candidate.options.has(fault) {
       candidate.giveDisks()
     }
     // A command line refuses what has no effect.

@@ -154,7 +154,7 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
-        if case .order(let order, let node) = command, [.kill, .cutPower, .wipe].contains(order) {
+        if case .order(let order, let node) = command, order.endsAtOnce {
           noteUnusedDisk(of: node)
           if order == .cutPower, nodes.diskActivity(of: node).hasExposedConnections {
             run.lossesWithConnections[run.options.nodes[node], default: []].append(run.now)

@@ -167,7 +167,7 @@ private struct ValueDelivery {
     default:
       let since = isOwn ? span.lowerBound : arrival?.time ?? span.lowerBound
       let kills = faults.filter { $0.fault.endsNodes && $0.start >= since }
-      if kills.filter({ $0.fault == .wipe }).stop(reader, during: since...span.upperBound) {
+      if kills.filter({ $0.fault.has(.erasesDisk) }).stop(reader, during: since...span.upperBound) {
         return
           "\(reader) had value \(value) at \(since.seconds) but lost it when its disk was wiped. No other node resent it."
       }

@@ -65,57 +65,21 @@ package struct ClusterState: Equatable, Sendable {
   }
 
   /// The nodes that do not run.
-  package var stopped: Set<Int> { Self.endings.reduce(nodes(.ended)) { $0.union(nodes($1.condition)) } }
+  package var stopped: Set<Int> { Self.endings.reduce(nodes(.ended)) { $0.union(nodes($1)) } }
 
-  /// The ways to end a node, the most destructive first.
-  private static let endings: [(condition: NodeCondition, order: NodeOrder)] = [
-    (.wiped, .wipe), (.unpowered, .cutPower), (.down, .kill), (.terminated, .terminate),
-  ]
+  /// The conditions that an order causes by ending a node, the most destructive first.
+  private static let endings: [NodeCondition] = NodeCondition.allCases.filter { $0.definition.ending != nil }
 
   /// What ends or starts a node that does not run in one of two states. A node that has been ended can only be ended in a
   /// more destructive way.
   private func order(to next: ClusterState, for node: Int) -> NodeOrder? {
     guard next.stopped.contains(node) else { return .start }
-    for (condition, order) in Self.endings {
+    for condition in Self.endings {
       if nodes(condition).contains(node) { return nil }
-      if next.nodes(condition).contains(node) { return order }
+      if next.nodes(condition).contains(node) { return condition.definition.ending }
     }
     return nil
   }
-}
-
-/// A condition in which a fault holds a node. A pause is independent of the others: a node that is started during its
-/// pause runs.
-package enum NodeCondition: Sendable {
-  case down, unpowered, paused, terminated, wiped
-  /// It has ended by itself, so it needs no order to end.
-  case ended
-  /// It runs, but the network keeps the messages of other nodes to it.
-  case held
-}
-
-/// What a driver does to a node.
-package enum NodeOrder: Sendable, BitwiseCopyable {
-  /// Start its program. Its `init` follows.
-  case start
-  /// End it at once; what is in its memory is lost.
-  case kill
-  /// End it if it runs. Its disk loses what is not synced.
-  case cutPower
-  /// Send it SIGTERM. The driver reports its exit.
-  case terminate
-  /// End it if it runs, and empty its data directory.
-  case wipe
-  /// Stop it: its input and its timers wait.
-  case pause
-  case resume
-}
-
-/// What happens to messages at random, in words.
-package enum MessageFate: String, CaseIterable, Sendable {
-  case lost
-  case duplicated = "delivered twice"
-  case late = "delayed"
 }
 
 /// A single action of the nemesis.

@@ -1,7 +1,7 @@
 /// A kind of fault; `--nemesis`. Faults are equal by name.
 ///
-/// A kind is one row of this file. Its draws, its notation for `--fault`, its entries in a history, its words and its
-/// pictures follow from the row.
+/// A kind is one row of this file. Its draws, its notation for `--fault`, its entries in a history, its help, its
+/// evidence, its words and its pictures follow from the row.
 public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomStringConvertible {
   /// The faults that every run can have, in the order in which they are listed and drawn.
   ///
@@ -15,33 +15,40 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
   package static let scriptable: [Fault] = random + [.late, .hold]
+  /// The faults that would be the same as ``kill`` if the nodes had no disks.
+  package static let needingDisks: [Fault] = scriptable.filter { $0.storage != nil }
+  /// The faults of `--nemesis`, with similar faults next to each other.
+  package static let inHelpOrder: [Fault] = random.sorted { $0.helpGroup < $1.helpGroup }
 
   /// Messages between some nodes are dropped.
   public static let partition = Fault(
     "partition", .links, entries: ("start-partition", "stop-partition"), ending: "heal")
   /// Nodes are killed, and later started again.
   public static let kill = Fault(
-    "kill", .nodes(.down, "killed"), entries: ("kill", "start"), ending: "restart")
+    "kill", .nodes(.down, "killed"), entries: ("kill", "start"), ending: "restart", help: "crash and restart")
   /// Nodes are stopped, and later resumed.
   public static let pause = Fault(
     "pause", .nodes(.paused, "paused"), entries: ("pause", "resume"), ending: "resume")
   /// Messages between nodes are lost at random.
   public static let loss = Fault(
-    "loss", .messages(.lost), entries: ("start-loss", "stop-loss"), ending: "stop")
+    "loss", .messages(.lost), entries: ("start-loss", "stop-loss"), ending: "stop", help: "of messages")
   /// Messages between nodes are delivered twice at random.
   public static let duplicate = Fault(
     "duplicate", .messages(.duplicated), entries: ("start-duplicate", "stop-duplicate"), ending: "stop")
   /// Nodes lose their power, and later start again. Their disks lose what is not synced.
   public static let powerLoss = Fault(
     "power-loss", .nodes(.unpowered, "without power"), entries: ("cut-power", "restore-power"),
-    ending: "restart")
+    ending: "restart", help: "lose writes without fsync; only in 'eddy simulate'",
+    traits: [.needsSimulation], storage: "a simulated disk")
   /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
   package static let stop = Fault(
     "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
-    ending: "restart")
+    ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .needsWorkload, .endsGracefully])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
-    "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart")
+    "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",
+    help: "restart with an empty data directory", traits: [.hitsOneNode, .needsWorkload, .erasesDisk],
+    storage: "the data directory")
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -67,6 +74,20 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case messages(MessageFate)
   }
 
+  /// A way in which a fault differs from other faults with a similar effect.
+  package enum Trait: Sendable {
+    /// The nemesis picks a single node, as a rolling restart or a broken disk does.
+    case hitsOneNode
+    /// Nodes have a grace period in which to exit. The fault lasts until they have, and does nothing to a killed node.
+    case endsGracefully
+    /// Nodes lose even what they have synced.
+    case erasesDisk
+    /// A Compose test cannot have the fault.
+    case needsWorkload
+    /// A run in real time cannot have the fault.
+    case needsSimulation
+  }
+
   /// The name, such as `partition`.
   public let rawValue: String
   package let effect: Effect
@@ -74,9 +95,26 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package let entries: (start: String, stop: String)
   /// The word that ends it in `--fault`: `kill n2 at 3, restart at 4`.
   package let ending: String
+  /// The name with its explanation in `--help`, such as `kill (crash and restart)`.
+  package let help: String
+  /// Where a node must have written for the fault to have an effect, in words; nil if the fault needs no disk.
+  package let storage: String?
+  private let traits: [Trait]
 
-  package init(_ name: String, _ effect: Effect, entries: (start: String, stop: String), ending: String) {
-    (rawValue, self.effect, self.entries, self.ending) = (name, effect, entries, ending)
+  package init(
+    _ name: String, _ effect: Effect, entries: (start: String, stop: String), ending: String,
+    help: String? = nil, traits: [Trait] = [], storage: String? = nil
+  ) {
+    rawValue = name
+    self.effect = effect
+    self.entries = entries
+    self.ending = ending
+    self.help = help.map { "\(name) (\($0))" } ?? name
+    self.traits = traits
+    self.storage = storage
+    assert(entries.start != entries.stop, "a history must tell the start of a fault from its end")
+    assert(storage != nil || !has(.erasesDisk), "a fault that erases a disk needs one")
+    assert(endsNodes || !has(.endsGracefully), "only a fault that ends nodes has a grace period")
   }
 
   /// The fault with this name; nil if there is none.
@@ -87,14 +125,86 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 
   /// Whether nodes lose what is in their memory.
   package var endsNodes: Bool {
-    if case .nodes(let condition, _) = effect { condition != .paused && condition != .held } else { false }
+    if case .nodes(let condition, _) = effect {
+      condition == .ended || condition.definition.ending != nil
+    } else {
+      false
+    }
   }
 
-  /// Whether the nemesis picks a single node, as a rolling restart or a broken disk does.
-  package var hitsOneNode: Bool { self == .stop || self == .wipe }
+  package var hitsNodes: Bool { if case .nodes = effect { true } else { false } }
+
+  package func has(_ trait: Trait) -> Bool { traits.contains(trait) }
+
+  /// The faults of `--fault` that have a trait.
+  package static func all(with trait: Trait) -> [Fault] { scriptable.filter { $0.has(trait) } }
+
+  private var helpGroup: Int {
+    if has(.needsSimulation) { return 4 }
+    switch effect {
+    case .links: return 0
+    case .nodes: return endsNodes ? 1 : 2
+    case .messages: return 3
+    }
+  }
 
   /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
   package var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
 
   public var description: String { rawValue }
+}
+
+/// A condition in which a fault holds a node, the most destructive first. A pause is independent of the others: a node that
+/// is started during its pause runs.
+package enum NodeCondition: CaseIterable, Sendable {
+  case wiped, unpowered, down, terminated, paused
+  /// It has ended by itself, so it needs no order to end.
+  case ended
+  /// It runs, but the network keeps the messages of other nodes to it.
+  case held
+
+  /// The order that ends the node, if any; the words after "n0 was"; and the tint of the node's lane.
+  var definition: (ending: NodeOrder?, words: String, tint: FaultTint) {
+    switch self {
+    case .wiped: (.wipe, "down", .down)
+    case .unpowered: (.cutPower, "without power", .down)
+    case .down: (.kill, "down", .down)
+    case .terminated: (.terminate, "down", .down)
+    case .paused: (nil, "paused", .paused)
+    case .ended: (nil, "down", .down)
+    case .held: (nil, "cut off", .deaf)
+    }
+  }
+}
+
+/// What a driver does to a node.
+package enum NodeOrder: Sendable, BitwiseCopyable {
+  /// Start its program. Its `init` follows.
+  case start
+  /// End it at once; what is in its memory is lost.
+  case kill
+  /// End it if it runs. Its disk loses what is not synced.
+  case cutPower
+  /// Send it SIGTERM. The driver reports its exit.
+  case terminate
+  /// End it if it runs, and empty its data directory.
+  case wipe
+  /// Stop it: its input and its timers wait.
+  case pause
+  case resume
+
+  /// Whether the node is down as soon as the order is carried out.
+  package var endsAtOnce: Bool {
+    switch self {
+    case .kill, .cutPower, .wipe: true
+    case .start, .terminate, .pause, .resume: false
+    }
+  }
+}
+
+/// What happens to messages at random, in words.
+package enum MessageFate: String, CaseIterable, Sendable {
+  case lost
+  case duplicated = "delivered twice"
+  case late = "delayed"
 }

@@ -58,16 +58,8 @@ extension FaultRecord {
 }
 
 extension NodeCondition {
-  fileprivate var tint: FaultTint { self == .paused ? .paused : self == .held ? .deaf : .down }
-
-  fileprivate var words: String {
-    switch self {
-    case .down, .ended, .terminated, .wiped: "down"
-    case .unpowered: "without power"
-    case .paused: "paused"
-    case .held: "cut off"
-    }
-  }
+  fileprivate var tint: FaultTint { definition.tint }
+  fileprivate var words: String { definition.words }
 }
 
 /// A tint of a fault, in the order of legends.

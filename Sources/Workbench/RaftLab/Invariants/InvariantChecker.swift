@@ -16,7 +16,7 @@ struct InvariantChecker {
   /// The first broken rule; nil if all rules hold. Later violations usually follow from the first.
   static func firstViolation(in trace: RaftTrace, faults: [FaultInterval] = []) -> RaftFinding? {
     var checker = InvariantChecker(trace)
-    var wipes = faults.filter { $0.fault == .wipe }.flatMap { wipe in
+    var wipes = faults.filter { $0.fault.has(.erasesDisk) }.flatMap { wipe in
       wipe.record.victims.map { (node: $0, time: wipe.start) }
     }
     for (index, change) in trace.changes.enumerated() {

@@ -53,7 +53,7 @@ package struct RandomFaults {
     case .nodes:
       // The draws are the same with and without an aim.
       var (order, count) = Self.drawVictims(among: names.count, &random)
-      if fault.hitsOneNode { count = 1 }
+      if fault.has(.hitsOneNode) { count = 1 }
       if profile.prefersSingleVictims, random.chance(0.5) { count = 1 }
       return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())

@@ -49,13 +49,13 @@ extension TestRun {
         return "it did not separate any nodes. Use more nodes or --partitions one"
       }
       return options.isSelfDriven ? Self.tooFewServices : "it requires at least two nodes. Raise --node-count"
-    case .messages:
+    case .messages(let fate):
       guard options.canHit(interval.fault) else { return Self.tooFewServices }
       let count =
-        switch interval.fault {
-        case .loss: network.randomlyLostCount
+        switch fate {
+        case .lost: network.randomlyLostCount
         case .late: network.lateCount
-        default: network.duplicatedCount
+        case .duplicated: network.duplicatedCount
         }
       return count > 0
         ? nil : "it affected no messages, because little or no network traffic was sent while it was active"
@@ -68,10 +68,10 @@ extension TestRun {
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
-      if interval.fault == .stop, running.allSatisfy({ wasKilled($0, before: interval) }) {
+      if interval.fault.has(.endsGracefully), running.allSatisfy({ wasKilled($0, before: interval) }) {
         return "another fault had already killed \(running.enumerated(limit: 4))"
       }
-      guard [.powerLoss, .wipe].contains(interval.fault), haveUnusedDisks(running, at: interval.start) else {
+      guard let storage = interval.fault.storage, haveUnusedDisks(running, at: interval.start) else {
         return nil
       }
       let times = running.flatMap { lossesWithConnections[$0] ?? [] }
@@ -79,14 +79,14 @@ extension TestRun {
       return
         """
         it affected no files, because \(running.enumerated(limit: 4)) had written nothing to \
-        \(interval.fault == .wipe ? "the data directory" : "a simulated disk"). \(diskAdvice)
+        \(storage). \(diskAdvice)
         """
     }
   }
 
   private func wasKilled(_ node: String, before stop: FaultInterval) -> Bool {
     history.faults.contains { other in
-      other.fault.endsNodes && other.fault != .stop && other.record.victims.contains(node)
+      other.fault.endsNodes && !other.fault.has(.endsGracefully) && other.record.victims.contains(node)
         && other.start <= stop.start && other.end.map { $0 > stop.start } ?? true
     }
   }
@@ -205,7 +205,7 @@ extension TestRun {
         --nemesis-interval, or use --fault
         """
     }
-    if case .nodes = kind.effect { return "every service is exempt from this fault" }
+    if kind.hitsNodes { return "every service is exempt from this fault" }
     return Self.tooFewServices
   }
 
@@ -271,7 +271,7 @@ extension TestOptions {
   /// Whether a random fault of a kind has anything to hit. Between Eddy's nodes and Maelstrom's services one node is enough.
   package func canHit(_ fault: Fault) -> Bool {
     let targets = spared.targets(of: fault, among: nodes).count
-    if case .nodes = fault.effect { return targets > 0 }
+    if fault.hitsNodes { return targets > 0 }
     return targets > (isSelfDriven ? 1 : 0)
   }
 }

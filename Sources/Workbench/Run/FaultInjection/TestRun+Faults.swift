@@ -4,6 +4,8 @@ package import EddyTiming
 import EddyWire
 
 extension TestRun {
+  private static let gracefulFaults = Fault.all(with: .endsGracefully)
+
   /// Carries out what the nemesis decided, in order.
   func apply(_ directives: [FaultDirective]) {
     for directive in directives { apply(directive) }
@@ -20,11 +22,11 @@ extension TestRun {
     case .setHeld(let nodes): context.network.heldNodes = nodes
     case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): give(order, to: node)
-    case .record(let entry) where entry.function == Fault.stop.entries.stop:
+    case .record(let entry) where Self.gracefulFaults.contains(where: { $0.entries.stop == entry.function }):
       pendingRestarts.append(entry)
       recordRestarts()
     case .record(let entry):
-      recordRestarts(isForced: entry.function == Fault.stop.entries.start)
+      recordRestarts(isForced: Self.gracefulFaults.contains { $0.entries.start == entry.function })
       context.history.append(entry)
     }
   }
@@ -45,19 +47,17 @@ extension TestRun {
       return
     }
     context.perform(.order(order, node: node))
+    if order.endsAtOnce { noteEnd(of: node) }
     switch order {
-    case .kill, .wipe: noteEnd(of: node)
     case .terminate:
       terminating[node] = (context.schedule(.endOfGrace(node: node), at: now + Fault.gracePeriod), false)
-    case .cutPower:
-      noteEnd(of: node)
-      context.network.cutPower(of: node)
+    case .cutPower: context.network.cutPower(of: node)
     case .start:
       context.network.start(node)
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       resumeReading(node)
       driver.nodeRestarted(node, self)
-    case .pause, .resume: break
+    default: break
     }
   }
 

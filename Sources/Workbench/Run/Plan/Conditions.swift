@@ -35,9 +35,9 @@ public struct Conditions: Sendable, Equatable {
 
   /// The disks of a run with these options: a wipe or a power loss needs some. Beside power losses, a kill loses nothing.
   package func disks(with options: TestOptions) -> DiskConditions? {
-    guard options.has(.powerLoss) else { return disks ?? (options.has(.wipe) ? DiskConditions() : nil) }
+    guard Fault.needingDisks.contains(where: options.has) else { return self.disks }
     var disks = disks ?? DiskConditions()
-    disks.areKillsHarmless = true
+    if options.has(.powerLoss) { disks.areKillsHarmless = true }
     return disks
   }
 }

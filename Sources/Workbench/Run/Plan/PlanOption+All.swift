@@ -147,13 +147,18 @@ extension PlanOption {
 
   // MARK: Faults
 
+  private static var randomFaultList: String {
+    let items = Fault.inHelpOrder.map(\.help)
+    return items.dropLast().joined(separator: ", ") + ", and \(items[items.count - 1])"
+  }
+
+  private static var faultsLikeKill: String {
+    Fault.inHelpOrder.filter { $0.hitsNodes && $0 != .kill }.map(\.rawValue).enumerated(limit: .max)
+  }
+
   public static let nemesis = PlanOption(
     "nemesis", \.options.faults, .list(of: .choice(of: Fault.random) { $0.rawValue }),
-    help: """
-      Inject random faults, separated by commas: partition, kill (crash and restart), stop (SIGTERM and \
-      restart), wipe (restart with an empty data directory), pause, loss (of messages), duplicate, and \
-      power-loss (lose writes without fsync; only in 'eddy simulate').
-      """)
+    help: "Inject random faults, separated by commas: \(randomFaultList).")
 
   public static let nemesisTarget = PlanOption(
     "nemesis-target", \.options.nemesisTarget, .choice,
@@ -178,7 +183,7 @@ extension PlanOption {
     help: """
       Inject a fault at a fixed time, in seconds from the first operation or from the start of a Compose \
       test's test phase. Examples: 'partition n0,n1|n2 2..5', 'partition n0>n1 2..5' (one way), 'kill n2 \
-      3..4' (likewise stop, wipe, pause and power-loss), 'loss 30% 1..3', 'duplicate 1..3'. 'leader' stands \
+      3..4' (likewise \(faultsLikeKill)), 'loss 30% 1..3', 'duplicate 1..3'. 'leader' stands \
       for the current leader, and 'others' for the nodes not named. Can be repeated, and combined with \
       --nemesis. See docs/reference/faults.md for late messages and for faults that follow Raft events.
       """,
