@@ -34,6 +34,8 @@ package struct Evidence: Sendable, Equatable {
     package let need: Need
     /// What is missing and which flag changes that, in sentences. Nil if nothing is, or if the seed did not choose the item.
     package let gap: String?
+    /// The option that requests a fault, such as `nemesis`; nil for other kinds.
+    package fileprivate(set) var option: String?
 
     package init(_ kind: Kind, _ name: String, count: Int, need: Need, gap: String? = nil) {
       self.kind = kind
@@ -47,6 +49,14 @@ package struct Evidence: Sendable, Equatable {
     package init(_ kind: Kind, _ name: String, count: Int, need: Need, ifNever gap: @autoclosure () -> String)
     {
       self.init(kind, name, count: count, need: need, gap: count == 0 ? gap() : nil)
+    }
+
+    /// The item of a fault, named after the option and the value that request it. It has the gap if it never happened.
+    package init(option: String, value: String? = nil, count: Int, need: Need, ifNever gap: String?) {
+      assert(!option.hasPrefix("-") && !option.contains(" "), "an option is given by its bare name")
+      let name = value.map { "--\(option) \($0)" } ?? "--\(option)"
+      self.init(.fault, name, count: count, need: need, gap: count == 0 ? gap : nil)
+      self.option = option
     }
 
     package var leavesRunUnknown: Bool { gap != nil && (need == .run || need == .everyRun) }
@@ -104,5 +114,7 @@ extension Evidence.Item {
       let count = json["count"]?.integer, let need = json["need"]?.text.flatMap(Evidence.Need.init)
     else { return nil }
     self.init(kind, name, count: count, need: need, gap: json["gap"]?.text)
+    // The stored format has the option only as a part of the name.
+    if kind == .fault { option = String(name.dropFirst(2).prefix { $0 != " " }) }
   }
 }

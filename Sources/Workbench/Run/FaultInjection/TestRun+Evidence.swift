@@ -146,7 +146,8 @@ extension TestRun {
         need = self.need(of: history.faults[position].fault)
       }
       return Evidence.Item(
-        .fault, "--fault \(options.script[index])", count: gap == nil ? 1 : 0, need: need, gap: gap)
+        option: "fault", value: "\(options.script[index])", count: gap == nil ? 1 : 0, need: need,
+        ifNever: gap)
     }
   }
 
@@ -169,7 +170,7 @@ extension TestRun {
           "it did not start after any of the run's \(rule.eventCount.counted("\(event) event"))"
         }
       return Evidence.Item(
-        .fault, "--fault \(rule.fault)", count: reasons.count { $0 == nil }, need: .run,
+        option: "fault", value: "\(rule.fault)", count: reasons.count { $0 == nil }, need: .run,
         ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason).")
     }
   }
@@ -185,14 +186,15 @@ extension TestRun {
       let name = "--nemesis \(kind)"
       if isThinned {
         return Evidence.Item(
-          .fault, name, count: count, need: .optional,
+          option: "nemesis", value: kind.rawValue, count: count, need: .optional,
           ifNever: "\(name) had no effect, because --faults or --without-faults removed all of its faults.")
       }
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
       let isAsInMaelstrom = workloadDriver != nil && kind == .partition && !reasons.isEmpty
       let reason = options.canHit(kind) ? reasons.first.flatMap(\.self) : nil
       return Evidence.Item(
-        .fault, name, count: count, need: isAsInMaelstrom ? .sweep : reasons.isEmpty ? .run : need(of: kind),
+        option: "nemesis", value: kind.rawValue, count: count,
+        need: isAsInMaelstrom ? .sweep : reasons.isEmpty ? .run : need(of: kind),
         ifNever: "\(name) had no effect: \(reason ?? reasonForNoStart(of: kind)).")
     }
   }
@@ -212,7 +214,7 @@ extension TestRun {
   private var leaderItem: Evidence.Item? {
     guard options.nemesisTarget == .leader, !options.faults.isEmpty else { return nil }
     return Evidence.Item(
-      .fault, "--nemesis-target leader", count: context.raft.leaderCount, need: .sweep,
+      option: "nemesis-target", value: "leader", count: context.raft.leaderCount, need: .sweep,
       ifNever:
         "--nemesis-target leader had no effect, because no node logged role=leader. Faults targeted random nodes instead."
     )
@@ -222,7 +224,7 @@ extension TestRun {
     guard options.hasStaleRestarts else { return nil }
     let kills = SimulationPlan(options).kills
     return Evidence.Item(
-      .fault, "--stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
+      option: "stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
       need: kills ? .sweep : .run,
       ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
         + (kills ? "" : " Add --nemesis kill."))
@@ -260,7 +262,7 @@ extension TestRun {
       // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(
         Evidence.Item(
-          .fault, "--disk-faults \(name)", count: causes[name] == nil ? losses : counts[name, default: 0],
+          option: "disk-faults", value: name, count: causes[name] == nil ? losses : counts[name, default: 0],
           need: hasPrograms && name != "slow" ? .run : .sweep,
           ifNever: "--disk-faults \(name) had no effect: \(cause)."))
     }

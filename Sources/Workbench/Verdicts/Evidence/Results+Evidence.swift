@@ -28,7 +28,7 @@ extension Results {
   package var allWarnings: [String] {
     let isInvalid = validity == .invalid
     let items = evidence.items.filter { item in
-      !isInvalid || [.service, .sdk, .catalog, .input].contains(item.kind) || item.name.hasPrefix("--fault ")
+      !isInvalid || [.service, .sdk, .catalog, .input].contains(item.kind) || item.option == "fault"
     }
     return (evidence.warnings + items.compactMap(\.gap)).uniqued()
   }
