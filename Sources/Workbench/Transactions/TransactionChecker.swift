@@ -93,7 +93,11 @@ extension TransactionChecker {
           ? "no transaction depends on another."
           : "no read saw another transaction's write, so isolation was not tested."),
       needsMore: doubt == nil && isUnrelated)
-    if result.validity == .valid { result.remark = remark(on: unproved, index.type) ?? unread?.remark }
+    if result.validity == .valid {
+      result.isProved = unproved.isEmpty && unread?.isIncomplete != true
+      result.remark = remark(on: unproved, index.type) ?? unread?.remark
+      assert(result.isProved || result.remark != nil, "a verdict without a proof says so")
+    }
     return result.covering(coverage(of: index))
   }
 
@@ -266,7 +270,7 @@ extension TransactionChecker {
       guard !broken.contains(where: { $0.isImplied(by: model) }) else { return false }
       let result = Self([model]).check(history)
       if result.validity == .invalid { broken.append(model) }
-      return result.validity == .valid && result.remark == nil
+      return result.validity == .valid && result.isProved
     }
     return satisfied.filter { model in !satisfied.contains { $0 != model && model.isImplied(by: $0) } }
   }

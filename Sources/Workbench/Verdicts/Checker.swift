@@ -39,6 +39,8 @@ public struct CheckResult: Sendable {
   public var needsMore: Bool
   /// A sentence on what the verdict does not prove; nil for none.
   public var remark: String?
+  /// Whether the checker has shown that no anomaly exists, and not only found none. Set by the checkers of transactions.
+  package var isProved = false
   /// What the checker could compare, in clauses such as "FIFO order compared for 61% of the messages".
   package var coverage: [String] = []
 
