@@ -54,8 +54,15 @@ public struct HistoryFileError: Error, Hashable, CustomStringConvertible {
   public var line: Int
   /// The defect of the line.
   public var reason: String
-  /// Whether the file has too much white space before an operation.
-  package var isAboutBlanks = false
+  package var kind = Kind.other
+
+  /// The defects that help to tell a history from a log.
+  package enum Kind: Hashable, Sendable {
+    /// The file has too much white space before an operation.
+    case blanks
+    case missingField
+    case other
+  }
 
   package init(line: Int, reason: String) {
     self.line = line

@@ -44,7 +44,7 @@ package struct HistoryParser {
     do {
       try append(UncheckedOperation(members, &names), at: splitter.currentLine)
     } catch {
-      throw HistoryFileError(line: splitter.currentLine, reason: "\(error)")
+      throw HistoryFileError(line: splitter.currentLine, cause: error)
     }
   }
 
@@ -57,7 +57,7 @@ package struct HistoryParser {
       do {
         try append(UncheckedOperation(form.bytes[...]), at: form.line)
       } catch {
-        throw HistoryFileError(line: form.line, reason: "\(error)")
+        throw HistoryFileError(line: form.line, cause: error)
       }
     }
   }
@@ -66,6 +66,13 @@ package struct HistoryParser {
     if fields.process != .nemesis { ignoredFields.add(fields.unknownFields, at: "\(name):\(line)") }
     try importer.append(fields)
     lines.append(Int32(clamping: line))
+  }
+}
+
+extension HistoryFileError {
+  fileprivate init(line: Int, cause: any Error) {
+    self.init(line: line, reason: "\(cause)")
+    if let malformed = cause as? UncheckedOperation.Malformed { kind = malformed.kind }
   }
 }
 

@@ -6,8 +6,14 @@ package struct UncheckedOperation {
   /// Why the fields are not an entry.
   package struct Malformed: Error, CustomStringConvertible {
     package let description: String
+    private(set) var kind = HistoryFileError.Kind.other
 
     package init(reason: String) { description = reason }
+
+    init(missingField name: String) {
+      description = "missing field \"\(name)\""
+      kind = .missingField
+    }
   }
 
   /// The entry's index in the file.
@@ -110,7 +116,7 @@ package struct UncheckedOperation {
   /// - Parameter previous: The time of the previous entry, for an entry without a time.
   package consuming func operation(after previous: Instant) throws(Malformed) -> Operation {
     func required<Value>(_ value: Value?, _ name: String) throws(Malformed) -> Value {
-      guard let value else { throw Malformed(reason: "missing field \"\(name)\"") }
+      guard let value else { throw Malformed(missingField: name) }
       return value
     }
     if function.map(Self.isNameOfTransactions) ?? true,

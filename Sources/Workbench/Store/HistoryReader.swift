@@ -66,17 +66,17 @@ extension HistoryReader {
     let stream = ByteStream(path: path)
     var parser: HistoryParser? = HistoryParser(name: stream.name)
     var log: OperationFiles? = OperationFiles()
-    var failure: (error: StoredRunError, isAtFirstEntry: Bool)?
+    var failure: (error: StoredRunError, kind: HistoryFileError.Kind, isAtFirstEntry: Bool)?
     log?.begin(stream.name)
     let isWhole = try stream.read { (bytes) throws(StoredRunError) in
       do throws(HistoryFileError) {
         try parser?.feed(bytes)
       } catch {
         let count = parser?.importer.history.count ?? 0
-        failure = (StoredRunError(error, in: stream), count == 0)
+        failure = (StoredRunError(error, in: stream), error.kind, count == 0)
         parser = nil
         // Megabytes of white space or zeros are no log either.
-        if count >= Self.sampleCount || count == 0 && error.isAboutBlanks {
+        if count >= Self.sampleCount || count == 0 && error.kind == .blanks {
           throw StoredRunError(error, in: stream)
         }
       }
@@ -96,7 +96,7 @@ extension HistoryReader {
       // A log may hold operations without the key, but a history with one damaged entry is not such a log.
       let isLog = files.operationCount > 0 && files.unusableCount == 0 && !files.hasZeros
       guard isLog, failure.isAtFirstEntry || Self.needsClock(files, unit, nil) else {
-        let isAboutField = failure.isAtFirstEntry && failure.error.description.contains("missing field")
+        let isAboutField = failure.isAtFirstEntry && failure.kind == .missingField
         throw isAboutField
           ? StoredRunError("\(failure.error). The file has no eddy_operation lines either") : failure.error
       }

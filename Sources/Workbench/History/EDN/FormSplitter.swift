@@ -150,7 +150,7 @@ package struct FormSplitter {
     blanks += 1
     guard blanks <= Self.blankLimit else {
       var error = HistoryFileError(line: line, reason: "no operation found in 16 MiB of input")
-      error.isAboutBlanks = true
+      error.kind = .blanks
       throw error
     }
     switch byte {

@@ -48,7 +48,7 @@ final class OperationLineParser {
       case nil: line.unknownFields.append(fields.key(index))
       }
     }
-    guard hasType else { throw Malformed(reason: "missing field \"type\"") }
+    guard hasType else { throw Malformed(missingField: "type") }
     return line
   }
 
