@@ -48,6 +48,6 @@ static const unsigned char store_script[] = {
 #embed "wrapper/close.js"
 };
 
-EddyScript eddy_run_script(void) { return (EddyScript){run_script, sizeof run_script}; }
+EddyPageText eddy_run_script(void) { return (EddyPageText){run_script, sizeof run_script}; }
 
-EddyScript eddy_store_script(void) { return (EddyScript){store_script, sizeof store_script}; }
+EddyPageText eddy_store_script(void) { return (EddyPageText){store_script, sizeof store_script}; }

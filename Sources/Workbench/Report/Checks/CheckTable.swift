@@ -154,9 +154,7 @@ package struct CheckTable {
 
 extension CheckTable {
   package var html: String {
-    let stylesheet =
-      GradePage.stylesheet + "td:not(:last-child),th{white-space:nowrap}td:last-child{min-width:20em}"
-    return PageShell(title: "Sweep · \(summary)", stylesheet: stylesheet).text { page in
+    PageShell(title: "Sweep · \(summary)", stylesheet: Stylesheet.sweep).text { page in
       page.element("h1", text: summary)
       page.element("p") { $0.element("code", text: title) }
       if let doubt { page.paragraphs(doubt, label: "Unknown: ") }

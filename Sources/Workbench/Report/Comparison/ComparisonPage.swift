@@ -12,7 +12,7 @@ struct ComparisonPage {
   private static let names = ["A", "B"]
 
   var html: String {
-    PageShell(title: "Run comparison", stylesheet: Self.stylesheet).text { page in
+    PageShell(title: "Run comparison", stylesheet: Stylesheet.comparison).text { page in
       page.element("h1", text: "Run comparison")
       for write in [story, facts, options, diagrams] { write(&page) }
     }
@@ -150,32 +150,5 @@ private struct MarkedDiagram {
     spaced.element(
       "svg", ["width": "1", "height": "\(px: height - markY)", "aria-hidden": "true", "class": "space"])
     return spaced.string + svg + line.string + "</svg>"
-  }
-}
-
-// MARK: - Style
-
-extension ComparisonPage {
-  static let stylesheet = shapes + Theme.stylesheet(colours) + LamportDiagram.stylesheet
-
-  private static let shapes = """
-    *{box-sizing:border-box}body{margin:0;font:16px/1.55 \(Theme.sans)}main{padding:24px}\
-    h1{font-size:28px;line-height:1.2;margin:0 0 16px}h2{font-size:20px;margin:32px 0 12px}\
-    .story{padding:14px 18px;border-left:4px solid;border-radius:8px;max-width:1040px}.story p{margin:0;overflow-wrap:anywhere}\
-    table{border-collapse:collapse;font-size:14px}th,td{text-align:left;vertical-align:top;padding:6px 16px 6px 0;border-bottom:1px solid}\
-    tbody td{overflow-wrap:anywhere;min-width:160px}th{font-weight:500;white-space:nowrap}.scroll{overflow-x:auto}\
-    .panes{display:grid;grid-template-columns:repeat(2,minmax(0,1fr));gap:16px}figure{margin:0}\
-    figcaption{font-weight:650}.pane{overflow:auto;border:1px solid;border-radius:8px;max-height:90vh}\
-    .pane svg{display:block}.difference path{stroke-width:2;fill:none;stroke-dasharray:8 4}\
-    @media(max-width:700px){.panes{grid-template-columns:minmax(0,1fr)}main{padding:16px}}
-
-    """
-
-  private static func colours(_ theme: Theme) -> String {
-    """
-    body{background:\(theme.paper);color:\(theme.ink)}.story{background:\(theme.panel);border-color:\(theme.fail)}\
-    th,td,.pane{border-color:\(theme.line)}th{color:\(theme.muted)}.difference path{stroke:\(theme.fail)}\
-    :focus-visible{outline:2px solid \(theme.kinds[0])}
-    """
   }
 }

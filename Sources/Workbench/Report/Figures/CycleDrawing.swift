@@ -189,28 +189,3 @@ extension CycleDrawing {
       ["class": "\(dependency.relation) edge", "d": path, "marker-end": "url(#cycle-\(dependency.relation))"])
   }
 }
-
-// MARK: - Style
-
-extension CycleDrawing {
-  static let stylesheet = shapes + Theme.stylesheet(colours)
-
-  private static let shapes = """
-    .plot .box,.plot .step{stroke-width:1}.plot .mono{font-family:\(Theme.mono)}.plot .name{font-weight:600}\
-    .plot .edge{fill:none;stroke-width:1.8}.plot .process.edge,.plot .realtime.edge{stroke-dasharray:5 3}\
-    .plot .halo{paint-order:stroke;stroke-width:4;stroke-linejoin:round}
-    """
-
-  private static func colours(_ theme: Theme) -> String {
-    var css = """
-      .plot .box{fill:\(theme.panel);stroke:\(theme.line)}.plot .step{fill:\(theme.paper);stroke:\(theme.line)}\
-      .plot .place{fill:\(theme.muted)}.plot .halo{stroke:\(theme.paper)}
-      """
-    let colours = [theme.kinds[0], theme.ok, theme.fail, theme.kinds[2], theme.muted]
-    for (relation, colour) in zip(relations, colours) {
-      css +=
-        ".plot .\(relation).edge{stroke:\(colour)}.plot .\(relation).head,.plot .\(relation).name{fill:\(colour)}"
-    }
-    return css
-  }
-}

@@ -78,14 +78,3 @@ struct MatrixDrawing {
 
   private func x(_ column: Int) -> Double { nameWidth + Double(column) * cellWidth }
 }
-
-extension MatrixDrawing {
-  static let stylesheet = Theme.stylesheet { theme in
-    """
-    .plot .matrix{stroke-width:1}.plot .matrix.plain{fill:\(theme.panel);stroke:\(theme.line)}\
-    .plot .matrix.good{fill:\(theme.ok);fill-opacity:.22;stroke:\(theme.ok)}\
-    .plot .matrix.late{fill:\(theme.info);fill-opacity:.25;stroke:\(theme.info)}\
-    .plot .matrix.bad{fill:\(theme.fail);fill-opacity:.3;stroke:\(theme.fail);stroke-width:2}
-    """
-  }
-}

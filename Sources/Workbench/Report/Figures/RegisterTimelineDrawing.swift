@@ -176,23 +176,3 @@ extension RegisterTimelineDrawing {
     }
   }
 }
-
-extension RegisterTimelineDrawing {
-  static let stylesheet =
-    """
-    .plot .operation{stroke-width:1.2;rx:3}.plot .unknown{stroke-dasharray:4 3}.plot .rank{font-size:10px}\
-    .plot .order{fill:none;stroke-width:1.2}.plot text.wrong{font-weight:600}
-
-    """ + Theme.stylesheet(colours)
-
-  private static func colours(_ theme: Theme) -> String {
-    """
-    .plot .known{fill:\(theme.ok);fill-opacity:.3;stroke:\(theme.ok)}\
-    .plot .unknown{fill:\(theme.info);fill-opacity:.2;stroke:\(theme.info)}\
-    .plot rect.wrong{fill:\(theme.fail);fill-opacity:.75;stroke:\(theme.fail)}.plot text.wrong{fill:\(theme.fail)}\
-    .plot .during{fill:\(theme.fail);fill-opacity:.08}.plot .point{fill:\(theme.paper);stroke:\(theme.kinds[0])}\
-    .plot .order{stroke:\(theme.kinds[0]);stroke-opacity:.6}.plot .rank{fill:\(theme.kinds[0])}\
-    .plot .state{fill:\(theme.panel);stroke:\(theme.line)}
-    """
-  }
-}

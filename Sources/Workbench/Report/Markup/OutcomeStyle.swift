@@ -31,16 +31,6 @@ enum OutcomeStyle: String, CaseIterable {
     case .open: "never completed"
     }
   }
-
-  func colour(in theme: Theme) -> String {
-    switch self {
-    case .ok: theme.ok
-    case .legal: theme.kinds[0]
-    case .info: theme.info
-    case .fail: theme.fail
-    case .open: theme.open
-    }
-  }
 }
 
 extension Trace {

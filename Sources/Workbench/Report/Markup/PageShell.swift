@@ -75,7 +75,7 @@ enum PageScript {
   /// The script of the list of runs.
   static let store = text(eddy_store_script())
 
-  private static func text(_ script: EddyScript) -> String {
+  private static func text(_ script: EddyPageText) -> String {
     String(decoding: UnsafeBufferPointer(start: script.start, count: script.count), as: UTF8.self)
   }
 }

@@ -1,51 +1,61 @@
-/// The colours of all pictures and pages, for light and dark backgrounds.
-///
-/// A style sheet is a function of the colours and is written twice, for dark backgrounds within a
-/// `prefers-color-scheme` query. Custom properties would be shorter, but SVG viewers other than browsers do
-/// not support them.
+/// The custom properties of `theme.css`, for light and dark backgrounds.
 struct Theme {
-  /// The background, and that of headers, tables and code.
-  var paper, panel: String
-  /// Text, secondary text, thin lines.
-  var ink, muted, line: String
-  /// Message types, functions and quantiles.
-  var kinds: [String]
-  /// Traffic from and to clients.
-  var client: String
-  /// Outcomes of operations.
-  var ok, fail, info, open: String
-  /// A success as text: `ok` is for shapes.
-  var okText: String
-  /// The selection, and the outline of the element with keyboard focus.
-  var focus: String
-  /// The tint of faults over all lanes, and of the sides of a partition.
-  package var fault: String
-  var sides: [String]
+  /// The number of colors `--kind0`, `--kind1`, …
+  static let kindCount = 8
+  /// The number of colors `--side0`, `--side1`, …
+  static let sideCount = 4
 
-  static let light = Theme(
-    paper: "#ffffff", panel: "#f5f6f8", ink: "#1c2430", muted: "#5d6878", line: "#dde1e7",
-    kinds: ["#2f66b5", "#b8622a", "#7a51a8", "#1f8a8a", "#b23d63", "#7d7420", "#4a8a3c", "#5a6fd0"],
-    client: "#97a1af", ok: "#2e8b57", fail: "#c93a3a", info: "#c98500", open: "#8a94a3", okText: "#1f7a48",
-    focus: "#1557d0",
-    fault: "#d98a00",
-    sides: ["#2f66b5", "#d9822b", "#4a8a3c", "#8a5fb0"])
+  /// The class of a Raft log entry. Consecutive terms have different colors.
+  static func style(ofTerm term: Int) -> String { "term\(term.magnitude % UInt(kindCount))" }
 
-  static let dark = Theme(
-    paper: "#14181f", panel: "#1c222b", ink: "#e3e8ef", muted: "#95a1b2", line: "#2c3440",
-    kinds: ["#6ea3ee", "#e59a63", "#b491e0", "#4fc4c4", "#ea7fa2", "#c9be58", "#86c777", "#98a8f5"],
-    client: "#66727f", ok: "#55b983", fail: "#f06c6c", info: "#e8b04a", open: "#7f8a99", okText: "#55b983",
-    focus: "#8ab8ff",
-    fault: "#e0a030",
-    sides: ["#6ea3ee", "#e59a63", "#86c777", "#b491e0"])
+  private var light: [Substring: Substring] = [:]
+  private var dark: [Substring: Substring] = [:]
 
-  /// A style sheet with the rules for both themes.
-  static func stylesheet(_ rules: (Theme) -> String) -> String {
-    rules(light) + "@media(prefers-color-scheme:dark){\(rules(dark))}"
+  /// Reads minified CSS that has the light values first, and then a media query with the dark ones.
+  init(_ css: String) {
+    var isDark = false
+    for part in css.split(whereSeparator: { $0 == "{" || $0 == ";" || $0 == "}" }) {
+      if part.hasPrefix("@media") { isDark = true }
+      guard part.hasPrefix("--"), let colon = part.firstIndex(of: ":") else { continue }
+      let name: Substring = part[..<colon]
+      let value: Substring = part[part.index(after: colon)...]
+      dark[name] = value
+      if !isDark { light[name] = value }
+    }
   }
 
-  /// Fonts that are installed on common systems: the page loads none.
-  static let sans = "system-ui,-apple-system,'Segoe UI',Roboto,'Noto Sans','DejaVu Sans',sans-serif"
-  static let mono = "ui-monospace,'SF Mono',Menlo,Consolas,'DejaVu Sans Mono',monospace"
+  /// Replaces each `var()` with its value, because SVG viewers other than browsers lack custom properties.
+  ///
+  /// The query for dark backgrounds repeats the first rule that differs and all later ones, which keeps their precedence.
+  ///
+  /// - Parameter css: Minified rules, none of them nested.
+  func inlined(into css: String) -> String {
+    var lightRules = ""
+    var darkRules = ""
+    for rule in css.split(whereSeparator: { $0 == "}" }) {
+      precondition(!rule.hasPrefix("@"), "the style sheet of an SVG file has no at-rules")
+      let lightRule = Self.resolve(rule, with: light)
+      let darkRule = Self.resolve(rule, with: dark)
+      lightRules += "\(lightRule)}"
+      if darkRule != lightRule || !darkRules.isEmpty { darkRules += "\(darkRule)}" }
+    }
+    return "\(lightRules)@media(prefers-color-scheme:dark){\(darkRules)}"
+  }
+
+  private static func resolve(_ css: Substring, with values: [Substring: Substring]) -> String {
+    var result = ""
+    var rest = css
+    while let call = rest.firstRange(of: "var(") {
+      guard let end = rest[call.upperBound...].firstIndex(of: ")"),
+        let value = values[rest[call.upperBound..<end]]
+      else { preconditionFailure("theme.css lacks a property of \(css)") }
+      result.append(contentsOf: rest[..<call.lowerBound])
+      result += resolve(value, with: values)
+      rest = rest[rest.index(after: end)...]
+    }
+    result.append(contentsOf: rest)
+    return result
+  }
 }
 
 /// An estimate of the width of a text in pixels, from a mean character width. Good enough to avoid overlaps.

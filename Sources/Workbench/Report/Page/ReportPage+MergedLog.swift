@@ -43,24 +43,4 @@ extension ReportPage {
       row.element("span", text: entry.text.shortened(to: Self.mergedLimit.length))
     }
   }
-
-  static let mergedLogStylesheet =
-    """
-    .log-tools{display:flex;gap:8px;font-size:14px;margin-bottom:8px}.log-tools input{min-width:0}\
-    #merged-log{position:relative;max-height:420px;overflow:auto;padding:8px 0;border-radius:10px;font:12.5px/1.5 \(Theme.mono)}\
-    #merged-log>div{display:grid;grid-template-columns:10ch 12ch minmax(0,1fr);gap:12px;padding:0 12px}\
-    #merged-log>div[hidden]{display:none}#merged-log a{text-align:right;white-space:nowrap}\
-    #merged-log b{overflow:hidden;text-overflow:ellipsis;white-space:nowrap}\
-    #merged-log span{white-space:pre-wrap;overflow-wrap:anywhere}#merged-log .failed{font-weight:700}\
-    #merged-log .mark span{font-style:italic}#merged-log .current{outline:1px solid;outline-offset:-1px}\
-    @media print{#merged-log{max-height:none}.log-tools{display:none}}
-
-    """
-    + Theme.stylesheet { theme in
-      """
-      #merged-log{background:\(theme.panel)}#merged-log .fault{background:\(theme.fault)30}\
-      #merged-log .failed span{color:\(theme.fail)}#merged-log .mark span{color:\(theme.muted)}\
-      #merged-log .current{outline-color:\(theme.focus)}
-      """
-    }
 }

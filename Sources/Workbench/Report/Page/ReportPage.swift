@@ -35,10 +35,7 @@ struct ReportPage {
 
   /// The page, in UTF-8.
   var html: [UInt8] {
-    let style =
-      Self.stylesheet + Self.walkStylesheet + Self.mergedLogStylesheet + Timeline.stylesheet
-      + LamportDiagram.stylesheet + Picture.stylesheet
-      + (report.recording.raft.isDrawable ? RaftStyle.page : "")
+    let style = report.recording.raft.isDrawable ? Stylesheet.raftRun : Stylesheet.run
     let shell = PageShell(
       title: "\(verdict.word): \(title)", stylesheet: style, script: hasMessages ? PageScript.run : nil)
     return shell.html { main in

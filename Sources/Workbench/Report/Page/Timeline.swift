@@ -222,26 +222,3 @@ struct Timeline {
     svg.element("text", attributes, text: label)
   }
 }
-
-// MARK: - Style
-
-extension Timeline {
-  static let stylesheet = shapes + Theme.stylesheet(colours)
-
-  private static let shapes = """
-    .timeline{margin:16px 0 4px;font-size:13px}.track{display:grid;grid-template-columns:minmax(90px,25%) minmax(0,1fr);gap:10px}\
-    .track>span{overflow:hidden;text-overflow:ellipsis;white-space:nowrap;line-height:22px}\
-    .track svg{display:block;width:100%;height:22px;font-size:12px}.track .label{paint-order:stroke;stroke-width:5;stroke-linejoin:round}\
-    .track .down{fill-opacity:.25}.timeline .note{font-size:13px}
-
-    """
-
-  private static func colours(_ theme: Theme) -> String {
-    """
-    .track line{stroke:\(theme.line)}.track .logged{stroke:\(theme.client)}.track text{fill:\(theme.muted)}\
-    .track .label{fill:\(theme.ink);stroke:\(theme.paper)}.track .fault,.track .down{fill:\(theme.fault)}\
-    .track .failed{fill:\(theme.fail);stroke:\(theme.fail)}.track .passed{fill:\(theme.ok)}\
-    .track .killed{fill:\(theme.open)}.track .cited{fill:\(theme.kinds[0])}
-    """
-  }
-}

@@ -150,16 +150,6 @@ struct CounterPlot {
   }
 }
 
-extension CounterPlot {
-  static let stylesheet = Theme.stylesheet { theme in
-    """
-    .plot .counter-range{fill:\(theme.kinds[0]);fill-opacity:.16}\
-    .plot .counter-sum{fill:none;stroke:\(theme.ok);stroke-width:1.6}\
-    .plot .counter-read{fill:\(theme.muted)}.plot .counter-wrong{fill:\(theme.fail)}
-    """
-  }
-}
-
 extension Operation {
   /// The value as a number; nil if it is none, or so large that sums of it may not be finite.
   fileprivate var number: Double? {

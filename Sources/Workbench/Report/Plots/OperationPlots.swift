@@ -73,7 +73,7 @@ struct OperationPlots {
   }
 
   /// The style class of a function's colour.
-  private func style(_ function: Int) -> String { "f\(function % Theme.light.kinds.count)" }
+  private func style(_ function: Int) -> String { "f\(function % Theme.kindCount)" }
 }
 
 // MARK: - Latencies

@@ -21,9 +21,9 @@ struct Picture {
   }
 
   /// The picture as an SVG file.
-  var svg: String { draw(stylesheet: Self.stylesheet) + "\n" }
+  var svg: String { draw(stylesheet: Stylesheet.plotFile) + "\n" }
 
-  /// The picture as an element of a page that contains ``stylesheet``.
+  /// The picture as an element of a page that contains ``Stylesheet/run``.
   var element: String { draw(stylesheet: "") }
 
   private func draw(stylesheet: String) -> String {
@@ -32,35 +32,6 @@ struct Picture {
       svg.label("title", 0, 18, title)
       svg.raw(content)
     }
-  }
-
-  static let stylesheet =
-    shapes + Theme.stylesheet(colours) + CycleDrawing.stylesheet + RegisterTimelineDrawing.stylesheet
-    + MatrixDrawing.stylesheet + CounterPlot.stylesheet
-
-  private static let shapes = """
-    .plot{font:12px \(Theme.sans)}.plot .title{font-size:15px;font-weight:600}\
-    .plot .tick,.plot .unit{font-size:11px;font-variant-numeric:tabular-nums}.plot .grid{stroke-width:1}\
-    .plot .dot path,.plot .line path{fill:none;stroke-linecap:round;stroke-linejoin:round}\
-    .plot .dot .ok{stroke-width:4;stroke-opacity:.65}.plot .key .ok{stroke-width:9;stroke-opacity:1}.plot .dot .legal,.plot .dot .fail,.plot .dot .info{stroke-width:1.6}\
-    .plot .line path{stroke-width:1.8}.plot .q1{stroke-dasharray:8 3}.plot .q2{stroke-dasharray:4 3}\
-    .plot .q3{stroke-dasharray:1 4}.plot .value{font-size:11px;font-variant-numeric:tabular-nums}
-
-    """
-
-  private static func colours(_ theme: Theme) -> String {
-    var css = """
-      .plot .paper{fill:\(theme.paper)}.plot text{fill:\(theme.ink)}\
-      .plot .tick,.plot .unit,.plot .key{fill:\(theme.muted)}.plot .grid{stroke:\(theme.line)}\
-      .plot .fault{fill:\(theme.fault);fill-opacity:.12}.plot .cell{fill:\(theme.kinds[0])}\
-      .plot .lost{fill:\(theme.fail)}.plot .servers{fill:\(theme.kinds[0])}.plot .clients{fill:\(theme.client)}\
-      .plot .empty{fill:\(theme.panel)}.plot .onfull{fill:\(theme.paper)}.plot .neutral path{stroke:\(theme.muted)}
-      """
-    for style in OutcomeStyle.allCases {
-      css += ".plot .area.\(style.rawValue){fill:\(style.colour(in: theme));fill-opacity:.75}"
-    }
-    for (number, colour) in theme.kinds.enumerated() { css += ".plot .f\(number) path{stroke:\(colour)}" }
-    return css
   }
 }
 

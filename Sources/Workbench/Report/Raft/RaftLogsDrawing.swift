@@ -55,7 +55,7 @@ struct RaftLogsDrawing {
 
   private func x(ofColumn column: Int) -> Double { logLeft + Double(column) * cellWidth }
 
-  /// The drawing as an element of a page that contains ``RaftStyle/figures``.
+  /// The drawing as an element of a page that contains ``Stylesheet/raftRun``.
   var element: String {
     Markup.svg("raft-logs", title: title, width: width, height: height, stylesheet: "", content: draw)
   }
@@ -86,7 +86,7 @@ struct RaftLogsDrawing {
       let first = log.term(at: column.lowerBound)
       let term = first == log.term(at: column.upperBound) ? first : nil
       let style =
-        (term.map(RaftStyle.ofTerm) ?? "") + (column.upperBound <= log.snapshot.index ? " snapshot" : "")
+        (term.map(Theme.style(ofTerm:)) ?? "") + (column.upperBound <= log.snapshot.index ? " snapshot" : "")
       svg.box("entry \(style)", x(ofColumn: place), y, cellWidth, Self.cellHeight)
       let text = column.count > 1 ? "…" : term.map { "\($0)" } ?? ""
       svg.label("", x(ofColumn: place) + cellWidth / 2, y + 15, text, anchor: .middle)

@@ -237,6 +237,6 @@ extension FaultInterval {
 extension FaultTint {
   /// The class in the style sheet.
   var style: String {
-    if case .side(let number) = self { Self.side(number % Theme.light.sides.count).name } else { name }
+    if case .side(let number) = self { Self.side(number % Theme.sideCount).name } else { name }
   }
 }

@@ -110,7 +110,7 @@ struct DiagramLegend {
     var classes: [String: String] = [:]
     for (type, _) in sorted(clients) { classes[type] = "tc" }
     // If there are more types than colours, the last types share a colour; tooltips show their names.
-    let last = Theme.light.kinds.count - 1
+    let last = Theme.kindCount - 1
     for (index, entry) in sorted(servers).enumerated() { classes[entry.type] = "t\(min(index, last))" }
     let onlyClients = sorted(clients).filter { servers[$0.type] == nil }
     let all = sorted(servers).map { (type: $0.type, count: $0.count + (clients[$0.type] ?? 0)) } + onlyClients

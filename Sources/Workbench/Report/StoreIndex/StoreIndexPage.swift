@@ -19,7 +19,7 @@ public struct StoreIndexPage: Sendable {
   }
 
   public var html: String {
-    PageShell(title: "Runs", stylesheet: Self.stylesheet, script: PageScript.store).text { page in
+    PageShell(title: "Runs", stylesheet: Stylesheet.store, script: PageScript.store).text { page in
       page.element("h1", text: "Runs")
       page.element("p", ["class": "note"], text: summary)
       table(&page)
@@ -100,32 +100,5 @@ public struct StoreIndexPage: Sendable {
 
   private static func style(of verdict: String) -> String {
     verdict.hasPrefix("aborted") ? "invalid" : ["valid", "invalid"].first { verdict == $0 } ?? "unknown"
-  }
-}
-
-// MARK: - Style
-
-extension StoreIndexPage {
-  static let stylesheet = shapes + Theme.stylesheet(colours)
-
-  private static let shapes = """
-    *{box-sizing:border-box}html{-webkit-text-size-adjust:100%}body{margin:0;font:16px/1.55 \(Theme.sans)}\
-    main{max-width:1200px;margin:0 auto;padding:32px 24px 80px}h1{font-size:34px;line-height:1.2;margin:0 0 6px;font-weight:650}\
-    .note{margin:0 0 20px}.scroll{overflow-x:auto}table{border-collapse:collapse;width:100%;font-size:14px;font-variant-numeric:tabular-nums}\
-    th,td{text-align:left;vertical-align:top;padding:7px 16px 7px 0;border-bottom:1px solid}.number{text-align:right}\
-    td.date,td.number{white-space:nowrap}td{overflow-wrap:anywhere}.verdict{font-weight:600}\
-    th button{font:inherit;font-size:13px;font-weight:500;color:inherit;background:none;border:0;padding:4px 0;cursor:pointer;text-align:inherit;min-height:24px}\
-    th button::after{content:"\\2195";padding-left:5px}th[aria-sort=ascending] button::after{content:"\\2191"}\
-    th[aria-sort=descending] button::after{content:"\\2193"}:focus-visible{outline:2px solid;outline-offset:2px}\
-    @media(max-width:600px){main{padding:20px 16px 56px}h1{font-size:27px}}@media print{th button::after{content:""}}
-
-    """
-
-  /// Every text has a contrast of at least 4.5 to 1 with its background.
-  private static func colours(_ theme: Theme) -> String {
-    """
-    body{background:\(theme.paper);color:\(theme.ink)}a{color:\(theme.kinds[0])}.note,th{color:\(theme.muted)}\
-    th,td{border-color:\(theme.line)}td.valid{color:\(theme.okText)}td.invalid{color:\(theme.fail)}
-    """
   }
 }

@@ -1,0 +1,82 @@
+#include "PageScripts.h"
+
+#pragma clang diagnostic ignored "-Wc23-extensions"
+
+// The order of the files matters: of two equally specific rules, the later one wins.
+
+EddyPageText eddy_theme_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/theme.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_report_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/report.css" suffix(, )
+#embed "styles/walk.css" suffix(, )
+#embed "styles/merged-log.css" suffix(, )
+#embed "styles/timeline.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_lamport_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/lamport.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_plot_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/plot.css" suffix(, )
+#embed "styles/cycle.css" suffix(, )
+#embed "styles/register.css" suffix(, )
+#embed "styles/matrix.css" suffix(, )
+#embed "styles/counter.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_raft_figures_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/raft-figures.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_raft_panel_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/raft-panel.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_comparison_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/comparison.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_grade_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/grade.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_sweep_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/sweep.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
+
+EddyPageText eddy_store_css(void) {
+  static const unsigned char css[] = {
+#embed "styles/store.css"
+  };
+  return (EddyPageText){css, sizeof css};
+}
