@@ -47,7 +47,7 @@ public struct LinearizabilityChecker: Checker {
         let account = RegisterAccount(proof, of: register, explainer)
         var example = account.example
         if suggestsInitialValue, account.isValueUnexplained {
-          example.explanation += " If this is the initial value, specify it with --initial-value."
+          example.remarks.append("If this is the initial value, specify it with --initial-value.")
         }
         return example
       }

@@ -36,8 +36,7 @@ struct RegisterAccount {
       others.isEmpty
       ? Anomaly.Example("\(answer), a value that no operation had written.", operations: cited)
       : Anomaly.Example(claim, steps: proof.members.indices.map(step), operations: cited)
-    example.explanation = ([example.explanation] + (others.isEmpty ? [] : conclusion) + origin.sentences)
-      .joined(separator: " ")
+    example.remarks = (others.isEmpty ? [] : conclusion) + origin.sentences
     example.figure = .registerTimeline(timeline)
     return example
   }

@@ -31,10 +31,8 @@ extension Anomaly {
     guard isSighted else { return [examples[0]] }
     var seen: Set<String> = []
     return examples.filter { example in
-      let text = example.explanation
-      // The time follows what happened.
-      let whatHappened = text.firstRange(of: " at ").map { text[..<$0.lowerBound] } ?? ""
-      return seen.insert(whatHappened + text.filter(\.isLetter)).inserted
+      let words: String = example.explanation.filter(\.isLetter)
+      return seen.insert(example.whatHappened + words).inserted
     }
   }
 

@@ -9,7 +9,10 @@ public struct Anomaly: Sendable {
   /// One occurrence, with the entries of the history that prove it.
   public struct Example: Sendable {
     /// What happened, to which value, observed by which operation; then the proof, if it takes several steps.
-    public var explanation: String
+    public var explanation: String {
+      get { ([claim] + steps).joined(separator: " ").continued(with: remarks) }
+      set { replaceText(with: newValue) }
+    }
     /// Indices of the history's entries that prove it: their operations contradict each other without the rest of the
     /// history. The first is the wrong answer.
     public var operations: [Int]
@@ -29,30 +32,43 @@ public struct Anomaly: Sendable {
     package var sighting: Sighting?
     /// Where and when a node's Raft state showed it.
     package var moment: Moment?
-    /// The steps of the proof. ``explanation`` contains them.
+    /// What happened at its ``sighting``, without the time, such as "Service db exited with code 3".
+    var whatHappened = ""
+    private var claim: String
+    /// The steps of the proof.
     private(set) var steps: [String] = []
+    /// The sentences after the claim and its proof.
+    package var remarks: [String] = []
 
     /// An occurrence in words.
     public init(_ explanation: String, operations: [Int], value: RawJSON? = nil) {
-      self.explanation = explanation
+      claim = explanation
       self.operations = operations
       self.value = value
     }
 
     /// An occurrence whose proof takes several steps of a sentence or two. Console and page number them.
     package init(_ claim: String, steps: [String], operations: [Int]) {
-      self.init(([claim] + steps).joined(separator: " "), operations: operations)
+      self.init(claim, operations: operations)
       self.steps = steps
     }
 
     /// The explanation, split at the steps of its proof.
     package var parts: (claim: String, steps: [String], rest: String) {
-      guard !steps.isEmpty, let range = explanation.firstRange(of: " " + steps.joined(separator: " ")) else {
-        return (explanation, [], "")
+      if steps.isEmpty { return (explanation, [], "") }
+      return (claim, steps, "".continued(with: remarks))
+    }
+
+    /// Takes the text of a custom checker. The steps stay numbered if it has only changed the sentences around them.
+    private mutating func replaceText(with text: String) {
+      if !steps.isEmpty, let range = text.firstRange(of: " " + steps.joined(separator: " ")) {
+        claim = String(text[..<range.lowerBound])
+        remarks = [String(text[range.upperBound...].dropFirst())]
+        if explanation == text { return }
       }
-      return (
-        String(explanation[..<range.lowerBound]), steps, String(explanation[range.upperBound...].dropFirst())
-      )
+      claim = text
+      steps = []
+      remarks = []
     }
 
     /// The explanation and the circumstances.
@@ -181,7 +197,8 @@ extension Anomaly {
     guard let sentence else { return self }
     var anomaly = self
     anomaly.explanation = explanation.continued(with: [sentence])
-    if isOneCase { anomaly.examples[0].explanation = anomaly.explanation }
+    if isOneCase { anomaly.examples[0].remarks.append(sentence) }
+    assert(anomaly.isOneCase || !isOneCase, "a single example keeps the explanation of its anomaly")
     return anomaly
   }
 

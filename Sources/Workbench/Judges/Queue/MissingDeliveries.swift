@@ -105,7 +105,7 @@ struct MissingDeliveries {
       guard allowance > 0 else { return example }
       let others = missing.prefix(allowance + 1).map(\.enqueue).filter { $0 != finding.enqueue }
       example.operations += (others + takers).prefix(Anomaly.operationLimit - 3).map { queue.calls[$0].entry }
-      if count == 1 { example.explanation += " " + excuse }
+      if count == 1 { example.remarks.append(excuse) }
       example.concernsWholeRun = true
       return example
     }

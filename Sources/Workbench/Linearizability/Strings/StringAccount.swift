@@ -53,8 +53,9 @@ struct StringAccount {
     let hasOthers = trace.operations.indices.dropFirst().contains {
       trace.operations[$0].function != .get && !members.contains($0)
     }
-    example.explanation +=
-      " These operations have no valid order\(hasOthers ? ", no matter when the other puts and appends took effect" : "")."
+    example.remarks.append(
+      "These operations have no valid order\(hasOthers ? ", no matter when the other puts and appends took effect" : "")."
+    )
     example.figure = .matrix(matrix)
     return example
   }

@@ -95,7 +95,9 @@ struct RecordChecker {
       (entries[index].tally.details, entries[index].time) = (assertion.details, observation.time.nanoseconds)
     }
     let explanation = record.explanation(of: assertion, observation, nodes: nodes)
-    fail(index, times: max(1, observation.count), explanation, .observation(number))
+    fail(
+      index, times: max(1, observation.count), explanation, .observation(number),
+      whatHappened: nodes.isEmpty ? "" : assertion.verdict)
   }
 
   private mutating func add(_ guidance: Guidance) {
@@ -109,7 +111,7 @@ struct RecordChecker {
     entries[index].tally.count += 1
     if run.ending == .exited(code: 0) { entries[index].tally.passes += 1 }
     if case .restarted = run.ending { entries[index].tally.restarts += 1 }
-    guard run.failure != nil else { return }
+    guard let failure = run.failure else { return }
     let name = "\(tally.kind.rawValue) \(tally.name)"
     let subject =
       tally.kind == .command
@@ -118,15 +120,18 @@ struct RecordChecker {
       (entries[index].name, entries[index].time) = (name, run.end.nanoseconds)
       entries[index].diagnosis = "\(subject) failed"
     }
-    fail(index, times: 1, run.explanation(as: subject), sighting)
+    fail(index, times: 1, run.explanation(as: subject), sighting, whatHappened: "\(subject) \(failure)")
   }
 
-  private mutating func fail(_ index: Int, times: Int, _ explanation: String, _ sighting: Anomaly.Sighting) {
+  private mutating func fail(
+    _ index: Int, times: Int, _ explanation: String, _ sighting: Anomaly.Sighting, whatHappened: String
+  ) {
     entries[index].tally.failures += times
     if entries[index].examples.isEmpty { entries[index].tally.failure = explanation }
     guard entries[index].examples.count < Anomaly.exampleLimit else { return }
     var example = Anomaly.Example(explanation, operations: [])
     example.sighting = sighting
+    example.whatHappened = whatHappened
     entries[index].examples.append(example)
   }
 }
