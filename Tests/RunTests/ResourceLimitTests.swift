@@ -116,7 +116,7 @@ import Testing
     }
     host.limits.unreadInput = 1_000
     var unread: [Int] = []
-    host.failed = { cause, _ in
+    host.failed = { cause, _, _ in
       if case .unreadInput(let bytes) = cause { unread.append(bytes) }
     }
     host.start(0)

@@ -23,7 +23,7 @@ final class ProgramRun {
       names: ["n0"], seed: seed, order: order)
     if let (conditions, folder) = disks { host.giveDisks(conditions, folder: folder) }
     host.printed = { [unowned self] line, _ in lines.append(String(decoding: line, as: UTF8.self)) }
-    host.failed = { [unowned self] cause, _ in failure = cause }
+    host.failed = { [unowned self] cause, _, _ in failure = cause }
     host.carryOut(.start, on: 0, at: .zero)
   }
 

@@ -38,7 +38,7 @@ package final class TracedNodes: ServiceHosts {
   package var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
   /// Called when the nodes have come to an instant.
   package var advanced: ((Instant) -> Void)?
-  package var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
+  package var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
   package var terminated: (_ node: Int) -> Void = { _ in }
   package var hostReported: (HostEvent, _ node: Int) -> Void = { _, _ in }
@@ -342,7 +342,7 @@ extension TracedNodes {
     case .transmitted(let destination, let isLossy):
       transmitted(
         SocketTransmission(line: event.bytes, source: node, destination: destination, isLossy: isLossy))
-    case .failed: if let cause = event.failure { fail(cause, node) }
+    case .failed: if let cause = event.failure { fail(cause, node, by: event.termination) }
     case .disk:
       var message = IPCMessage(event.bytes)
       diskObserver?.events(message.takeDiskEvent())
@@ -385,9 +385,9 @@ extension TracedNodes {
     logs.append(line, limit: limits.logsInMemory)
   }
 
-  private func fail(_ cause: RunFailure.Cause, _ node: Int) {
+  private func fail(_ cause: RunFailure.Cause, _ node: Int, by termination: RunFailure.Termination? = nil) {
     guard !hasFailed else { return }
     hasFailed = true
-    failed(cause, node)
+    failed(cause, node, termination)
   }
 }

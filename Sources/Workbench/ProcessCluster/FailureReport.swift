@@ -59,7 +59,7 @@ public struct FailureReport: Error, Sendable {
 
     init(of failure: RunFailure) {
       findsReason = failure.isCrash
-      reason = CrashLogLines(isKilled: failure.isKill)
+      reason = CrashLogLines(isKilled: failure.termination == .signal)
     }
 
     mutating func take(_ line: String) {
@@ -106,14 +106,6 @@ public struct FailureReport: Error, Sendable {
       }
     }
     if let line = splitter.finish() { take(line) }
-  }
-}
-
-extension RunFailure {
-  fileprivate var isCrash: Bool { if case .crashed = cause { true } else { false } }
-
-  fileprivate var isKill: Bool {
-    if case .crashed(let status) = cause { status.contains("killed by signal") } else { false }
   }
 }
 

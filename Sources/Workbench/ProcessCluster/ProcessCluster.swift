@@ -297,14 +297,14 @@ extension ProcessCluster {
     case .closed(let stream): fail(.closed(stream: stream.rawValue), node)
     case .notStarted(let reason): fail(.notStarted(reason: reason), node)
     case .ended(.code(0)): fail(.ended, node)
-    case .ended(let exit): fail(.crashed(status: exit.explanation), node)
+    case .ended(let exit): fail(.crashed(status: exit.explanation), node, by: exit.isSignal ? .signal : .exit)
     }
     settleAtEndOfTurn()
   }
 
-  private func fail(_ cause: RunFailure.Cause, _ node: Int) {
+  private func fail(_ cause: RunFailure.Cause, _ node: Int, by termination: RunFailure.Termination? = nil) {
     if !run.isFinished { run.move(to: loop.now) }
-    run.fail(RunFailure(cause, node: run.options.nodes[node]))
+    run.fail(RunFailure(cause, node: run.options.nodes[node], termination: termination))
   }
 
   /// The interval between checks of what the nodes take and have written. The fastest disk takes a few hundred MB in it.

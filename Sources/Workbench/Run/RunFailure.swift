@@ -55,9 +55,23 @@ public struct RunFailure: Error, Equatable, Sendable {
   /// Whether the node is a service of a Compose test, and messages call it that.
   var isService = false
 
+  /// How a program that crashed has ended. ``Cause/crashed(status:)`` has that only in words.
+  package enum Termination: Sendable { case exit, signal }
+
+  /// Nil unless a program has crashed.
+  package private(set) var termination: Termination?
+
   /// Creates a failure of a node.
   public init(_ cause: Cause, node: String) {
     self.cause = cause
     self.node = node
   }
+
+  package init(_ cause: Cause, node: String, termination: Termination?) {
+    self.init(cause, node: node)
+    self.termination = termination
+    assert(termination == nil || isCrash, "only a crash has a termination")
+  }
+
+  package var isCrash: Bool { if case .crashed = cause { true } else { false } }
 }

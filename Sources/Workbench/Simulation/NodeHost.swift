@@ -76,7 +76,7 @@ final class NodeHost: VirtualNodes {
   @exclusivity(unchecked) var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
   /// Called when a node exceeds a limit. After too many expiries at one instant its timers do not fire any
   /// more.
-  var failed: (RunFailure.Cause, _ node: Int) -> Void = { _, _ in }
+  var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
   /// Called when a node has ended because its disk has refused a sync.
   var gaveUp: (_ node: Int) -> Void = { _ in }
   var terminated: (_ node: Int) -> Void = { _ in }
@@ -154,7 +154,7 @@ final class NodeHost: VirtualNodes {
     if slots[node].expiries.at != now { slots[node].expiries = (0, now) }
     slots[node].expiries.count += 1
     guard slots[node].expiries.count > Self.expiryLimit else { return true }
-    failed(.endlessTimers(count: Self.expiryLimit), node)
+    failed(.endlessTimers(count: Self.expiryLimit), node, nil)
     return false
   }
 
@@ -174,7 +174,7 @@ final class NodeHost: VirtualNodes {
       if unread > limits.unreadInput / slots.count,
         slots.reduce(0, { $0 + $1.inbox.bytes }) > limits.unreadInput
       {
-        failed(.unreadInput(bytes: unread), node)
+        failed(.unreadInput(bytes: unread), node, nil)
       }
     } else {
       call(node, at: now) { node, now in
@@ -199,7 +199,7 @@ final class NodeHost: VirtualNodes {
   private func crash(_ node: Int, _ reason: String, at now: Instant) {
     discard(node)
     let time = Double((now - origin()).nanoseconds / 1_000_000) / 1000
-    failed(.crashed(status: "\(reason), at \(time) s"), node)
+    failed(.crashed(status: "\(reason), at \(time) s"), node, nil)
   }
 
   func drain(_ index: Int, at now: Instant) {

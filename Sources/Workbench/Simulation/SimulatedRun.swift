@@ -71,7 +71,9 @@ public final class SimulatedRun {
     conditions.apply(
       to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
     run.noteExactOrderOfLogs()
-    nodes.failed = { [run] cause, node in run.fail(RunFailure(cause, node: run.options.nodes[node])) }
+    nodes.failed = { [run] cause, node, termination in
+      run.fail(RunFailure(cause, node: run.options.nodes[node], termination: termination))
+    }
   }
 
   /// The seed of everything about the nodes. The run's own generator is not used: its course must not depend on what

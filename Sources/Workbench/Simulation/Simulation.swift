@@ -67,7 +67,7 @@ public final class Simulation {
     host.maximumLineLength = maximumLineLength
     serviceNetwork = ServiceNetwork(
       Network(nodes: count, latency: latency, random: random), nodes: nodes, seed: seed)
-    host.failed = { [nodes] cause, node in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
+    host.failed = { [nodes] cause, node, _ in preconditionFailure("\(RunFailure(cause, node: nodes[node]))") }
     time = VirtualTime(host, carrier: self)
     for node in 0..<count { start(node) }
     host.gaveUp = { [unowned self] in noteEnd(of: $0, by: .givingUp) }

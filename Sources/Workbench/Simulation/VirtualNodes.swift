@@ -15,7 +15,7 @@ package protocol VirtualNodes: AnyObject {
   /// Called with each line that a node logs, if anybody wants to know.
   var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)? { get set }
   /// Called when a node does something that ends the run.
-  var failed: (RunFailure.Cause, _ node: Int) -> Void { get set }
+  var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void { get set }
   /// Called when a node has exited after ``NodeOrder/terminate``, or was not running.
   var terminated: (_ node: Int) -> Void { get set }
   /// The nodes' log lines with their virtual instants, in order.

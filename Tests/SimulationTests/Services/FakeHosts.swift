@@ -37,7 +37,7 @@ final class FakeHosts: ServiceHosts {
   var printed: (UnsafeRawBufferPointer, Int) -> Void = { _, _ in }
   var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
   var logged: ((UnsafeRawBufferPointer, Int) -> Void)?
-  var failed: (RunFailure.Cause, Int) -> Void = { _, _ in }
+  var failed: (RunFailure.Cause, Int, RunFailure.Termination?) -> Void = { _, _, _ in }
   var hostReported: (HostEvent, Int) -> Void = { _, _ in }
   let log: [LogLine] = []
 

@@ -39,7 +39,7 @@ struct NodeEvent {
   }
 
   /// The causes of a failure that a program has by itself. Others the run finds, from the lines.
-  enum Failure { case ended, crashed, closed, notStarted, overlongLine, log, processes, memory }
+  enum Failure { case ended, crashed, signaled, closed, notStarted, overlongLine, log, processes, memory }
 
   let kind: Kind
   let bytes: [UInt8]
@@ -71,13 +71,22 @@ struct NodeEvent {
     guard case .failed(let failure, let amount, let limit) = kind else { return nil }
     return switch failure {
     case .ended: .ended
-    case .crashed: .crashed(status: text)
+    case .crashed, .signaled: .crashed(status: text)
     case .closed: .closed(stream: text)
     case .notStarted: .notStarted(reason: text)
     case .overlongLine: .overlongLine(length: amount, limit: limit)
     case .log: .log(bytes: amount, limit: limit)
     case .processes: .processes(count: amount)
     case .memory: .memory(bytes: amount, limit: limit)
+    }
+  }
+
+  /// How a program that crashed has ended; nil for other events.
+  var termination: RunFailure.Termination? {
+    switch kind {
+    case .failed(.crashed, _, _): .exit
+    case .failed(.signaled, _, _): .signal
+    default: nil
     }
   }
 

@@ -140,6 +140,9 @@ extension TracedNode: NodeLifecycle {
     case .ended where isReactionToDiskError(exit), .crashed where isReactionToDiskError(exit),
       .closed where isReactionToDiskError(exit):
       state = .exiting(.diskError)
+    case .crashed(let status) where exit?.isSignal == true:
+      state = .failed
+      report(NodeEvent(.failed(.signaled), status))
     default:
       state = .failed
       report(NodeEvent(failure: cause))
