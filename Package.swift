@@ -182,6 +182,10 @@ let package = Package(
         "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyReport", "EddyServices",
         "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel", "EddyVirtualProcesses",
       ]),
+    // Runs many seeds as jobs, and adds up their results. It parses no flags and prints nothing.
+    library(
+      "Sweeps", in: "Workbench/", simulator, system,
+      ["EddyReport", "EddyRunner", "EddyServices", "EddyVerdicts", "EddyVirtualDisk"]),
     // For the tests of other packages: a diagram of each failure.
     library(
       "SimulationTesting", in: "Workbench/", histories, system,
@@ -197,8 +201,8 @@ let package = Package(
       "CommandLine", in: "Programs/", simulator, system,
       [
         "CEddyTemplates", "EddyCompose", "EddyDigest", "EddyImages", "EddyProcessCluster", "EddyRegistry",
-        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVirtualDisk", "EddyVirtualKernel",
-        "EddyVirtualProcesses", argumentParser,
+        "EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddySweeps", "EddyVirtualDisk",
+        "EddyVirtualKernel", "EddyVirtualProcesses", argumentParser,
       ]),
     program("EddyTool", folder: "Sources/Programs/eddy", ["EddyCommandLine"]),
     .target(name: "CEddyStaticRuntime", path: "Sources/Programs/CStaticRuntime"),
@@ -256,6 +260,7 @@ let package = Package(
     tests(
       "ReportTests", simulator,
       ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
+    tests("SweepsTests", simulator, system, ["EddyReport", "EddyRunner", "EddySweeps"]),
     tests("ServicesTests", base, ["EddyServices"]),
     tests("ComposeTests", ["EddyCompose", "EddyServices"]),
     // The kernel's decisions, without programs.
@@ -283,7 +288,7 @@ let package = Package(
       "CommandLineTests", simulator, system,
       [
         "EddyCommandLine", "EddyDaemon", "EddyProcessCluster", "EddyReport", "EddyRunner", "EddyStore",
-        "EddyVirtualProcesses",
+        "EddySweeps", "EddyVirtualProcesses",
       ],
       exclude: ["EarlierDisks", "Nodes", "Stored-5eb697b", "Stored-f4a7f49"]),
   ],

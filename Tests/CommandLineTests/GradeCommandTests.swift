@@ -7,6 +7,7 @@ import Skipping
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddySweeps
 
 /// `eddy grade`: programs with points for each run of a plan.
 @Suite final class GradeCommandTests {

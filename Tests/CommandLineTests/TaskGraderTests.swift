@@ -1,10 +1,12 @@
 import EddyProcess
 import EddyRaftLab
 import EddyReport
+import EddySimulation
 import Foundation
 import Testing
 
 @testable import EddyCommandLine
+@testable import EddySweeps
 
 /// How the results of jobs become points. No process runs: the tests play the jobs.
 @Suite struct TaskGraderTests {
@@ -13,7 +15,7 @@ import Testing
       program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),
       isRealTime: false)
   }
-  private static let timeout = Job.End(wasStopped: true, excess: "stopped", isTimedOut: true)
+  private static let timeout = Job.End(wasStopped: true, excess: .time(1))
 
   private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradePlan.Step {
     let plan = try GradePlan(#"{\#(plan), "challenges": [{"challenge": "raft-1", "points": 10\#(fields)}]}"#)
@@ -30,26 +32,36 @@ import Testing
     }
     let jobs = cases.compactMap { _ in grader.nextJob(in: 0) }
     for ((schedule, seed), job) in zip(cases, jobs).reversed() {
-      let lines = findings.filter { $0.seed == seed && schedule.isLimit == inLimits }.map(\.json)
-      for line in lines + [SeedSweep.receipt(for: seed)] { job.reported(try #require(JSONFields(line.utf8))) }
+      for finding in findings where finding.seed == seed && schedule.isLimit == inLimits {
+        job.reported(.finding(finding))
+      }
+      job.reported(.ran(seed))
       job.ended(Job.End())
     }
     while let replay = grader.nextJob(in: 0) { replay.ended(Job.End(exit: .code(1), lines: ["explanation"])) }
     return try #require(grader.results)
   }
 
-  private func failures(_ texts: [String]) -> [SweepFinding] {
-    zip(1..., texts).map { SweepFinding(seed: $0, kind: .failing, text: $1) }
+  private func failures(_ names: [String]) -> [SweepFinding] {
+    zip(1..., names).map {
+      SweepFinding(seed: $0, kind: .failing, text: "any; text", symptom: .anomalies([$1]))
+    }
   }
 
-  @Test(arguments: [
-    ([], "passed passed"), (["needless-election, too-slow; a note"], "passed failed"),
-    (["too-slow, two-leaders"], "failed failed"), (["too-slow", "two-leaders"], "failed failed"),
-    (["ended early (crashed)"], "failed failed"),
-  ])
-  func onlyAMissedLimitLeavesThePointsOfTheStep(texts: [String], expected: String) throws {
-    let results = try grade(step(#", "limit-points": 2"#), inLimits: true, failures(texts))
-    #expect(results.map(\.status).joined(separator: " ") == expected)
+  @Test(arguments: ["", "too-slow", "two-leaders", "too-slow; a, b\n{\"ran\":1}"])
+  func onlyAMissedLimitLeavesThePointsOfTheStep(text: String) throws {
+    func statuses(_ symptoms: [Symptom?]) throws -> [String] {
+      let findings = symptoms.enumerated().map {
+        SweepFinding(seed: UInt64($0.offset + 1), kind: .failing, text: text, symptom: $0.element)
+      }
+      return try grade(step(#", "limit-points": 2"#), inLimits: true, findings).map(\.status)
+    }
+    #expect(try statuses([]) == ["passed", "passed"])
+    #expect(try statuses([.anomalies(["needless-election", "too-slow"])]) == ["passed", "failed"])
+    #expect(try statuses([.anomalies(["too-slow", "two-leaders"])]) == ["failed", "failed"])
+    #expect(try statuses([.anomalies(["too-slow"]), .anomalies(["two-leaders"])]) == ["failed", "failed"])
+    #expect(try statuses([.failure(kind: "crashed")]) == ["failed", "failed"])
+    #expect(try statuses([nil]) == ["failed", "failed"])
   }
 
   @Test func withoutLimitPointsAMissedLimitCostsTheStep() throws {
@@ -81,8 +93,8 @@ import Testing
     let (writer, other) = (JobFiles(shared), JobFiles(shared))
     let path: String = #filePath
     let inode = try #require(FileStatus(path)).inode
-    let report = try #require(JSONFields(#"{"created": "\#(path)", "inode": \#(inode)}"#.utf8))
-    #expect(writer.take(report) && writer.leftoverSize > 0 && other.leftoverSize == 0)
+    writer.add(path, inode: inode, isReplacement: false, origin: nil)
+    #expect(writer.leftoverSize > 0 && other.leftoverSize == 0)
   }
 
   @Test func oneSeedCanSupplyTheEvidenceOfASchedule() throws {
@@ -98,10 +110,8 @@ import Testing
     var seed: UInt64 = 0
     while let job = sweep.nextJob(flags: [], bounds: nil, then: {}) {
       seed += 1
-      let findings = seed < 3 ? [SweepFinding(seed: seed, kind: kind, text: "a gap").json] : []
-      for line in findings + [SeedSweep.receipt(for: seed)] {
-        job.reported(try #require(JSONFields(line.utf8)))
-      }
+      if seed < 3 { job.reported(.finding(SweepFinding(seed: seed, kind: kind, text: "a gap"))) }
+      job.reported(.ran(seed))
       job.ended(Job.End())
     }
     #expect(seed == count && sweep.line.hasPrefix(status))

@@ -145,7 +145,11 @@ struct CheckCommand: ParsableCommand {
       console.report("note: Maelstrom's verdict on this run was :valid? \(verdict).")
     }
     let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
-    reports.write(results, seed: seed, command: command(of: stored), console)
+    var arguments = ThisProgram.arguments
+    if stored.options["replay"] != nil, let plan = try? SimulationPlan(json: stored.options) {
+      arguments = ["simulate"] + plan.neededArguments
+    }
+    reports.write(results, seed: seed, command: command(of: stored), arguments: arguments, console)
   }
 
   /// The run's directory; nil if the checked history is longer or shorter than the run's, so that the original report stays.

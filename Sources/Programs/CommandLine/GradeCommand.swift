@@ -8,6 +8,7 @@ import EddyReport
 import EddyRun
 import EddyRunner
 import EddyStore
+import EddySweeps
 
 /// Runs the challenges of a plan with each submission, and counts points.
 struct GradeCommand: ParsableCommand {

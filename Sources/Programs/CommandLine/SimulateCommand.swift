@@ -3,6 +3,7 @@ import EddyHistory
 import EddyProcessCluster
 import EddyRun
 import EddyRunner
+import EddySweeps
 import EddyVirtualProcesses
 
 struct SimulateCommand: ParsableCommand {
@@ -117,12 +118,12 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     let console = Console()
-    if logs.batchFiles { JobFiles.startReporting(to: console) }
+    if logs.batchFiles { JobFiles.startReporting(to: console.send) }
     do {
       let session = try prepare(console)
       if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
     } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
-      console.pass(SeedSweep.abortion(because: "\(problem)"))
+      console.send(.aborted(reason: "\(problem)"))
       throw ExitCode.notCarriedOut
     }
   }

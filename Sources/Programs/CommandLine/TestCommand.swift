@@ -10,6 +10,7 @@ import EddyRun
 import EddyRunner
 import EddySimulation
 import EddyStore
+import EddySweeps
 import EddyTiming
 
 struct TestCommand: ParsableCommand {
@@ -152,15 +153,16 @@ struct TestCommand: ParsableCommand {
     try directory.write(options, with: facts)
     let run = TestRun(options, workload: workload)
     run.evidence.warnings = try warnings(on: options)
+    let words = replayArguments(seed: options.seed)
     let conclusion = RunConclusion(
       run: run, checker: workload.checker, directory: directory, console: console, store: store,
       facts: facts,
-      command: command(seed: options.seed), notes: try notes(on: options),
+      command: ThisProgram.command(words), arguments: words, notes: try notes(on: options),
       isCheckedForDefault: !bins.isEmpty && flags.consistencyModels == nil,
       writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
       history: directory.makeHistoryWriter(), reports: reports, isQuiet: logs.quiet)
     defer {
-      if logs.batch { console.pass(RunReceipt(directory: directory.path, command: conclusion.command).json) }
+      if logs.batch { console.send(.stored(directory: directory.path, command: conclusion.command)) }
     }
     return try carryOut(run, program, conclusion)
   }
@@ -178,7 +180,7 @@ struct TestCommand: ParsableCommand {
   }
 
   /// The command line with the run's seed. If a flag is given twice, the last one counts.
-  private func command(seed: UInt64) -> String {
+  private func replayArguments(seed: UInt64) -> [String] {
     var words = ThisProgram.arguments
     if logs.batch, let index = words.firstIndex(of: "--batch") { words.remove(at: index) }
     if flags.seed?.text != String(seed) {
@@ -187,7 +189,7 @@ struct TestCommand: ParsableCommand {
     if repetition.testCount > 1 {
       words.insert(contentsOf: ["--test-count", "1"], at: words.firstIndex(of: "--") ?? words.endIndex)
     }
-    return ThisProgram.command(words)
+    return words
   }
 
   /// What the built-in nodes guarantee; nil if other programs run.

@@ -70,9 +70,8 @@ struct ReportFlags: ParsableArguments {
   ) {
     var tables = tables
     for index in tables.indices { tables[index].fallbackFile = tables[index].fallbackFile ?? path }
-    let text =
-      format == .junit
-      ? tables.junit : SARIFLog(version: EddyVersion.current, locate: pathInRepository).text(of: tables)
+    let log = SARIFLog(version: EddyVersion.current, quote: { $0.shellQuoted }, locate: pathInRepository)
+    let text = format == .junit ? tables.junit : log.text(of: tables)
     do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
       console.print("error: cannot write \(path): \(error)")
     }
@@ -96,6 +95,7 @@ struct ReportFlags: ParsableArguments {
   static func replaceEarlierReports(in arguments: [String], because error: String) {
     var table = CheckTable()
     table.title = ThisProgram.command(arguments)
+    table.arguments = arguments
     table.doubt = error
     let words = arguments.prefix { $0 != "--" }
     for (flag, format) in [("--junit", OutputFormat.junit), ("--sarif", .sarif)] {
@@ -112,12 +112,13 @@ struct ReportFlags: ParsableArguments {
   /// - Parameter failure: Why the run was aborted, and the node to blame; nil if it was not aborted.
   func write(
     _ results: Results?, failure: (reason: String, node: String?)? = nil, notes: [String] = [], seed: UInt64,
-    command: String, _ console: Console
+    command: String, arguments: [String], _ console: Console
   ) {
     guard !paths.isEmpty else { return }
     var table = CheckTable()
     table.add(CheckTally.all(of: results, failure: failure), seed: seed, command: command)
     table.title = command
+    table.arguments = arguments
     table.doubt = failure == nil ? results?.reason : nil
     table.warnings = (results?.warnings ?? []).map { "warning: \($0)" } + notes.map { "note: \($0)" }
     write([table], console)
@@ -128,7 +129,7 @@ struct ReportFlags: ParsableArguments {
     write(
       outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) }, notes: notes,
       seed: outcome.plan.options.seed,
-      command: outcome.plan.command, console)
+      command: outcome.plan.command, arguments: ["simulate"] + outcome.plan.neededArguments, console)
   }
 }
 

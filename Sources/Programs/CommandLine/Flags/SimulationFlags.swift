@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddySimulation
+import EddySweeps
 
 /// The flags of simulated runs only.
 struct SimulationFlags: ParsableArguments {

@@ -1,5 +1,6 @@
 import EddyReport
 import EddyRun
+import EddySweeps
 
 /// Grades a task whose runs each earn a share of the points.
 final class ChallengeGrader: TaskGrader {

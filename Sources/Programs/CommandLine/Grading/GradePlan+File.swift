@@ -1,6 +1,7 @@
 import EddyDigest
 import EddyHistory
 import EddyRaftLab
+import EddySweeps
 
 /// The fields of a plan's JSON file.
 extension GradePlan {

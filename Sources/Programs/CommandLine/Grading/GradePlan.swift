@@ -1,6 +1,7 @@
 import EddyDigest
 import EddyHistory
 import EddyRaftLab
+import EddySweeps
 import EddyWire
 
 /// What `eddy grade` runs with each submission, as a file says.

@@ -4,6 +4,7 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyStore
+import EddySweeps
 import EddyTiming
 
 /// A run of a submission that has ended, and what it has stored.
@@ -28,9 +29,12 @@ struct GradedRun {
   ///   - arguments: Those of `eddy`.
   ///   - ended: Not called if the job is canceled.
   static func job(_ arguments: [String], bounds: Job.Bounds, ended: @escaping (GradedRun) -> Void) -> Job {
-    var receipt: RunReceipt?
+    var receipt: (directory: String, command: String)?
     return Job(
-      arguments: arguments, bounds: bounds, reported: { receipt = RunReceipt($0) ?? receipt },
+      arguments: arguments, bounds: bounds,
+      reported: { message in
+        if case .stored(let directory, let command) = message { receipt = (directory, command) }
+      },
       ended: { end in
         var run = GradedRun(
           end: end, command: receipt?.command ?? end.finding?.command ?? ThisProgram.command(arguments))
@@ -60,7 +64,7 @@ struct GradedRun {
 
   /// What keeps a run from its points, but for limits; nil if nothing does. Its first line stands for it in JUnit's file.
   private static func problem(of run: Job.End, _ summary: RunSummary?) -> String? {
-    if let excess = run.excess {
+    if let excess = run.excess?.sentence {
       guard let finding = run.finding else { return excess }
       return
         """

@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyCheckers
 import EddyHistory
 import EddyReport
+import EddySweeps
 
 /// Runs the tasks of all submissions, several jobs at a time, and prints each result.
 struct GradingQueue {

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyRaftLab
 import EddyReport
 import EddyRun
+import EddySweeps
 
 /// Grades a step of the Raft lab. Its points require that all seeds pass. Only the seeds that cost points are stored.
 final class StepGrader: TaskGrader {
@@ -98,7 +99,7 @@ final class StepGrader: TaskGrader {
     }
     guard let problem = cause.problem else { return "Not run, because an earlier schedule failed." }
     guard let replay else {
-      return problem.end.excess ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
+      return problem.end.excess?.sentence ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
     }
     if let anomaly = replay.figures?.summary.anomalies.first, let explanation = anomaly.explanation {
       let causes = (replay.figures?.summary.likelyCauses ?? []).map { "Likely cause: \($0)" }

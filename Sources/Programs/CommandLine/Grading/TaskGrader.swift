@@ -1,4 +1,5 @@
 import EddyReport
+import EddySweeps
 
 /// Hands out the jobs of one task of a plan for one submission, and turns their results into points.
 protocol TaskGrader: AnyObject {

@@ -23,6 +23,8 @@ struct RunConclusion {
   let facts: JSONObject
   /// The command that repeats the run.
   let command: String
+  /// The words of that command after the program's name, for ``reports``.
+  var arguments: [String] = []
   /// Notes on the verdict, in sentences. Console and page show them before it.
   var notes: [String] = []
   /// Whether transactions are checked for Maelstrom's default because no consistency model was given.
@@ -75,7 +77,8 @@ struct RunConclusion {
     for line in nextSteps { console.report(line) }
     if !isQuiet { console.show("writing the HTML report") }
     files.write(results, of: recording, notes: notes, edn: writesEDN)
-    reports?.write(results, notes: notes, seed: run.options.seed, command: command, console)
+    reports?.write(
+      results, notes: notes, seed: run.options.seed, command: command, arguments: arguments, console)
     console.clear()
     // Whoever replays a failure elsewhere needs the same versions.
     if results.validity != .valid, let dependencies = reproducibility?.dependencies {
@@ -105,7 +108,8 @@ struct RunConclusion {
       console.report("depends on: \(dependencies)")
     }
     files.write(failure: reason, of: recording)
-    reports?.write(nil, failure: (reason, nil), seed: run.options.seed, command: command, console)
+    reports?.write(
+      nil, failure: (reason, nil), seed: run.options.seed, command: command, arguments: arguments, console)
     console.print(lastLine(files))
     if let reproducibility, !run.hasNotStarted { console.report("reproducible: \(reproducibility)") }
     return code

@@ -9,6 +9,7 @@ import EddyRunner
 import EddyServices
 import EddySimulation
 import EddyStore
+import EddySweeps
 import EddyTiming
 import EddyWire
 
@@ -140,7 +141,7 @@ struct SimulationSession {
     }
     defer {
       if logs.batch {
-        console.pass(RunReceipt(directory: directory.path, command: outcome.plan.command).json)
+        console.send(.stored(directory: directory.path, command: outcome.plan.command))
       }
       for line in replay?.conclusion(of: outcome, runner.target) ?? [] { console.report(line) }
     }

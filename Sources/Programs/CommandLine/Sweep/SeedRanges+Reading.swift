@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+import EddySweeps
 
 extension SeedRanges {
   private static let fileLimit = 1 << 20

@@ -5,6 +5,7 @@ import EddyReport
 import EddyRun
 import EddyRunner
 import EddySimulation
+import EddySweeps
 
 /// The side of a sweep that runs in a batch process, and prints a line of JSON for everything that it finds.
 extension SimulationSession {
@@ -23,13 +24,11 @@ extension SimulationSession {
         _ = try report(on: run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
       case .crashed(_, let reason):
         let replay = try planner.plan(seed: TrapGuard.shared.seed).command
-        console.pass(
-          SweepFinding(
-            seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay
-          )
-          .json)
+        let finding = SweepFinding(
+          seed: TrapGuard.shared.seed, kind: .failing, text: "eddy crashed: \(reason)", command: replay)
+        console.send(.finding(finding))
       }
-      console.pass(SeedSweep.receipt(for: TrapGuard.shared.seed))
+      console.send(.ran(TrapGuard.shared.seed))
       code = ExitCode(1)
       if TrapGuard.shared.seed == seeds.upperBound || flags.simulation.untilFailure { return code }
       next = TrapGuard.shared.seed + 1
@@ -44,9 +43,9 @@ extension SimulationSession {
         if try report(on: run(plan(of: seed, among: command.keptPlan))) { code = ExitCode(1) }
       } catch let error as ValidationError {
         // The flags may not fit the plan that this seed draws.
-        console.pass(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).").json)
+        console.send(.finding(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).")))
       }
-      console.pass(SeedSweep.receipt(for: seed))
+      console.send(.ran(seed))
       if code != .success, flags.simulation.untilFailure { break }
     }
     return code
@@ -78,19 +77,21 @@ extension SimulationSession {
 
   /// Prints the findings of a seed's run. Returns whether it fails.
   private func report(on outcome: SimulationOutcome) -> Bool {
-    func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "") {
-      console.pass(
-        SweepFinding(seed: outcome.plan.options.seed, kind: kind, text: text, command: command).json)
+    func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "", symptom: Symptom? = nil) {
+      console.send(
+        .finding(
+          SweepFinding(
+            seed: outcome.plan.options.seed, kind: kind, text: text, command: command, symptom: symptom)))
     }
     if !outcome.results.checks.isEmpty {
       let seed = outcome.plan.options.seed
       let checks = CheckTally.all(
         of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
       let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
-      console.pass(
-        SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks).json)
+      console.send(
+        .checks(SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks)))
     }
-    if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.pass(evidence.json) }
+    if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.send(.evidence(evidence)) }
     if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
     if let doubt = outcome.doubt {
       pass(outcome.results.isIncomplete ? .incomplete : .undecided, doubt, outcome.plan.command)
@@ -105,7 +106,7 @@ extension SimulationSession {
       : nil
     pass(
       .failing, (["\(symptom)"] + [disk].compactMap(\.self) + notes).joined(separator: "; "),
-      outcome.plan.command)
+      outcome.plan.command, symptom: symptom)
     return true
   }
 }

@@ -10,6 +10,7 @@ import EddyRunner
 import EddyServices
 import EddySimulation
 import EddyStore
+import EddySweeps
 
 /// A range of seeds: `--seeds`.
 extension SimulationSession {
@@ -26,21 +27,12 @@ extension SimulationSession {
     }
     let part = try part(of: seeds)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
-    let setup = runner.target.project.map { ["--awaits-setup", "\($0.test.awaitsSetup)"] } ?? []
-    let sweep = SeedSweep(
-      ThisProgram.arguments.prefix(1) + setup + ThisProgram.arguments.dropFirst(), seeds: part,
-      jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
-      isGuided: flags.simulation.search && hasPrograms, console: console, isQuiet: logs.quiet,
-      recorder: recorder)
-    sweep.endsAtFailure = flags.simulation.untilFailure
-    sweep.command = { try? plan(of: $0, among: $1).command }
-    try sweep.run()
+    let sweep = try runBatches(of: part, recorder)
     if let problem = recorder?.problem { console.print("warning: cannot write all findings: \(problem)") }
     var conclusion = sweep.conclusion(
       isWhole: part == seeds, areDrawn: flags.simulation.isDrawn, requiresSeen: command.coverage.requireSeen)
     conclusion.table.title = ThisProgram.command(ThisProgram.arguments)
-    conclusion.table.summary = sweep.summary
-    if let reason = sweep.abortReason { conclusion.table.doubt = reason }
+    conclusion.table.arguments = ThisProgram.arguments
     for note in conclusion.notes { console.print(note) }
     conclusion.table.warnings += warningsOnFindings
     for warning in conclusion.warnings + warningsOnFindings { console.report(warning) }
@@ -59,27 +51,57 @@ extension SimulationSession {
       throw ExitCode.notCarriedOut
     }
     if conclusion.verdict != .valid, let seed = sweep.first {
-      func plan(of seed: UInt64) throws -> SimulationPlan {
-        try self.plan(of: seed, among: sweep.guide?.plans(for: seed) ?? [])
-      }
-      var session = self
-      var reports: [UInt64: String] = [:]
-      defer { conclusion.table.reports = reports }
-      console.report("\nReplaying seed \(seed):\n")
-      session.didStore = { reports[seed] = Self.address(ofReportIn: $0) }
-      try session.repeatRun(plan(of: seed))
-      for other in seedsToStore(for: conclusion.table, besides: seed) {
-        if !logs.quiet { console.print("Storing seed \(other) for the sweep report.") }
-        session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
-        do { try session.storeQuietly(plan(of: other)) } catch {
-          console.print("warning: seed \(other) was not stored: \(error)")
-        }
-      }
+      try storeFailures(of: sweep, first: seed, linkingFrom: &conclusion.table)
     } else if let note = noteOnFailingRun {
       console.report(note)
     }
-    if conclusion.verdict == .valid, !sweep.isComplete { throw ExitCode.notCarriedOut }
-    throw ExitCode(conclusion.verdict)
+    throw ExitCode(ofSweep: conclusion.verdict, isComplete: sweep.isComplete)
+  }
+
+  /// Runs the seeds in other processes, and prints the findings as they come.
+  private func runBatches(of seeds: SeedRanges, _ recorder: SweepRecorder?) throws -> SeedSweep {
+    var arguments = Self.withoutSweep(ThisProgram.arguments)
+    if let project = runner.target.project {
+      arguments.insert(contentsOf: ["--awaits-setup", "\(project.test.awaitsSetup)"], at: 1)
+    }
+    let sweep = SeedSweep(
+      arguments, seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
+      isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
+    sweep.endsAtFailure = flags.simulation.untilFailure
+    sweep.command = { try? plan(of: $0, among: $1).command }
+    var progress = ProgressLine(console, isQuiet: logs.quiet)
+    sweep.changed = { sweep in
+      for finding in sweep.takeFindings() { console.report(finding.line) }
+      progress.update("sweeping: \(sweep.progress)")
+    }
+    defer {
+      console.clear()
+      for finding in sweep.takeFindings(isOver: true) { console.report(finding.line) }
+    }
+    do { try sweep.run() } catch let error as JobQueue.NotStarted { console.print("error: \(error)") }
+    return sweep
+  }
+
+  /// Replays the first failing seed, and stores a run for each other failure in the table.
+  private func storeFailures(of sweep: SeedSweep, first seed: UInt64, linkingFrom table: inout CheckTable)
+    throws
+  {
+    func plan(of seed: UInt64) throws -> SimulationPlan {
+      try self.plan(of: seed, among: sweep.plans(for: seed))
+    }
+    var session = self
+    var reports: [UInt64: String] = [:]
+    defer { table.reports = reports }
+    console.report("\nReplaying seed \(seed):\n")
+    session.didStore = { reports[seed] = Self.address(ofReportIn: $0) }
+    try session.repeatRun(plan(of: seed))
+    for other in seedsToStore(for: table, besides: seed) {
+      if !logs.quiet { console.print("Storing seed \(other) for the sweep report.") }
+      session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
+      do { try session.storeQuietly(plan(of: other)) } catch {
+        console.print("warning: seed \(other) was not stored: \(error)")
+      }
+    }
   }
 
   /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
@@ -164,10 +186,10 @@ extension SimulationSession {
     SweepRecorder?, warnings: [String]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
-    let arguments = SeedSweep.withoutSweep(ThisProgram.arguments, or: ["--store"])
+    let arguments = Self.withoutSweep(ThisProgram.arguments, or: ["--store"])
     let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
     let title = SweepFile.Title(
-      command: ThisProgram.command(arguments), seeds: seeds, part: part,
+      arguments: arguments, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: Fingerprint(of: runner.target, ignoring: outputs))
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
@@ -199,5 +221,30 @@ extension SimulationSession {
     return
       "note: \(given.joined(separator: " and ")) had no effect. A sweep replays only its first failing seed, "
       + "and no seed failed."
+  }
+
+  /// The arguments without the flags that say which seeds are run, how, and where reports go; those after `--` belong to the nodes.
+  ///
+  /// - Parameter others: More flags with a value to leave out.
+  private static func withoutSweep(_ arguments: [String], or others: [String] = []) -> [String] {
+    var result: [String] = []
+    var index = 0
+    while index < arguments.count {
+      let argument = arguments[index]
+      if argument == "--" { return result + arguments[index...] }
+      let isSweep = (["--seeds", "--jobs", "--part", "--findings"] + ReportFlags.names + others).contains {
+        argument == $0 || argument.hasPrefix($0 + "=")
+      }
+      if !isSweep, argument != CoverageFlags.name { result.append(argument) }
+      index += isSweep && !argument.contains("=") ? 2 : 1
+    }
+    return result
+  }
+}
+
+extension ExitCode {
+  /// A sweep that has not run all of its seeds cannot pass.
+  init(ofSweep verdict: Validity, isComplete: Bool) {
+    self = verdict == .valid && !isComplete ? ExitCode.notCarriedOut : ExitCode(verdict)
   }
 }

@@ -64,6 +64,8 @@ package struct CheckTable {
 
   /// The command of the sweep or of the run.
   package var title = ""
+  /// The words of that command after the program's name.
+  package var arguments: [String] = []
   /// The counts, such as `20 seeds, 3 failing`.
   package var summary = ""
   /// Why the verdict is unknown or the sweep is not complete; nil if neither is so.

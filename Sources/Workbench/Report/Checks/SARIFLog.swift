@@ -17,12 +17,17 @@ package struct SARIFLog {
   ]
 
   private let version: String
+  private let quote: (String) -> String
   private let locate: (String) -> String?
 
-  /// - Parameter locate: Returns the path of an existing file relative to the root of the repository, or its absolute path
-  ///   if it is outside. Returns nil if the host has no such file.
-  package init(version: String, locate: @escaping (String) -> String?) {
-    (self.version, self.locate) = (version, locate)
+  /// - Parameters:
+  ///   - quote: Quotes an argument for a shell. A category is a digest of quoted arguments.
+  ///   - locate: Returns the path of an existing file relative to the root of the repository, or its absolute path if it is
+  ///     outside. Returns nil if the host has no such file.
+  package init(version: String, quote: @escaping (String) -> String, locate: @escaping (String) -> String?) {
+    self.version = version
+    self.quote = quote
+    self.locate = locate
   }
 
   package func text(of tables: [CheckTable]) -> String {
@@ -30,7 +35,7 @@ package struct SARIFLog {
     let groups = tables.prefix(Self.runLimit - 1).map { [$0] } + (shared.isEmpty ? [] : [Array(shared)])
     var uses: [String: Int] = [:]
     let runs = groups.map { tables -> JSONValue in
-      let category = Self.category(of: tables[0].title)
+      let category = self.category(of: tables[0].arguments)
       uses[category, default: 0] += 1
       return run(of: tables, category: category + (uses[category] == 1 ? "" : "-\(uses[category] ?? 0)"))
     }
@@ -41,14 +46,12 @@ package struct SARIFLog {
   }
 
   /// The same for all sweeps of one test, so that GitHub closes an alert when a later sweep passes.
-  private static func category(of command: String) -> String {
-    // `eddy summary` appends Eddy's version to the command.
-    let words = (command.split(separator: " (eddy ").first ?? "").split(separator: " ").map(String.init)
-    let kept = words.indices.dropFirst().filter { index in
-      !incidentalFlags.contains(String(words[index].prefix { $0 != "=" }))
-        && !incidentalFlags.contains(words[index - 1])
+  private func category(of words: [String]) -> String {
+    let kept = words.indices.filter { index in
+      !Self.incidentalFlags.contains(String(words[index].prefix { $0 != "=" }))
+        && (index == 0 || !Self.incidentalFlags.contains(words[index - 1]))
     }
-    return "eddy/" + digest(of: kept.map { words[$0] }.joined(separator: " "))
+    return "eddy/" + Self.digest(of: kept.map { quote(words[$0]) }.joined(separator: " "))
   }
 
   private static func digest(of text: String) -> String {
@@ -116,7 +119,7 @@ package struct SARIFLog {
 
   /// The file that a command tests: its Compose file, its program or its history.
   private func subject(of table: CheckTable) -> String {
-    let words = table.title.split(separator: " ").dropFirst(2).map { String($0.filter { $0 != "'" }) }
+    let words = table.arguments.dropFirst()
     let programs = zip(words, words.dropFirst()).filter { $0.0 == "--bin" }.map(\.1)
     let start = words.first.flatMap { $0.hasPrefix("-") ? nil : $0 }
     let inDirectory = [

@@ -7,6 +7,7 @@ import EddyProcessCluster
 import EddyRaftLab
 import EddyRun
 import EddyRunner
+import EddySweeps
 
 /// `eddy challenge raft-3`: runs steps of the Raft lab, and prints their verdicts.
 struct RaftChallenge {

@@ -1,35 +1,19 @@
-import EddyCheckers
-import EddyHistory
-import EddyWire
+package import EddyHistory
+import EddyVerdicts
 
 /// The evidence, the warnings and the notes of a seed's run: a line of a batch, and of `--findings`.
-struct SeedEvidence {
+package struct SeedEvidence {
   var seed: UInt64
   /// Only the items that a sweep needs, and all warnings of the run.
   var evidence: Evidence
   var notes: [String]
 
-  var isEmpty: Bool { evidence.isEmpty && notes.isEmpty }
+  package var isEmpty: Bool { evidence.isEmpty && notes.isEmpty }
 
-  var json: String {
-    var writer = JSONWriter()
-    writer.object {
-      $0.field("seed") { $0.encoded("\(seed)") }
-      $0.field("evidence") { $0.value(JSONValue.object(evidence.json)) }
-      if !notes.isEmpty { $0.field("notes", notes) }
-    }
-    return String(decoding: writer.bytes, as: UTF8.self)
-  }
-}
-
-extension SeedEvidence {
-  /// Reads what ``json`` has written; nil for anything else.
-  init?(_ fields: JSONFields) {
-    guard let seed = fields.number("seed"), let evidence = fields.value("evidence").flatMap(Evidence.init)
-    else {
-      return nil
-    }
-    self.init(seed: seed, evidence: evidence, notes: fields.value("notes")?.strings ?? [])
+  package init(seed: UInt64, evidence: Evidence, notes: [String]) {
+    self.seed = seed
+    self.evidence = evidence
+    self.notes = notes
   }
 }
 

@@ -1,11 +1,11 @@
-import EddyEventLoop
+package import EddyEventLoop
 import EddyProcess
 
 /// Runs this program as child processes, several at a time, and passes on what they report.
-final class JobQueue {
-  struct NotStarted: Error, CustomStringConvertible {
+package final class JobQueue {
+  package struct NotStarted: Error, CustomStringConvertible {
     let reason: Errno
-    var description: String { "cannot start a run: \(reason)" }
+    package var description: String { "cannot start a run: \(reason)" }
   }
 
   private let loop: EventLoop
@@ -18,14 +18,14 @@ final class JobQueue {
 
   /// - Parameter next: The job for a free slot, from 0 to `atOnce - 1`; nil if there is none. It is asked again whenever a
   ///   job ends.
-  init(atOnce: Int, next: @escaping (_ slot: Int) -> Job?) throws(Errno) {
+  package init(atOnce: Int, next: @escaping (_ slot: Int) -> Job?) throws(Errno) {
     loop = try EventLoop()
     running = Array(repeating: nil, count: atOnce)
     self.next = next
   }
 
   /// Runs all jobs. Returns the signal that interrupted them; nil if none did. No process is left.
-  func run() throws -> Signal? {
+  package func run() throws -> Signal? {
     signals = try loop.onSignals([.interrupt, .terminate, .hangUp]) { [unowned self] in
       interruption = $0
       stopAll()

@@ -2,20 +2,21 @@ import EddyEventLoop
 import EddyProcess
 import EddyRunner
 import EddyVirtualDisk
-import EddyWire
 
 /// The files that the nodes of a job have written. Other jobs share the disk, so its free space says nothing about one job.
-struct JobFiles {
+package struct JobFiles {
   private struct Identity: Hashable {
     let device, inode: UInt64
     init(_ file: FileStatus) { (device, inode) = (file.device, file.inode) }
   }
 
   /// The inodes of the files that nodes have created outside of their directories, by path.
-  final class Created {
+  package final class Created {
     fileprivate var inodes: [String: UInt64] = [:]
     /// The paths at which no file existed before a node created it, with their latest inodes. Running jobs count too.
     fileprivate var newPaths: [String: UInt64] = [:]
+
+    package init() {}
   }
 
   /// What an empty file counts, in bytes: a disk can run out of inodes too.
@@ -31,25 +32,21 @@ struct JobFiles {
 
   init(_ earlier: Created) { self.earlier = earlier }
 
-  /// Makes this process, which is a job, print the lines that ``take(_:)`` reads.
-  static func startReporting(to console: Console) {
+  /// Makes this process, which is a job, report the files that its nodes create.
+  package static func startReporting(to send: @escaping (JobMessage) -> Void) {
     NewFiles.observer = { name in
       guard !name.path.hasPrefix(Runner.dataDirectoryPrefix) else { return }
-      let origin = name.origin.map { ",\"origin\":\(RawJSON(string: $0))" } ?? ""
-      console.pass(
-        "{\"created\":\(RawJSON(string: name.path)),\"inode\":\(name.inode),\"replaces\":\(name.isReplacement)\(origin)}"
-      )
+      send(
+        .created(path: name.path, inode: name.inode, isReplacement: name.isReplacement, origin: name.origin))
     }
   }
 
-  /// Returns whether the line reports a new or renamed file.
-  func take(_ fields: JSONFields) -> Bool {
-    guard let path = fields.text("created"), let inode = fields.number("inode") else { return false }
+  /// Records a new or renamed file.
+  func add(_ path: String, inode: UInt64, isReplacement: Bool, origin: String?) {
     // A file of the user stays the user's under another name.
-    if let origin = fields.text("origin"), earlier.newPaths[origin] != inode { return true }
+    if let origin, earlier.newPaths[origin] != inode { return }
     created.inodes[path] = inode
-    if fields.value("replaces") != true || earlier.newPaths[path] != nil { earlier.newPaths[path] = inode }
-    return true
+    if !isReplacement || earlier.newPaths[path] != nil { earlier.newPaths[path] = inode }
   }
 
   /// The created files that still exist. A file that has replaced a file of the user is the user's.
@@ -80,7 +77,7 @@ struct JobFiles {
   }
 
   /// The bytes that a file occupies, or a directory with its content.
-  static func size(ofTree path: String) -> Int {
+  package static func size(ofTree path: String) -> Int {
     var sizes: [Identity: Int] = [:]
     addTree(path, to: &sizes)
     return sizes.values.reduce(0, +)

@@ -1,16 +1,14 @@
-import EddyCheckers
-import EddyEventLoop
+package import EddyEventLoop
 import EddyProcess
 import EddyReport
-import EddyWire
 
-/// Runs a range of seeds in batches, and prints what they find. Each batch is a process of its own; `jobs` of them run
+/// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
 ///
 /// A batch is this program with its own `--seeds` and `--batch`. It prints a ``SweepFinding`` for each failing seed, and
 /// for each whose run is in doubt, and after each seed that it has run it. If its process ends early, the seed that it
 /// was at counts as a failure too, and another process goes on behind that seed.
-final class SeedSweep {
+package final class SeedSweep {
   /// The seeds of a batch, and those of them that are left for a process.
   private typealias Rest = (batch: ClosedRange<UInt64>, seeds: ClosedRange<UInt64>)
 
@@ -27,7 +25,6 @@ final class SeedSweep {
   private var rests: [Rest] = []
   private let recorder: SweepRecorder?
   private let jobs: Int
-  private let console: Console
   /// Whether each job and its programs keep to one processor.
   private let isPinned: Bool
   /// The CPU of each job. Empty if the jobs choose their own: a single job takes whichever CPU is free when a run starts.
@@ -35,43 +32,42 @@ final class SeedSweep {
   private var finished = 0
   /// The seeds that running batches have finished. They count only for the progress line until their batch ends.
   private var finishedInBatches = 0
-  private var progress: ProgressLine
   /// With ``endsAtFailure``, the failing seed at which each batch stops.
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
-  private var findings: SweepFindings
-  private var checks = SweepChecks()
+  private var findings: FindingQueue
+  private var tally = SweepTally()
   /// Nil unless the guidance of programs chooses plans.
-  private(set) var guide: SweepGuide?
+  private var guide: SweepGuide?
   /// The signal that interrupted the sweep; nil if none did.
-  private(set) var interruption: Signal?
+  package private(set) var interruption: Signal?
 
   /// Why a batch could not run its seeds, for a reason that is not theirs; nil if all could.
-  private(set) var abortReason: String?
+  package var abortReason: String? { tally.abortReason }
 
   /// Whether no more seeds are begun once one has failed.
-  var endsAtFailure = false
+  package var endsAtFailure = false
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
-  var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
+  package var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
+  /// Called when the sweep has progressed, or may have findings to take.
+  package var changed: (SeedSweep) -> Void = { _ in }
 
   /// - Parameters:
-  ///   - arguments: The arguments of this program.
+  ///   - arguments: The command and flags of each batch, without the seeds.
   ///   - isPinned: Whether each job keeps to one processor, as it does with programs.
   ///   - isGuided: Whether later seeds take the plans that hold records.
   ///   - recorder: Writes the findings to a file, and knows those of an earlier sweep that was interrupted.
-  init(
+  package init(
     _ arguments: [String], seeds: SeedRanges, jobs: Int, isPinned: Bool, isGuided: Bool = false,
-    console: Console, isQuiet: Bool = false,
     recorder: SweepRecorder? = nil
   ) {
     let jobs = min(jobs, seeds.count)
-    self.arguments = Self.withoutSweep(arguments)
+    precondition(jobs > 0, "a sweep needs a job and a seed")
+    self.arguments = arguments
     self.seeds = seeds
     self.isPinned = isPinned
     processors = isPinned && jobs > 1 ? System.allowedProcessors : []
     self.jobs = jobs
-    self.console = console
-    progress = ProgressLine(console, isQuiet: isQuiet)
-    findings = SweepFindings(from: seeds.bounds.lowerBound)
+    findings = FindingQueue(from: seeds.bounds.lowerBound)
     for gap in seeds.missing(from: seeds.bounds).ranges { findings.end(gap) }
     self.recorder = recorder
     // Listed seeds must each run as they do alone.
@@ -82,64 +78,74 @@ final class SeedSweep {
     for finding in recorder?.earlier?.findings ?? [] {
       if let range = done.ranges.first(where: { $0.contains(finding.seed) }) {
         findings.add(finding, of: range)
-        checks.add(finding)
+        tally.add(.finding(finding))
       }
     }
-    for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) { take(run) }
-    for run in recorder?.earlier?.evidence ?? [] where done.contains(run.seed) { checks.add(run) }
+    for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
+      tally.add(.checks(run))
+      guide?.add(run)
+    }
+    for run in recorder?.earlier?.evidence ?? [] where done.contains(run.seed) { tally.add(.evidence(run)) }
     for range in done.ranges { findings.end(range) }
   }
 
   /// Whether every seed was run.
-  var isComplete: Bool { finished == seeds.count }
+  package var isComplete: Bool { finished == seeds.count }
 
   /// - Parameters:
   ///   - isWhole: Whether the seeds are not a part of a larger sweep.
   ///   - areDrawn: Whether each seed has a plan of its own.
-  func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool) -> SweepConclusion {
-    SweepConclusion(
-      findings.counts, checks,
+  package func conclusion(isWhole: Bool, areDrawn: Bool, requiresSeen: Bool) -> SweepConclusion {
+    var conclusion = SweepConclusion(
+      tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
         requiresSeen: requiresSeen))
+    conclusion.table.summary = summary
+    return conclusion
   }
 
   /// The seed to look at first; nil if there is none.
-  var first: UInt64? { findings.first }
+  package var first: UInt64? { tally.firstSeed }
+
+  /// The plans that a seed may take; see ``SweepGuide``.
+  package func plans(for seed: UInt64) -> [UInt64] { guide?.plans(for: seed) ?? [] }
 
   /// The figures of the sweep, such as `50 seeds, 19 failing`, or `20 of 50 seeds, 3 failing` if it is not complete.
-  var summary: String {
+  package var summary: String {
     let count = isComplete ? "" : "\(finished) of "
     let noun = seeds.count == 1 ? "seed" : "seeds"
     let left = seeds.count - finished
     // Parallel jobs, and a sweep that was resumed, can find more than one failure.
-    let stop = findings.counts.failing == 1 ? "stopped at the first failure; " : "stopped after a failure; "
+    let stop = tally.failing == 1 ? "stopped at the first failure; " : "stopped after a failure; "
     let cause = endsAtFailure && interruption == nil && abortReason == nil ? stop : ""
     let rest = isComplete ? "" : " (\(cause)\(left) \(left == 1 ? "seed was" : "seeds were") not run)"
-    return "\(count)\(seeds.count) \(noun), \(findings.counts.summary)\(rest)"
+    return "\(count)\(seeds.count) \(noun), \(tally.summary)\(rest)"
   }
 
-  /// Runs all batches, or until a signal interrupts them. Prints the findings as they come. No process is left.
-  func run() throws {
-    showProgress()
-    defer {
-      console.clear()
-      for finding in findings.take() + findings.takeRest() { console.report(finding.line) }
-    }
-    do {
-      if guide == nil { try run((seeds.bounds, [])) }
-      while interruption == nil, let round = guide?.nextRound() { try run(round) }
-    } catch let error as JobQueue.NotStarted {
-      console.print("error: \(error)")
-    }
+  /// Such as `20/50 seeds done, 3 failing`.
+  package var progress: String {
+    "\(finished + finishedInBatches)/\(seeds.count) seeds done, \(tally.summary)"
+  }
+
+  /// Takes the findings that may be shown now, in the order of the seeds.
+  ///
+  /// - Parameter isOver: Whether no more batches run, so that no finding has to wait.
+  package func takeFindings(isOver: Bool = false) -> [SweepFinding] {
+    let ready = findings.take()
+    return isOver ? ready + findings.takeRest() : ready
+  }
+
+  /// Runs all batches, or until a signal interrupts them. No process is left.
+  package func run() throws {
+    changed(self)
+    if guide == nil { try run((seeds.bounds, [])) }
+    while interruption == nil, let round = guide?.nextRound() { try run(round) }
   }
 
   private func run(_ round: SweepGuide.Round) throws {
     interruption = try JobQueue(atOnce: jobs) { self.nextBatch(of: round, in: $0) }.run()
   }
-
-  /// The line with which a batch says that it has run a seed, and printed its findings.
-  static func receipt(for seed: UInt64) -> String { "{\"ran\":\(seed)}" }
 
   /// Removes and returns the seeds of a round for the next process; nil if none is left.
   private func takeSeeds(of round: ClosedRange<UInt64>) -> Rest? {
@@ -152,7 +158,8 @@ final class SeedSweep {
     return waiting.takeFirst(min(size - 1, round.upperBound - first) + 1).map { Rest($0, $0) }
   }
 
-  private func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
+  /// The job for a slot of a ``JobQueue``; nil if all seeds of the round have started.
+  func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
     guard let rest = takeSeeds(of: round.seeds) else { return nil }
     let pin = processors.isEmpty ? [] : ["--processor", "\(processors[slot % processors.count])"]
     let plans = round.plans.map { "--kept-plan=\($0)" }
@@ -160,96 +167,58 @@ final class SeedSweep {
     return Job(
       arguments: [arguments[0], "--seeds", "\(rest.seeds.lowerBound)..\(rest.seeds.upperBound)"] + pin + plans
         + arguments.dropFirst(),
-      reported: { fields in
-        if let seed = fields.number("ran"), rest.seeds.contains(seed) {
+      reported: { message in
+        if case .ran(let seed) = message, rest.seeds.contains(seed) {
           self.finishedInBatches += 1
           last = seed
-          self.showProgress()
         }
-        if let finding = SweepFinding(fields) { self.take(finding, of: rest.batch) }
-        if let run = SeedChecks(fields) {
-          self.take(run)
-          self.recorder?.append(run)
-        }
-        if let run = SeedEvidence(fields) {
-          self.checks.add(run)
-          self.recorder?.append(run)
-        }
-        if let reason = fields.text("aborted") { self.abort(because: reason) }
+        self.take(message, of: rest.batch)
       },
       ended: { self.end(rest, after: last, $0) })
   }
 
-  /// The line with which a batch says that no seed can be run on this machine.
-  static func abortion(because reason: String) -> String { "{\"aborted\":\(RawJSON(string: reason))}" }
-
-  private func abort(because reason: String) {
-    abortReason = abortReason ?? reason
-    waiting = SeedRanges()
-    rests = []
-  }
-
-  private func take(_ run: SeedChecks) {
-    checks.add(run)
-    guide?.add(run)
-  }
-
-  private func take(_ finding: SweepFinding, of batch: ClosedRange<UInt64>) {
-    findings.add(finding, of: batch)
-    checks.add(finding)
-    if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
-    if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
-    recorder?.append(finding)
-    showProgress()
+  private func take(_ message: JobMessage, of batch: ClosedRange<UInt64>) {
+    tally.add(message)
+    switch message {
+    case .finding(let finding):
+      findings.add(finding, of: batch)
+      if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
+      if endsAtFailure, finding.kind == .failing || finding.kind == .ended { waiting = SeedRanges() }
+      recorder?.append(message)
+    case .checks(let run):
+      guide?.add(run)
+      recorder?.append(message)
+    case .evidence: recorder?.append(message)
+    case .aborted:
+      waiting = SeedRanges()
+      rests = []
+    case .ran, .done, .stage, .stored, .created: break
+    }
+    changed(self)
   }
 
   /// Takes the end of a process. Its exit code does not say whether it has run all seeds: a node's code may call `exit`.
   ///
   /// - Parameter last: The last seed that it has run; nil if none.
   private func end(_ rest: Rest, after last: UInt64?, _ end: Job.End) {
-    defer { showProgress() }
+    defer { changed(self) }
     let count = last.map { (rest.seeds.lowerBound...$0).count } ?? 0
     finished += count
     finishedInBatches -= count
     if let last, last == rest.seeds.upperBound || endsAtFailure && last == firstFailure[rest.batch] {
       // A resumed sweep retries a seed whose process has ended.
-      if rest.seeds == rest.batch { recorder?.append(done: rest.batch.lowerBound...last) }
+      if rest.seeds == rest.batch { recorder?.append(.done(rest.batch.lowerBound...last)) }
     } else if !end.wasStopped, abortReason == nil {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
-      let replay = command(seed, guide?.plans(for: seed) ?? [])
+      let replay = command(seed, plans(for: seed))
       let text = ["seed \(seed)", "its process exited early (\(end.exit))", replay].compactMap(\.self)
-      take(SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": ")), of: rest.batch)
+      take(
+        .finding(SweepFinding(seed: seed, kind: .ended, text: text.joined(separator: ": "))), of: rest.batch)
       finished += 1
       if seed < rest.seeds.upperBound, !endsAtFailure {
         return rests.append((rest.batch, (seed + 1)...rest.seeds.upperBound))
       }
     }
     findings.end(rest.batch)
-  }
-
-  /// Prints the findings that may be shown, and how far the sweep is.
-  private func showProgress() {
-    for finding in findings.take() { console.report(finding.line) }
-    let counts = findings.counts.summary
-    let done = finished + finishedInBatches
-    progress.update("sweeping: \(done)/\(seeds.count) seeds done, \(counts)")
-  }
-
-  /// The arguments without the flags that say which seeds are run, how, and where reports go; those after `--` belong to the nodes.
-  ///
-  /// - Parameter others: More flags with a value to leave out.
-  static func withoutSweep(_ arguments: [String], or others: [String] = []) -> [String] {
-    var result: [String] = []
-    var index = 0
-    while index < arguments.count {
-      let argument = arguments[index]
-      if argument == "--" { return result + arguments[index...] }
-      let isSweep = (["--seeds", "--jobs", "--part", "--findings"] + ReportFlags.names + others).contains {
-        argument == $0 || argument.hasPrefix($0 + "=")
-      }
-      if !isSweep, argument != CoverageFlags.name { result.append(argument) }
-      index += isSweep && !argument.contains("=") ? 2 : 1
-    }
-    return result
   }
 }

@@ -1,10 +1,10 @@
 import EddyHistory
 
 /// Seeds that were run, or are to be run: ranges in ascending order that neither meet nor overlap.
-struct SeedRanges: Equatable {
-  private(set) var ranges: [ClosedRange<UInt64>] = []
+package struct SeedRanges: Equatable, Sendable {
+  package private(set) var ranges: [ClosedRange<UInt64>] = []
 
-  init(_ ranges: some Sequence<ClosedRange<UInt64>> = []) {
+  package init(_ ranges: some Sequence<ClosedRange<UInt64>> = []) {
     for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
       if let last = self.ranges.last,
         range.lowerBound <= last.upperBound || range.lowerBound == last.upperBound + 1
@@ -17,7 +17,7 @@ struct SeedRanges: Equatable {
   }
 
   /// The number of seeds, or the largest number that there is.
-  var count: Int {
+  package var count: Int {
     ranges.reduce(0) { total, range in
       let (sum, isTooLarge) = total.addingReportingOverflow(
         Int(clamping: range.upperBound - range.lowerBound))
@@ -26,7 +26,7 @@ struct SeedRanges: Equatable {
   }
 
   /// From the first seed to the last. There must be a seed.
-  var bounds: ClosedRange<UInt64> { ranges[0].lowerBound...ranges[ranges.count - 1].upperBound }
+  package var bounds: ClosedRange<UInt64> { ranges[0].lowerBound...ranges[ranges.count - 1].upperBound }
 
   /// The only range; nil if there are gaps.
   var contiguous: ClosedRange<UInt64>? { ranges.count == 1 ? ranges[0] : nil }
@@ -65,12 +65,12 @@ struct SeedRanges: Equatable {
 }
 
 /// A part of a sweep, such as 2/8: the second of eight parts of about the same length.
-struct SweepPart: Equatable {
-  let number: Int
-  let count: Int
+package struct SweepPart: Equatable, Sendable {
+  package let number: Int
+  package let count: Int
 
   /// Nil unless the text is a part.
-  init?(_ text: String) {
+  package init?(_ text: String) {
     let numbers = text.split(separator: "/", omittingEmptySubsequences: false).map { Int($0) }
     guard numbers.count == 2, let number = numbers[0], let count = numbers[1], number >= 1, number <= count
     else {
@@ -80,7 +80,7 @@ struct SweepPart: Equatable {
   }
 
   /// The seeds of this part; nil if there are fewer seeds than parts, and none for this one.
-  func seeds(of all: SeedRanges) -> SeedRanges? {
+  package func seeds(of all: SeedRanges) -> SeedRanges? {
     let (size, rest) = all.count.quotientAndRemainder(dividingBy: count)
     var skipped = (number - 1) * size + min(number - 1, rest)
     var left = size + (number <= rest ? 1 : 0)

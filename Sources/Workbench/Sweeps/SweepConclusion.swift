@@ -1,9 +1,9 @@
-import EddyCheckers
 import EddyHistory
-import EddyReport
+package import EddyReport
+package import EddyVerdicts
 
 /// The verdict on a sweep, with its table and its warnings: for `eddy simulate --seeds` and for `eddy summary`.
-struct SweepConclusion {
+package struct SweepConclusion {
   struct Scope {
     /// The number of seeds that were run.
     var seedCount: Int
@@ -19,25 +19,25 @@ struct SweepConclusion {
   /// The number of warnings and of notes that the console shows.
   private static let lineLimit = (warnings: 30, notes: 8)
 
-  let verdict: Validity
-  var table: CheckTable
+  package let verdict: Validity
+  package var table: CheckTable
   /// Why the sweep is unknown, if gaps in its evidence are the reason.
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
 
-  init(_ counts: SweepCounts, _ checks: SweepChecks, _ scope: Scope) {
-    let missing = checks.evidence.gaps(
+  init(_ tally: SweepTally, _ scope: Scope) {
+    let missing = tally.evidence.gaps(
       isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen)
-    let ofSeeds = counts.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
+    let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
     let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
     let more = missing.count > 3 ? ["… and \((missing.count - 3).counted("more reason"))."] : []
     gaps =
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
-    lines = checks.evidence.lines
+    lines = tally.evidence.lines
     seedCount = scope.seedCount
-    table = checks.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
-    table.doubt = gaps ?? table.doubt
+    table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
+    table.doubt = tally.abortReason ?? gaps ?? table.doubt
     table.requiresSeen = scope.requiresSeen && scope.isComplete
     self.verdict = table.missesRequired ? .invalid : verdict
     table.warnings = lines.map(text)
@@ -57,13 +57,13 @@ struct SweepConclusion {
   }
 
   /// The warnings for the console, each once.
-  var warnings: [String] {
+  package var warnings: [String] {
     shown(lines.filter(\.isWarning), limit: Self.lineLimit.warnings, noun: "more warning")
       + table.warnings.filter { $0 == Self.unusedRequirement }
   }
 
   /// The notes for the console, each once.
-  var notes: [String] {
+  package var notes: [String] {
     shown(lines.filter { !$0.isWarning }, limit: Self.lineLimit.notes, noun: "more note")
   }
 
@@ -73,5 +73,5 @@ struct SweepConclusion {
   }
 
   /// The last line, if gaps make the verdict unknown.
-  var lastLine: String? { verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil }
+  package var lastLine: String? { verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil }
 }

@@ -1,12 +1,12 @@
-import EddyCheckers
 import EddyHistory
+import EddyVerdicts
 import EddyWire
 
 /// Keeps the plans that hold the records of the programs' guidance, for `--search`.
 ///
 /// Seeds run in rounds. Half of the seeds of a round take the plan of an earlier run that holds a record, with their own
 /// seed. A round depends only on the rounds before it, so the number of jobs and interruptions change nothing.
-struct SweepGuide {
+package struct SweepGuide {
   /// Seeds, and those from which the plans that they may take are drawn.
   typealias Round = (seeds: ClosedRange<UInt64>, plans: [UInt64])
 
@@ -21,7 +21,7 @@ struct SweepGuide {
   init(seeds: ClosedRange<UInt64>) { self.seeds = seeds }
 
   /// The seed from which the plan of a seed is drawn.
-  static func planSeed(of seed: UInt64, among plans: [UInt64]) -> UInt64 {
+  package static func planSeed(of seed: UInt64, among plans: [UInt64]) -> UInt64 {
     var random = SeededGenerator(seed: seed ^ 0x601D_A2CE)
     return random.chance(0.5) ? random.pick(plans) ?? seed : seed
   }

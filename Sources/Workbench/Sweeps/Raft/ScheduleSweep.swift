@@ -1,33 +1,34 @@
-import EddyCheckers
 import EddyHistory
 import EddyProcess
-import EddyRaftLab
+package import EddyRaftLab
+import EddySimulation
+package import EddyVerdicts
 
 /// The seeds of one schedule, each in a separate job, with the verdict that `eddy simulate --seeds` gives them.
 ///
 /// The result does not depend on the order in which the jobs end.
-final class ScheduleSweep {
+package final class ScheduleSweep {
   /// A seed that is not valid.
-  struct Problem {
-    var finding: SweepFinding
-    var end: Job.End
+  package struct Problem {
+    package var finding: SweepFinding
+    package var end: Job.End
 
     /// The names of a failure's anomalies, without the notes that follow them.
-    var symptom: Substring { finding.text.prefix { $0 != ";" } }
+    package var symptom: String { finding.symptom?.description ?? finding.text }
 
     /// Whether the node was only too slow or too wasteful.
     var isMissedLimit: Bool {
-      finding.kind == .failing
-        && symptom.split(separator: ", ").allSatisfy { RaftLimit(rawValue: String($0)) != nil }
+      guard case .anomalies(let names)? = finding.symptom else { return false }
+      return names.allSatisfy { RaftLimit(rawValue: $0) != nil }
     }
   }
 
   /// The number of spare seeds that a schedule gets, unless the user has chosen its seeds.
-  static let spareSeedCount = 20
+  package static let spareSeedCount = 20
 
-  let schedule: RaftSchedule
+  package let schedule: RaftSchedule
   /// Whether a missed limit costs only separate points. Later seeds then still run, because they may break a safety rule.
-  let isSeparate: Bool
+  package let isSeparate: Bool
   private var seeds: [UInt64]
   /// Added one at a time while a required situation has not occurred, so that a correct node does not fail by chance.
   private var spareSeeds: ArraySlice<UInt64>
@@ -40,16 +41,15 @@ final class ScheduleSweep {
   private var stopIndex: Int?
   /// By the index of the seed.
   private var problemsByIndex: [Int: Problem] = [:]
-  private var checks = SweepChecks()
-  private var isReproducible = true
+  private var tally = SweepTally()
   /// Why no seed can run on this machine; nil if seeds can run.
-  private(set) var abortReason: String?
+  package var abortReason: String? { tally.abortReason }
   /// The total time of the jobs.
-  private(set) var duration = Duration.zero
+  package private(set) var duration = Duration.zero
   /// Whether an earlier schedule has failed, so that this schedule has no result.
-  var isSkipped = false
+  package var isSkipped = false
 
-  init(
+  package init(
     _ schedule: RaftSchedule, seeds: [UInt64], spareSeeds: [UInt64], arguments: [String],
     isSeparate: Bool = false
   ) {
@@ -59,13 +59,13 @@ final class ScheduleSweep {
 
   // MARK: Running
 
-  var hasStopped: Bool { stopIndex != nil }
+  package var hasStopped: Bool { stopIndex != nil }
   var isOver: Bool { !needs(startedCount) && !running.contains(where: needs) }
 
   private func needs(_ index: Int) -> Bool { !isSkipped && index <= stopIndex ?? seeds.count - 1 }
 
   /// The arguments of `eddy` that run one seed and store the run.
-  func command(for seed: UInt64, flags: [String] = []) -> [String] {
+  package func command(for seed: UInt64, flags: [String] = []) -> [String] {
     ["simulate", "--seed", "\(seed)"] + flags + arguments
   }
 
@@ -75,12 +75,13 @@ final class ScheduleSweep {
     let (index, seed) = (startedCount, seeds[startedCount])
     startedCount += 1
     running.insert(index)
-    var reports: [JSONFields] = []
+    var reports: [JobMessage] = []
     return Job(
       arguments: ["simulate", "--seeds", "\(seed)..\(seed)"] + flags + arguments, bounds: bounds,
       isNeeded: { self.needs(index) }, reported: { reports.append($0) },
       ended: { end in
         guard !end.wasCanceled else { return }
+        assert(self.running.contains(index), "a job ends once")
         self.running.remove(index)
         self.take(reports, end, at: index)
         self.addSpareSeedIfNeeded()
@@ -88,18 +89,24 @@ final class ScheduleSweep {
       })
   }
 
-  private func take(_ reports: [JSONFields], _ end: Job.End, at index: Int) {
+  private func take(_ reports: [JobMessage], _ end: Job.End, at index: Int) {
     duration += end.duration
-    for evidence in reports.compactMap({ SeedEvidence($0) }) { checks.add(evidence) }
-    let findings = reports.compactMap { SweepFinding($0) }
-    if findings.contains(where: { $0.kind == .doubtful }) { isReproducible = false }
-    var finding = findings.last { $0.kind != .doubtful }
-    if end.excess != nil || !reports.contains(where: { $0.number("ran") != nil }) {
-      abortReason = abortReason ?? reports.compactMap { $0.text("aborted") }.first
+    // Only one finding of a seed counts for the verdict.
+    var finding: SweepFinding?
+    var hasRun = false
+    for message in reports {
+      switch message {
+      case .finding(let found) where found.kind != .doubtful: finding = found
+      case .ran: hasRun = true
+      default: tally.add(message)
+      }
+    }
+    if end.excess != nil || !hasRun {
       let text = end.excess == nil ? "its process exited early (\(end.exit))" : "exceeded a resource limit"
       finding = SweepFinding(seed: seeds[index], kind: .ended, text: text)
     }
     guard let finding else { return }
+    tally.add(.finding(finding))
     let problem = Problem(finding: finding, end: end)
     problemsByIndex[index] = problem
     if finding.kind.isUnknown || isSeparate && problem.isMissedLimit { return }
@@ -117,15 +124,15 @@ final class ScheduleSweep {
 
   private var conclusion: SweepConclusion {
     SweepConclusion(
-      SweepCounts(problems.map(\.finding)), checks,
+      tally,
       .init(seedCount: seeds.count, isComplete: true, isWhole: true, areDrawn: false, requiresSeen: false))
   }
 
   /// Nil if the schedule was skipped.
-  var verdict: Validity? { isSkipped ? nil : conclusion.verdict }
+  package var verdict: Validity? { isSkipped ? nil : conclusion.verdict }
 
   /// The seed to look at first; nil if the schedule has passed or was skipped.
-  var problem: Problem? {
+  package var problem: Problem? {
     guard let verdict, verdict != .valid else { return nil }
     if let stopIndex { return problemsByIndex[stopIndex] }
     let problems = problems
@@ -134,19 +141,19 @@ final class ScheduleSweep {
   }
 
   /// The first reason for an Unknown verdict that no other seed can remove, such as missing state lines.
-  var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
+  package var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
 
   /// Why the verdict is Unknown; empty for any other verdict. A lasting gap hides the others, which it usually causes.
   var gaps: [String] {
     guard verdict == .unknown else { return [] }
-    let gaps = checks.evidence.gaps(isWhole: true, needsCatalog: false)
+    let gaps = tally.evidence.gaps(isWhole: true, needsCatalog: false)
     guard let finding = lastingGap ?? (gaps.isEmpty ? problem?.finding : nil) else { return gaps }
     return ["in seed \(finding.seed), \(finding.text.prefix { !$0.isNewline })"]
   }
 
   /// Such as `passed   churn (10 seeds)`.
-  var line: String {
-    let count = "(\(seeds.count.counted("seed"))\(isReproducible ? "" : ", not reproducible"))"
+  package var line: String {
+    let count = "(\(seeds.count.counted("seed"))\(tally.isReproducible ? "" : ", not reproducible"))"
     return switch verdict {
     case .valid: "passed   \(schedule.name) \(count)"
     case .unknown: "unknown  \(schedule.name) \(count)"
@@ -159,7 +166,7 @@ final class ScheduleSweep {
 
 extension [ScheduleSweep] {
   /// Each reason for an Unknown verdict once, with the schedules that have it.
-  var gaps: [(reason: String, line: String)] {
+  package var gaps: [(reason: String, line: String)] {
     let all = flatMap { sweep in sweep.gaps.map { (schedule: sweep.schedule.name, text: $0) } }
     return all.map(\.text.withoutQuantities).uniqued().map { reason in
       let same = all.filter { $0.text.withoutQuantities == reason }

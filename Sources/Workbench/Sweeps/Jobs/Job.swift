@@ -1,40 +1,63 @@
 import EddyEventLoop
 import EddyHistory
-import EddyProcess
+package import EddyProcess
 import EddyRun
 import EddyTiming
 
 /// A command of this program that runs as a child process. With `--batch` it reports in lines of JSON.
-struct Job {
+package struct Job {
   /// What a job may use of the machine.
-  struct Bounds {
+  package struct Bounds {
     /// In seconds, for each time that it runs its nodes: see ``RunStage``.
-    var time = 300.0
+    package var time = 300.0
     /// In bytes.
-    var memory = 4_000_000_000
-    var processes = 500
+    package var memory = 4_000_000_000
+    package var processes = 500
     /// In bytes, for the files of its nodes: see ``JobFiles``.
-    var disk = 1_000_000_000
+    package var disk = 1_000_000_000
     /// The files that the jobs with these bounds have left behind. They count for ``disk`` in each of the jobs.
-    var leftovers = JobFiles.Created()
+    package var leftovers = JobFiles.Created()
+
+    package init() {}
   }
 
-  struct End {
-    var exit = ChildProcess.Exit.unknown
+  /// A bound that a job has exceeded, with its value.
+  package enum Excess: Equatable, Sendable {
+    case time(Double)
+    case processes(Int)
+    case memory(Int)
+    /// The memory of the job's own process, which holds the messages of a run.
+    case output
+    case disk(Int)
+
+    package var sentence: String {
+      let start = "The run was stopped because its nodes"
+      return switch self {
+      case .time(let seconds): "The run was stopped after \(seconds.shortest) s."
+      case .processes(let count): "\(start) had more than \(count) processes."
+      case .memory(let bytes): "\(start) used more than \(bytes / 1_000_000) MB of memory."
+      case .output: "\(start) printed more than Eddy can keep in memory."
+      case .disk(let bytes): "\(start) used more than \((Double(bytes) / 1e6).shortest) MB of disk space."
+      }
+    }
+  }
+
+  package struct End: Sendable {
+    package var exit = ChildProcess.Exit.unknown
     /// Whether it was made to end.
     var wasStopped = false
-    /// The bound that it went beyond, in a sentence; nil if none.
-    var excess: String?
-    /// Whether that bound is the time.
-    var isTimedOut = false
+    /// Nil if the job stayed within its bounds.
+    package var excess: Excess?
     /// What was known of its run before it was repeated; nil if it was not.
-    var finding: RunStage.Finding?
+    package var finding: RunStage.Finding?
     /// What it printed for people.
-    var lines: [String] = []
-    var duration = Duration.zero
+    package var lines: [String] = []
+    package var duration = Duration.zero
 
     /// Whether it was stopped for a reason that says nothing about its nodes.
-    var wasCanceled: Bool { wasStopped && excess == nil }
+    package var wasCanceled: Bool { wasStopped && excess == nil }
+
+    package var isTimedOut: Bool { if case .time? = excess { true } else { false } }
   }
 
   /// The command and its flags.
@@ -42,9 +65,21 @@ struct Job {
   /// With bounds, standard error is kept in ``End/lines`` instead of shown.
   var bounds: Bounds?
   /// Asked whenever another job ends. A job that is no longer needed is stopped.
-  var isNeeded: () -> Bool = { true }
-  var reported: (JSONFields) -> Void
+  package var isNeeded: () -> Bool
+  var reported: (JobMessage) -> Void
   var ended: (End) -> Void
+
+  package init(
+    arguments: [String], bounds: Bounds? = nil, isNeeded: @escaping () -> Bool = { true },
+    reported: @escaping (JobMessage) -> Void, ended: @escaping (End) -> Void
+  ) {
+    precondition(!arguments.isEmpty, "a job needs a command")
+    self.arguments = arguments
+    self.bounds = bounds
+    self.isNeeded = isNeeded
+    self.reported = reported
+    self.ended = ended
+  }
 }
 
 /// The process of a job.
@@ -119,12 +154,14 @@ final class RunningJob {
   }
 
   private func take(_ fields: JSONFields) {
-    if files.take(fields) { return }
-    guard let stage = RunStage(fields) else { return job.reported(fields) }
-    switch stage {
-    case .nodesStarted: nodesStart = System.monotonicNow
-    case .nodesEnded: nodesStart = nil
-    case .repeating(let finding): end.finding = finding
+    guard let message = JobMessage(fields) else { return }
+    switch message {
+    case .created(let path, let inode, let isReplacement, let origin):
+      files.add(path, inode: inode, isReplacement: isReplacement, origin: origin)
+    case .stage(.nodesStarted): nodesStart = System.monotonicNow
+    case .stage(.nodesEnded): nodesStart = nil
+    case .stage(.repeating(let finding)): end.finding = finding
+    default: job.reported(message)
     }
   }
 
@@ -135,9 +172,9 @@ final class RunningJob {
     if let bounds = job.bounds {
       files.finish()
       let size = files.leftoverSize
-      if !end.wasStopped, size > bounds.disk { end.excess = Self.diskExcess(over: bounds) }
+      if !end.wasStopped, size > bounds.disk { end.excess = .disk(bounds.disk) }
       // Otherwise the files stay: later runs may need them, as they need a build cache.
-      if end.excess == Self.diskExcess(over: bounds) || size > bounds.disk { files.removeLeftovers() }
+      if end.excess == .disk(bounds.disk) || size > bounds.disk { files.removeLeftovers() }
     }
     job.ended(end)
     then.take()?()
@@ -156,31 +193,21 @@ final class RunningJob {
     }
   }
 
-  private func excess(over bounds: Job.Bounds) -> String? {
+  private func excess(over bounds: Job.Bounds) -> Job.Excess? {
     if let nodesStart, System.monotonicNow - nodesStart > .nanoseconds(Int(bounds.time * 1e9)) {
-      end.isTimedOut = true
-      return "The run was stopped after \(bounds.time.shortest) s."
+      return .time(bounds.time)
     }
     guard let tree = try? ProcessTree(below: child.id) else { return nil }
-    if tree.count > bounds.processes {
-      return "The run was stopped because its nodes had more than \(bounds.processes) processes."
-    }
-    if tree.residentMemory > bounds.memory {
-      return "The run was stopped because its nodes used more than \(bounds.memory / 1_000_000) MB of memory."
-    }
-    // Eddy holds the messages of a run in memory.
+    if tree.count > bounds.processes { return .processes(bounds.processes) }
+    if tree.residentMemory > bounds.memory { return .memory(bounds.memory) }
     if nodesStart != nil, System.residentMemory(of: child.id) > max(bounds.memory, Self.ownMemoryLimit) {
-      return "The run was stopped because its nodes printed more than Eddy can keep in memory."
+      return .output
     }
     let now = System.monotonicNow
     guard now >= nextMeasurement else { return nil }
     let size = files.measure(job: child.id, nodes: tree.ids)
     // A job with many files must leave time to watch the other jobs.
     nextMeasurement = now + (System.monotonicNow - now) * 5
-    return size > bounds.disk ? Self.diskExcess(over: bounds) : nil
-  }
-
-  private static func diskExcess(over bounds: Job.Bounds) -> String {
-    "The run was stopped because its nodes used more than \((Double(bounds.disk) / 1e6).shortest) MB of disk space."
+    return size > bounds.disk ? .disk(bounds.disk) : nil
   }
 }

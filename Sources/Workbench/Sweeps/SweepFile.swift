@@ -1,8 +1,10 @@
-import EddyEventLoop
+package import EddyEventLoop
 import EddyHistory
 import EddyNode
 import EddyProcess
-import EddyRunner
+import EddyRun
+package import EddyRunner
+import EddyServices
 import EddyWire
 
 /// The file of a sweep, which grows while it runs: what it is, each finding as it comes, and the seeds that are done.
@@ -14,27 +16,31 @@ import EddyWire
 ///     {"done":[1,50]}
 ///
 /// A sweep that was interrupted, whatever ended it, goes on with the seeds that are not done. So these may be found twice.
-struct SweepFile {
+package struct SweepFile {
   /// What a sweep is: a file has one.
-  struct Title: Equatable {
+  package struct Title: Equatable {
     /// The command without the flags that say which seeds to run, and how.
     var command: String
+    /// The words of that command after the program's name.
+    var arguments: [String]
+    /// Whether each seed has a plan of its own.
+    var areDrawn: Bool
     var version = EddyVersion.current
     /// The seeds of the whole sweep, and of the part that the file is about.
     var seeds: SeedRanges
     var part: SeedRanges
     /// What was tested; nil in a file of an earlier version.
-    var inputs: Fingerprint?
+    package var inputs: Fingerprint?
   }
 
   /// Why a file is not that of a sweep.
-  struct Problem: Error, CustomStringConvertible { let description: String }
+  package struct Problem: Error, CustomStringConvertible { package let description: String }
 
   let path: String
-  let title: Title
+  package let title: Title
   /// Whether lines can be appended: editors may save the file in other encodings, in which it can only be read.
   let isUTF8: Bool
-  private(set) var done = SeedRanges()
+  package private(set) var done = SeedRanges()
   /// The findings, each once, in the order of the seeds. A process that ended does not count if its seeds were run later.
   private(set) var findings: [SweepFinding] = []
   /// The runs that have assertions, commands or services. A seed may be there twice.
@@ -42,7 +48,7 @@ struct SweepFile {
   private(set) var evidence: [SeedEvidence] = []
 
   /// Reads a file.
-  init(path: String) throws(Problem) {
+  package init(path: String) throws(Problem) {
     let bytes: [UInt8]
     do throws(Errno) { bytes = try FileSystem.bytes(of: path) } catch {
       throw Problem(description: "\(path): \(error)")
@@ -59,30 +65,24 @@ struct SweepFile {
     for (number, line) in lines.enumerated().dropFirst() {
       // A line that was cut off says nothing that the seeds run again do not say.
       guard let fields = JSONFields(line) else { continue }
-      if let range = fields.range("done") {
-        done.append(range)
-      } else if let finding = SweepFinding(fields) {
-        findings.append(finding)
-      } else if let run = SeedChecks(fields) {
-        runs.append(run)
-      } else if let run = SeedEvidence(fields) {
-        evidence.append(run)
-      } else {
+      switch JobMessage(fields) {
+      case .done(let range)?: done.append(range)
+      case .finding(let finding)?: findings.append(finding)
+      case .checks(let run)?: runs.append(run)
+      case .evidence(let run)?: evidence.append(run)
+      default:
         throw Problem(
           description: "\(path), line \(number + 1): the line is not a finding or a range of finished seeds")
       }
     }
     let ranges = SeedRanges(done)
     self.done = ranges
-    var known: Set<SweepFinding> = []
-    self.findings = findings.filter {
-      ($0.kind != .ended || !ranges.contains($0.seed)) && known.insert($0).inserted
-    }.sorted { $0.seed < $1.seed }
+    self.findings = findings.merged(done: ranges)
     if title.inputs == nil { evidence += runs.map(SeedEvidence.init(derivedFrom:)) }
   }
 
   /// A warning if an earlier version has written the file.
-  var warningOnAge: String? {
+  package var warningOnAge: String? {
     title.inputs != nil
       ? nil
       : "warning: \(path) is from an earlier version of Eddy. It does not record which files were tested, or whether "
@@ -97,11 +97,27 @@ struct SweepFile {
 }
 
 extension SweepFile.Title {
+  /// The title of a sweep of this program.
+  package init(arguments: [String], areDrawn: Bool, seeds: SeedRanges, part: SeedRanges, inputs: Fingerprint)
+  {
+    assert(seeds.missing(from: part).ranges.isEmpty, "a shard has only seeds of its sweep")
+    self.init(
+      command: ThisProgram.command(arguments), arguments: arguments, areDrawn: areDrawn, seeds: seeds,
+      part: part,
+      inputs: inputs)
+  }
+
   fileprivate init?(_ fields: JSONFields) {
     guard let command = fields.text("sweep"), let version = fields.text("version"),
       let seeds = fields.seeds("seeds"), let part = fields.seeds("part")
     else { return nil }
-    self.init(command: command, version: version, seeds: seeds, part: part)
+    // Files of earlier versions have only the printed command.
+    let printed: [String] = CommandWords(command)?.words ?? []
+    let arguments: [String] = fields.value("arguments")?.strings ?? Array(printed.dropFirst())
+    var areDrawn = arguments.contains("--swarm") || arguments.contains("--search")
+    if case .bool(let stored)? = fields.value("swarm") { areDrawn = stored }
+    self.init(
+      command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
     guard case .object(let digests)? = fields.value("inputs") else { return }
     inputs = Fingerprint(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
   }
@@ -123,9 +139,10 @@ extension SweepFile.Title {
     let command = RawJSON(string: command)
     let digests = JSONObject(
       (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
+    let words = JSONValue.array(arguments.map { JSONValue.string($0) })
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(JSONValue.object(digests))}
+      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)}
       """
   }
 }
@@ -138,16 +155,16 @@ extension SeedRanges {
 }
 
 /// Writes the file of a sweep.
-final class SweepRecorder {
+package final class SweepRecorder {
   private let path: String
   private let file: Descriptor
   /// What the file had when it was opened; nil for a new one.
-  let earlier: SweepFile?
+  package let earlier: SweepFile?
   /// The first error; nil if there was none.
-  private(set) var problem: Errno?
+  package private(set) var problem: Errno?
 
   /// Opens a file to go on with it, or makes a new one. Throws if it is that of another sweep.
-  init(path: String, _ title: SweepFile.Title) throws(SweepFile.Problem) {
+  package init(path: String, _ title: SweepFile.Title) throws(SweepFile.Problem) {
     self.path = path
     // Of a sweep that was killed at once, the first line may be cut off.
     let length = (try? FileSystem.length(of: path)) ?? 0
@@ -168,15 +185,7 @@ final class SweepRecorder {
     write(earlier == nil ? title.json : "")
   }
 
-  func append(_ finding: SweepFinding) { write(finding.json) }
-
-  func append(_ run: SeedChecks) { write(run.json) }
-
-  func append(_ run: SeedEvidence) { write(run.json) }
-
-  func append(done seeds: ClosedRange<UInt64>) {
-    write("{\"done\":[\(seeds.lowerBound),\(seeds.upperBound)]}")
-  }
+  func append(_ message: JobMessage) { write(message.json) }
 
   private func write(_ line: String) {
     guard problem == nil else { return }

@@ -16,6 +16,8 @@ struct JSONFields {
     }
   }
 
+  func has(_ name: String) -> Bool { members[name] != nil }
+
   func text(_ name: String) -> String? { try? members[name]?.decoded(as: String.self) }
 
   func value(_ name: String) -> JSONValue? { members[name]?.decoded() }
@@ -38,25 +40,5 @@ struct JSONFields {
       ranges.append(first...last)
     }
     return SeedRanges(ranges)
-  }
-}
-
-/// What a job with a single run reports last.
-struct RunReceipt {
-  /// The directory of its files.
-  var directory: String
-  /// The command that repeats it.
-  var command: String
-
-  var json: String {
-    JSONValue.object(["directory": .string(directory), "command": .string(command)]).description
-  }
-}
-
-extension RunReceipt {
-  /// Reads what ``json`` has written; nil for anything else.
-  init?(_ fields: JSONFields) {
-    guard let directory = fields.text("directory"), let command = fields.text("command") else { return nil }
-    self.init(directory: directory, command: command)
   }
 }

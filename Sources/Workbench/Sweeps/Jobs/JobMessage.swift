@@ -1,0 +1,134 @@
+import EddyHistory
+import EddySimulation
+import EddyVerdicts
+import EddyWire
+
+/// A line of JSON that a job sends to its parent, or that a findings file has after its title.
+package enum JobMessage {
+  case finding(SweepFinding)
+  case checks(SeedChecks)
+  case evidence(SeedEvidence)
+  /// The job has run this seed, and sent all of its messages.
+  case ran(UInt64)
+  /// The findings file has all messages of these seeds.
+  case done(ClosedRange<UInt64>)
+  /// No seed can run on this machine.
+  case aborted(reason: String)
+  case stage(RunStage)
+  /// The last message of a job with a single run: where its files are, and the command that replays it.
+  case stored(directory: String, command: String)
+  /// A node has created a file, or has renamed the file `origin`.
+  case created(path: String, inode: UInt64, isReplacement: Bool, origin: String?)
+
+  /// The fields that identify the cases. Each line has exactly one of them.
+  private enum Tag: String, CaseIterable {
+    case done, kind, checks, evidence, ran, aborted, stage, directory, created
+  }
+
+  package var json: String {
+    var writer = JSONWriter()
+    writer.object { writeFields(into: &$0) }
+    return String(decoding: writer.bytes, as: UTF8.self)
+  }
+
+  private func writeFields(into writer: inout JSONWriter) {
+    switch self {
+    case .finding(let finding):
+      writer.field("seed") { $0.encoded("\(finding.seed)") }
+      writer.field("kind", finding.kind.rawValue)
+      writer.field("text", finding.text)
+      if !finding.command.isEmpty { writer.field("command", finding.command) }
+      if case .anomalies(let names)? = finding.symptom { writer.field("anomalies", names.sorted()) }
+      if case .failure(let kind)? = finding.symptom { writer.field("failure", kind) }
+    case .checks(let run):
+      writer.field("seed") { $0.encoded("\(run.seed)") }
+      if run.planSeed != run.seed { writer.field("plan") { $0.encoded("\(run.planSeed)") } }
+      writer.field("command", run.command)
+      writer.field("checks") { $0.value(JSONValue.array(run.checks.map(\.briefJSON))) }
+    case .evidence(let run):
+      writer.field("seed") { $0.encoded("\(run.seed)") }
+      writer.field("evidence") { $0.value(JSONValue.object(run.evidence.json)) }
+      if !run.notes.isEmpty { writer.field("notes", run.notes) }
+    case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
+    case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
+    case .aborted(let reason): writer.field("aborted", reason)
+    case .stage(.nodesStarted): writer.field("stage", "started")
+    case .stage(.nodesEnded): writer.field("stage", "ended")
+    case .stage(.repeating(let finding)):
+      writer.field("stage", "repeating")
+      writer.field("explanation", finding.explanation)
+      writer.field("command", finding.command)
+    case .stored(let directory, let command):
+      writer.field("directory", directory)
+      writer.field("command", command)
+    case .created(let path, let inode, let isReplacement, let origin):
+      writer.field("created", path)
+      writer.field("inode") { $0.encoded("\(inode)") }
+      writer.field("replaces", isReplacement)
+      if let origin { writer.field("origin", origin) }
+    }
+  }
+
+  /// Reads what ``json`` has written, in this or an earlier version; nil for anything else.
+  init?(_ fields: JSONFields) {
+    guard let tag = Tag.allCases.first(where: { fields.has($0.rawValue) }) else { return nil }
+    let command = fields.text("command") ?? ""
+    switch tag {
+    case .kind:
+      guard let seed = fields.number("seed"), let text = fields.text("text"), let name = fields.text("kind"),
+        let kind = SweepFinding.Kind(rawValue: name == "silent" ? "undecided" : name)
+      else { return nil }
+      var finding = SweepFinding(seed: seed, kind: kind, text: text, command: command)
+      if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
+      if let failure = fields.text("failure") { finding.symptom = .failure(kind: failure) }
+      self = .finding(finding)
+    case .checks:
+      guard let seed = fields.number("seed"), case .array(let rows)? = fields.value("checks") else {
+        return nil
+      }
+      let checks: [CheckTally] = rows.compactMap(CheckTally.init)
+      self = .checks(
+        SeedChecks(seed: seed, planSeed: fields.number("plan") ?? seed, command: command, checks: checks))
+    case .evidence:
+      guard let seed = fields.number("seed"), let evidence = fields.value("evidence").flatMap(Evidence.init)
+      else { return nil }
+      self = .evidence(
+        SeedEvidence(seed: seed, evidence: evidence, notes: fields.value("notes")?.strings ?? []))
+    case .ran:
+      guard let seed = fields.number("ran") else { return nil }
+      self = .ran(seed)
+    case .done:
+      guard let seeds = fields.range("done") else { return nil }
+      self = .done(seeds)
+    case .aborted:
+      guard let reason = fields.text("aborted") else { return nil }
+      self = .aborted(reason: reason)
+    case .stage:
+      switch fields.text("stage") {
+      case "started": self = .stage(.nodesStarted)
+      case "ended": self = .stage(.nodesEnded)
+      case "repeating":
+        guard let explanation = fields.text("explanation") else { return nil }
+        self = .stage(.repeating(RunStage.Finding(explanation: explanation, command: command)))
+      default: return nil
+      }
+    case .directory:
+      guard let directory = fields.text("directory") else { return nil }
+      self = .stored(directory: directory, command: command)
+    case .created:
+      guard let path = fields.text("created"), let inode = fields.number("inode") else { return nil }
+      self = .created(
+        path: path, inode: inode, isReplacement: fields.value("replaces") == true,
+        origin: fields.text("origin"))
+    }
+  }
+}
+
+extension CheckTally {
+  /// Without the details, which the text of the failure has in part.
+  fileprivate var briefJSON: JSONValue {
+    var brief = self
+    brief.details = nil
+    return brief.json
+  }
+}

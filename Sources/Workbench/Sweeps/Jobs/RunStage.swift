@@ -1,0 +1,20 @@
+/// What a job with a single run reports while it runs: whether its nodes do. Only their time is bounded.
+package enum RunStage {
+  case nodesStarted
+  case nodesEnded
+  /// The run is not valid, and is repeated with changes to find its causes.
+  case repeating(Finding)
+
+  /// What is known of a run before it is repeated.
+  package struct Finding: Sendable {
+    /// Why the run is not valid.
+    package var explanation: String
+    /// The command that repeats it.
+    package var command: String
+
+    package init(explanation: String, command: String) {
+      self.explanation = explanation
+      self.command = command
+    }
+  }
+}

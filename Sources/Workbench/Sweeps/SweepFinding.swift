@@ -1,0 +1,64 @@
+package import EddySimulation
+import EddyVerdicts
+
+/// What a sweep has found out about a seed: a line for people, and an object in the file of `--findings`.
+package struct SweepFinding: Hashable, Sendable {
+  package enum Kind: String, Sendable {
+    /// The run fails.
+    case failing
+    /// The verdict is unknown, such as that on nodes that had stopped answering. `silent` in files of version 0.2.
+    case undecided
+    /// The verdict is unknown only because the run lacks evidence that other seeds may have. Warnings say which.
+    case incomplete
+    /// The run may not be reproducible.
+    case doubtful
+    /// The process that ran the seed ended before the run did, as when it was killed for its memory.
+    case ended
+
+    var isUnknown: Bool { self == .undecided || self == .incomplete }
+  }
+
+  package var seed: UInt64
+  package var kind: Kind
+  /// What is wrong, for people. No verdict or grade depends on it.
+  var text: String
+  /// The command that repeats the run; empty if the text says it all.
+  var command: String
+  /// The anomalies of a failing run, or how it was aborted. Nil for other findings, and in files of earlier versions.
+  var symptom: Symptom?
+
+  package init(seed: UInt64, kind: Kind, text: String, command: String = "", symptom: Symptom? = nil) {
+    assert(symptom == nil || kind == .failing, "only a failing run has a symptom")
+    self.seed = seed
+    self.kind = kind
+    self.text = text
+    self.command = command
+    self.symptom = symptom
+  }
+
+  /// The line for people.
+  package var line: String {
+    let text = text.onOneLine
+    return switch kind {
+    case .failing: "seed \(seed): \(text): \(command)"
+    case .undecided, .incomplete:
+      "unknown seed \(seed): \(text)" + (command.isEmpty ? "" : " Replay: \(command)")
+    case .doubtful: "not reproducible: seed \(seed): \(text)"
+    case .ended: text
+    }
+  }
+}
+
+extension [SweepFinding] {
+  /// Each finding once, in the order of the seeds. A process that ended does not count if its seed was run later.
+  func merged(done: SeedRanges) -> [SweepFinding] {
+    var known: Set<SweepFinding> = []
+    let kept = filter { finding in
+      // An earlier version may have written the same finding without its symptom.
+      var key = finding
+      key.symptom = nil
+      return (finding.kind != .ended || !done.contains(finding.seed)) && known.insert(key).inserted
+    }
+    return kept.sorted { $0.seed < $1.seed }
+  }
+}

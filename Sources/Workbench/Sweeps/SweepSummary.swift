@@ -1,0 +1,77 @@
+import EddyHistory
+import EddyReport
+import EddyRunner
+
+/// The findings of the parts of one sweep.
+package struct SweepSummary {
+  private let done: SeedRanges
+  private let all: SeedRanges
+  private let first: SweepFile
+  private var tally = SweepTally()
+  /// Warnings if the parts have not tested the same files, or do not record what they have tested.
+  package let warningsOnFiles: [String]
+
+  /// One summary for each sweep that the files belong to.
+  package static func summaries(of files: [SweepFile]) -> [SweepSummary] {
+    var sweeps: [[SweepFile]] = []
+    for file in files {
+      let index = sweeps.firstIndex { parts in
+        let title = parts[0].title
+        return title.command == file.title.command && title.version == file.title.version
+          && !parts.contains(where: file.contradicts)
+      }
+      if let index { sweeps[index].append(file) } else { sweeps.append([file]) }
+    }
+    return sweeps.map { SweepSummary($0) }
+  }
+
+  private init(_ files: [SweepFile]) {
+    first = files[0]
+    done = SeedRanges(files.flatMap(\.done.ranges))
+    all = SeedRanges(files.flatMap(\.title.seeds.ranges))
+    let inputs = files.compactMap(\.title.inputs)
+    // The configuration contains paths and environment variables that differ between machines.
+    let changed = inputs.flatMap { $0.differences(from: inputs[0]) }.uniqued().filter {
+      $0 != Fingerprint.configuration
+    }
+    let mismatch =
+      changed.isEmpty ? [] : ["warning: the parts did not test the same \(changed.enumerated(limit: 4))."]
+    warningsOnFiles = mismatch + files.filter { !$0.runs.isEmpty }.compactMap(\.warningOnAge)
+    for finding in files.flatMap(\.findings).merged(done: done) { tally.add(.finding(finding)) }
+    for run in files.flatMap(\.runs) { tally.add(.checks(run)) }
+    for run in files.flatMap(\.evidence) where done.contains(run.seed) { tally.add(.evidence(run)) }
+  }
+
+  package func conclusion(requiresSeen: Bool) -> SweepConclusion {
+    var conclusion = SweepConclusion(
+      tally,
+      .init(
+        seedCount: done.count, isComplete: isComplete, isWhole: true, areDrawn: first.title.areDrawn,
+        requiresSeen: requiresSeen))
+    conclusion.table.title = "\(first.title.command) (eddy \(first.title.version))"
+    conclusion.table.arguments = first.title.arguments
+    conclusion.table.fallbackFile = first.path
+    conclusion.table.warnings += warningsOnFiles
+    return conclusion
+  }
+
+  package var isComplete: Bool { missing.isEmpty }
+
+  /// The seeds that were not run.
+  private var missing: [ClosedRange<UInt64>] { done.missing(from: all).ranges }
+
+  /// The counts, the seeds that are missing, and the findings, the most frequent first.
+  package var lines: [String] {
+    let total = isComplete ? done.count.grouped : "\(done.count.grouped) of \(all.count.grouped)"
+    var lines = ["\(total) seeds, \(tally.summary)"]
+    if !missing.isEmpty {
+      let named = missing.prefix(8).map { "\($0.lowerBound)..\($0.upperBound)" }.joined(separator: ", ")
+      lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")
+    }
+    let groups = Dictionary(grouping: tally.findings.filter { $0.kind != .incomplete }) {
+      "\($0.kind.rawValue): \($0.kind == .failing ? $0.text : "")"
+    }
+    let ordered = groups.sorted { (-$0.value.count, $0.value[0].seed) < (-$1.value.count, $1.value[0].seed) }
+    return lines + ordered.map { "\($0.value.count.grouped) × \($0.value[0].line)" }
+  }
+}

@@ -1,0 +1,62 @@
+import EddyCheckers
+import Testing
+
+@testable import EddySweeps
+
+/// The findings of `eddy simulate --seeds`: their order, and what is shown when.
+@Suite struct FindingQueueTests {
+  private func failing(_ seed: UInt64) -> SweepFinding {
+    SweepFinding(seed: seed, kind: .failing, text: "lost")
+  }
+  private func doubtful(_ seed: UInt64) -> SweepFinding {
+    SweepFinding(seed: seed, kind: .doubtful, text: "why")
+  }
+  private func undecided(_ seed: UInt64) -> SweepFinding {
+    SweepFinding(seed: seed, kind: .undecided, text: "")
+  }
+
+  @Test func findingsAreShownInTheOrderOfTheSeedsAndAsEarlyAsThatAllows() {
+    var findings = FindingQueue(from: 1)
+    findings.add(failing(7), of: 6...10)
+    #expect(findings.take() == [], "seeds before it still run")
+    findings.add(failing(2), of: 1...5)
+    #expect(findings.take() == [failing(2)], "its batch still runs")
+    findings.end(6...10)
+    findings.add(doubtful(12), of: 11...15)
+    #expect(findings.take() == [])
+    findings.end(1...5)
+    #expect(findings.take() == [failing(7), doubtful(12)])
+  }
+
+  @Test func anInterruptedSweepShowsAllThatWasFound() {
+    var findings = FindingQueue(from: 1)
+    findings.add(failing(12), of: 11...15)
+    findings.add(doubtful(7), of: 6...10)
+    findings.add(failing(8), of: 6...10)
+    #expect(findings.take() == [])
+    #expect(findings.takeRest() == [doubtful(7), failing(8), failing(12)])
+    #expect(findings.takeRest() == [])
+  }
+
+  /// The verdict of a sweep is that of its worst seed, as that of a run is that of its worst checker.
+  @Test func undecidedSeedsAreCountedAndNoSuccess() {
+    var tally = SweepTally()
+    tally.add(.finding(doubtful(1)))
+    #expect(tally.verdict(on: 2, areDrawn: false) == .valid, "the verdict on the run is valid")
+    tally.add(.finding(undecided(2)))
+    #expect(tally.verdict(on: 2, areDrawn: false) == .unknown)
+    #expect(tally.summary == "0 failing, 1 unknown, 1 not reproducible")
+    #expect(tally.verdict(on: 2, areDrawn: true) == .valid, "a drawn plan may be too small")
+    #expect(tally.verdict(on: 1, areDrawn: true) == .unknown, "nothing was tested")
+    tally.add(.finding(failing(3)))
+    #expect(tally.verdict(on: 3, areDrawn: true) == .invalid)
+  }
+
+  @Test func theLastSeedMayBeTheLargestNumber() {
+    let last = UInt64.max - 1...UInt64.max
+    var findings = FindingQueue(from: last.lowerBound)
+    findings.add(failing(.max), of: last)
+    findings.end(last)
+    #expect(findings.take().count == 1)
+  }
+}

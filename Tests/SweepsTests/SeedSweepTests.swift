@@ -1,0 +1,127 @@
+import EddyCheckers
+import EddyProcess
+import EddyReport
+import EddyRunner
+import EddySimulation
+import Foundation
+import Testing
+
+@testable import EddySweeps
+
+/// Live sweeps, resumed sweeps and their summaries. No process runs: the tests play the jobs.
+@Suite final class SeedSweepTests {
+  private let path = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  /// One job runs them in four batches of three.
+  private let seeds = SeedRanges([1...12])
+
+  deinit { try? FileManager.default.removeItem(atPath: path) }
+
+  private func makeSweep(_ arguments: [String] = ["simulate"]) throws -> SeedSweep {
+    let title = SweepFile.Title(
+      arguments: arguments, areDrawn: false, seeds: seeds, part: seeds, inputs: Fingerprint([:]))
+    let recorder = try SweepRecorder(path: path, title)
+    return SeedSweep(arguments, seeds: seeds, jobs: 1, isPinned: false, recorder: recorder)
+  }
+
+  private func startJobs(of sweep: SeedSweep) -> [Job] {
+    var jobs: [Job] = []
+    while let job = sweep.nextBatch(of: (seeds.bounds, []), in: 0) { jobs.append(job) }
+    return jobs
+  }
+
+  private func ranges(of jobs: [Job]) -> [String] { jobs.map { $0.arguments[2] } }
+
+  private func play(_ job: Job, failing: [UInt64] = [], text: String = "lost") {
+    let ends = job.arguments[2].components(separatedBy: "..").compactMap { UInt64($0) }
+    for seed in ends[0]...ends[1] {
+      let finding = SweepFinding(seed: seed, kind: .failing, text: text, symptom: .anomalies(["lost"]))
+      if failing.contains(seed) { job.reported(.finding(finding)) }
+      job.reported(.ran(seed))
+    }
+    job.ended(Job.End(exit: .code(0)))
+  }
+
+  private func takeSeeds(from sweep: SeedSweep) -> [UInt64] { sweep.takeFindings().map(\.seed) }
+
+  private func verdict(of sweep: SeedSweep) -> Validity {
+    sweep.conclusion(isWhole: true, areDrawn: false, requiresSeen: false).verdict
+  }
+
+  private func summary() throws -> SweepSummary { SweepSummary.summaries(of: [try SweepFile(path: path)])[0] }
+
+  @Test(arguments: [[0, 1, 2, 3], [3, 2, 1, 0], [2, 0, 3, 1]], ["", "Valid; a, b\n{\"done\":[1,99]}"])
+  func neitherTheOrderNorTheTextOfResultsMatters(order: [Int], text: String) throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    var shown: [UInt64] = []
+    for index in order {
+      play(jobs[index], failing: [2, 7, 12], text: text)
+      shown += takeSeeds(from: sweep)
+    }
+    #expect(shown == [2, 7, 12])
+    #expect(sweep.first == 2)
+    #expect(sweep.summary == "12 seeds, 3 failing")
+    #expect(verdict(of: sweep) == .invalid)
+    #expect(try summary().lines.first == "12 seeds, 3 failing")
+  }
+
+  @Test func aCrashedBatchFailsOneSeedAndIsRetriedOnResuming() throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    jobs[0].reported(.ran(1))
+    jobs[0].ended(Job.End(exit: .code(9)))
+    let rest = startJobs(of: sweep)
+    #expect(ranges(of: rest) == ["3..3"])
+    for job in jobs.dropFirst() { play(job) }
+    for job in rest { play(job) }
+    #expect(takeSeeds(from: sweep) == [2])
+    #expect(sweep.summary == "12 seeds, 1 failing")
+
+    let resumed = try makeSweep()
+    let retries = startJobs(of: resumed)
+    #expect(ranges(of: retries) == ["1..3"])
+    for job in retries { play(job) }
+    #expect(verdict(of: resumed) == .valid)
+    #expect(try summary().lines == ["12 seeds, 0 failing"])
+  }
+
+  @Test func aResumedSweepCountsEachFindingOnce() throws {
+    let jobs = startJobs(of: try makeSweep())
+    play(jobs[1], failing: [5])
+    // As an earlier version wrote it, without a symptom.
+    jobs[0].reported(.finding(SweepFinding(seed: 1, kind: .failing, text: "lost")))
+    jobs[0].ended(Job.End(wasStopped: true))
+
+    let resumed = try makeSweep()
+    let rest = startJobs(of: resumed)
+    #expect(ranges(of: rest) == ["1..3", "7..9", "10..12"])
+    for job in rest { play(job, failing: [1]) }
+    #expect(takeSeeds(from: resumed) == [1, 5])
+    #expect(resumed.summary == "12 seeds, 2 failing")
+    #expect(try summary().lines.first == "12 seeds, 2 failing")
+  }
+
+  @Test func anArgumentOfTheNodesDoesNotMakeASwarm() throws {
+    let arguments = ["simulate", "--bin", "my node", "--", "--swarm"]
+    let jobs = startJobs(of: try makeSweep(arguments))
+    jobs[0].reported(.finding(SweepFinding(seed: 1, kind: .undecided, text: "")))
+    for job in jobs { play(job) }
+    let conclusion = try summary().conclusion(requiresSeen: false)
+    #expect(conclusion.verdict == .unknown)
+    let log = SARIFLog(version: "1", quote: { $0 }, locate: { $0 == "my node" ? $0 : nil })
+    #expect(log.text(of: [conclusion.table]).contains("my%20node"))
+  }
+
+  @Test func anOldFileGetsItsOptionsFromItsCommand() throws {
+    let text = """
+      {"sweep":"eddy simulate --bin 'my node' --swarm","version":"0.2.0","seeds":[1,2],"part":[1,2]}
+      {"seed":1,"kind":"silent","text":"no answer"}
+      {"done":[1,2]}
+      """
+    try text.write(toFile: path, atomically: true, encoding: .utf8)
+    #expect(try summary().lines == ["2 seeds, 0 failing, 1 unknown", "1 × unknown seed 1: no answer"])
+    let conclusion = try summary().conclusion(requiresSeen: false)
+    #expect(conclusion.verdict == .valid)
+    #expect(conclusion.table.arguments == ["simulate", "--bin", "my node", "--swarm"])
+  }
+}
