@@ -71,6 +71,7 @@ import Testing
     #expect(
       table(whole.text).first?.wholeMatch(of: /failed always [1-3] [1-3] few requests/) != nil,
       "\(whole.text)")
+    #expect(whole.text.matches(of: /outcome +kind/).count == 1, "the replay prints no second table")
     #expect(try cases() == ["always failure", "sometimes skipped", "judge"])
     let result = try JSONValue(parsing: text("out/log.sarif"))["runs"]?[0]?["results"]?[0]
     #expect(

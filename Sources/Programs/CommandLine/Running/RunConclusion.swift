@@ -49,6 +49,8 @@ struct RunConclusion {
   var nextSteps: [String] = []
   /// Whether to show no progress.
   var isQuiet = false
+  /// Whether to print the table of assertions, commands and services.
+  var showsTable = true
 
   /// Checks a finished run and writes its files.
   ///
@@ -71,7 +73,8 @@ struct RunConclusion {
       notes + run.remarks.filter { !run.mistakes.contains($0) }
       + [noteOnTrials, noteOnSilence(results)].compactMap(\.self)
       + noteOnDefault(results) + noteOnReproducibility
-    let text = results.consoleText(notes: recording.notes + notes, hasReport: true)
+    let shown = showsTable ? results : results.withoutTable
+    let text = shown.consoleText(notes: recording.notes + notes, hasReport: true)
     console.clear()
     console.report(String(text.dropLast()))
     for line in nextSteps { console.report(line) }
@@ -222,6 +225,15 @@ extension RunConclusion {
     guard writesForTest, results?.clients != nil else { return "" }
     return
       "\nIf the program runs its own client operations, replace --workload with --check CHECKER or --check none."
+  }
+}
+
+extension Results {
+  /// The results whose console text has no table of assertions, commands and services.
+  var withoutTable: Results {
+    var results = self
+    results.checks = []
+    return results
   }
 }
 

@@ -25,6 +25,8 @@ struct SimulationSession {
   var replay: Replay?
   /// Called with the directory of each run that is stored.
   var didStore: (RunDirectory) -> Void = { _ in }
+  /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
+  var showsTable = true
   private let keptData = KeptData()
 
   init(command: SimulateCommand, planner: Planner, runner: Runner, console: Console) {
@@ -146,6 +148,7 @@ struct SimulationSession {
       for line in replay?.conclusion(of: outcome, runner.target) ?? [] { console.report(line) }
     }
     var conclusion = conclusion(of: outcome, in: directory, console)
+    conclusion.showsTable = showsTable
     conclusion.trials = replay == nil ? reruns(of: outcome) : nil
     conclusion.original = replay?.matches(outcome) == true ? replay?.stored : nil
     return conclusion.conclude(outcome)
@@ -227,7 +230,8 @@ struct SimulationSession {
       console.print(complaint)
       return .notCarriedOut
     }
-    console.report(String(outcome.results.consoleText(notes: notes(on: outcome)).dropLast()))
+    let shown = showsTable ? outcome.results : outcome.results.withoutTable
+    console.report(String(shown.consoleText(notes: notes(on: outcome)).dropLast()))
     for line in outcome.nextSteps(digest: String(outcome.digest)) + [complaint] { console.report(line) }
     return ExitCode(outcome.results.validity)
   }

@@ -90,6 +90,7 @@ extension SimulationSession {
       try self.plan(of: seed, among: sweep.plans(for: seed))
     }
     var session = self
+    session.showsTable = !table.hasChecks
     var reports: [UInt64: String] = [:]
     defer { table.reports = reports }
     console.report("\nReplaying seed \(seed):\n")
