@@ -78,6 +78,24 @@ import Testing
     #expect(text("store/latest/results.edn").hasPrefix("{:perf {"))
   }
 
+  @Test(arguments: [["--consistency-models", "strict-serializable"], ["--edn"]])
+  func otherFlagsKeepTheOriginalReport(flags: [String]) throws {
+    let store = directory.appending(path: "store").path
+    _ = try eddy([
+      "simulate", "-w", "txn-rw-register", "--consistency-models", "read-committed", "--time-limit", "2",
+      "--seed", "1", "--store", store,
+    ])
+    func files() -> [String] { [text("store/latest/index.html"), text("store/latest/results.json")] }
+    let original = files()
+    let result = try eddy(["check", "latest", "--store", store] + flags)
+    #expect(files() == original)
+    let path = try #require(result.text.firstMatch(of: /Page: (.*)/)).1
+    let isOriginal = try String(contentsOfFile: String(path), encoding: .utf8) == original[0]
+    let writesEDN = flags == ["--edn"]
+    #expect(isOriginal == writesEDN)
+    #expect(text("store/latest/history.edn").isEmpty != writesEDN)
+  }
+
   @Test func aRunIsFoundByItsName() throws {
     let store = directory.appending(path: "named").path
     let flags = ["-w", "echo", "--time-limit", "1", "--store", store]

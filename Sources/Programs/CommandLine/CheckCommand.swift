@@ -29,8 +29,8 @@ struct CheckCommand: ParsableCommand {
       Eddy runs the workload's consistency checker. Proving a lost value requires reads of the final state. Without \
       those reads, a missing value makes the verdict Unknown instead of Invalid.
 
-      If you check only a run that Eddy stored, and its history is not truncated, the HTML report goes into the \
-      run's directory. Otherwise, the HTML report goes into a new subdirectory of the results directory.
+      If you check only a complete run that Eddy stored, and override none of its options, the HTML report goes into \
+      the run's directory. Otherwise, the HTML report goes into a new subdirectory of the results directory.
 
         eddy check latest
         eddy check history.edn -w broadcast
@@ -120,17 +120,18 @@ struct CheckCommand: ParsableCommand {
     console.clear()
     // The verdict does not depend on files: the run may be another user's, or the disk full.
     report(results, of: stored, console)
-    if let own = reportDirectory(of: stored), !changesFiles, isKnown(results, of: stored) {
-      // The page of the run itself has more: which faults its anomalies need.
-      console.report("Page: \(own)/index.html")
-      throw ExitCode(results.validity)
-    }
     do throws(StoreError) {
-      console.show("writing the HTML report")
-      let directory = try write(results, of: stored, options)
-      console.clear()
-      console.report("Page: \(directory.path)/index.html")
-      console.updateIndex(of: store)
+      if let own = reportDirectory(of: stored), output == nil, isKnown(results, of: stored) {
+        // The page of the run itself has more: which faults its anomalies need.
+        if edn { try RunDirectory(at: own).writeEDN(history, results) }
+        console.report("Page: \(own)/index.html")
+      } else {
+        console.show("writing the HTML report")
+        let directory = try write(results, of: stored, options)
+        console.clear()
+        console.report("Page: \(directory.path)/index.html")
+        console.updateIndex(of: store)
+      }
     } catch {
       console.report(
         "error: the files of this check are incomplete: \(error). Choose another directory with --output.")
@@ -152,14 +153,14 @@ struct CheckCommand: ParsableCommand {
     reports.write(results, seed: seed, command: command(of: stored), arguments: arguments, console)
   }
 
-  /// The run's directory; nil if the checked history is longer or shorter than the run's, so that the original report stays.
+  /// The run's directory; nil if the check has another history or other options than the run, so that the original report stays.
   private func reportDirectory(of stored: StoredRun) -> String? {
-    others.isEmpty && stored.truncation == nil ? stored.ownDirectory : nil
+    others.isEmpty && stored.truncation == nil && !overridesOptions ? stored.ownDirectory : nil
   }
 
-  /// Whether the flags ask for other files than the run has.
-  private var changesFiles: Bool {
-    output != nil || edn || workload != nil || consistencyModels != nil || availability != nil
+  /// Whether the flags change how the run is checked.
+  private var overridesOptions: Bool {
+    timeUnit != nil || workload != nil || consistencyModels != nil || availability != nil
       || !checker.texts.isEmpty
   }
 
