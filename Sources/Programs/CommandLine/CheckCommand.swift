@@ -5,7 +5,6 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyProcess
-import EddyRaftLab
 import EddyReport
 import EddyRun
 import EddySimulation
@@ -107,7 +106,7 @@ struct CheckCommand: ParsableCommand {
     }
     let history = stored.recording.history
     try rejectOtherWorkloads(options, history)
-    let needsOperations = !options.isSelfDriven && !options.raft.isLab
+    let needsOperations = !options.isSelfDriven && !RunPolicy(options).requiresRaftStates
     guard !needsOperations || history.clientEntries.contains(where: { _ in true }) else {
       let reason =
         stored.truncation.map { " \($0)" } ?? stored.interruption.map { " The run was aborted: \($0)" } ?? ""

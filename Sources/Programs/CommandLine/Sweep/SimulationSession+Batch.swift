@@ -54,8 +54,8 @@ extension SimulationSession {
   /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.
   private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
     func isRequested(_ item: Evidence.Item) -> Bool {
-      item.kind != .fault || item.name == swarmFlag
-        || planner.texts[String(item.name.dropFirst(2).prefix { $0 != " " })] != nil
+      guard let option = item.option else { return true }
+      return planner.texts[option] != nil
     }
     var results = outcome.results
     results.evidence.items.removeAll { !isRequested($0) && !$0.leavesRunUnknown }
