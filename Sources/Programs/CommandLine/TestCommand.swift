@@ -82,9 +82,9 @@ struct TestCommand: ParsableCommand {
   func validate() throws {
     let plan = try flags.plan()
     try RunFlags.check(plan)
-    if plan.options.has(.powerLoss) {
+    if let fault = Fault.all(with: .needsSimulation).first(where: plan.options.has) {
       throw ValidationError(
-        "power-loss is not supported in real time, where the kernel keeps everything that a killed node has written. "
+        "\(fault) is not supported in real time, where the kernel keeps everything that a killed node has written. "
           + "Use 'eddy simulate', or use the fault kill.")
     }
     if bins.isEmpty, let path = arguments.first, Planner.isYAML(path) {
@@ -102,7 +102,7 @@ struct TestCommand: ParsableCommand {
 
   func run() throws {
     let program = try findProgram()
-    if try flags.plan().options.has(.wipe), !program.needsDirectory {
+    if try Fault.all(with: .erasesDisk).contains(where: flags.plan().options.has), !program.needsDirectory {
       throw ValidationError(
         "wipe would be the same as kill: there is no data directory. Use kill instead"
           + (bins.isEmpty ? "" : ", or add {dir} to the program's arguments")
@@ -228,7 +228,7 @@ struct TestCommand: ParsableCommand {
     let promise = try ownPromise(plan.options)
     let needsDisk =
       promise?.needsDiskWhenKilled == true && plan.kills
-      || promise?.isDurable == true && plan.options.has(.wipe)
+      || promise?.isDurable == true && Fault.all(with: .erasesDisk).contains(where: plan.options.has)
     let words =
       [plan.options.workload] + arguments + (needsDisk ? ["--data-dir", Program.directoryWord] : [])
       + (plan.options.maximumLineLength.map { ["--max-line", "\($0)"] } ?? [])

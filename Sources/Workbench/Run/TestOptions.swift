@@ -124,9 +124,6 @@ public struct TestOptions: Sendable, Equatable {
     self.seed = seed
   }
 
-  /// The time that the nodes get to recover from the last fault.
-  package var recoveryWait: Duration { RunPolicy(self).recoveryTime }
-
   /// Whether the nemesis or the script has a fault of this kind.
   package func has(_ fault: Fault) -> Bool { faults.contains(fault) || script.contains { $0.fault == fault } }
 

@@ -26,10 +26,10 @@ extension Planner {
       target.kind == .compose
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
       : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
-    if plan.options.isSelfDriven, let fault = [Fault.stop, .wipe].first(where: plan.options.has) {
+    if plan.options.isSelfDriven, let fault = Fault.all(with: .needsWorkload).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) requires a Maelstrom workload. Use kill instead")
     }
-    if let fault = [Fault.powerLoss, .wipe].first(where: plan.options.has) {
+    if let fault = Fault.needingDisks.first(where: plan.options.has) {
       let refusal = "\(fault) would be the same as kill: "
       if flags.simulation.noDisk {
         throw OptionError(refusal + "--no-disk disables disks. Remove --no-disk, or use kill instead")

@@ -27,13 +27,14 @@ extension NodePromise {
     let kinds = options.faults + options.script.map(\.fault)
     let handsOver =
       !needsDiskWhenKilled && !isMinimal && options.nodes.count > 1
-      && kinds.allSatisfy { $0 == .stop || $0 == .duplicate }
+      && kinds.allSatisfy { $0.has(.endsGracefully) || $0 == .duplicate }
     var notes = hasDisks || handsOver || !plan.kills ? [] : [lossWhenKilled].compactMap(\.self)
-    if options.has(.wipe), needsDiskWhenKilled {
+    let erasesDisks = Fault.all(with: .erasesDisk).contains(where: options.has)
+    if erasesDisks, needsDiskWhenKilled {
       notes.append(
         "A wiped node votes again only when a leader reaches all nodes. That requires a majority with intact disks."
       )
-    } else if options.has(.wipe), lossWhenKilled != nil, !waitsForReplica {
+    } else if erasesDisks, lossWhenKilled != nil, !waitsForReplica {
       notes.append(
         "A wipe loses any value that has not reached another node. Use '-- --ack replicated' to prevent that."
       )

@@ -60,7 +60,7 @@ struct ProgressReport {
     let duration: Duration
     switch run.phase {
     case .running: duration = run.options.timeLimit
-    case .recovering: duration = run.options.recoveryWait
+    case .recovering: duration = run.policy.recoveryTime
     default: return phase
     }
     let left = (phaseBegan + duration - now).milliseconds / 1000

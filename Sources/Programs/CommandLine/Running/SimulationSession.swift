@@ -90,9 +90,10 @@ struct SimulationSession {
   /// Whether the swarm of a self-driven test has injected any fault.
   private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
     let (options, count) = (outcome.plan.options, outcome.run.effectiveFaultCount)
+    let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
     guard count == 0, options.faults.isEmpty else {
-      return Evidence.Item(.fault, swarmFlag, count: count, need: .sweep)
+      return Evidence.Item(option: option, count: count, need: .sweep, ifNever: nil)
     }
     let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)
     // A single run must have the verdict of its replay command, which has no --swarm.
@@ -102,8 +103,8 @@ struct SimulationSession {
       ? "the seed chose no fault that can hit these services"
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
-      .fault, swarmFlag, count: 0, need: isRequired ? .run : .sweep,
-      gap: "\(swarmFlag) injected no fault: \(reason).")
+      option: option, count: 0, need: isRequired ? .run : .sweep,
+      ifNever: "\(swarmFlag) injected no fault: \(reason).")
   }
 
   /// Runs a plan whose outcome is shown and stored.

@@ -54,7 +54,7 @@ extension SimulationSession {
   /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.
   private func evidence(of outcome: SimulationOutcome) -> SeedEvidence {
     func isRequested(_ item: Evidence.Item) -> Bool {
-      guard let option = item.option else { return true }
+      guard let option = item.option, item.name != swarmFlag else { return true }
       return planner.texts[option] != nil
     }
     var results = outcome.results
