@@ -58,8 +58,17 @@ public struct RunFailure: Error, Equatable, Sendable {
   /// How a program that crashed has ended. ``Cause/crashed(status:)`` has that only in words.
   package enum Termination: Sendable { case exit, signal }
 
+  /// What `==` ignores, because users cannot set it in the failure that they expect.
+  private struct Uncompared: Equatable, Sendable {
+    var termination: Termination?
+
+    static func == (_: Self, _: Self) -> Bool { true }
+  }
+
+  private var uncompared = Uncompared()
+
   /// Nil unless a program has crashed.
-  package private(set) var termination: Termination?
+  package var termination: Termination? { uncompared.termination }
 
   /// Creates a failure of a node.
   public init(_ cause: Cause, node: String) {
@@ -69,7 +78,7 @@ public struct RunFailure: Error, Equatable, Sendable {
 
   package init(_ cause: Cause, node: String, termination: Termination?) {
     self.init(cause, node: node)
-    self.termination = termination
+    uncompared.termination = termination
     assert(termination == nil || isCrash, "only a crash has a termination")
   }
 
