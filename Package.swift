@@ -163,7 +163,9 @@ let package = Package(
     .target(name: "CEddyDigest", path: "Sources/Workbench/CDigest"),
     library("Digest", in: "Workbench/", ["CEddyDigest"]),
     // The scripts of the HTML reports, as they are embedded: JavaScript in a C module.
-    .target(name: "CEddyPage", path: "Sources/Workbench/PageScripts", exclude: ["run", "store", "wrapper"]),
+    .target(
+      name: "CEddyPage", path: "Sources/Workbench/PageScripts",
+      exclude: ["run", "store", "styles", "wrapper"]),
     // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
     library("Diagnosis", in: "Workbench/", histories, ["EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
     library(
@@ -227,10 +229,11 @@ let package = Package(
     // Skips the long tests, and those that this machine cannot run.
     testHelper("Skipping"),
     // A node with a disk as a program, for tests that kill it.
-    program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "StorageTesting"]),
+    program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "EddyNode", "StorageTesting"]),
     // A custom workload whose handlers hang, print or leave their thread.
     program(
-      "MistakenHandler", folder: "Tests/MistakenHandler", ["Eddy", "EddyCommandLine", "EddyWorkbench"]),
+      "MistakenHandler", folder: "Tests/MistakenHandler",
+      ["Eddy", "EddyCommandLine", "EddyNode", "EddyWorkbench"]),
     // A program that makes each system call in every way.
     .executableTarget(name: "SystemCallProbe", path: "Tests/SystemCallProbe"),
 
