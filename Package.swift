@@ -56,7 +56,7 @@ func testHelper(_ name: String, _ dependencies: Dependencies = []) -> Target {
 
 // Modules that are usually needed together. CI checks every import against the lists below.
 let base: Dependencies = ["EddyTiming", "EddyWire"]
-let histories: Dependencies = base + ["EddyHistory"]
+let histories: Dependencies = base + ["EddyHistory", "EddyText"]
 let system: Dependencies = ["EddyEventLoop", "EddyProcess"]
 let simulator: Dependencies =
   histories + ["EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddySimulation"]
@@ -118,7 +118,9 @@ let package = Package(
 
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
-    library("History", in: "Workbench/", base),
+    library("History", in: "Workbench/", base, ["EddyText"]),
+    // Formats of numbers and sentences, and helpers for collections. Nothing in it is public.
+    library("Text", in: "Workbench/", base),
     // What checkers find and reports show, so that neither waits for the other to compile.
     library("Verdicts", in: "Workbench/", histories),
     library("Linearizability", in: "Workbench/", histories, ["EddyVerdicts"]),
@@ -140,8 +142,9 @@ let package = Package(
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
     library("Services", in: "Services/", base),
     // Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
-    library("Compose", in: "Services/", histories, system, ["EddyNetwork", "EddyServices", yams]),
-    library("Images", in: "Services/", histories, system, ["CEddyProcess", "EddyDigest", "EddyServices"]),
+    library("Compose", in: "Services/", base, system, ["EddyServices", "EddyText", yams]),
+    library(
+      "Images", in: "Services/", base, system, ["CEddyProcess", "EddyDigest", "EddyServices", "EddyText"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],

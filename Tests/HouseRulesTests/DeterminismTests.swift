@@ -8,6 +8,7 @@ import Testing
     "Timing", "Node", "Workloads", "Programs/Registry", "Workbench/History", "Workbench/Checkers",
     "Workbench/Verdicts", "Workbench/Linearizability", "Workbench/Transactions", "Workbench/Judges",
     "Workbench/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Workbench/Report",
+    "Workbench/Text",
   ].map {
     "Sources/\($0)"
   }

@@ -1,6 +1,6 @@
 import EddyEventLoop
-import EddyHistory
 import EddyProcess
+import EddyText
 import EddyWire
 
 /// The file of a store that says which names and archives stand for which images. It is replaced in one step.

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyServices
+import EddyText
 import EddyWire
 
 extension Image {

@@ -1,8 +1,8 @@
 import CEddyProcess
 import EddyEventLoop
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 import EddyWire
 import Synchronization
 

@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyServices
+import EddyText
 
 // The keys that refer to other services: `depends_on`, `links` and `volumes_from`.
 

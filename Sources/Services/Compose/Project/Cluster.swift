@@ -1,12 +1,10 @@
-import EddyHistory
-import EddyNetwork
 import EddyServices
+import EddyText
 
 /// The services of a project that run, with what ties them together: names, addresses and dependencies.
 struct Cluster {
-  private static let reserved = [
-    LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name,
-  ]
+  /// The names of the Maelstrom services.
+  private static let reserved = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"]
 
   /// The address that `host-gateway` stands for. As on Docker's default bridge; no simulated host has it.
   private static let hostGateway = "172.17.0.1"

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyText
 
 /// What a user should know about a project: its problems, and what Eddy ignores or does differently.
 final class Notes {

@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 // The images of services, and how they are built.
 

@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 extension Project.Service {
   private static let defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"

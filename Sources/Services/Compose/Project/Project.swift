@@ -1,5 +1,5 @@
-import EddyHistory
 import EddyProcess
+import EddyText
 
 /// The files of a project as one: substituted, merged, with `include` and `extends` resolved.
 struct Project {

@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 /// A service's files as it sees them at its first start, read from outside: its image with its mounts.
 struct FileView {

@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 /// The value of `--run`, such as `api: pytest /tests`: an existing test suite that serves as the only driver.
 struct SuiteCommand {

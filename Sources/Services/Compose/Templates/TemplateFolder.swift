@@ -1,7 +1,7 @@
 import EddyEventLoop
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 /// The part of a test template that one service has.
 struct TemplateFolder {

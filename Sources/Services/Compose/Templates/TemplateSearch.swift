@@ -1,6 +1,6 @@
-import EddyHistory
 import EddyProcess
 import EddyServices
+import EddyText
 
 /// Finds the test templates of a cluster: those that `--test` names, or else those that its services have.
 struct TemplateSearch {

@@ -1,6 +1,6 @@
 import EddyEventLoop
-import EddyHistory
 import EddyProcess
+import EddyText
 
 /// A line of a file.
 struct Place {

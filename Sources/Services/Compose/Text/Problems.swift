@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyText
 
 extension ComposeFile {
   /// Why a project cannot be run, with the file and the line.

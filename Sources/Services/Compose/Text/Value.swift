@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyText
 
 /// A node of a YAML file. A scalar is the text that is written: no number and no truth value is converted.
 struct Value {

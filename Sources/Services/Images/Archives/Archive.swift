@@ -1,8 +1,8 @@
 import CEddyProcess
 import EddyDigest
 import EddyEventLoop
-import EddyHistory
 import EddyProcess
+import EddyText
 import EddyWire
 
 /// The files of a tar archive or of a folder, to be read in any order.

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyText
 import EddyWire
 
 /// What an image of an archive is known by.

@@ -1,4 +1,4 @@
-import EddyHistory
+import EddyText
 import EddyWire
 
 /// Finds the images of a `docker save` archive or an OCI layout.

@@ -1,6 +1,6 @@
 import EddyDigest
-import EddyHistory
 import EddyProcess
+import EddyText
 import EddyWire
 
 /// An image of an archive that has manifests.

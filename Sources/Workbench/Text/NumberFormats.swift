@@ -108,8 +108,6 @@ extension Instant {
   /// Seconds since the start of operations.
   package var inSeconds: Double { Double(nanoseconds) / 1e9 }
 
-  init(inSeconds seconds: Double) { self.init(nanoseconds: Int((seconds * 1e9).rounded())) }
-
   /// Seconds with three decimals if that is exact, else with six, truncated: `1.204 s`, `1.204031 s`.
   package var clock: String {
     let decimals = nanoseconds % 1_000_000 == 0 ? 3 : 6
