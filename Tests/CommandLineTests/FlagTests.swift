@@ -123,12 +123,13 @@ import Testing
   ])
   func aFlagOfJepsensThatMeansNothingHereIsTakenAndSaysSo(flag: [String]) throws {
     #expect(
-      try parse(Self.echo + flag).ignored.remark?.hasPrefix("warning: ignored flags: \(flag[0]).") == true)
+      try parse(Self.echo + flag).ignored.remark?.line.hasPrefix("warning: ignored flags: \(flag[0]).")
+        == true)
     #expect(try parse(Self.echo).ignored.remark == nil)
   }
 
   @Test func severalThatDoNothingSaySoInOneLine() throws {
-    let remark = try #require(try parse(Self.echo + ["--no-ssh", "--logging-json"]).ignored.remark)
+    let remark = try #require(try parse(Self.echo + ["--no-ssh", "--logging-json"]).ignored.remark?.line)
     #expect(remark.hasPrefix("warning: ignored flags: --no-ssh, --logging-json."))
   }
 

@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyText
 import Testing
 
 @testable import EddyRaftLab
@@ -104,7 +105,7 @@ import Testing
     let results = TraceScript("n0 role=leader term=1\nn1 role=leader term=1").results {
       $0.hasServices = true
     }
-    #expect(results.validity == .valid && results.warnings.first?.contains("two-leaders") == true)
+    #expect(results.validity == .valid && results.warnings.first?.text.contains("two-leaders") == true)
     // The other services do not count for the majority.
     #expect(TraceScript(Self.committed, nodes: 7).results { $0.hasServices = true }.validity == .valid)
     #expect(

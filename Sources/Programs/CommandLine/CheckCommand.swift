@@ -92,7 +92,7 @@ struct CheckCommand: ParsableCommand {
       if let output { try format.checkReplaceable("\(output)/\(name)", flag: "--output") }
     }
     try reports.prepare(sparing: [path] + others)
-    for warning in stored.warningsBesideEvidence { console.print("warning: \(warning).") }
+    for warning in stored.warningsBesideEvidence { console.print(.warning(.ignoredInput, "\(warning).")) }
     let options = try options(stored)
     guard let checker = WorkloadRegistry.checker(options) else {
       throw ValidationError(
@@ -101,7 +101,7 @@ struct CheckCommand: ParsableCommand {
     }
     if consistencyModels != nil {
       for warning in PlanOption.warnings(on: [.consistencyModels], in: SimulationPlan(options)) {
-        console.print("warning: \(warning)")
+        console.print(warning)
       }
     }
     let history = stored.recording.history
@@ -133,7 +133,9 @@ struct CheckCommand: ParsableCommand {
       }
     } catch {
       console.report(
-        "error: the files of this check are incomplete: \(error). Choose another directory with --output.")
+        .error(
+          .incompleteFiles,
+          "the files of this check are incomplete: \(error). Choose another directory with --output."))
     }
     throw ExitCode(results.validity)
   }
@@ -142,7 +144,7 @@ struct CheckCommand: ParsableCommand {
     let notes = stored.recording.testRecord.remarks(nodes: stored.isOfLines ? [] : stored.recording.nodes)
     console.report(String(results.consoleText(notes: notes, hasReport: true).dropLast()))
     if stored.isMaelstroms, let verdict = stored.verdict, verdict != results.validity.json {
-      console.report("note: Maelstrom's verdict on this run was :valid? \(verdict).")
+      console.report(.note(.maelstromVerdict, "Maelstrom's verdict on this run was :valid? \(verdict)."))
     }
     let seed = stored.options[PlanOption.seed.name]?.text.flatMap { UInt64($0) } ?? 0
     var arguments = ThisProgram.arguments

@@ -5,6 +5,7 @@ import EddyProcess
 import EddyRegistry
 public import EddyRun
 import EddyStore
+import EddyText
 
 /// The command line of `eddy`, as the `main` of a program.
 public enum CommandLineTool {
@@ -62,9 +63,9 @@ public enum CommandLineTool {
         Console().pass(help.text)
         program.exit(withError: code)
       }
-      Console().print(errorText(message, of: program))
-      ReportFlags.replaceEarlierReports(in: ThisProgram.arguments, because: program.message(for: error))
       let isOfArguments = code == .validationFailure || error is FileProblem
+      Console().print(errorText(message, code: isOfArguments ? .badArguments : .commandFailed, of: program))
+      ReportFlags.replaceEarlierReports(in: ThisProgram.arguments, because: program.message(for: error))
       program.exit(withError: isOfArguments ? ExitCode.badArguments : .notCarriedOut)
     }
   }
@@ -72,8 +73,12 @@ public enum CommandLineTool {
   /// The parser's error message, with the label of Eddy's other errors and the usage of the command that was run.
   ///
   /// The parser shows the usage of the whole program for an error that a command finds while it runs.
-  private static func errorText(_ message: String, of program: any ParsableCommand.Type) -> String {
-    let text = message.hasPrefix("Error: ") ? "error: " + message.dropFirst("Error: ".count) : message
+  private static func errorText(
+    _ message: String, code: Diagnostic.Code, of program: any ParsableCommand.Type
+  ) -> String {
+    let text =
+      message.hasPrefix("Error: ")
+      ? Diagnostic.error(code, String(message.dropFirst("Error: ".count))).line : message
     guard text.hasSuffix("--help' for more information."), let usage = text.ranges(of: "\nUsage: ").last,
       let command = CommandInfo(selectedBy: ThisProgram.arguments, of: program), command.isListed
     else { return text }

@@ -4,6 +4,7 @@ import EddyNode
 import EddyProcess
 import EddyReport
 import EddyStore
+import EddyText
 
 /// Compares two stored runs.
 struct CompareCommand: ParsableCommand {
@@ -62,7 +63,7 @@ struct CompareCommand: ParsableCommand {
   private func run(_ name: String, _ console: Console) throws -> Comparison.Run {
     let directory = try RunName.directory(of: name, in: store)
     let stored = try StoredRun(directory: directory)
-    for warning in stored.warnings { console.print("warning: \(warning).") }
+    for warning in stored.warnings { console.print(.warning(.ignoredInput, "\(warning).")) }
     for note in stored.recording.notes { console.print("\(directory): \(note)") }
     let results = try ResultsReader.read(directory)
     return Comparison.Run(

@@ -35,6 +35,8 @@ final class Console {
     if let liveLine { write(liveLine) }
   }
 
+  func report(_ diagnostic: Diagnostic) { report(diagnostic.line) }
+
   /// Prints a line for a program on standard output, as it is.
   func pass(_ line: String) { try? output?.writeAll(line + "\n") }
 
@@ -43,6 +45,8 @@ final class Console {
     let line = Self.styled(line, inColor: colorsErrors)
     if let liveLine { write("\(Self.restart)\(line)\n\(liveLine)") } else { write("\(line)\n") }
   }
+
+  func print(_ diagnostic: Diagnostic) { print(diagnostic.line) }
 
   /// The largest length of the progress line, in characters; nil without a terminal.
   var width: Int? {
@@ -103,7 +107,7 @@ extension Console {
     do {
       try StoreIndex.update(store)
     } catch {
-      print("warning: cannot update the list of runs: \(error)")
+      print(.warning(.indexNotUpdated, "cannot update the list of runs: \(error)"))
     }
   }
 }

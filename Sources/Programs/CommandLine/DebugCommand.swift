@@ -123,7 +123,8 @@ struct DebugCommand: ParsableCommand {
     let debugSession = DebugSession(breakpoint)
     debugSession.willStop = { log in
       if let time = replay.firstDifference(in: log, of: nodes, origin: origin, isWhole: false) {
-        console.print("warning: from \(time.seconds) on, the replay's log differs from the stored log.")
+        console.print(
+          .warning(.logDiffers, "from \(time.seconds) on, the replay's log differs from the stored log."))
       }
       guard !flags.quiet else { return }
       let place = isAtFailure ? ", just before the failure" : ""
@@ -135,7 +136,10 @@ struct DebugCommand: ParsableCommand {
     if !flags.quiet { settings.progress = console.print }
     _ = try session.runner.run(plan, settings)
     if debugSession.result == nil, breakpoint.trigger != .time {
-      console.print("note: Eddy could not catch the failing step, and replays again to the moment before it.")
+      console.print(
+        .note(
+          .stepNotCaught, "Eddy could not catch the failing step, and replays again to the moment before it.")
+      )
     }
     return debugSession.result
   }

@@ -94,7 +94,7 @@ struct GradeCommand: ParsableCommand {
       submissions.isEmpty ? [""] : submissions, after: earlier.filter { !$0.path.isEmpty },
       reserved: GradeFolder.files)
     try folder.checkWritable(for: submissions)
-    for warning in warnings(on: plan) { console.print("warning: \(warning)") }
+    for warning in warnings(on: plan) { console.print(warning) }
     let results = try GradingQueue(plan: plan, jobCount: jobCount, console: console)
       .run(submissions.map { ($0.name, setup(of: $0, within: plan.bounds)) })
     let digest = plan.digest
@@ -128,17 +128,21 @@ struct GradeCommand: ParsableCommand {
       store: "\(output)/\(submission.name)", bounds: bounds, isRealTime: realTime)
   }
 
-  private func warnings(on plan: GradePlan) -> [String] {
-    var warnings: [String] = []
+  private func warnings(on plan: GradePlan) -> [Diagnostic] {
+    var warnings: [Diagnostic] = []
     if plan.hasExampleSecret {
       warnings.append(
-        "the plan has the example's \"secret\", so students can know the seeds. Replace the secret.")
+        .warning(
+          .exampleSecret,
+          "the plan has the example's \"secret\", so students can know the seeds. Replace the secret."))
     }
     if submissions.count > 1, let free = FileSystem.freeSpace(at: "/tmp"), free < jobCount * plan.bounds.disk
     {
       warnings.append(
-        "/tmp has only \(free / 1_000_000) MB free for \(jobCount.counted("run")) at a time, so one submission can fill it. "
-          + "Lower \"disk\" in the plan.")
+        .warning(
+          .littleSpace,
+          "/tmp has only \(free / 1_000_000) MB free for \(jobCount.counted("run")) at a time, so one submission can fill it. "
+            + "Lower \"disk\" in the plan."))
     }
     return warnings
   }

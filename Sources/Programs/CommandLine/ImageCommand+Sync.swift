@@ -33,7 +33,7 @@ extension ImageCommand {
     func run() throws {
       let (_, services, warnings) = try files.outline(of: path)
       let console = Console()
-      for warning in warnings { console.print("warning: \(warning)") }
+      for warning in warnings { console.print(.warning(.composeFile, warning)) }
       let requests = ImageSync.distinct(services.compactMap(\.image))
       guard !requests.isEmpty else { return console.report("No service uses an image.") }
       var sync = ImageSync(store: ImageStore(variables: System.environment), engine: engine)
@@ -48,10 +48,12 @@ extension ImageCommand {
         }
       }
       for line in lines { console.report(line) }
-      for warning in lateWarnings { console.print("warning: \(warning)") }
+      for warning in lateWarnings { console.print(.warning(.imageSync, warning)) }
       for reason in failures.map(\.reason).uniqued() {
         console.print(
-          "error: \(failures.filter { $0.reason == reason }.map(\.name).joined(separator: ", ")): \(reason)")
+          .error(
+            .imageNotSynced,
+            "\(failures.filter { $0.reason == reason }.map(\.name).joined(separator: ", ")): \(reason)"))
       }
       if !failures.isEmpty { throw ExitCode.notCarriedOut }
     }

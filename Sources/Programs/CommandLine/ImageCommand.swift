@@ -2,6 +2,7 @@ import ArgumentParser
 import EddyEventLoop
 import EddyImages
 import EddyProcess
+import EddyText
 
 /// Keeps the root file systems that Compose files name.
 struct ImageCommand: ParsableCommand {
@@ -68,7 +69,7 @@ struct ImageCommand: ParsableCommand {
       }
       let (entries, notes) = try withStore { try $0.add(path, as: name) }
       let console = Console()
-      for note in notes { console.print("note: \(note)") }
+      for note in notes { console.print(.note(.imageLabel, note)) }
       for entry in entries { console.report("Added \(entry.name): \(entry.summary)") }
     }
   }

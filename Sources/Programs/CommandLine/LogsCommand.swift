@@ -60,13 +60,15 @@ struct LogsCommand: ParsableCommand {
     let names = nodes.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init) }
     let selected = Set(try names.map { try stored.node(named: $0, flag: "--node") })
     let console = Console()
-    for note in recording.notes where note.hasPrefix("logs.jsonl") { console.print("warning: \(note)") }
+    if let warning = recording.warningOnLog { console.print(warning) }
     if case let count = recording.untimedLineCount, count > 0 {
       console.print(
-        "warning: \(count.counted("log line")) are not shown, because the run did not record their times. "
-          + "See \(directory)/node-logs."
-          + (stored.options["replay"] == nil
-            ? "" : " To record the times, run 'eddy replay \(directory.shellQuoted)'."))
+        .warning(
+          .untimedLines,
+          "\(count.counted("log line")) are not shown, because the run did not record their times. "
+            + "See \(directory)/node-logs."
+            + (stored.options["replay"] == nil
+              ? "" : " To record the times, run 'eddy replay \(directory.shellQuoted)'.")))
     }
     let all = recording.mergedLog(failure: stored.failurePoint)
     let entries = all.filter { entry in
@@ -81,7 +83,7 @@ struct LogsCommand: ParsableCommand {
       let span = all.first.map {
         "No lines match. The log lasts from \($0.time.seconds) to \(all[all.count - 1].time.seconds)."
       }
-      console.print("note: \(span ?? "The run has no log lines with a time.")")
+      console.print(.note(.noLines, span ?? "The run has no log lines with a time."))
     }
     let layout = Layout(entries, nodes: recording.nodes)
     for start in stride(from: 0, to: entries.count, by: Self.batchLength) {

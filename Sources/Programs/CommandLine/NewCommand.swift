@@ -4,6 +4,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyRaftLab
 import EddyRun
+import EddyText
 
 /// Writes a directory with a node or with test commands to start from.
 struct NewCommand: ParsableCommand {
@@ -91,7 +92,9 @@ struct NewCommand: ParsableCommand {
     let console = Console()
     if starter.addresses.isEmpty {
       console.print(
-        "warning: no service has a ports or expose key. List your services' ports in \(folder)/helper_lib.sh."
+        .warning(
+          .noPorts,
+          "no service has a ports or expose key. List your services' ports in \(folder)/helper_lib.sh.")
       )
     }
     let flags = (files.files.flatMap { ["-f", $0] } + files.environmentFiles.flatMap { ["--env-file", $0] })

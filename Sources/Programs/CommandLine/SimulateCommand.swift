@@ -147,7 +147,7 @@ struct SimulateCommand: ParsableCommand {
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.
-  private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [String] {
+  private func notesOnFlags(_ target: Target, _ plan: SimulationPlan) -> [Diagnostic] {
     let isSweep = flags.simulation.seeds != nil
     let unused = [
       (
@@ -167,7 +167,7 @@ struct SimulateCommand: ParsableCommand {
     ]
     let programs = flags.simulation.isDrawn ? nil : target.program?.problem(for: plan.options.nodes)
     let notes = unused.filter(\.0).map(\.1) + [programs.map { "--bin: \($0)" }].compactMap(\.self)
-    return notes.map { "warning: \($0)" } + [ignored.remark].compactMap(\.self)
+    return notes.map { Diagnostic.warning(.unusedFlag, $0) } + [ignored.remark].compactMap(\.self)
   }
 }
 

@@ -117,7 +117,7 @@ struct TestCommand: ParsableCommand {
     let nodes = bins.isEmpty ? "eddy-node" : bins.enumerated(limit: 4)
     console.print("Testing \(nodes) with the workload \(options.workload).")
     if flags.workload == nil, ThisProgram.workloads.isEmpty {
-      console.print("note: no --workload was given, so Eddy runs \(options.workload).")
+      console.print(.note(.defaultWorkload, "no --workload was given, so Eddy runs \(options.workload)."))
     }
     if let remark = ignored.remark { console.print(remark) }
     if let variable = options.initTimeoutVariable {
@@ -138,7 +138,9 @@ struct TestCommand: ParsableCommand {
 
   private func run(_ program: Program, _ options: TestOptions, on console: Console) throws -> ExitCode {
     console.report("Seed: \(options.seed)")
-    if let note = noteOnMissingDisk(program, SimulationPlan(options)) { console.report("note: \(note)") }
+    if let note = noteOnMissingDisk(program, SimulationPlan(options)) {
+      console.report(.note(.missingDisk, note))
+    }
     guard let workload = WorkloadRegistry.workload(options) else {
       throw ValidationError("there is no workload \(options.workload)")
     }
@@ -216,7 +218,7 @@ struct TestCommand: ParsableCommand {
   }
 
   /// A warning for each given flag that has no effect.
-  private func warnings(on options: TestOptions) throws -> [String] {
+  private func warnings(on options: TestOptions) throws -> [Diagnostic] {
     let texts = try flags.texts()
     return PlanOption.warnings(
       on: PlanOption.all.filter { texts[$0.name] != nil }, in: SimulationPlan(options))

@@ -199,7 +199,7 @@ extension TracedNodes {
   package func schedule(_ commands: [ScheduledCommand]) { execs = ExecSchedule(commands) }
 
   /// Sentences on the scheduled commands that have not run to their end.
-  package var warningsOnExecs: [String] { execs.warnings(nodes: setup.hosts.names) }
+  package var warningsOnExecs: [Diagnostic] { execs.warnings(nodes: setup.hosts.names) }
 
   package func testDidStart(origin: Instant) { execs.origin = origin }
 

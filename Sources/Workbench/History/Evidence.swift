@@ -1,3 +1,4 @@
+package import EddyText
 package import EddyWire
 
 /// What a run has really done: the commands that ran to their end, the operations that were checked, the faults that took
@@ -36,13 +37,18 @@ package struct Evidence: Sendable, Equatable {
     package let gap: String?
     /// The option that requests a fault, such as `nemesis`; nil for other kinds.
     package fileprivate(set) var option: String?
+    /// What sets the gap apart from other gaps of this item. Nil if the gap has no counts or times, and so is its own cause.
+    private let cause: String?
 
-    package init(_ kind: Kind, _ name: String, count: Int, need: Need, gap: String? = nil) {
+    package init(
+      _ kind: Kind, _ name: String, count: Int, need: Need, gap: String? = nil, cause: String? = nil
+    ) {
       self.kind = kind
       self.name = name
       self.count = count
       self.need = need
       self.gap = gap
+      self.cause = cause
     }
 
     /// An item that has this gap if it never happened.
@@ -52,21 +58,33 @@ package struct Evidence: Sendable, Equatable {
     }
 
     /// The item of a fault, named after the option and the value that request it. It has the gap if it never happened.
-    package init(option: String, value: String? = nil, count: Int, need: Need, ifNever gap: String?) {
+    package init(
+      option: String, value: String? = nil, count: Int, need: Need, ifNever gap: String?, cause: String? = nil
+    ) {
       assert(!option.hasPrefix("-") && !option.contains(" "), "an option is given by its bare name")
       let name = value.map { "--\(option) \($0)" } ?? "--\(option)"
-      self.init(.fault, name, count: count, need: need, gap: count == 0 ? gap : nil)
+      self.init(.fault, name, count: count, need: need, gap: count == 0 ? gap : nil, cause: cause)
       self.option = option
+    }
+
+    /// The gap as a warning.
+    package var warning: Diagnostic? {
+      gap.map { Diagnostic.warning(.missingEvidence, $0, about: kind.rawValue, name, cause ?? $0) }
     }
 
     package var leavesRunUnknown: Bool { gap != nil && (need == .run || need == .everyRun) }
   }
 
   package var items: [Item] = []
-  /// Sentences on what was ignored or skipped without changing the verdict.
-  package var warnings: [String] = []
+  /// What was ignored or skipped without changing the verdict.
+  package var warnings: [Diagnostic] = []
 
   package init() {}
+
+  /// Evidence equals its stored form, which has neither codes nor causes.
+  package static func == (a: Evidence, b: Evidence) -> Bool {
+    JSONValue.object(a.json) == JSONValue.object(b.json)
+  }
 
   package var isEmpty: Bool { items.isEmpty && warnings.isEmpty }
 
@@ -86,7 +104,7 @@ package struct Evidence: Sendable, Equatable {
 extension Evidence {
   package var json: JSONObject {
     var object: JSONObject = ["items": .array(items.map(\.json))]
-    if !warnings.isEmpty { object["warnings"] = JSONValue(strings: warnings) }
+    if !warnings.isEmpty { object["warnings"] = JSONValue(strings: warnings.map(\.text)) }
     return object
   }
 
@@ -94,7 +112,11 @@ extension Evidence {
   package init?(_ json: JSONValue) {
     guard case .array(let rows)? = json["items"] else { return nil }
     items = rows.compactMap(Item.init)
-    warnings = json["warnings"]?.strings ?? []
+    for text in json["warnings"]?.strings ?? [] {
+      // The names of scripted faults may differ only in their times.
+      let fault = items.first { $0.kind == .fault && $0.gap == text }
+      warnings.append(.warning(.stored, text, about: fault?.name ?? "", text.withoutQuantities))
+    }
     guard items.count == rows.count else { return nil }
   }
 }

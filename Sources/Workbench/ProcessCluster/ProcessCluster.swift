@@ -286,10 +286,9 @@ extension ProcessCluster {
       fail(.overlongLine(length: length, limit: NodeProcess.maximumLineLength), node)
     case .closed where run.isTerminating(node): break
     case .ended(let exit) where run.isTerminating(node) && !exit.isCrash:
-      if let warning = exit.warningAfterSIGTERM(to: run.options.nodes[node]),
-        !run.evidence.warnings.contains(warning)
-      {
-        run.evidence.warnings.append(warning)
+      if let text = exit.warningAfterSIGTERM(to: run.options.nodes[node]) {
+        let warning = Diagnostic.warning(.uncleanShutdown, text, about: run.options.nodes[node])
+        if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
       }
       kill(node)
       readLog(of: node)

@@ -33,7 +33,10 @@ package struct RaftChecker {
     var findings = brokenRule(coverage).map { [$0] } ?? []
     guard !trace.hasServices || options.isLab || coverage.hasVotes else {
       results.evidence.warnings += findings.map {
-        "If the services are one Raft group, they broke a rule (\($0.name)): \($0.facts[0]) To make this a failure, log vote= too."
+        Diagnostic.warning(
+          .possibleRaftViolation,
+          "If the services are one Raft group, they broke a rule (\($0.name)): \($0.facts[0]) To make this a failure, log vote= too.",
+          about: $0.name)
       }
       return results
     }

@@ -29,7 +29,10 @@ struct RaftCoverage {
     if let gap = trace.gap {
       let advice =
         options.isLab || gap == RaftTrace.damagedFile ? "" : " To skip Raft's checks, pass --raft off."
-      addGap("Raft's invariants were not checked to the end, because \(gap).\(advice)")
+      // The gap may quote a line of a node's log.
+      addGap(
+        "Raft's invariants were not checked to the end, because \(gap).\(advice)",
+        cause: gap.withoutQuantities)
     } else if let missing, missing.level != .snapshots || options.requires(.snapshots) {
       let nodes =
         missing.nodes.isEmpty
@@ -38,8 +41,7 @@ struct RaftCoverage {
       if options.requires(missing.level) {
         addGap(
           "Raft's invariants were not all checked, because \(cause) on standard error. "
-            + (trace.noteOnIgnoredLines ?? "See docs/reference/raft-lab.md.")
-        )
+            + (trace.noteOnIgnoredLines ?? "See docs/reference/raft-lab.md."), cause: cause)
       } else if missing.level == .replication {
         remark = "Raft's rules for logs were not all checked, because \(cause) field."
       } else {
@@ -47,8 +49,8 @@ struct RaftCoverage {
       }
     } else if let commit = Self.commitBeyondAllLogs(in: trace) {
       addGap(
-        "Raft's rules for logs were not checked, because a node logged commit=\(commit), but no log= ever had that entry."
-      )
+        "Raft's rules for logs were not checked, because a node logged commit=\(commit), but no log= ever had that entry.",
+        cause: "commit")
     } else if !trace.isOrdered {
       remark =
         "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
@@ -73,7 +75,7 @@ struct RaftCoverage {
     return states.compactMap(\.commit).max().flatMap { $0 > end + 1 ? $0 : nil }
   }
 
-  private mutating func addGap(_ text: String) {
-    gaps.append(Evidence.Item(.input, "Raft state lines", count: 0, need: .everyRun, gap: text))
+  private mutating func addGap(_ text: String, cause: String) {
+    gaps.append(Evidence.Item(.input, "Raft state lines", count: 0, need: .everyRun, gap: text, cause: cause))
   }
 }

@@ -132,7 +132,7 @@ extension Simulation: MessageCarrier {
     guard let id = reply.inReplyTo else { return }
     guard answered.insert(id).inserted else {
       remarks.append(reply.sentenceOnSecondReply(at: now))
-      if remarks.count == 1 { StepWatch.say("note: \(remarks[0])") }
+      if remarks.count == 1 { StepWatch.say(Diagnostic.note(.secondReply, remarks[0]).line) }
       return
     }
     if let node = starting.removeValue(forKey: id) {

@@ -70,7 +70,7 @@ public struct SimulationOutcome {
 
 extension SimulationOutcome {
   /// Adds warnings that do not come from the run itself, such as those on flags.
-  package mutating func warn(_ warnings: [String]) {
+  package mutating func warn(_ warnings: [Diagnostic]) {
     run.evidence.warnings += warnings
     results.evidence.warnings += warnings
   }
@@ -83,10 +83,10 @@ extension SimulationOutcome {
 
   /// Notes on changes in the plan that had no effect, because the run has no message or fault with that
   /// number.
-  public var unusedChanges: [String] { unusedNumbers + run.faultsThatNeverStarted }
+  public var unusedChanges: [String] { unusedNumbers.map(\.text) + run.faultsThatNeverStarted }
 
   /// ``unusedChanges`` without the scripted faults, which are part of the run's evidence.
-  package var unusedNumbers: [String] {
+  package var unusedNumbers: [Diagnostic] {
     let (options, count) = (plan.options, run.network.journal.messageCount)
     let messages = "the run has \(count.counted("message")), numbered from 0"
     return [
@@ -100,7 +100,7 @@ extension SimulationOutcome {
   }
 
   /// A note on the numbers given with `--without` that no operation of the run has; nil if there are none.
-  package var unusedSkips: String? {
+  package var unusedSkips: Diagnostic? {
     guard results.clients != nil else { return nil }
     let invoked = run.progress.invoked
     // Of the operations before a number that was reached, all but the skipped ones were invoked.
@@ -110,7 +110,9 @@ extension SimulationOutcome {
     return Self.note(on: .without, Set(unused.map(\.element)), "only \(invoked.counted("operation")) ran")
   }
 
-  private static func note(on option: PlanOption, _ numbers: Set<Int>, _ what: String) -> String? {
-    PlanOption.text(of: numbers).map { "--\(option.name) \($0) has no effect: \(what)." }
+  private static func note(on option: PlanOption, _ numbers: Set<Int>, _ what: String) -> Diagnostic? {
+    PlanOption.text(of: numbers).map {
+      Diagnostic.warning(.unusedNumber, "--\(option.name) \($0) has no effect: \(what).", about: option.name)
+    }
   }
 }

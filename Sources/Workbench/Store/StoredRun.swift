@@ -160,8 +160,10 @@ public struct StoredRun: Sendable {
     if let file = location.timedLog(nodes: nodes) {
       recording.marks = file.lines
       if file.isCut {
-        recording.notes.append(
-          "\(LogFile.name) is truncated or damaged. Later log lines are only in node-logs.")
+        let warning = Diagnostic.warning(
+          .damagedLog, "\(LogFile.name) is truncated or damaged. Later log lines are only in node-logs.")
+        recording.warningOnLog = warning
+        recording.notes.append(warning.text)
       } else {
         recording.logs = file.lines.byNode(of: nodes.count)
       }

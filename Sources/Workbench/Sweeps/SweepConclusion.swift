@@ -25,6 +25,7 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
+  private var isRequirementUnused = false
 
   init(_ tally: SweepTally, _ scope: Scope) {
     let missing = tally.evidence.gaps(
@@ -44,22 +45,24 @@ package struct SweepConclusion {
     if scope.requiresSeen,
       !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
     {
-      table.warnings.append(Self.unusedRequirement)
+      isRequirementUnused = true
+      table.warnings.append(Self.unusedRequirement.line)
     }
   }
 
   private static let unusedRequirement =
-    "warning: --require-seen has no effect, because the runs have no assertions or test commands."
+    Diagnostic.warning(
+      .unusedFlag, "--require-seen has no effect, because the runs have no assertions or test commands.")
 
   private func text(of line: EvidenceSum.Line) -> String {
     let first = line.seedCount < seedCount ? ", first in seed \(line.firstSeed)" : ""
-    return "\(line.isWarning ? "warning" : "note") (\(line.seedCount.counted("seed"))\(first)): \(line.text)"
+    return line.diagnostic.line(scope: line.seedCount.counted("seed") + first)
   }
 
   /// The warnings for the console, each once.
   package var warnings: [String] {
     shown(lines.filter(\.isWarning), limit: Self.lineLimit.warnings, noun: "more warning")
-      + table.warnings.filter { $0 == Self.unusedRequirement }
+      + (isRequirementUnused ? [Self.unusedRequirement.line] : [])
   }
 
   /// The notes for the console, each once.

@@ -1,5 +1,5 @@
 package import EddyEventLoop
-import EddyHistory
+package import EddyHistory
 import EddyNode
 import EddyProcess
 import EddyRun
@@ -82,11 +82,13 @@ package struct SweepFile {
   }
 
   /// A warning if an earlier version has written the file.
-  package var warningOnAge: String? {
+  package var warningOnAge: Diagnostic? {
     title.inputs != nil
       ? nil
-      : "warning: \(path) is from an earlier version of Eddy. It does not record which files were tested, or whether "
-        + "all checks ran and all faults took effect."
+      : Diagnostic.warning(
+        .oldFindings,
+        "\(path) is from an earlier version of Eddy. It does not record which files were tested, or whether "
+          + "all checks ran and all faults took effect.")
   }
 
   /// Whether another file has some of the same seeds for other inputs, so that the files are not parts of one sweep.

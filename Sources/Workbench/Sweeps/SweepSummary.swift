@@ -34,9 +34,14 @@ package struct SweepSummary {
     let changed = inputs.flatMap { $0.differences(from: inputs[0]) }.uniqued().filter {
       $0 != Fingerprint.configuration
     }
-    let mismatch =
-      changed.isEmpty ? [] : ["warning: the parts did not test the same \(changed.enumerated(limit: 4))."]
-    warningsOnFiles = mismatch + files.filter { !$0.runs.isEmpty }.compactMap(\.warningOnAge)
+    let mismatch: [Diagnostic] =
+      changed.isEmpty
+      ? []
+      : [
+        Diagnostic.warning(.shardsDiffer, "the parts did not test the same \(changed.enumerated(limit: 4)).")
+      ]
+    let ages: [Diagnostic] = files.filter { !$0.runs.isEmpty }.compactMap(\.warningOnAge)
+    warningsOnFiles = (mismatch + ages).map(\.line)
     for finding in files.flatMap(\.findings).merged(done: done) { tally.add(.finding(finding)) }
     for run in files.flatMap(\.runs) { tally.add(.checks(run)) }
     for run in files.flatMap(\.evidence) where done.contains(run.seed) { tally.add(.evidence(run)) }

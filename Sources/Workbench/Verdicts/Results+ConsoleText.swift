@@ -22,7 +22,7 @@ extension Results {
       [CheckTally.lines(of: checks)] + paragraphsOfAnomalies(hasReport: hasReport) + [
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         lines(ofNotes: allNotes)
-          + warnings.flatMap { $0.block(after: "warning: ") },
+          + warnings.flatMap { $0.block },
         [statistics, conclusion.onOneLine].compactMap(\.self),
       ]
     return paragraphs.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
@@ -44,8 +44,10 @@ extension Results {
   }
 
   private func lines(ofNotes notes: [String]) -> [String] {
-    let (warnings, reason) = (warnings, reason)
-    return notes.filter { !warnings.contains($0) && $0 != reason }.flatMap { $0.block(after: "note: ") }
+    let (warnings, reason) = (warnings.map(\.text), reason)
+    return notes.filter { !warnings.contains($0) && $0 != reason }.flatMap {
+      Diagnostic.note(.remark, $0).block
+    }
   }
 
   /// The sentence about malformed replies, unless it is among the causes.

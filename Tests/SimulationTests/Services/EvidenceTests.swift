@@ -146,17 +146,6 @@ import Testing
     #expect(gaps(.run, [0, 0], gap: nil).count == 1 && gaps(.run, [0, 0], isWhole: false, gap: nil).isEmpty)
   }
 
-  @Test func warningsThatDifferOnlyInTheirNumbersCountAsOne() {
-    var sum = EvidenceSum()
-    let texts = ["n0 lost 3 writes in 1.5 s", "n0 lost 1 write in 20 ms", "n1 lost 3 writes in 1.5 s"]
-    for (seed, text) in texts.enumerated().reversed() {
-      var evidence = Evidence()
-      evidence.warnings = [text, text]
-      sum.add(evidence, notes: [], seed: UInt64(seed))
-    }
-    #expect(sum.lines.map(\.text) == [texts[0], texts[2]] && sum.lines.map(\.seedCount) == [2, 1])
-  }
-
   @Test(arguments: [
     (FakeProgram.exits(1, "lost 12 of 3f9a1c orders"), true),
     (.exits(1, "ok 1", "ok 2", "lost 1 of 77e0 order"), true),

@@ -11,7 +11,7 @@ extension SimulationOutcome {
   var commandNames: [String] { run.testRecord.commands.map(\.name).uniqued() }
 
   func isUnknown(because words: String) -> Bool { results.reason?.contains(words) == true }
-  func warns(of words: String) -> Bool { results.warnings.contains { $0.contains(words) } }
+  func warns(of words: String) -> Bool { results.warnings.contains { $0.text.contains(words) } }
 }
 
 /// When the commands of a self-driven test run, on fake hosts.

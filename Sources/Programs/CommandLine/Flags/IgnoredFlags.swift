@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyText
 
 /// Flags that Maelstrom inherits from Jepsen and that have no meaning for child processes on this machine.
 /// They are accepted, so that command lines for Maelstrom work unchanged.
@@ -25,7 +26,7 @@ struct IgnoredFlags: ParsableArguments {
   var loggingJSON = false
 
   /// A sentence that names the given flags that do nothing; nil if there are none.
-  var remark: String? {
+  var remark: Diagnostic? {
     let given = [
       ("no-ssh", noSSH), ("username", username != nil), ("password", password != nil),
       ("ssh-private-key", sshPrivateKey != nil), ("strict-host-key-checking", strictHostKeyChecking),
@@ -33,6 +34,8 @@ struct IgnoredFlags: ParsableArguments {
     ].filter(\.1).map { "--\($0.0)" }
     guard !given.isEmpty else { return nil }
     return
-      "warning: ignored flags: \(given.joined(separator: ", ")). The nodes are child processes on this machine."
+      Diagnostic.warning(
+        .ignoredFlags,
+        "ignored flags: \(given.joined(separator: ", ")). The nodes are child processes on this machine.")
   }
 }

@@ -7,6 +7,7 @@ import EddyReport
 import EddyRun
 import EddySimulation
 import EddyStore
+import EddyText
 
 /// The flags for files that other tools read.
 struct ReportFlags: ParsableArguments {
@@ -73,7 +74,7 @@ struct ReportFlags: ParsableArguments {
     let log = SARIFLog(version: EddyVersion.current, quote: { $0.shellQuoted }, locate: pathInRepository)
     let text = format == .junit ? tables.junit : log.text(of: tables)
     do throws(Errno) { try FileSystem.open(path, for: .replace).writeAll(text) } catch {
-      console.print("error: cannot write \(path): \(error)")
+      console.print(.error(.reportNotWritten, "cannot write \(path): \(error)"))
     }
   }
 
@@ -120,7 +121,8 @@ struct ReportFlags: ParsableArguments {
     table.title = command
     table.arguments = arguments
     table.doubt = failure == nil ? results?.reason : nil
-    table.warnings = (results?.warnings ?? []).map { "warning: \($0)" } + notes.map { "note: \($0)" }
+    let diagnostics: [Diagnostic] = (results?.warnings ?? []) + notes.map { Diagnostic.note(.remark, $0) }
+    table.warnings = diagnostics.map(\.line)
     write([table], console)
   }
 

@@ -49,7 +49,7 @@ extension Planner {
   }
 
   /// A warning for each given flag that has no effect on a plan.
-  func warnings(on plan: SimulationPlan) -> [String] {
+  func warnings(on plan: SimulationPlan) -> [Diagnostic] {
     let given = PlanOption.all.filter { texts[$0.name] != nil && $0.scope.targets.contains(target.kind) }
     var warnings =
       warnings
@@ -76,12 +76,15 @@ extension Planner {
 
 extension PlanOption {
   /// - Parameter reason: The rest of a sentence whose subject is the flag.
-  func warning(because reason: String) -> String { "--\(name) has no effect: it \(reason)." }
+  func warning(because reason: String) -> Diagnostic {
+    .warning(.unusedFlag, "--\(name) has no effect: it \(reason).", about: name, reason)
+  }
 
   /// A warning for each of the given options that has no effect on a plan.
   ///
   /// - Parameter isDrawn: Whether other seeds have other faults, for which the option may matter.
-  static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [String] {
+  static func warnings(on given: [PlanOption], in plan: SimulationPlan, isDrawn: Bool = false) -> [Diagnostic]
+  {
     // --no-disk also keeps a swarm from choosing disks for other workloads.
     given.filter { $0.name != noDisk.name }.compactMap { option in
       let needsLatency = [latencyDistribution.name, linkSpread.name].contains(option.name)

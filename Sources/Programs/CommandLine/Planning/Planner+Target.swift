@@ -31,12 +31,17 @@ extension Planner {
     // A command line for built-in nodes stays valid in a directory with a Compose file.
     var warnings = try Self.removeOptions(notFor: target.kind, from: &texts, isLenient: isImplicit)
     if let found, target.kind == .builtIn {
-      warnings.append("\(found) is not tested, because the flags after -- are for built-in nodes.")
+      warnings.append(
+        .warning(
+          .composeFileNotTested, "\(found) is not tested, because the flags after -- are for built-in nodes.")
+      )
     }
     if target.kind == .compose || target.kind == .selfDrivenProgram {
       texts[PlanOption.workload.name] = TestOptions.selfDriven
     }
-    warnings += target.project?.test.composition.warnings ?? []
+    for text in target.project?.test.composition.warnings ?? [] {
+      warnings.append(.warning(.composeFile, text, about: text))
+    }
     if let services = target.project?.test.composition.services {
       texts[PlanOption.nodes.name] = services.map(\.name).joined(separator: ",")
     }
@@ -156,7 +161,7 @@ extension Planner {
   private static func removeOptions(
     notFor kind: TargetKind, from texts: inout [String: String], isLenient: Bool
   )
-    throws -> [String]
+    throws -> [Diagnostic]
   {
     try PlanOption.all.filter { !$0.scope.targets.contains(kind) }.compactMap { option in
       guard let text = texts.removeValue(forKey: option.name) else { return nil }

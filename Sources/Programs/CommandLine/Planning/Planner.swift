@@ -14,7 +14,7 @@ struct Planner {
   /// The texts of the given options that apply to the target, by the options' names.
   let texts: [String: String]
   /// Sentences on flags that are ignored.
-  let warnings: [String]
+  let warnings: [Diagnostic]
 
   /// Makes the plan for a seed, by default the one given by the flags.
   ///

@@ -232,7 +232,10 @@ struct Replay {
     let differences = differences(in: target, outcome)
     if addsCommands(to: outcome.plan) {
       return differences + [
-        "note: --exec changes a run, so this replay is not compared with the stored run and is not 'latest'."
+        Diagnostic.note(
+          .replayNotCompared,
+          "--exec changes a run, so this replay is not compared with the stored run and is not 'latest'."
+        ).line
       ]
     }
     if matches(outcome) {
@@ -251,7 +254,9 @@ struct Replay {
     let isFixed = stored.verdict == false && outcome.failure == nil && outcome.results.validity == .valid
     let fixed =
       isFixed ? ["The stored failure did not occur. A change can also hide a bug, so run more seeds."] : []
-    return differences + fixed + ["warning: the replay does NOT match the stored run.\(reason)"]
+    return differences + fixed + [
+      Diagnostic.warning(.replayDiffers, "the replay does NOT match the stored run.\(reason)").line
+    ]
   }
 }
 

@@ -105,7 +105,7 @@ struct RunConclusion {
     let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes ?? [])).joined(
       separator: "\n")
     console.print(code == .notCarriedOut ? Anomaly.failureLabel + reason.hanging : reason)
-    for warning in run.evidence.warnings { console.print("warning: \(warning)") }
+    for warning in run.evidence.warnings { console.print(warning) }
     for line in nextSteps { console.report(line) }
     if !run.hasNotStarted, let dependencies = reproducibility?.dependencies {
       console.report("depends on: \(dependencies)")
@@ -146,7 +146,7 @@ struct RunConclusion {
     let recording = files.writeRun(records, history: history)
     if case .streamed = records { run.releaseMessages() }
     if let error = files.unreadableMessages {
-      console.print("warning: the diagrams show no messages: \(error)")
+      console.print(.warning(.unreadableMessages, "the diagrams show no messages: \(error)"))
     }
     return (files, recording)
   }
@@ -156,7 +156,7 @@ struct RunConclusion {
     var problem = files.problem
     do throws(StoreError) { try StoreIndex.update(store) } catch { problem = problem ?? error }
     guard let problem else { return "Page: \(directory.path)/index.html" }
-    return "error: the files of this run are incomplete: \(problem)"
+    return Diagnostic.error(.incompleteFiles, "the files of this run are incomplete: \(problem)").line
   }
 
   private func noteOnDefault(_ results: Results) -> [String] {

@@ -69,7 +69,7 @@ struct SimulationSession {
 
   /// The notes on a run, with those on its nodes.
   func allNotes(on outcome: SimulationOutcome) -> [String] {
-    let warnings = outcome.results.allWarnings
+    let warnings = outcome.results.allWarnings.map(\.text)
     let ofNodes = outcome.run.remarks + (outcome.reproducibility?.notes ?? [])
     return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0) }
   }
@@ -224,7 +224,7 @@ struct SimulationSession {
 
   /// Reports a run whose directory cannot be made: the verdict does not depend on files. Returns the exit code.
   private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) -> ExitCode {
-    let complaint = "error: this run was not stored: \(error)"
+    let complaint = Diagnostic.error(.runNotStored, "this run was not stored: \(error)").line
     if let failure = outcome.decisiveFailure {
       console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
       for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
@@ -240,7 +240,8 @@ struct SimulationSession {
   /// Returns the smallest run found that fails in the same way.
   private func shrink(_ outcome: SimulationOutcome) throws -> SimulationOutcome {
     guard let symptom = outcome.symptom else {
-      console.report("note: --shrink has nothing to shrink, because the run does not fail.")
+      console.report(
+        .note(.nothingToShrink, "--shrink has nothing to shrink, because the run does not fail."))
       return outcome
     }
     let shrinker = FailureShrinker(outcome, runner)
@@ -281,7 +282,11 @@ extension KeptData.Summary {
   fileprivate func lines(directory: String) -> [String] {
     func warning(_ names: [String], _ reason: String) -> [String] {
       guard !names.isEmpty else { return [] }
-      return ["warning: \(names.count.counted("data file")) \(reason): \(names.enumerated(limit: 3))"]
+      return [
+        Diagnostic.warning(
+          .dataNotKept, "\(names.count.counted("data file")) \(reason): \(names.enumerated(limit: 3))"
+        ).line
+      ]
     }
     return (fileCount > 0 ? ["data: \(directory) (the files that the run wrote)"] : [])
       + warning(oversized, "did not fit into the limit of --keep-data")

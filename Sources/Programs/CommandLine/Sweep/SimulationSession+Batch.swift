@@ -67,9 +67,9 @@ extension SimulationSession {
     }
     var remarks = results.validity == .valid ? results.remarksForSweep : []
     // A swarm leaves some seeds without faults on purpose.
-    if let gap = evidence.items.first(where: { $0.name == swarmFlag && $0.need == .sweep })?.gap {
+    if let gap = evidence.items.first(where: { $0.name == swarmFlag && $0.need == .sweep })?.warning {
       evidence.warnings.removeAll { $0 == gap }
-      remarks.append(gap)
+      remarks.append(gap.text)
     }
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)

@@ -28,14 +28,17 @@ extension SimulationSession {
     let part = try part(of: seeds)
     let (recorder, warningsOnFindings) = try recorder(of: part, seeds)
     let sweep = try runBatches(of: part, recorder)
-    if let problem = recorder?.problem { console.print("warning: cannot write all findings: \(problem)") }
+    if let problem = recorder?.problem {
+      console.print(.warning(.findingsNotWritten, "cannot write all findings: \(problem)"))
+    }
     var conclusion = sweep.conclusion(
       isWhole: part == seeds, areDrawn: flags.simulation.isDrawn, requiresSeen: command.coverage.requireSeen)
     conclusion.table.title = ThisProgram.command(ThisProgram.arguments)
     conclusion.table.arguments = ThisProgram.arguments
     for note in conclusion.notes { console.print(note) }
-    conclusion.table.warnings += warningsOnFindings
-    for warning in conclusion.warnings + warningsOnFindings { console.report(warning) }
+    conclusion.table.warnings += warningsOnFindings.map(\.line)
+    for warning in conclusion.warnings { console.report(warning) }
+    for warning in warningsOnFindings { console.report(warning) }
     console.report(sweep.summary)
     command.reports.write([conclusion.table], console)
     defer {
@@ -47,7 +50,7 @@ extension SimulationSession {
       throw ExitCode(interruptedBy: signal)
     }
     if let reason = sweep.abortReason {
-      console.print("error: \(reason)")
+      console.print(.error(.sweepAborted, reason))
       throw ExitCode.notCarriedOut
     }
     if conclusion.verdict != .valid, let seed = sweep.first {
@@ -78,7 +81,9 @@ extension SimulationSession {
       console.clear()
       for finding in sweep.takeFindings(isOver: true) { console.report(finding.line) }
     }
-    do { try sweep.run() } catch let error as JobQueue.NotStarted { console.print("error: \(error)") }
+    do { try sweep.run() } catch let error as JobQueue.NotStarted {
+      console.print(.error(.jobNotStarted, "\(error)"))
+    }
     return sweep
   }
 
@@ -100,7 +105,7 @@ extension SimulationSession {
       if !logs.quiet { console.print("Storing seed \(other) for the sweep report.") }
       session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
       do { try session.storeQuietly(plan(of: other)) } catch {
-        console.print("warning: seed \(other) was not stored: \(error)")
+        console.print(.warning(.runNotStored, "seed \(other) was not stored: \(error)"))
       }
     }
   }
@@ -123,7 +128,9 @@ extension SimulationSession {
     let seeds = table.rows.filter { $0.outcome == .failed && $0.seed != first }.map(\.seed).uniqued()
     if seeds.count > Self.storedRunLimit {
       console.print(
-        "note: Eddy stores only \(Self.storedRunLimit) more runs. Replay the other failures with their commands."
+        .note(
+          .storedRunLimit,
+          "Eddy stores only \(Self.storedRunLimit) more runs. Replay the other failures with their commands.")
       )
     }
     return Array(seeds.prefix(Self.storedRunLimit))
@@ -154,7 +161,7 @@ extension SimulationSession {
       try FileSystem.replace(path, with: table.html, isSynchronized: false)
       console.report("Sweep report: \(path)")
     } catch {
-      console.report("error: cannot write the sweep report \(path): \(error)")
+      console.report(.error(.reportNotWritten, "cannot write the sweep report \(path): \(error)"))
     }
   }
 
@@ -164,11 +171,13 @@ extension SimulationSession {
       try runOnce(plan)
     } catch let code as ExitCode where code == .success {
       console.report(
-        """
-        warning: seed \(plan.options.seed) failed in the sweep, but passed when it was replayed.
-          The run depends on more than its seed, for example on files that concurrent runs share.
-          Try --jobs 1, or find the source of nondeterminism with --verify.
-        """)
+        .warning(
+          .failureNotReplayed,
+          """
+          seed \(plan.options.seed) failed in the sweep, but passed when it was replayed.
+            The run depends on more than its seed, for example on files that concurrent runs share.
+            Try --jobs 1, or find the source of nondeterminism with --verify.
+          """))
     } catch let code as ExitCode where code.rawValue <= Validity.unknown.exitCode {}
   }
 
@@ -184,7 +193,7 @@ extension SimulationSession {
 
   /// Opens the file of `--findings`. The warnings are on the results that it already has.
   private func recorder(of part: SeedRanges, _ seeds: SeedRanges) throws -> (
-    SweepRecorder?, warnings: [String]
+    SweepRecorder?, warnings: [Diagnostic]
   ) {
     guard let path = flags.simulation.findings else { return (nil, []) }
     let arguments = Self.withoutSweep(ThisProgram.arguments, or: ["--store"])
@@ -202,17 +211,21 @@ extension SimulationSession {
       throw FileProblem("--findings: \(path) contains findings for the built-in nodes. Use another file.")
     }
     console.print(
-      "note: resuming from \(path), which has the results of \(earlier.done.count.counted("seed"))."
+      .note(
+        .resuming, "resuming from \(path), which has the results of \(earlier.done.count.counted("seed")).")
     )
     let unchecked = (title.inputs?.oversizedInputs ?? []).map {
-      "warning: \($0) has more than \(Fingerprint.entryLimit.grouped) files, so Eddy cannot tell whether it has changed."
+      Diagnostic.warning(
+        .oversizedInput,
+        "\($0) has more than \(Fingerprint.entryLimit.grouped) files, so Eddy cannot tell whether it has changed."
+      )
     }
     return (recorder, unchecked + [hasPrograms ? earlier.warningOnAge : nil].compactMap(\.self))
   }
 
   /// A note on given flags that are for the first failing run of a sweep in which no run fails; nil without such
   /// flags.
-  private var noteOnFailingRun: String? {
+  private var noteOnFailingRun: Diagnostic? {
     let given = [
       ("--transcript", flags.simulation.transcript), ("--edn", flags.run.edn), ("--log-ops", logs.logOps),
       ("--log-stderr", logs.logStderr), ("--log-net-send", logs.logNetSend),
@@ -220,8 +233,10 @@ extension SimulationSession {
     ].filter(\.1).map(\.0)
     guard !given.isEmpty else { return nil }
     return
-      "note: \(given.joined(separator: " and ")) had no effect. A sweep replays only its first failing seed, "
-      + "and no seed failed."
+      Diagnostic.note(
+        .unusedFlag,
+        "\(given.joined(separator: " and ")) had no effect. A sweep replays only its first failing seed, "
+          + "and no seed failed.")
   }
 
   /// The arguments without the flags that say which seeds are run, how, and where reports go; those after `--` belong to the nodes.

@@ -55,19 +55,25 @@ struct ExecSchedule {
     }
   }
 
-  func warnings(nodes: [String]) -> [String] {
-    commands.enumerated().compactMap { index, command in
+  func warnings(nodes: [String]) -> [Diagnostic] {
+    commands.enumerated().compactMap { (index, command) -> Diagnostic? in
       guard nodes.contains(command.node) else {
-        return "\(command.title) did not run: the run has no such node."
+        return Diagnostic.warning(
+          .execWithoutNode, "\(command.title) did not run: the run has no such node.", about: command.title)
       }
       guard index < startedCount else {
-        return "\(command.title) did not run: the run ended before its time."
+        return Diagnostic.warning(
+          .execNotStarted, "\(command.title) did not run: the run ended before its time.",
+          about: command.title)
       }
       guard let ending = endings[index] else {
-        return "\(command.title) was still running when the run ended."
+        return Diagnostic.warning(
+          .execUnfinished, "\(command.title) was still running when the run ended.", about: command.title)
       }
       if case .exited = ending { return nil }
-      return "\(command.title) \(Self.words(for: ending))."
+      return Diagnostic.warning(
+        .execFailed, "\(command.title) \(Self.words(for: ending)).", about: command.title,
+        Self.words(for: ending))
     }
   }
 }

@@ -43,7 +43,10 @@ extension Inspector {
       if let run = inspection.storedRun, node.namespaces?.outputDirectory != nil {
         program.mounts = [(run, run)]
       }
-      print("note: like the node, the command can change the host's files. The node's arguments are:", to: 2)
+      print(
+        Diagnostic.note(
+          .hostFiles, "like the node, the command can change the host's files. The node's arguments are:"
+        ).line, to: 2)
       print("  \(try mainProgram().arguments.joined(separator: " ").visible(limit: 300))", to: 2)
       return program
     }
@@ -76,7 +79,9 @@ extension Inspector {
       let service: ServiceLaunch
       do { service = try launch([path]) } catch { throw Problem("\(error)") }
       print(
-        "note: \(node.name) has no \(name), so the command uses the host's programs and libraries.", to: 2)
+        Diagnostic.note(
+          .hostPrograms, "\(node.name) has no \(name), so the command uses the host's programs and libraries."
+        ).line, to: 2)
       let environment = service.environment.map { $0.hasPrefix("PATH=") ? "\($0):\(Self.toolDirectory)" : $0 }
       var program = UntracedProgram(path: path, arguments: words, environment: environment, service: service)
       program.mounts = Self.hostLibraries + [(Self.hostToolDirectory, Self.toolDirectory)]

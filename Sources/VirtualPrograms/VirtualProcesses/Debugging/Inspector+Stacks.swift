@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyText
 import EddyVirtualDisk
 import EddyVirtualKernel
 
@@ -25,7 +26,8 @@ extension Inspector {
         continue
       }
       if isPython, pySpy == nil {
-        print("note: to see Python's frames and variables, install py-spy.", to: 2)
+        print(
+          Diagnostic.note(.missingTool, "to see Python's frames and variables, install py-spy.").line, to: 2)
       }
       if isPython, let pySpy,
         runOnHost(pySpy, ["dump", "--nonblocking", "--locals", "--pid", "\(process.id)"])

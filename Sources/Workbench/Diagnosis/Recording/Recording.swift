@@ -34,6 +34,8 @@ public struct Recording: Sendable {
   package var project: String?
   /// Sentences about missing messages and states.
   public var notes: [String] = []
+  /// Set if the stored log is damaged. ``notes`` has its text too.
+  package var warningOnLog: Diagnostic?
   /// The numbers of the faults that were left out of the run with `--without-faults`: the history does not have them.
   package var skippedFaults: Set<Int> = []
   /// The numbers that the nemesis gave the faults of the history; empty if they are not known.

@@ -1,3 +1,5 @@
+import EddyText
+
 /// What a reader did not use of its input.
 package struct InputReport: Sendable {
   /// Sentences without a full stop, on input that cannot change the verdict.
@@ -10,7 +12,7 @@ package struct InputReport: Sendable {
   /// The report as the evidence of a run, which is stored with it.
   package var evidence: Evidence {
     var evidence = Evidence()
-    evidence.warnings = warnings.map { $0 + "." }
+    evidence.warnings = warnings.map { Diagnostic.warning(.ignoredInput, $0 + ".", about: $0) }
     for (number, gap) in gaps.enumerated() {
       evidence.add(Evidence.Item(.input, "input \(number + 1)", count: 0, need: .everyRun, gap: gap + "."))
     }

@@ -140,10 +140,12 @@ extension ReportPage {
 
   /// Writes the warnings and notes. Several of them are folded if the run has failed, because the failure matters more.
   private func writeRemarks(_ page: inout Markup) {
-    let said = report.results?.allWarnings ?? []
+    let said = report.results?.allWarnings.map(\.text) ?? []
+    let warnings: [Diagnostic] = report.results?.warnings ?? []
+    let notes = report.notes.filter { !said.contains($0) }.map { Diagnostic.note(.remark, $0) }
+    let lines: [String] = (warnings + notes).map(\.line)
     let remarks =
-      (report.results?.warnings ?? []).map { "warning: \($0)" }
-      + report.notes.filter { !said.contains($0) }.map { "note: \($0)" }
+      lines
       + [report.missingFaults, report.results?.remarkOnMalformedReplies, report.results?.silentNodes]
       .compactMap(\.self)
     guard remarks.count > 1, verdict.style == "invalid" else {

@@ -21,7 +21,10 @@ extension TestRun {
     for node in history.faults.filter({ hasPrograms && $0.fault == .givingUp }).flatMap(\.record.victims)
       .uniqued()
     {
-      all.warnings.append("\(node) exited after a disk error. This is allowed, so Eddy restarted it.")
+      all.warnings.append(
+        .warning(
+          .exitAfterDiskError, "\(node) exited after a disk error. This is allowed, so Eddy restarted it.",
+          about: node))
     }
     return all
   }
@@ -171,7 +174,8 @@ extension TestRun {
         }
       return Evidence.Item(
         option: "fault", value: "\(rule.fault)", count: reasons.count { $0 == nil }, need: .run,
-        ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason).")
+        ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason).",
+        cause: reasons.isEmpty && rule.eventCount > 0 ? "not-started" : nil)
     }
   }
 

@@ -82,8 +82,10 @@ extension TestRun {
   }
 
   func endGracePeriod(of node: Int) {
-    let warning =
-      "\(options.nodes[node]) did not exit within \(Fault.gracePeriod.components.seconds) s of SIGTERM, so Eddy killed it."
+    let warning = Diagnostic.warning(
+      .slowShutdown,
+      "\(options.nodes[node]) did not exit within \(Fault.gracePeriod.components.seconds) s of SIGTERM, so Eddy killed it.",
+      about: options.nodes[node])
     if nemesis?.isPaused(node) != true, !evidence.warnings.contains(warning) {
       evidence.warnings.append(warning)
     }

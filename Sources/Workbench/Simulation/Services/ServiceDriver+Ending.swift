@@ -62,7 +62,7 @@ extension ServiceDriver {
         $0.title(among: options.nodes) == title && $0.ending != .killed
       }
       guard command.kind == .anytime, count == 0 else {
-        run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap))
+        run.evidence.add(Evidence.Item(.command, title, count: count, need: .everyRun, gap: gap, cause: flag))
         continue
       }
       // It may be a monitor that loops on purpose.
@@ -132,7 +132,10 @@ extension ServiceDriver {
     }
     if let last, last.kind == .eventually, !schedule.hasDrivers {
       run.evidence.warnings.append(
-        "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not.")
+        .warning(
+          .noDriver,
+          "the test template has no driver command. Eddy runs \(last.name) anyway, but Antithesis would not.",
+          about: last.name))
     }
     return last
   }
@@ -193,6 +196,7 @@ extension ServiceDriver {
         onceHealthy.contains(service)
         ? "was unhealthy for \(patience.short) at the end of the test" : "never passed its health check"
       let printed = check.lastLine.map { " and printed `\($0)`" } ?? ""
+      let cause = "\(onceHealthy.contains(service)) \(check.recordedCause.withoutQuantities)"
       let gap =
         """
         \(name) \(problem). Its last health check \(check.summary)\(printed). If the service only needs \
@@ -201,7 +205,7 @@ extension ServiceDriver {
       run.evidence.add(
         Evidence.Item(
           .service, name, count: isHealthy ? 1 : 0, need: isHealthy ? .optional : .everyRun,
-          gap: isHealthy || isFailure ? nil : gap))
+          gap: isHealthy || isFailure ? nil : gap, cause: cause))
     }
     if looping.isEmpty { addHealthEvidence(checked: checked, live: liveServices) }
     return end()

@@ -14,7 +14,10 @@ extension ServiceDriver {
     if checksOnlyHealth, run.effectiveFaultCount == 0, !exits.isEmpty {
       let names = exits.map { services[$0.node].name }.enumerated(limit: 4)
       run.evidence.warnings.append(
-        "\(names) exited with code 0, which counts as a pass. A server that exits may have failed.")
+        .warning(
+          .exitCountsAsPass,
+          "\(names) exited with code 0, which counts as a pass. A server that exits may have failed.",
+          about: names))
     }
     // A run that checks only the health after faults has no workload, and another warning says so.
     let isHealthTest =
@@ -22,16 +25,21 @@ extension ServiceDriver {
     if schedule == nil, test.until == nil, !test.usesMessages, !isHealthTest {
       let names = services.indices.filter { !startup.hasCompleted($0) }.map { services[$0].name }
       run.evidence.warnings.append(
-        "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
-          + "workload finish, pass its service to --until, or raise --time-limit.")
+        .warning(
+          .endedByTimeLimit,
+          "the time limit ended the test after \(limit), with \(names.enumerated(limit: 4)) still running. To let a "
+            + "workload finish, pass its service to --until, or raise --time-limit.",
+          about: names.enumerated(limit: 4)))
     }
     let singleton = running.first { $0.command.kind == .singletonDriver }?.command.name
     if let name = singleton ?? test.until.map({ services[$0].name }), run.startedFaultCount > 0 {
       run.evidence.warnings.append(
-        """
-        faults ended after \(limit), and \(name) kept running without faults. To inject faults for longer, \
-        raise --time-limit.
-        """)
+        .warning(
+          .faultsEndedEarly,
+          """
+          faults ended after \(limit), and \(name) kept running without faults. To inject faults for longer, \
+          raise --time-limit.
+          """, about: name))
     }
   }
 
@@ -45,23 +53,32 @@ extension ServiceDriver {
     // Without commands and --until, the service may be the workload.
     guard schedule != nil || test.until != nil || isInSetup && services.count > 1 else { return }
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
-    run.evidence.warnings.append("\(name) exited with code 0 \(time) and was not restarted.")
+    run.evidence.warnings.append(
+      .warning(
+        .earlyExit, "\(name) exited with code 0 \(time) and was not restarted.", about: name,
+        isInSetup ? "setup" : "test"))
   }
 
   private func warnOfUnhealthyStarts() {
     for (service, failure) in unhealthyAtStart.sorted(by: { $0.key < $1.key }) {
       let name = services[service].name
+      // The failure quotes the output of the health check.
+      let cause = failure.withoutQuantities
       let sentence =
         "\(name) was unhealthy at startup: its \(failure) No service requires it to be healthy, so the test went on."
       guard !onceHealthy.contains(service) else {
-        run.evidence.warnings.append("\(sentence) To make the test wait for \(name), raise its start_period.")
+        run.evidence.warnings.append(
+          .warning(
+            .unhealthyStart, "\(sentence) To make the test wait for \(name), raise its start_period.",
+            about: name, cause))
         continue
       }
       let gap =
         "\(sentence) It was still not healthy at the end. Raise its start_period, fix the health check, or turn it off with healthcheck: {disable: true}."
       let isOnlyCheck = checksOnlyHealth && run.effectiveFaultCount > 0
       run.evidence.add(
-        Evidence.Item(.service, name, count: 0, need: isOnlyCheck ? .everyRun : .optional, gap: gap))
+        Evidence.Item(
+          .service, name, count: 0, need: isOnlyCheck ? .everyRun : .optional, gap: gap, cause: cause))
     }
   }
 
@@ -73,8 +90,10 @@ extension ServiceDriver {
     let unchecked = live.filter { services[$0].healthCheck == nil }.map { services[$0].name }
     if !unchecked.isEmpty {
       run.evidence.warnings.append(
-        "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6))."
-      )
+        .warning(
+          .noHealthCheck,
+          "without a healthcheck, a service counts as healthy if it keeps running: \(unchecked.enumerated(limit: 6)).",
+          about: unchecked.enumerated(limit: 6)))
     }
     for ended in run.testRecord.endedServices where ended.ending == .exited(code: 0) && ended.end > run.origin
     {
@@ -96,15 +115,18 @@ extension ServiceDriver {
     warnOfUnhealthyStarts()
     if let until = test.until, restarted.contains(until) {
       run.evidence.warnings.append(
-        """
-        a fault killed \(services[until].name), so the result of --until comes from the restarted service. \
-        To prevent this, give the service the label com.antithesis.exclude_from_faults: kill.
-        """)
+        .warning(
+          .awaitedServiceKilled,
+          """
+          a fault killed \(services[until].name), so the result of --until comes from the restarted service. \
+          To prevent this, give the service the label com.antithesis.exclude_from_faults: kill.
+          """, about: services[until].name))
     }
     if let count = schedule?.drawnCount, let number = options.skippedOperations.filter({ $0 >= count }).min()
     {
       let gap = "--without \(number) has no effect: the run has only \(count.counted("test command"))."
-      run.evidence.add(Evidence.Item(.command, "--without", count: 0, need: .optional, gap: gap))
+      run.evidence.add(
+        Evidence.Item(.command, "--without", count: 0, need: .optional, gap: gap, cause: "too-few"))
     }
     let jobs = services.setupJobs
     for ended in run.testRecord.endedServices {
@@ -121,19 +143,20 @@ extension ServiceDriver {
 
 extension ServiceTest {
   /// A warning for each volume that disk faults cannot reach because several services write to it.
-  var warningsOnSharedVolumes: [String] {
+  var warningsOnSharedVolumes: [Diagnostic] {
     let volumes = composition.services.flatMap(\.files.mounts).compactMap { mount in
       if case .volume(let name) = mount.source { name } else { nil }
     }
-    return volumes.uniqued().compactMap { volume in
+    return volumes.uniqued().compactMap { volume -> Diagnostic? in
       let writers = composition.services.writers(ofVolume: volume).map(\.service)
       guard writers.count > 1 else { return nil }
-      return
+      return Diagnostic.warning(
+        .sharedVolume,
         """
         power losses and disk faults do not affect the volume \(volume), because \
         \(writers.enumerated(limit: 4)) can write to it. Mount it read-only (:ro) in all services but one, \
         or make one service depend on the other writers with service_completed_successfully.
-        """
+        """, about: volume)
     }
   }
 }

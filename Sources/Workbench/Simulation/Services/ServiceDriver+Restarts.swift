@@ -101,8 +101,10 @@ extension ServiceDriver {
     run.testRecord.endedServices.append(record(of: node, .optional(code: code)))
     startup.noteCompletion(of: node)
     run.evidence.warnings.append(
-      "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it."
-    )
+      .warning(
+        .optionalServiceExited,
+        "\(name) exited with code \(code). It is an optional dependency (required: false), so the test continues without it.",
+        about: name))
     return true
   }
 
@@ -118,8 +120,11 @@ extension ServiceDriver {
       else { continue }
       let printed = line.map { " after printing `\($0.excerpt(limit: 200))`" } ?? ""
       run.evidence.warnings.append(
-        "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
-          + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#))
+        .warning(
+          .restartedByPolicy,
+          "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
+            + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#),
+          about: service.name, code == 0 ? "success" : "failure", printed.withoutQuantities))
     }
   }
 }

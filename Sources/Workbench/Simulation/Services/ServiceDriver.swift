@@ -264,11 +264,12 @@ extension ServiceDriver: LoadDriver {
   private func noteSetup(of node: Int) {
     if setupReporters.isEmpty, run.phase != .setup {
       run.evidence.warnings.append(
-        """
-        \(services[node].name) reported that setup is complete only after the test had begun. Raise \
-        --init-timeout.
-        """
-      )
+        .warning(
+          .lateSetup,
+          """
+          \(services[node].name) reported that setup is complete only after the test had begun. Raise \
+          --init-timeout.
+          """, about: services[node].name))
     }
     setupReporters.insert(node)
   }

@@ -48,6 +48,10 @@ package enum JobMessage {
     case .evidence(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
       writer.field("evidence") { $0.value(JSONValue.object(run.evidence.json)) }
+      if !run.evidence.warnings.isEmpty {
+        let keys: [JSONValue] = run.evidence.warnings.map { JSONValue(strings: $0.key.words) }
+        writer.field("codes") { $0.value(JSONValue.array(keys)) }
+      }
       if !run.notes.isEmpty { writer.field("notes", run.notes) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
@@ -90,8 +94,12 @@ package enum JobMessage {
       self = .checks(
         SeedChecks(seed: seed, planSeed: fields.number("plan") ?? seed, command: command, checks: checks))
     case .evidence:
-      guard let seed = fields.number("seed"), let evidence = fields.value("evidence").flatMap(Evidence.init)
+      guard let seed = fields.number("seed"), var evidence = fields.value("evidence").flatMap(Evidence.init)
       else { return nil }
+      let keys: [JSONValue] = fields.value("codes")?.elements ?? []
+      for (index, json) in zip(evidence.warnings.indices, keys) {
+        if let key = Diagnostic.Key(words: json.strings ?? []) { evidence.warnings[index].key = key }
+      }
       self = .evidence(
         SeedEvidence(seed: seed, evidence: evidence, notes: fields.value("notes")?.strings ?? []))
     case .ran:

@@ -59,7 +59,9 @@ extension Results {
     guard hasChecker else {
       if count > 0 {
         evidence.warnings.append(
-          "\(count.counted("operation")) went unchecked. Select a checker with --check.")
+          .warning(
+            .uncheckedOperations,
+            "\(count.counted("operation")) went unchecked. Select a checker with --check."))
       }
       return
     }
@@ -72,7 +74,11 @@ extension Results {
     let reason = workload.needsMore ? nil : workload.reason
     let gap = reason ?? "the checker of --check had nothing to check: \(cause)"
     if !isJudged { workload = CheckResult(.unknown, details: workload.details, reason: gap) }
-    evidence.add(Evidence.Item(.checker, "operations", count: okCount, need: .run, gap: isJudged ? nil : gap))
+    // A custom checker gives its reason only as text.
+    evidence.add(
+      Evidence.Item(
+        .checker, "operations", count: okCount, need: .run, gap: isJudged ? nil : gap,
+        cause: reason?.withoutQuantities ?? (count == 0 ? "none" : "none-ok")))
   }
 
   /// A sentence on the functions that never succeeded; nil if there are none.

@@ -52,7 +52,7 @@ extension Evidence {
     let gap =
       "\(title) was killed after \(killed.short), although it usually takes \(usual.short). "
       + "The kill may have hidden a hang. \(Self.exemption)"
-    add(Item(.command, "slow runs of \(title)", count: 0, need: .optional, gap: gap))
+    add(Item(.command, "slow runs of \(title)", count: 0, need: .optional, gap: gap, cause: "killed"))
   }
 
   /// How to keep faults from killing test commands.
@@ -64,8 +64,10 @@ extension Evidence {
     let checks = items.filter { ($0.kind == .command || $0.kind == .checker) && $0.count > 0 }
     if checks.map(\.name).filter({ $0 != Self.restarts }) == [Self.healthAfterFaults] {
       warnings.append(
-        "the only check was that the services are healthy after the faults. To check more, run a test suite with --run or --until, or create test commands with 'eddy new compose'."
-      )
+        .warning(
+          .onlyHealthChecked,
+          "the only check was that the services are healthy after the faults. To check more, run a test suite with --run or --until, or create test commands with 'eddy new compose'."
+        ))
     }
     guard !checks.isEmpty || !items.contains(where: { $0.kind != .fault && $0.leavesRunUnknown }) else {
       return

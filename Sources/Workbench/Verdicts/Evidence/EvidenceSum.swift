@@ -2,14 +2,15 @@ package import EddyHistory
 
 /// The evidence of the seeds of a sweep, added up. It does not depend on the order in which seeds are added.
 package struct EvidenceSum {
-  /// A sentence, and the seeds that had it or one that differs only in its numbers.
+  /// A diagnostic, and the seeds that had one with its key.
   package struct Line: Equatable {
-    /// The sentence of the first seed.
-    package fileprivate(set) var text: String
+    /// The diagnostic of the first seed.
+    package fileprivate(set) var diagnostic: Diagnostic
     package fileprivate(set) var firstSeed: UInt64
     package fileprivate(set) var seedCount = 0
     /// Whether it is a warning. Otherwise it is a note, which only describes a run.
-    package let isWarning: Bool
+    package var isWarning: Bool { diagnostic.severity == .warning }
+    package var text: String { diagnostic.text }
   }
 
   private struct Key: Hashable {
@@ -26,7 +27,7 @@ package struct EvidenceSum {
 
   private var seedCount = 0
   private var totals: [Key: Total] = [:]
-  private var lineByPattern: [String: Line] = [:]
+  private var lineByKey: [Diagnostic.Key: Line] = [:]
 
   package init() {}
 
@@ -45,24 +46,26 @@ package struct EvidenceSum {
       }
       totals[Key(kind: item.kind, name: item.name)] = total
     }
-    var seen: Set<String> = []
-    for (text, isWarning) in evidence.warnings.map({ ($0, true) }) + notes.map({ ($0, false) }) {
-      // The names of scripted faults may differ only in their times.
-      let pattern =
-        (evidence.items.first { $0.kind == .fault && $0.gap == text }?.name ?? "") + text.withoutQuantities
-      guard seen.insert(pattern).inserted else { continue }
-      var line = lineByPattern[pattern] ?? Line(text: text, firstSeed: seed, isWarning: isWarning)
+    // Notes come from public properties, such as a checker's remark, which have only text.
+    let said = evidence.warnings.map(\.text)
+    let remarks = notes.filter { !said.contains($0) }.map {
+      Diagnostic.note(.remark, $0, about: $0.withoutQuantities)
+    }
+    var seen: Set<Diagnostic.Key> = []
+    for diagnostic in evidence.warnings + remarks where seen.insert(diagnostic.key).inserted {
+      var line = lineByKey[diagnostic.key] ?? Line(diagnostic: diagnostic, firstSeed: seed)
       if seed < line.firstSeed {
-        line = Line(text: text, firstSeed: seed, seedCount: line.seedCount, isWarning: isWarning)
+        line.diagnostic = diagnostic
+        line.firstSeed = seed
       }
       line.seedCount += 1
-      lineByPattern[pattern] = line
+      lineByKey[diagnostic.key] = line
     }
   }
 
   /// Warnings before notes, and the most frequent first.
   package var lines: [Line] {
-    lineByPattern.values.sorted {
+    lineByKey.values.sorted {
       ($0.isWarning ? 0 : 1, -$0.seedCount, $0.firstSeed, $0.text) < (
         $1.isWarning ? 0 : 1, -$1.seedCount, $1.firstSeed, $1.text
       )

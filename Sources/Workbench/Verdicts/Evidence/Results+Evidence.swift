@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyTiming
 import EddyWire
 
@@ -25,18 +25,19 @@ extension Results {
 
   /// Every sentence on something that was ignored, skipped or missing. A failure may end a run early, so an invalid run has
   /// none on commands, checkers and random faults.
-  package var allWarnings: [String] {
+  package var allWarnings: [Diagnostic] {
     let isInvalid = validity == .invalid
     let items = evidence.items.filter { item in
       !isInvalid || [.service, .sdk, .catalog, .input].contains(item.kind) || item.option == "fault"
     }
-    return (evidence.warnings + items.compactMap(\.gap)).uniqued()
+    var seen: Set<String> = []
+    return (evidence.warnings + items.compactMap(\.warning)).filter { seen.insert($0.text).inserted }
   }
 
   /// ``allWarnings`` without the reason that the verdict already gives.
-  package var warnings: [String] {
+  package var warnings: [Diagnostic] {
     let reason = reason
-    return allWarnings.filter { $0 != reason }
+    return allWarnings.filter { $0.text != reason }
   }
 
   /// Whether the verdict is unknown only because of gaps that other seeds of a sweep can fill.
@@ -57,10 +58,15 @@ extension Results {
       let gap =
         "Eddy stopped reading the output of \(period.node) at \(period.start.seconds), so the node was not tested after "
         + "that time. Print only messages on standard output, and log to standard error."
-      evidence.add(Evidence.Item(.service, "output of \(period.node)", count: 0, need: .everyRun, gap: gap))
+      evidence.add(
+        Evidence.Item(
+          .service, "output of \(period.node)", count: 0, need: .everyRun, gap: gap, cause: "unread"))
     }
     if let gap = record.remark(on: ObservationLines.malformedLine, nodes: nodes) {
-      evidence.add(Evidence.Item(.sdk, "readable lines", count: 0, need: .everyRun, gap: gap))
+      // The gap quotes the line that the program wrote.
+      evidence.add(
+        Evidence.Item(
+          .sdk, "readable lines", count: 0, need: .everyRun, gap: gap, cause: gap.withoutQuantities))
     }
     let evaluations = checks.filter(\.kind.isAssertion).reduce(0) { $0 + $1.count }
     if evaluations > 0 {

@@ -90,7 +90,7 @@ struct RaftChallenge {
     defer { console.clear() }
     if let signal = try queue.run() { throw ExitCode(interruptedBy: signal) }
     if let reason = sweep.schedules.compactMap(\.abortReason).first {
-      console.print("error: \(reason)")
+      console.print(.error(.sweepAborted, reason))
       throw ExitCode.notCarriedOut
     }
     return sweep.schedules
@@ -107,7 +107,7 @@ struct RaftChallenge {
     do {
       try RaftProgress(store: command.store).record(verdict, of: step)
     } catch {
-      console.print("warning: cannot record the result in \(command.store): \(error)")
+      console.print(.warning(.progressNotRecorded, "cannot record the result in \(command.store): \(error)"))
     }
   }
 
@@ -119,10 +119,12 @@ struct RaftChallenge {
     case .code(1): break
     case .code(0), .code(2):
       console.report(
-        """
-        warning: seed \(seed) failed at first, but not when it was replayed.
-          The run depends on more than its seed, for example on files that concurrent runs share.
-        """)
+        .warning(
+          .failureNotReplayed,
+          """
+          seed \(seed) failed at first, but not when it was replayed.
+            The run depends on more than its seed, for example on files that concurrent runs share.
+          """))
     case .code(ExitCode.notCarriedOut.rawValue), .unknown: code = .notCarriedOut
     case .code(let other): return ExitCode(other)
     case .signal(let signal): return ExitCode(interruptedBy: signal)

@@ -1,0 +1,55 @@
+import EddyCheckers
+import EddyHistory
+import Testing
+
+@testable import EddySweeps
+
+struct DiagnosticTests {
+  /// Adds up lines of a findings file, the last one first.
+  private func merged(_ lines: [String]) throws -> [EvidenceSum.Line] {
+    var sum = EvidenceSum()
+    for line in lines.reversed() {
+      let fields = try #require(JSONFields(line.utf8))
+      guard case .evidence(let run)? = JobMessage(fields) else { continue }
+      sum.add(run.evidence, notes: run.notes, seed: run.seed)
+    }
+    return sum.lines
+  }
+
+  private func line(_ seed: UInt64, _ warning: Diagnostic) -> String {
+    var evidence = Evidence()
+    evidence.warnings = [warning, warning]
+    return JobMessage.evidence(SeedEvidence(seed: seed, evidence: evidence, notes: [])).json
+  }
+
+  @Test func codesAreUnique() {
+    let codes = Diagnostic.Code.allCases.map(\.rawValue)
+    #expect(Set(codes).count == codes.count)
+  }
+
+  @Test func aLineBeginsWithTheSeverity() {
+    #expect(Diagnostic.error(.badArguments, "no").line == "error: no")
+    #expect(Diagnostic.warning(.earlyExit, "no").line(scope: "2 seeds") == "warning (2 seeds): no")
+    #expect(Diagnostic.note(.remark, "One. Two.").block == ["note: One.", "  Two."])
+  }
+
+  @Test func warningsMergeByCodeAndSubjectWhateverTheirWording() throws {
+    let lines = try merged([
+      line(1, .warning(.earlyExit, "some words", about: "n0")),
+      line(2, .warning(.earlyExit, "another wording", about: "n0")),
+      line(3, .warning(.earlyExit, "some words", about: "n1")),
+      line(4, .warning(.lateSetup, "some words", about: "n0")),
+    ])
+    #expect(lines.map(\.firstSeed) == [1, 3, 4])
+    #expect(lines.map(\.seedCount) == [2, 1, 1])
+    #expect(lines.first?.text == "some words")
+  }
+
+  @Test func warningsOfOldFilesMergeIfOnlyTheirNumbersDiffer() throws {
+    let texts = ["n0 lost 3 writes in 1.5 s", "n0 lost 1 write in 20 ms", "n1 lost 3 writes in 1.5 s"]
+    let file = texts.indices.map { #"{"seed":\#($0),"evidence":{"items":[],"warnings":["\#(texts[$0])"]}}"# }
+    let lines = try merged(file)
+    #expect(lines.map(\.text) == [texts[0], texts[2]])
+    #expect(lines.map(\.seedCount) == [2, 1])
+  }
+}
