@@ -45,7 +45,7 @@ func program(_ name: String, folder: String, _ dependencies: Dependencies) -> Ta
 
 func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies.joined() + ["Skipping"], exclude: exclude,
+    name: name, dependencies: dependencies.joined() + ["Skipping", "TestPaths"], exclude: exclude,
     swiftSettings: unoptimized)
 }
 
@@ -231,6 +231,8 @@ let package = Package(
     testHelper("StorageTesting", ["EddyNode", "EddyTiming"]),
     // Skips the long tests, and those that this machine cannot run.
     testHelper("Skipping"),
+    // The repository's root, and temporary paths.
+    testHelper("TestPaths"),
     // A node with a disk as a program, for tests that kill it.
     program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "EddyNode", "StorageTesting"]),
     // A custom workload whose handlers hang, print or leave their thread.

@@ -1,11 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// What the adapters of `Examples/Servers` ask of their servers. No server needs to be installed.
 @Suite struct AdapterTests {
-  private static let adapters = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Examples/Servers")
+  private static let adapters = TestPath.root.appending(path: "Examples/Servers")
 
   /// Runs Python code that may import the adapters. Returns what it printed.
   private func python(_ parts: String...) throws -> String {
@@ -59,7 +59,7 @@ import Testing
 
   @Test(.needsPtrace, arguments: ["test", "simulate"])
   func programsAreToldTheLimitOfInit(command: String) throws {
-    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+    let store = TestPath.temporary().path
     defer { try? FileManager.default.removeItem(atPath: store) }
     let flags = ["-w", "echo", "--node-count", "1", "--init-timeout", "60", "--store", store]
     let run = try eddy(

@@ -1,11 +1,12 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The table of a sweep, and the files of `--junit` and `--sarif`.
 @Suite final class AssertionSweepTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Verdicts and advice where a run is short, slow or odd, or a file is in the way.
 @Suite final class BorderlineRunTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws {
     let files = FileManager.default

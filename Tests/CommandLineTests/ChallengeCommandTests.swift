@@ -1,13 +1,14 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy challenge`.
 @Suite final class ChallengeCommandTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 
@@ -82,11 +83,9 @@ import Testing
 
 /// The conditions of challenges in virtual time.
 @Suite struct DrawnTimingTests {
-  private static let examples = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Examples").path
+  private static let examples = TestPath.root.appending(path: "Examples").path
 
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   /// It reads a value and writes it back: without latency nobody writes in between.
   @Test(.long, .needsPtrace) func aWrongCounterIsFoundInTheFirstSeeds() throws {

@@ -1,17 +1,17 @@
 import EddyNode
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy challenges`, and what the Makefile knows of challenges.
 @Suite final class ChallengesCommandTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 
-  private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
+  private static let root = TestPath.root
 
   private func challenges() throws -> (code: Int32, text: String) {
     try eddy(["challenges", store.path])

@@ -1,13 +1,13 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// `eddy check` on stored histories.
 @Suite final class CheckCommandTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
-  private static let runs = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "ParityTests/Runs")
+  private let directory = TestPath.temporary()
+  private static let runs = TestPath.root.appending(path: "Tests/ParityTests/Runs")
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
@@ -126,8 +126,7 @@ import Testing
   /// The account of a stored run names faults and messages, as that of the run itself.
   @Test(.long, .needsNamespaces) func aRunOfOursIsExplainedAnew() throws {
     let store = directory.appending(path: "explained").path
-    let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
+    let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
     let run = try eddy([
       "simulate", "-w", "broadcast", "--bin", flood, "--node-count", "3", "--rate", "3", "--time-limit", "2",
       "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,

@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyRun
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyProcessCluster
@@ -12,7 +13,7 @@ import Testing
   private func broken(_ fault: String, limits: ResourceLimits) throws -> (
     report: FailureReport?, log: [UInt8]
   ) {
-    let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+    let directory = TestPath.temporary().path
     try FileSystem.makeDirectories(directory)
     defer { try? FileManager.default.removeItem(atPath: directory) }
     let options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(5), rate: 50)

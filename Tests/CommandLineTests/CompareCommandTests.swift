@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// `eddy compare`, and the flags of `eddy simulate` whose runs one compares.
 @Suite final class CompareCommandTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

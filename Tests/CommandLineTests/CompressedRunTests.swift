@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// Stored runs whose files `gzip` has compressed.
 @Suite final class CompressedRunTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   init() throws {
     let made = try shell(

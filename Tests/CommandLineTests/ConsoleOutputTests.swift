@@ -1,12 +1,13 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
 
 /// The layout and the colors of what a run prints.
 @Suite final class ConsoleOutputTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   /// Built-in nodes without disks lose values when they are killed.
   private static let failingRun = [

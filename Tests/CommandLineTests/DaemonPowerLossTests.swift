@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The daemon's storage as a program in virtual time, on disks that lose data.
 @Suite(.needsPtrace) final class DaemonPowerLossTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

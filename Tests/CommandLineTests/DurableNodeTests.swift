@@ -1,11 +1,12 @@
 import EddyNode
 import EddyProcess
 import Foundation
+import TestPaths
 import Testing
 
 /// A node with a disk as its users run it: killed, started again, and under `eddy test`.
 @Suite final class DurableNodeTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 

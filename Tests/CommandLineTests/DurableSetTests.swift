@@ -1,10 +1,11 @@
 import EddyProcess
 import Foundation
+import TestPaths
 import Testing
 
 /// `eddy-node --data-dir` with the workloads that gossip.
 @Suite final class DurableSetTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 

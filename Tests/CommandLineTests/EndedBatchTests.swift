@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// The processes that run the seeds of a sweep.
 @Suite final class EndedBatchTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The nodes of `Examples/Nodes` are right under all faults, and those of `Examples/BuggyNodes` have one mistake.
@@ -7,7 +8,7 @@ import Testing
 /// ``NewCommandTests`` builds and sweeps the nodes in other languages. `EDDY_EXAMPLE_SEEDS=1..100` sweeps more seeds.
 @Suite(.serialized) struct ExampleNodeTests {
   private static func simulate(_ flags: String, _ more: [String]) throws -> (code: Int32, text: String) {
-    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let store = TestPath.temporary()
     defer { try? FileManager.default.removeItem(at: store) }
     return try eddy(
       ["simulate", "--store", store.path] + flags.split(separator: " ").map(String.init) + more)
@@ -47,7 +48,7 @@ import Testing
   }
 
   @Test(.long, .needs("cc"), .needsPtrace) func theNodeWithThreadsInCIsRightUnderAllFaults() throws {
-    let program = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let program = TestPath.temporary()
     defer { try? FileManager.default.removeItem(at: program) }
     let built = try output(
       of: "/usr/bin/env", ["cc", "-pthread", "-o", program.path, Files.example("Nodes/C/threads.c")])

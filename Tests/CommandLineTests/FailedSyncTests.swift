@@ -3,12 +3,13 @@ import EddyNode
 import EddyProcess
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Nodes whose syncs fail. After a failure the kernel shows bytes that are not on the device, and syncs them no more.
 @Suite(.needs("/usr/bin/cc"))
 final class FailedSyncTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
   private var library: String { directory.path + "/failing_sync.so" }
   private var data: String { directory.path + "/data" }
 

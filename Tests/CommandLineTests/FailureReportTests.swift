@@ -2,6 +2,7 @@ import EddyEventLoop
 import EddyRun
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyProcessCluster
@@ -14,7 +15,7 @@ import Testing
 
   // A log may be larger than memory, and takes minutes to read from its beginning.
   @Test(.timeLimit(.minutes(1))) func onlyTheEndOfALogIsRead() throws {
-    let log = FileManager.default.temporaryDirectory.appending(path: "log-\(UUID().uuidString)")
+    let log = TestPath.temporary("log-")
     defer { try? FileManager.default.removeItem(at: log) }
     try Data().write(to: log)
     let file = try FileHandle(forWritingTo: log)
@@ -34,7 +35,7 @@ import Testing
 
   /// The stacks of thousands of threads follow the one line that matters.
   @Test(.long) func theLineThatSaysWhyANodeCrashedIsShownHoweverMuchFollows() throws {
-    let log = FileManager.default.temporaryDirectory.appending(path: "log-\(UUID().uuidString)")
+    let log = TestPath.temporary("log-")
     defer { try? FileManager.default.removeItem(at: log) }
     let stacks = (0..<20_000).map { "goroutine \($0) [IO wait]:\n\t/usr/lib/go/src/runtime/proc.go:381" }
     let lines = ["started", "fatal error: concurrent map writes", ""] + stacks
@@ -55,7 +56,7 @@ import Testing
   }
 
   @Test func aShortLogIsShownWhole() throws {
-    let log = FileManager.default.temporaryDirectory.appending(path: "log-\(UUID().uuidString)")
+    let log = TestPath.temporary("log-")
     defer { try? FileManager.default.removeItem(at: log) }
     try "first\nlast".write(to: log, atomically: true, encoding: .utf8)
     #expect(report(log).logTail == ["first", "last"])

@@ -1,13 +1,14 @@
 import EddyEventLoop
 import EddyNode
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyDaemon
 
 /// A node's disk on real files.
 @Suite final class FileStorageTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
   private var path: String { directory.path }
 
   deinit { try? FileManager.default.removeItem(at: directory) }

@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
@@ -34,8 +35,7 @@ import Testing
   }
 
   @Test func theTableOfParityNamesTheFlagsThatThereAre() throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-      path: "../ParityTests/README.md")
+    let file = TestPath.root.appending(path: "Tests/ParityTests/README.md")
     let document = try String(contentsOf: file, encoding: .utf8)
     let sections = document.components(separatedBy: "\n## ")
     let table = try #require(sections.first { $0.hasPrefix("Flags\n") })[...]
@@ -99,7 +99,7 @@ import Testing
 
   // Jepsen's `parse-nodes`, and `parse-node-count` of Maelstrom's core.clj.
   @Test func nodesAreNamedAsUnderJepsen() throws {
-    let file = FileManager.default.temporaryDirectory.appending(path: "nodes-\(UUID().uuidString)")
+    let file = TestPath.temporary("nodes-")
     defer { try? FileManager.default.removeItem(at: file) }
     try "f1\nf2\n".write(to: file, atomically: true, encoding: .utf8)
     #expect(try nodes([]) == ["n1", "n2", "n3", "n4", "n5"])

@@ -1,13 +1,13 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// `eddy check` on histories that other programs wrote.
 @Suite final class ForeignHistoryTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
-  private static let runs = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "ParityTests/Runs")
+  private let directory = TestPath.temporary()
+  private static let runs = TestPath.root.appending(path: "Tests/ParityTests/Runs")
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

@@ -2,13 +2,14 @@ import EddyEventLoop
 import EddyNode
 import EddyProcess
 import Foundation
+import TestPaths
 import Testing
 
 /// Nodes whose real files cannot grow: a file system without room, and a limit on the length of files.
 ///
 /// Whatever a node has acknowledged is found afterwards, and it says in words what it cannot do.
 @Suite final class FullDiskTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
   private var path: String { directory.path }
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -29,7 +30,7 @@ import Testing
 
   /// Whether this process may mount: user namespaces can be forbidden.
   private static let mayMount: Bool = {
-    let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let directory = TestPath.temporary()
     try? FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: directory) }
     return (try? output(of: unshare, inSmallFileSystem("true") + [directory.path]))?.code == 0

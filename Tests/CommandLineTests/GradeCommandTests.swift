@@ -4,6 +4,7 @@ import EddyNode
 import EddyProcess
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
@@ -11,7 +12,7 @@ import Testing
 
 /// `eddy grade`: programs with points for each run of a plan.
 @Suite final class GradeCommandTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
@@ -373,7 +374,7 @@ import Testing
 
   /// The plan of docs/guides/grade-a-course.md is one, and the commands of its workflows can be given so.
   @Test func theManualIsRight() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
+    let root = TestPath.root
     let manual = try String(
       contentsOf: root.appending(path: "docs/guides/grade-a-course.md"), encoding: .utf8)
     let plan = try #require(manual.firstMatch(of: /```json\n([^`]*)```/))

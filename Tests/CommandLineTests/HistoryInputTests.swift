@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The ways in which a history reaches `eddy check`.
 @Suite final class HistoryInputTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

@@ -1,10 +1,11 @@
 import Foundation
+import TestPaths
 import Testing
 
 struct ImageCommandTests {
   /// Runs a script in a new folder that has a root as `root` and `root.tar`.
   private func run(_ script: String) throws -> (code: Int32, text: String) {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let folder = TestPath.temporary()
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     let start = """

@@ -2,11 +2,12 @@ import EddyHistory
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Programs with one ordinary mistake each: the first likely cause names it, wherever the report stands.
 @Suite final class LikelyCauseTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

@@ -1,11 +1,12 @@
 import Foundation
+import TestPaths
 import Testing
 
 @Suite struct ListOfRunsTests {
   /// The list is written beside its name and then renamed. Events of both names alternate, so none are merged.
   @Test(arguments: ["simulate", "test"])
   func aRunWritesTheListOnce(command: String) throws {
-    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let store = TestPath.temporary()
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: store) }
     let events = FileHandle(fileDescriptor: inotify_init1(Int32(IN_CLOEXEC)), closeOnDealloc: true)

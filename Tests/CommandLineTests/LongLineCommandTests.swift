@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// `--max-line` and `--value-size`.
 @Suite final class LongLineCommandTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

@@ -1,11 +1,12 @@
 import EddyProcess
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.
 @Suite final class MistakenHandlerTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
   private static let program = Files.executable("MistakenHandler")
 
   deinit { try? FileManager.default.removeItem(at: store) }

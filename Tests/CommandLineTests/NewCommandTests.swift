@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
@@ -8,7 +9,7 @@ import Testing
 ///
 /// One after another: compilers and simulations would slow down the tests that run in real time.
 @Suite(.serialized) final class NewCommandTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 

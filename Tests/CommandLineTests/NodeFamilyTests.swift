@@ -1,11 +1,12 @@
 import EddyHistory
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Faults and the end of `eddy test` reach every process of a node.
 @Suite final class NodeFamilyTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

@@ -1,6 +1,7 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// A run has one verdict, whoever asks: the run alone, a sweep, the command that repeats it, and `eddy check`.
@@ -10,7 +11,7 @@ import Testing
   private static let drawCount =
     ProcessInfo.processInfo.environment["EDDY_VERDICTS"].flatMap { Int($0) } ?? 24
 
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 
@@ -19,8 +20,7 @@ import Testing
   /// What is known of a program before it runs.
   private enum Promise { case right, wrong, refuses }
 
-  private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
+  private static let root = TestPath.root
 
   /// Answers nothing but `init`.
   private func refuser() throws -> String {

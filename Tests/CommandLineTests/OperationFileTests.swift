@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// `eddy check` on files of `eddy_operation` lines.
 @Suite final class OperationFileTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws {
     try FileManager.default.createDirectory(

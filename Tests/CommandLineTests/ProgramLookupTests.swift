@@ -1,4 +1,5 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// How `--bin` finds a program.
@@ -16,7 +17,7 @@ import Testing
 
   /// Runs `eddy test` in a directory that has an echo node, `node.py`.
   private func test(_ arguments: [String]) throws -> (code: Int32, text: String) {
-    let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-lookup-\(UUID().uuidString)")
+    let directory = TestPath.temporary("eddy-lookup-")
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: directory) }
     try Self.echo.write(to: directory.appending(path: "node.py"), atomically: true, encoding: .utf8)

@@ -3,6 +3,7 @@ import EddyProcess
 import EddyTiming
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// `eddy simulate --bin`: programs in virtual time, as their users run them.
@@ -10,14 +11,12 @@ import Testing
 /// One after another: the path of a node's directory names the first number that no other run uses.
 @Suite(.serialized) struct ProgramSimulationTests {
   /// A node for echo and broadcast in one file.
-  private static let example = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Examples/Nodes/Python/threads.py").path
+  private static let example = TestPath.root.appending(path: "Examples/Nodes/Python/threads.py").path
 
   private let directory: URL
 
   init() throws {
-    directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    directory = TestPath.temporary()
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
   }
 
@@ -203,8 +202,7 @@ import Testing
 
   @Test(.long, .needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
     defer { remove() }
-    let flood = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Examples/BuggyNodes/flood.py").path
+    let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
     let sweep = try simulate(
       "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
       "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")

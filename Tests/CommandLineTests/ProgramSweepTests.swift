@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// `eddy simulate --seeds --bin`: what a sweep says of runs that are neither valid nor wrong each time.
@@ -7,7 +8,7 @@ import Testing
   private let directory: URL
 
   init() throws {
-    directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    directory = TestPath.temporary()
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
   }
 

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// What is said of a run that asks for more than Eddy's nodes promise.
 @Suite final class PromiseTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

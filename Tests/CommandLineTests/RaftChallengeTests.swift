@@ -1,12 +1,13 @@
 import EddyRaftLab
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// `eddy challenge raft-N`, `eddy new raft`, and the steps in `eddy grade`.
 @Suite final class RaftChallengeTests {
   private static let reference = Files.example("../Tests/RaftLab/reference.py")
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

@@ -1,12 +1,13 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// A broken Raft rule has the same verdict in every mode.
 @Suite final class RaftStateTests {
   private static let flags =
     "-w echo --node-count 2 --rate 20 --time-limit 1 --bin \(Files.node("claiming_leader"))"
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
 

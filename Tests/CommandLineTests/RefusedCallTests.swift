@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// System calls that a container refuses to Eddy, and that Eddy refuses to a program.
 @Suite(.needsPtrace) final class RefusedCallTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
   private let simulate = ["simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1"]
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The command that a simulated run prints to be replayed by.
 @Suite final class ReplayTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
 

@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Programs that talk to each other by sockets, and whole servers, in virtual time.
@@ -7,7 +8,7 @@ import Testing
   private let directory: URL
 
   init() throws {
-    directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    directory = TestPath.temporary()
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
   }
 
@@ -218,8 +219,7 @@ import Testing
   }
 
   private static func adapter(_ name: String) -> String {
-    URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "Examples/Servers/\(name).py").path
+    TestPath.root.appending(path: "Examples/Servers/\(name).py").path
   }
 
   /// Runs an adapter whose server ends by itself.

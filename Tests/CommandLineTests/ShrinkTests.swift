@@ -6,6 +6,7 @@ import EddyRunner
 import EddySimulation
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
@@ -62,7 +63,7 @@ import Testing
   }
 
   @Test(.long) func aSignalEndsItWithTheBestResultSoFar() throws {
-    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    let store = TestPath.temporary()
     defer { try? FileManager.default.removeItem(at: store) }
     let process = Process()
     process.executableURL = URL(filePath: Files.executable("eddy"))

@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// Runs, findings and an image store that f4a7f49 wrote. Every later version must open them. Do not regenerate them.
 @Suite final class StoredDataTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws {
     let samples = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Stored-f4a7f49")

@@ -3,6 +3,7 @@ import EddyNetwork
 import EddyNode
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The built executables, and the nodes in Python beside this file.
@@ -54,7 +55,7 @@ final class WorkbenchRun {
 
   /// - Parameter nodeArguments: What goes to the nodes, behind `--`.
   init(_ arguments: [String], nodeArguments: [String] = []) throws {
-    directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+    directory = TestPath.temporary()
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     process.executableURL = URL(filePath: Files.executable("eddy"))
     process.arguments = ["test", "--store", directory.path] + arguments + ["--"] + nodeArguments

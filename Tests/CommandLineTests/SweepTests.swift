@@ -1,13 +1,13 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @testable import EddySweeps
 
 /// `eddy simulate --seeds --findings`, and `eddy summary`.
 @Suite final class SweepFileTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
-    .path
+  private let directory = TestPath.temporary().path
 
   init() throws {
     try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
@@ -180,7 +180,7 @@ import Testing
 
   /// A process may be killed for the memory that it takes.
   @Test(.long) func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
-    let file = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString).jsonl").path
+    let file = TestPath.temporary(suffix: ".jsonl").path
     defer { try? FileManager.default.removeItem(atPath: file) }
     let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]
     let sweep = Process()

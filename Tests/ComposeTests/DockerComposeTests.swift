@@ -2,6 +2,7 @@ import EddyCompose
 import EddyServices
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Compares the reader with `docker-compose config`, on projects that Tests/ComposeParity/generate.py writes.
@@ -41,7 +42,7 @@ import Testing
     let build: Build?
   }
 
-  private static let root = URL(filePath: #filePath).appending(path: "../../..").standardizedFileURL.path
+  private static let root = TestPath.root.path
   /// Where .ci/install-tools puts it, or else on PATH.
   private static let dockerCompose =
     ("\(root)/.build/tools/bin:" + (ProcessInfo.processInfo.environment["PATH"] ?? ""))

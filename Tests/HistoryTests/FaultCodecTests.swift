@@ -6,6 +6,7 @@ import EddyTiming
 import Foundation
 import HistoryScripts
 import Skipping
+import TestPaths
 import Testing
 
 @Suite struct FaultCodecTests {
@@ -63,7 +64,7 @@ import Testing
     let drawn = drawn(fault)
     var text: [UInt8] = []
     EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }
-    let file = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString).edn")
+    let file = TestPath.temporary(suffix: ".edn")
     defer { try? FileManager.default.removeItem(at: file) }
     try Data(text).write(to: file)
     let history = try HistoryReader(path: file.path).history

@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The kernel model's constants and system call numbers are those of the C headers.
@@ -40,7 +41,7 @@ import Testing
 
   /// Returns the compiler's errors.
   private func compile(_ assertions: [String]) throws -> String {
-    let source = FileManager.default.temporaryDirectory.appending(path: "eddy-constants-\(UUID()).c")
+    let source = TestPath.temporary("eddy-constants-", suffix: ".c")
     defer { try? FileManager.default.removeItem(at: source) }
     let lines =
       Self.headers.split(separator: " ").map { "#include <\($0)>" }

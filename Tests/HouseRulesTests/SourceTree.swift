@@ -1,10 +1,10 @@
 import Foundation
+import TestPaths
 
 /// The files of the package, in the directory in which this test was compiled.
 enum SourceTree {
   /// The directory that holds `Package.swift`.
-  static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
+  static let root = TestPath.root
 
   /// The text of a file.
   static func text(_ path: String) throws -> String {

@@ -1,13 +1,13 @@
 import EddyServices
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyImages
 
 /// A temporary folder with a store in it.
 final class Scene {
-  let folder = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
-    .resolvingSymlinksInPath().path
+  let folder = TestPath.temporary().resolvingSymlinksInPath().path
   var store: ImageStore
 
   init() throws {

@@ -2,6 +2,7 @@ import EddyHistory
 import EddyStore
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @Suite struct EDNTests {
@@ -34,7 +35,7 @@ import Testing
   @Test(arguments: sample(RecordedRun.short, first: 3))
   func aHistoryThatIsWrittenReadsBackAsItWas(run: RecordedRun) throws {
     let history = try run.history()
-    let path = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString).edn").path
+    let path = TestPath.temporary(suffix: ".edn").path
     defer { try? FileManager.default.removeItem(atPath: path) }
     try Data(text(history).joined(separator: "\n").utf8).write(to: URL(filePath: path))
     let again = try HistoryReader(path: path)

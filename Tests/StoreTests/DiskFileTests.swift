@@ -7,11 +7,12 @@ import EddyStore
 import EddyTiming
 import EddyWorkloads
 import Foundation
+import TestPaths
 import Testing
 
 /// The events of disks, in a run and in its files.
 @Suite final class DiskFileTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let store = TestPath.temporary().path
   private var path: String { "\(store)/disks.jsonl" }
 
   deinit { try? FileManager.default.removeItem(atPath: store) }

@@ -6,10 +6,11 @@ import EddyStore
 import EddyTiming
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 @Suite final class HistoryReaderTests {
-  private let path = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let path = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
 

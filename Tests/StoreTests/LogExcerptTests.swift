@@ -2,12 +2,13 @@ import EddyEventLoop
 import EddyStore
 import EddyTiming
 import Foundation
+import TestPaths
 import Testing
 
 /// A log that is larger than what is shown of it.
 @Suite struct LogExcerptTests {
   private func excerpt(of text: String) throws -> [String] {
-    let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+    let store = TestPath.temporary().path
     defer { try? FileManager.default.removeItem(atPath: store) }
     let directory = try RunDirectory(store: store, workload: "echo", time: .zero)
     try directory.write(text, to: "node-logs/n0.log")

@@ -7,11 +7,12 @@ import EddyTiming
 import EddyWire
 import EddyWorkloads
 import Foundation
+import TestPaths
 import Testing
 
 /// The assertions, events and commands of a run, in its files.
 @Suite final class RecordFileTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let store = TestPath.temporary().path
   private var path: String { "\(store)/events.jsonl" }
 
   deinit { try? FileManager.default.removeItem(atPath: store) }

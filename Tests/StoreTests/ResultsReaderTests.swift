@@ -2,11 +2,11 @@ import EddyHistory
 import EddyNode
 import EddyStore
 import Foundation
+import TestPaths
 import Testing
 
 @Suite final class ResultsReaderTests {
-  private let directory = FileManager.default.temporaryDirectory.appending(
-    path: "eddy-\(UUID().uuidString)")
+  private let directory = TestPath.temporary()
 
   init() throws {
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)

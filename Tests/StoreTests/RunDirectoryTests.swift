@@ -9,10 +9,11 @@ import EddyStore
 import EddyTiming
 import EddyWorkloads
 import Foundation
+import TestPaths
 import Testing
 
 @Suite final class RunDirectoryTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let store = TestPath.temporary().path
   /// 2026-11-23 01:15:00.123
   private let time = Duration.milliseconds(1_795_396_500_123)
 

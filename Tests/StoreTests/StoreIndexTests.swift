@@ -5,11 +5,12 @@ import EddyStore
 import EddyTiming
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// The list of a store's runs.
 @Suite final class StoreIndexTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }
 

@@ -9,10 +9,11 @@ import EddyStore
 import EddyTiming
 import EddyWorkloads
 import Foundation
+import TestPaths
 import Testing
 
 @Suite final class StoredRunTests {
-  private let store = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }
 

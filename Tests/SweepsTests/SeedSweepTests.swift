@@ -4,13 +4,14 @@ import EddyReport
 import EddyRunner
 import EddySimulation
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddySweeps
 
 /// Live sweeps, resumed sweeps and their summaries. No process runs: the tests play the jobs.
 @Suite final class SeedSweepTests {
-  private let path = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)").path
+  private let path = TestPath.temporary().path
   /// One job runs them in four batches of three.
   private let seeds = SeedRanges([1...12])
 

@@ -3,6 +3,7 @@ import EddyRun
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
+import TestPaths
 
 /// Python on a node with a simulated disk. It carries out each line that it gets, in its directory.
 final class DiskRun {
@@ -30,7 +31,7 @@ final class DiskRun {
         sys.stdout.flush()
     """
 
-  let folder = NSTemporaryDirectory() + "disk-" + UUID().uuidString
+  let folder = TestPath.temporary("disk-").path
   let program: ProgramRun
   private(set) var events: [DiskEvent] = []
   private(set) var hasGivenUp = false

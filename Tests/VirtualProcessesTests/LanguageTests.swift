@@ -7,6 +7,7 @@ import EddyVirtualKernel
 import EddyVirtualProcesses
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 extension ProgramTests {
@@ -34,8 +35,7 @@ extension ProgramTests {
     }
 
     static let folder =
-      URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().path + "/Examples/Nodes/"
+      TestPath.root.path + "/Examples/Nodes/"
 
     static let all = [
       Language(program: "Python/threads.py", interpreter: "python3"),

@@ -7,6 +7,7 @@ import EddyServices
 import EddyTiming
 import EddyVirtualProcesses
 import Foundation
+import TestPaths
 
 /// Services in virtual time, on a network without delays.
 final class ServiceRun {
@@ -18,7 +19,7 @@ final class ServiceRun {
     return process.terminationStatus
   }
 
-  let folder = NSTemporaryDirectory() + "services-" + UUID().uuidString
+  let folder = TestPath.temporary("services-").path
   let host: TracedNodes
   private(set) var lines: [[String]]
   private(set) var failure: RunFailure.Cause?
@@ -81,7 +82,7 @@ extension ServiceDefinition {
 
 /// A folder of the machine that a script has filled.
 final class FilledFolder {
-  let path = NSTemporaryDirectory() + "filled, " + UUID().uuidString
+  let path = TestPath.temporary("filled, ").path
 
   init(by script: String) throws {
     try FileSystem.makeDirectories(path)

@@ -6,6 +6,7 @@ import EddyWorkloads
 import Foundation
 import GoldenFiles
 import Synchronization
+import TestPaths
 import Testing
 
 /// The protocols' main scenes, message by message, as they were when a person last read them.
@@ -127,7 +128,7 @@ import Testing
     let cluster = Simulation(nodes: 2, seed: 1) { Broadcast() }
     try cluster.request("n1", "broadcast", ["message": 1])
     cluster.advance(by: .seconds(1))
-    let directory = FileManager.default.temporaryDirectory.appending(path: "eddy-drawing-\(UUID())").path
+    let directory = TestPath.temporary("eddy-drawing-").path
     defer { try? FileManager.default.removeItem(atPath: directory) }
     try body(cluster, directory)
   }

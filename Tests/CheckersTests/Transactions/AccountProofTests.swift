@@ -5,6 +5,7 @@ import EddyStore
 import Foundation
 import HistoryScripts
 import Skipping
+import TestPaths
 import Testing
 
 /// Each account of wrong transactions is a proof by itself, and says only what the history has.
@@ -120,7 +121,7 @@ struct AccountProofTests {
 
   /// Runs of wrong nodes that Maelstrom recorded.
   @Test(.long) func accountsOfRecordedRunsAreProofs() throws {
-    let folder = URL(filePath: #filePath).appending(path: "../../../ParityTests/Runs").standardized.path
+    let folder = TestPath.root.appending(path: "Tests/ParityTests/Runs").path
     var tally = Tally()
     for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
     where name.hasPrefix("txn-") {

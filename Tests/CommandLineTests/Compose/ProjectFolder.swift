@@ -1,9 +1,10 @@
 import Foundation
+import TestPaths
 import Testing
 
 /// A Compose project in a directory that is removed with this object.
 final class ProjectFolder {
-  let url = FileManager.default.temporaryDirectory.appending(path: "eddy-\(UUID().uuidString)")
+  let url = TestPath.temporary()
 
   /// - Parameters:
   ///   - services: The lines of compose.yaml below `services:`.

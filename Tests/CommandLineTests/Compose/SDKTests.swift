@@ -1,5 +1,6 @@
 import Foundation
 import Skipping
+import TestPaths
 import Testing
 
 /// Assertions arrive, however an SDK sends them.
@@ -164,8 +165,7 @@ import Testing
 /// The SDKs of Antithesis themselves. `.ci/install-tools` installs the SDK for Python. For the others, set
 /// `EDDY_TEST_GO_SDK` and `EDDY_TEST_CPP_SDK` to their checkouts.
 @Suite(.needsNamespaces) struct RealSDKTests {
-  private static let python = URL(filePath: #filePath).appending(path: "../../../../.build/python/bin/python")
-    .standardized.path
+  private static let python = TestPath.root.appending(path: ".build/python/bin/python").path
 
   private func expectVerdicts(of project: ProjectFolder) throws {
     let (code, text) = try project.eddy("simulate --seeds 1..2 --jobs 1 --time-limit 5")
