@@ -51,7 +51,7 @@ func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = 
 
 /// A module that several test targets share.
 func testHelper(_ name: String, _ dependencies: Dependencies = []) -> Target {
-  .target(name: name, dependencies: dependencies, path: "Tests/" + name, swiftSettings: unoptimized)
+  .target(name: name, dependencies: dependencies, path: "Tests/Support/" + name, swiftSettings: unoptimized)
 }
 
 // Modules that are usually needed together. CI checks every import against the lists below.
@@ -101,10 +101,10 @@ let package = Package(
     .target(name: "CEddyEventLoop", path: "Sources/CEventLoop"),
     library("EventLoop", ["CEddyEventLoop", "EddyTiming"]),
     // Child processes and files, which the daemon does without.
-    .target(name: "CEddyProcess", dependencies: ["CEddyEventLoop"], path: "Sources/OS/CProcess"),
-    library("Process", in: "OS/", ["CEddyEventLoop", "CEddyProcess", "EddyEventLoop", "EddyTiming"]),
+    .target(name: "CEddyProcess", dependencies: ["CEddyEventLoop"], path: "Sources/Support/CProcess"),
+    library("Process", in: "Support/", ["CEddyEventLoop", "CEddyProcess", "EddyEventLoop", "EddyTiming"]),
     // The files of a node's disk.
-    .target(name: "CEddyStorage", dependencies: ["CEddyEventLoop"], path: "Sources/OS/CStorage"),
+    .target(name: "CEddyStorage", dependencies: ["CEddyEventLoop"], path: "Sources/Support/CStorage"),
     library("Daemon", ["CEddyStorage", "EddyEventLoop", "EddyNode", "EddyTiming"]),
     // One import for whoever writes a node.
     .target(
@@ -118,20 +118,20 @@ let package = Package(
 
     // The workbench. Checkers know histories and nothing else, a report knows no run, and only the
     // drivers of real processes and of files see the event loop.
-    library("History", in: "Workbench/", base, ["EddyText"]),
+    library("History", in: "Checking/", base, ["EddyText"]),
     // Formats of numbers and sentences, and helpers for collections. Nothing in it is public.
-    library("Text", in: "Workbench/", base),
+    library("Text", in: "Support/", base),
     // What checkers find and reports show, so that neither waits for the other to compile.
-    library("Verdicts", in: "Workbench/", histories),
-    library("Linearizability", in: "Workbench/", histories, ["EddyVerdicts"]),
-    library("Transactions", in: "Workbench/", histories, ["EddyVerdicts"]),
+    library("Verdicts", in: "Checking/", histories),
+    library("Linearizability", in: "Checking/", histories, ["EddyVerdicts"]),
+    library("Transactions", in: "Checking/", histories, ["EddyVerdicts"]),
     // The checkers of histories that no built-in workload makes.
-    library("Judges", in: "Workbench/", histories, ["EddyVerdicts"]),
+    library("ApplicationCheckers", in: "Checking/", named: "Judges", histories, ["EddyVerdicts"]),
     library(
-      "Checkers", in: "Workbench/", histories,
+      "Checkers", in: "Checking/", histories,
       ["EddyJudges", "EddyLinearizability", "EddyTransactions", "EddyVerdicts"]),
     // State lines of Raft nodes, Raft's invariants, and the steps of the Raft lab.
-    library("RaftLab", in: "Workbench/", histories, ["EddyVerdicts"]),
+    library("RaftLab", in: "Checking/", histories, ["EddyVerdicts"]),
     library("Network", in: "Workbench/", histories),
     library("Run", in: "Workbench/", histories, ["EddyCheckers", "EddyNetwork", "EddyRaftLab"]),
     // Watches the code of simulated nodes in real time.
@@ -140,11 +140,11 @@ let package = Package(
       "Simulation", in: "Workbench/", histories,
       ["CEddySteps", "EddyCheckers", "EddyNetwork", "EddyNode", "EddyRaftLab", "EddyRun", "EddyServices"]),
     // Compose tests: services and commands without IO, the Compose files that describe them, and their images.
-    library("Services", in: "Services/", base),
+    library("Model", in: "Compose/", named: "Services", base),
     // Of Yams it imports only the parser; see `STATIC` in make/swift.mk.
-    library("Compose", in: "Services/", base, system, ["EddyServices", "EddyText", yams]),
+    library("Reader", in: "Compose/", named: "Compose", base, system, ["EddyServices", "EddyText", yams]),
     library(
-      "Images", in: "Services/", base, system, ["CEddyProcess", "EddyDigest", "EddyServices", "EddyText"]),
+      "Images", in: "Compose/", base, system, ["CEddyProcess", "EddyDigest", "EddyServices", "EddyText"]),
     // Programs in virtual time: ptrace and seccomp, the kernel as the programs see it, and the nodes they are.
     .target(
       name: "CEddyVirtualProcess", dependencies: ["CEddyEventLoop", "CEddyProcess"],
@@ -163,22 +163,22 @@ let package = Package(
         "EddyVirtualDisk", "EddyVirtualKernel",
       ]),
     // SHA-256, for reports, grades and images.
-    .target(name: "CEddyDigest", path: "Sources/Workbench/CDigest"),
-    library("Digest", in: "Workbench/", ["CEddyDigest"]),
+    .target(name: "CEddyDigest", path: "Sources/Support/CDigest"),
+    library("Digest", in: "Support/", ["CEddyDigest"]),
     // The scripts of the HTML reports, as they are embedded: JavaScript in a C module.
     .target(
-      name: "CEddyPage", path: "Sources/Workbench/PageScripts",
+      name: "CEddyPage", path: "Sources/Reporting/Assets",
       exclude: ["run", "store", "styles", "wrapper"]),
     // The recording of a run, and the search for the causes of its anomalies. It draws nothing.
-    library("Diagnosis", in: "Workbench/", histories, ["EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
+    library("Diagnosis", in: "Reporting/", histories, ["EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
     library(
-      "Report", in: "Workbench/", histories,
+      "Report", in: "Reporting/", histories,
       ["CEddyPage", "EddyDiagnosis", "EddyDigest", "EddyNetwork", "EddyRaftLab", "EddyVerdicts"]),
     library(
       "ProcessCluster", in: "Workbench/", histories, system, ["EddyNetwork", "EddyRun", "EddyVirtualKernel"]),
     // The files that a run leaves behind.
     library(
-      "Store", in: "Workbench/", histories, system,
+      "Store", in: "Reporting/", histories, system,
       ["EddyCheckers", "EddyNetwork", "EddyRaftLab", "EddyReport", "EddyRun"]),
     // Runs, reruns and shrinks simulations of any target: built-in nodes, programs or a Compose project.
     library(
@@ -197,7 +197,7 @@ let package = Package(
       ["EddyNetwork", "EddyNode", "EddyReport", "EddySimulation"]),
     // One import for whoever runs a custom workload.
     library(
-      "Import", in: "Workbench/", named: "Workbench", simulator,
+      "Umbrella", in: "Workbench/", named: "Workbench", simulator,
       ["EddyEventLoop", "EddyProcessCluster", "EddyReport", "EddyStore"]),
     // The nodes that `eddy new` writes, as they are embedded.
     .target(name: "CEddyTemplates", path: "Sources/Programs/CTemplates"),
@@ -234,13 +234,14 @@ let package = Package(
     // The repository's root, and temporary paths.
     testHelper("TestPaths"),
     // A node with a disk as a program, for tests that kill it.
-    program("DurableNode", folder: "Tests/DurableNode", ["EddyDaemon", "EddyNode", "StorageTesting"]),
+    program(
+      "DurableNode", folder: "Tests/Support/DurableNode", ["EddyDaemon", "EddyNode", "StorageTesting"]),
     // A custom workload whose handlers hang, print or leave their thread.
     program(
-      "MistakenHandler", folder: "Tests/MistakenHandler",
+      "MistakenHandler", folder: "Tests/Support/MistakenHandler",
       ["Eddy", "EddyCommandLine", "EddyNode", "EddyWorkbench"]),
     // A program that makes each system call in every way.
-    .executableTarget(name: "SystemCallProbe", path: "Tests/SystemCallProbe"),
+    .executableTarget(name: "SystemCallProbe", path: "Tests/Support/SystemCallProbe"),
 
     // Checks the sources, the documents and the Makefile against the project's conventions.
     tests("HouseRulesTests"),

@@ -29,7 +29,7 @@ NO_TESTS = os.EX_UNAVAILABLE
 EVENT = re.compile(r"^(?=[◇✔✘━➜⚠] )", re.MULTILINE)
 TEST = re.compile(r"(.) Test (\S+\)|\"[^\"]*\")(?: with \d+ test cases?)? (started|passed|failed|skipped)")
 END = re.compile(r". Test run with (\d+) tests? ")
-# What Tests/Skipping prints.
+# What Tests/Support/Skipping prints.
 SKIPPED_CASE = re.compile(r"^Skipped a test case: (.*)$", re.MULTILINE)
 CRASH = re.compile(r"Fatal error|Precondition failed|\*\*\* (Signal|Program crashed)")
 # The number of lines that are shown of a process that has crashed.

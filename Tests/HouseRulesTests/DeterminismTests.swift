@@ -5,10 +5,10 @@ import Testing
 @Suite struct DeterminismTests {
   /// The modules that must be deterministic: those that run in simulations or process their results.
   private static let deterministic = [
-    "Timing", "Node", "Workloads", "Programs/Registry", "Workbench/History", "Workbench/Checkers",
-    "Workbench/Verdicts", "Workbench/Linearizability", "Workbench/Transactions", "Workbench/Judges",
-    "Workbench/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Workbench/Report",
-    "Workbench/Text",
+    "Timing", "Node", "Workloads", "Programs/Registry", "Checking/History", "Checking/Checkers",
+    "Checking/Verdicts", "Checking/Linearizability", "Checking/Transactions", "Checking/ApplicationCheckers",
+    "Checking/RaftLab", "Workbench/Network", "Workbench/Run", "Workbench/Simulation", "Reporting/Report",
+    "Support/Text",
   ].map {
     "Sources/\($0)"
   }

@@ -34,7 +34,7 @@ enum SourceTree {
   }
 
   /// The folders of `Sources` that contain modules.
-  private static let wings = ["OS", "Services", "VirtualPrograms", "Workbench"]
+  private static let wings = ["Checking", "Compose", "Reporting", "Support", "VirtualPrograms", "Workbench"]
 
   /// The folders of the modules, sorted.
   static func modules() throws -> [String] {

@@ -1,11 +1,11 @@
-// Loads the page's scripts into Node.js, in the order in which Sources/Workbench/PageScripts/PageScripts.c embeds them.
+// Loads the page's scripts into Node.js, in the order in which Sources/Reporting/Assets/PageScripts.c embeds them.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");
-const folder = join(root, "Sources", "Workbench", "PageScripts");
+const folder = join(root, "Sources", "Reporting", "Assets");
 
 /** The declarations of a page's scripts. `leaveOut` names files that need a browser. */
 export function load(page, names, leaveOut = ["main"]) {

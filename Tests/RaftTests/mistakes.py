@@ -97,8 +97,8 @@ let strict: [SwiftSetting] = [
 let package = Package(name: "mistakes", targets: [
   .target(name: "EddyTiming", path: "Sources/Timing", swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
   .target(name: "EddyRaft", dependencies: ["EddyTiming"], path: "Sources/Raft", swiftSettings: strict),
-  .target(name: "GoldenFiles", path: "Tests/GoldenFiles", swiftSettings: strict),
-  .target(name: "Skipping", path: "Tests/Skipping", swiftSettings: strict),
+  .target(name: "GoldenFiles", path: "Tests/Support/GoldenFiles", swiftSettings: strict),
+  .target(name: "Skipping", path: "Tests/Support/Skipping", swiftSettings: strict),
   .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "GoldenFiles", "Skipping"], path: "Tests/RaftTests",
     exclude: ["Transcripts", "mistakes.py"], swiftSettings: strict),
 ], swiftLanguageModes: [.v6])
@@ -106,7 +106,7 @@ let package = Package(name: "mistakes", targets: [
 
 
 def copy(folder):
-    for part in ["Sources/Timing", "Sources/Raft", "Tests/GoldenFiles", "Tests/Skipping", "Tests/RaftTests"]:
+    for part in ["Sources/Timing", "Sources/Raft", "Tests/Support/GoldenFiles", "Tests/Support/Skipping", "Tests/RaftTests"]:
         shutil.copytree(ROOT / part, folder / part, dirs_exist_ok=True)
     (folder / "Package.swift").write_text(PACKAGE)
 

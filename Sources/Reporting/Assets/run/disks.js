@@ -3,7 +3,7 @@
 // By outcome of a sync: its name, and its colour in the palette.
 const SYNC_OUTCOMES = [["fsync", "ok"], ["failed fsync", "fail"], ["interrupted fsync", "info"]];
 
-// The events of a node's disk. `Sources/Workbench/Report/Disks/EmbeddedDisks.swift` writes the data.
+// The events of a node's disk. `Sources/Reporting/Report/Disks/EmbeddedDisks.swift` writes the data.
 class Disk {
   constructor(data, name) {
     const numbers = decodeColumn(data.syncs, 3 * data.count);

@@ -2,7 +2,7 @@ import EddyWire
 
 /// A column of numbers in few characters: base64 of LEB128, seven bits per byte, the lowest first.
 ///
-/// `Sources/Workbench/PageScripts/run/columns.js` reads it.
+/// `Sources/Reporting/Assets/run/columns.js` reads it.
 struct NumberColumn {
   private(set) var count = 0
   private var bytes: [UInt8] = []

@@ -1,5 +1,5 @@
 // The record of a run in the diagram: commands are bars beside their service's line, assertions and events are squares on it.
-// They are marks with a `sign`; `Sources/Workbench/Report/OwnTests/EmbeddedRecord.swift` writes them.
+// They are marks with a `sign`; `Sources/Reporting/Report/Assertions/EmbeddedRecord.swift` writes them.
 
 // By sign: its colour in the palette, and its meaning.
 const SIGNS = {

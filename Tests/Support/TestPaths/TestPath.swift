@@ -4,6 +4,7 @@ package import Foundation
 package enum TestPath {
   /// The directory that holds `Package.swift`.
   package static let root: URL = URL(filePath: #filePath).deletingLastPathComponent()
+    .deletingLastPathComponent()
     .deletingLastPathComponent().deletingLastPathComponent()
 
   /// An unused path for a temporary file or directory. The test creates and removes it.

@@ -1,6 +1,6 @@
 import CEddyPage
 
-/// The style sheets of HTML reports and SVG files. Their sources are the `.css` files in `PageScripts/styles`.
+/// The style sheets of HTML reports and SVG files. Their sources are the `.css` files in `Assets/styles`.
 enum Stylesheet {
   static let run: String = page(text(eddy_report_css()), lamport, plot)
   static let raftRun: String = run + raftFigures + text(eddy_raft_panel_css())

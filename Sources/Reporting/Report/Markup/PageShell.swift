@@ -68,7 +68,7 @@ extension Markup {
   }
 }
 
-/// The scripts that pages embed. Their sources are in `Sources/Workbench/PageScripts`.
+/// The scripts that pages embed. Their sources are in `Sources/Reporting/Assets`.
 enum PageScript {
   /// The script of a run's page.
   static let run = text(eddy_run_script())

@@ -1,4 +1,4 @@
-// Draws the nodes' Raft logs side by side, with the classes of `Sources/Workbench/Report/styles/raft-figures.css`.
+// Draws the nodes' Raft logs side by side, with the classes of `Sources/Reporting/Assets/styles/raft-figures.css`.
 
 /* global RaftLog, logColumns, shortened, visible */
 

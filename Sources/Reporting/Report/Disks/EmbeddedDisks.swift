@@ -2,7 +2,7 @@ import EddyHistory
 import EddyTiming
 import EddyWire
 
-/// The events of the disks as the page embeds them. `Sources/Workbench/PageScripts/run/disks.js` reads them.
+/// The events of the disks as the page embeds them. `Sources/Reporting/Assets/run/disks.js` reads them.
 struct EmbeddedDisks {
   /// The maximum number of successful syncs of all disks together.
   private static let syncLimit = 60_000

@@ -1,4 +1,4 @@
-// Chooses the columns in which Raft logs are drawn, like `Sources/Workbench/Report/Raft/LogColumns.swift`.
+// Chooses the columns in which Raft logs are drawn, like `Sources/Reporting/Report/Raft/LogColumns.swift`.
 
 const LOG_COLUMNS = 22;
 

@@ -1,4 +1,4 @@
-// The run as the page embeds it, in typed arrays. `Sources/Workbench/Report/EmbeddedRun/EmbeddedRun.swift` writes the data.
+// The run as the page embeds it, in typed arrays. `Sources/Reporting/Report/EmbeddedRun/EmbeddedRun.swift` writes the data.
 
 // Kinds of events, in the order in which they are numbered.
 const RECEIVE = 0, DROP = 1, LOG = 2, COMPLETE = 3, INVOKE = 4, SEND = 5;

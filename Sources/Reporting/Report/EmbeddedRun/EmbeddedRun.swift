@@ -7,7 +7,7 @@ import EddyWire
 
 /// A run, or a stretch of it, as data that the page embeds for its script.
 ///
-/// The shape is that of `Sources/Workbench/PageScripts/run/run.js`, which reads it. Times are in microseconds since the start of
+/// The shape is that of `Sources/Reporting/Assets/run/run.js`, which reads it. Times are in microseconds since the start of
 /// operations. Columns are written as ``NumberColumn``.
 struct EmbeddedRun {
   /// The maximum length of a value, a result or a log line, in bytes.

@@ -1,4 +1,4 @@
-// The Raft states of a run. `Sources/Workbench/Report/Raft/EmbeddedRaft.swift` writes the data.
+// The Raft states of a run. `Sources/Reporting/Report/Raft/EmbeddedRaft.swift` writes the data.
 
 /* global countUntil, decodeColumn */
 

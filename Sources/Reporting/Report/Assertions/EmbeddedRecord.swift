@@ -3,7 +3,7 @@ import EddyTiming
 import EddyVerdicts
 import EddyWire
 
-/// The record as the page embeds it. `Sources/Workbench/PageScripts/run/record.js` reads it.
+/// The record as the page embeds it. `Sources/Reporting/Assets/run/record.js` reads it.
 struct EmbeddedRecord {
   /// The maximum number of marks besides those that the page links to.
   private static let markLimit = 6000

@@ -3,7 +3,7 @@ import EddyRaftLab
 
 /// Chooses the columns in which logs are drawn side by side. A column of several indexes is drawn as "…".
 ///
-/// `Sources/Workbench/PageScripts/run/raftcolumns.js` makes the same choice in the browser.
+/// `Sources/Reporting/Assets/run/raftcolumns.js` makes the same choice in the browser.
 enum LogColumns {
   static let limit = 22
 

@@ -3,7 +3,7 @@ import EddyRaftLab
 import EddyTiming
 import EddyWire
 
-/// The Raft states as the page embeds them. `Sources/Workbench/PageScripts/run/raftstates.js` reads them.
+/// The Raft states as the page embeds them. `Sources/Reporting/Assets/run/raftstates.js` reads them.
 struct EmbeddedRaft {
   private static let changeLimit = 20_000
   /// The maximum length of all changes together, in bytes.
