@@ -92,6 +92,18 @@ import Testing
     #expect(untested == [])
   }
 
+  @Test func thePictureOfTheLayersNamesEveryDirectory() throws {
+    let pictures = try Document("docs/internals/design.md").blocks("text")
+    let picture: String = try #require(pictures.first)
+    let rows: [[String]] = picture.components(separatedBy: "\n").map { $0.components(separatedBy: " ") }
+    for module in try SourceTree.modules() {
+      let names = module.components(separatedBy: "/")
+      let words: [String] = [names[1] + "/"] + Array(names.dropFirst(2))
+      let isShown = rows.contains { Set(words).isSubset(of: $0) }
+      #expect(isShown, "\(module)")
+    }
+  }
+
   @Test func everyModuleIsInTheLayout() throws {
     let design = try SourceTree.text("docs/internals/design.md")
     let missing = try SourceTree.modules().filter {
