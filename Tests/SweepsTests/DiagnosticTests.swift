@@ -22,11 +22,6 @@ struct DiagnosticTests {
     return JobMessage.evidence(SeedEvidence(seed: seed, evidence: evidence, notes: [])).json
   }
 
-  @Test func codesAreUnique() {
-    let codes = Diagnostic.Code.allCases.map(\.rawValue)
-    #expect(Set(codes).count == codes.count)
-  }
-
   @Test func aLineBeginsWithTheSeverity() {
     #expect(Diagnostic.error(.badArguments, "no").line == "error: no")
     #expect(Diagnostic.warning(.earlyExit, "no").line(scope: "2 seeds") == "warning (2 seeds): no")

@@ -97,10 +97,10 @@ extension MalformedHistory {
 
 extension CheckResult {
   /// Invalid if there are anomalies; else unknown if the history lacks something, and valid if it does not.
-  init(anomalies: [Anomaly], details: JSONObject, lack: String?, remark: String? = nil) {
+  init(anomalies: [Anomaly], details: JSONObject, lack: String?, remark: Diagnostic? = nil) {
     self.init(
       !anomalies.isEmpty ? .invalid : lack == nil ? .valid : .unknown, details: details, anomalies: anomalies,
       reason: lack)
-    self.remark = remark
+    self.note = remark
   }
 }

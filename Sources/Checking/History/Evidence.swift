@@ -88,6 +88,11 @@ package struct Evidence: Sendable, Equatable {
 
   package var isEmpty: Bool { items.isEmpty && warnings.isEmpty }
 
+  /// What sets a gap apart from others. A stored item has no cause, but its warning has. Nil if there is no warning.
+  package func cause(of gap: String) -> String? {
+    warnings.first { $0.text == gap }?.key.subject.joined(separator: " ")
+  }
+
   /// Adds an item, unless there already is one of that kind and name.
   package mutating func add(_ item: Item) {
     if !items.contains(where: { $0.kind == item.kind && $0.name == item.name }) { items.append(item) }

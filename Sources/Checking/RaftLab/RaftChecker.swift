@@ -57,9 +57,10 @@ package struct RaftChecker {
     }
     results.raft = CheckResult(
       findings.isEmpty ? .valid : .invalid, details: details, anomalies: findings.map(\.anomaly))
-    results.raft?.remark =
+    results.raft?.note =
       coverage.remark
-      ?? (hasClients || !options.isLab ? nil : "The run had no clients, so only Raft states were checked.")
+      ?? (hasClients || !options.isLab
+        ? nil : Diagnostic.note(.noClients, "The run had no clients, so only Raft states were checked."))
     return results
   }
 

@@ -5,7 +5,7 @@ struct RaftCoverage {
   /// Why the verdict cannot be valid: the trace is incomplete, or lacks fields that `--raft` requires.
   private(set) var gaps: [Evidence.Item] = []
   /// A sentence on the rules that were not checked; nil if all were.
-  private(set) var remark: String?
+  private(set) var remark: Diagnostic?
   /// Whether any node logs its vote.
   let hasVotes: Bool
   /// Whether the trace has the exact time of every commit.
@@ -29,10 +29,9 @@ struct RaftCoverage {
     if let gap = trace.gap {
       let advice =
         options.isLab || gap == RaftTrace.damagedFile ? "" : " To skip Raft's checks, pass --raft off."
-      // The gap may quote a line of a node's log.
       addGap(
         "Raft's invariants were not checked to the end, because \(gap).\(advice)",
-        cause: gap.withoutQuantities)
+        cause: trace.gapCause ?? gap)
     } else if let missing, missing.level != .snapshots || options.requires(.snapshots) {
       let nodes =
         missing.nodes.isEmpty
@@ -43,9 +42,13 @@ struct RaftCoverage {
           "Raft's invariants were not all checked, because \(cause) on standard error. "
             + (trace.noteOnIgnoredLines ?? "See docs/reference/raft-lab.md."), cause: cause)
       } else if missing.level == .replication {
-        remark = "Raft's rules for logs were not all checked, because \(cause) field."
+        remark = Diagnostic.note(
+          .missingRaftField, "Raft's rules for logs were not all checked, because \(cause) field.",
+          about: cause)
       } else {
-        remark = "Raft's invariants were not all checked, because \(cause) on standard error."
+        remark = Diagnostic.note(
+          .missingRaftField, "Raft's invariants were not all checked, because \(cause) on standard error.",
+          about: cause)
       }
     } else if let commit = Self.commitBeyondAllLogs(in: trace) {
       addGap(
@@ -53,19 +56,27 @@ struct RaftCoverage {
         cause: "commit")
     } else if !trace.isOrdered {
       remark =
-        "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
+        Diagnostic.note(
+          .unorderedStates,
+          "Only eddy simulate checks the Raft rules \(RaftRule.needingOrder.map(\.rawValue).enumerated(limit: .max))."
+        )
     }
     if trace.hasInferredLogs {
       let rule = RaftRule.logsDoNotMatch.rawValue
-      addRemark("The Raft rule \(rule) was not checked, because a node logged last= instead of log=.")
+      addRemark(
+        Diagnostic.note(
+          .inferredLogs, "The Raft rule \(rule) was not checked, because a node logged last= instead of log=."
+        ))
     }
     if trace.hasSkippedChecksums {
-      addRemark("A node's state= was not compared, because applied= was not on the same line.")
+      addRemark(
+        Diagnostic.note(
+          .skippedChecksums, "A node's state= was not compared, because applied= was not on the same line."))
     }
   }
 
-  private mutating func addRemark(_ sentence: String) {
-    if gaps.isEmpty { remark = remark.map { "\($0) \(sentence)" } ?? sentence }
+  private mutating func addRemark(_ note: Diagnostic) {
+    if gaps.isEmpty { remark = [remark, note].compactMap { $0 }.combined }
   }
 
   /// The highest commit index, if no log reaches it. A sentinel entry may account for a difference of one.

@@ -95,7 +95,7 @@ extension TransactionChecker {
       needsMore: doubt == nil && isUnrelated)
     if result.validity == .valid {
       result.isProved = unproved.isEmpty && unread?.isIncomplete != true
-      result.remark = remark(on: unproved, index.type) ?? unread?.remark
+      result.note = remark(on: unproved, index.type) ?? unread?.remark
       assert(result.isProved || result.remark != nil, "a verdict without a proof says so")
     }
     return result.covering(coverage(of: index))
@@ -159,14 +159,18 @@ extension TransactionChecker {
   }
 
   /// A sentence on what a verdict of valid does not prove; nil if the verdict is certain.
-  private func remark(on unproved: [ConsistencyModel], _ type: TransactionReader.DataType) -> String? {
+  private func remark(on unproved: [ConsistencyModel], _ type: TransactionReader.DataType) -> Diagnostic? {
     guard !unproved.isEmpty else { return nil }
     let names = unproved.map(\.rawValue).joined(separator: ", ")
     return type == .list
-      ? "For \(names), the checker only looks for anomalies between two transactions."
-      : "No anomaly was found, but that does not prove \(names), "
-        + "because the order of some register writes is unknown. "
-        + "Use list-append transactions, whose reads reveal the write order."
+      ? Diagnostic.note(
+        .onlyPairsChecked, "For \(names), the checker only looks for anomalies between two transactions.",
+        about: names)
+      : Diagnostic.note(
+        .unknownWriteOrder,
+        "No anomaly was found, but that does not prove \(names), "
+          + "because the order of some register writes is unknown. "
+          + "Use list-append transactions, whose reads reveal the write order.", about: names)
   }
 
   private func details(_ reported: [TransactionAnomaly], _ found: Set<TransactionAnomaly>) -> JSONObject {

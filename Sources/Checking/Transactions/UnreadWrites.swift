@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// Decides whether the writes that no read orders have an order that the models allow.
 ///
 /// Writes of a key that nobody read may have come in any order. Models that allow some cycles of dependencies may still
@@ -82,9 +84,11 @@ struct UnreadWrites {
   var isIncomplete: Bool { budget <= 0 }
 
   /// A sentence on a search that was given up; nil for others.
-  var remark: String? {
+  var remark: Diagnostic? {
     isIncomplete
-      ? "Too many appends were never read, so the checker did not try all their possible orders." : nil
+      ? Diagnostic.note(
+        .unreadAppends,
+        "Too many appends were never read, so the checker did not try all their possible orders.") : nil
   }
 
   init(_ graph: DependencyGraph, _ groups: [Group], _ rules: [Rule]) {

@@ -38,7 +38,12 @@ public struct CheckResult: Sendable {
   /// Whether more operations would have allowed a verdict.
   public var needsMore: Bool
   /// A sentence on what the verdict does not prove; nil for none.
-  public var remark: String?
+  public var remark: String? {
+    get { note?.text }
+    set { note = newValue.map { Diagnostic.note(.remark, $0, about: $0.withoutQuantities) } }
+  }
+  /// The remark with its code. Only custom checkers assign text.
+  package var note: Diagnostic?
   /// Whether the checker has shown that no anomaly exists, and not only found none. Set by the checkers of transactions.
   package var isProved = false
   /// What the checker could compare, in clauses such as "FIFO order compared for 61% of the messages".

@@ -120,7 +120,7 @@ public struct Results: Sendable {
       case .string(let reason)? = last.value?.decoded()
     {
       leaveOut(\.needsFinalReads, because: reason)
-      if validity == .invalid { self.workload.remark = "Also, \(reason)" }
+      if validity == .invalid { self.workload.note = Diagnostic.note(.endedEarly, "Also, \(reason)") }
     }
   }
 
@@ -185,7 +185,9 @@ public struct Results: Sendable {
   package var remarks: [String] { parts.compactMap(\.remark) }
 
   /// ``remarks`` without the list of the faults that lasted, which is different in every seed.
-  package var remarksForSweep: [String] { remarks.filter { $0 != table[.lastingFaults]?.remark } }
+  package var remarksForSweep: [Diagnostic] {
+    parts.compactMap(\.note).filter { $0.key.code != .lastingFaults }
+  }
 
   mutating func mapParts(_ change: (inout CheckResult) -> Void) {
     for part in Part.allCases {

@@ -40,6 +40,16 @@ package struct Diagnostic: Equatable, Sendable {
   }
 }
 
+extension [Diagnostic] {
+  /// One diagnostic with all the texts, whose key depends on all the keys; nil if there is none.
+  package var combined: Diagnostic? {
+    guard let first else { return nil }
+    let others: [String] = dropFirst().flatMap { $0.key.words }
+    let key = Diagnostic.Key(code: first.key.code, subject: first.key.subject + others)
+    return Diagnostic(severity: first.severity, key: key, text: map(\.text).joined(separator: " "))
+  }
+}
+
 extension Diagnostic.Key {
   /// The stored form: the code, followed by the subject.
   package var words: [String] { [code.rawValue] + subject }

@@ -43,19 +43,31 @@ struct OddLines {
   /// What was seen, with the place and the cause, and what it meant for the run.
   ///
   /// - Parameter isRead: Whether to tell of the lines that were taken, or of those that ended the reading.
-  func remarks(onRead isRead: Bool) -> [String] {
+  func remarks(onRead isRead: Bool) -> [Diagnostic] {
     kinds.filter { $0.isRead == isRead }.map { kind in
       let others = kind.count > 1 ? " \((kind.count - 1).counted("more line")) like it followed." : ""
       let effect =
         kind.isRead
         ? "Eddy accepted the line anyway, as Maelstrom does.\(others)"
         : "Eddy stopped reading the output of \(kind.first.node) at \(kind.time.seconds), as Maelstrom does."
-      return "\(kind.first)\n\(effect)"
+      return Diagnostic.note(
+        .oddLine, "\(kind.first)\n\(effect)", about: kind.first.node, kind.first.kindOfLine, "\(isRead)",
+        kind.first.printedLine.withoutQuantities)
     }
   }
 }
 
 extension RunFailure {
+  /// The start of the line that breaks the protocol.
+  fileprivate var printedLine: String {
+    switch cause {
+    case .malformedLine(let line, _, _), .additionalKey(_, let line, _), .unknownDestination(_, let line),
+      .unknownSource(_, let line):
+      String(decoding: line.prefix(200), as: UTF8.self)
+    default: ""
+    }
+  }
+
   /// The kind of a line that breaks the protocol, whatever the line.
   fileprivate var kindOfLine: String {
     switch cause {

@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire
@@ -7,25 +7,32 @@ import EddyWire
 
 extension TestRun {
   /// Sentences about lines that break the protocol, about mistakes of nodes that clients ignore, and about operations that no client was free to invoke.
-  public var remarks: [String] {
-    (oddLines.remarks(onRead: true) + mistakes + [
-      context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue,
-    ]).compactMap(\.self) + remarksOnEvents
+  public var remarks: [String] { notes.map(\.text) }
+
+  /// ``remarks`` with their codes.
+  package var notes: [Diagnostic] {
+    let others: [Diagnostic] = [context.replies.repeated, remarkOnForgotten, remarkOnWaiting, remarkOnQueue]
+      .compactMap { $0 }
+    return oddLines.remarks(onRead: true) + notesOnMistakes + others + remarksOnEvents
   }
 
   /// Those of ``remarks`` that say why replies did not reach their clients.
-  package var mistakes: [String] {
+  package var mistakes: [String] { notesOnMistakes.map(\.text) }
+
+  private var notesOnMistakes: [Diagnostic] {
     let isAnyUnanswered = progress.failed + progress.indeterminate > 0
-    let hint = hintOnNodes.flatMap { remarkOnForgotten == nil ? nil : $0 }
+    let hint: Diagnostic? = hintOnNodes.flatMap {
+      remarkOnForgotten == nil ? nil : Diagnostic.note(.outsideVirtualTime, $0)
+    }
     return oddLines.remarks(onRead: false)
       + [
-        context.replies.stray?.sentence, isAnyUnanswered ? unfinishedReply : nil,
+        context.replies.stray?.note, isAnyUnanswered ? unfinishedReply : nil,
         hint,
       ].compactMap(\.self)
   }
 
   /// A sentence on requests that never got a reply, if nothing disturbed the nodes by then.
-  private var remarkOnForgotten: String? {
+  private var remarkOnForgotten: Diagnostic? {
     guard options.messageChanges == MessageChanges(), context.replies.hasUnanswered,
       context.replies.stray == nil,
       oddLines.firstUnread == nil, unfinishedReply == nil
@@ -48,27 +55,34 @@ extension TestRun {
       : "Increase --rate or --time-limit."
   }
 
-  private var remarkOnWaiting: String? {
+  private var remarkOnWaiting: Diagnostic? {
     let (waited, limit) = (waitingTime, options.timeLimit)
     guard isWaiting else { return nil }
-    return """
+    return Diagnostic.note(
+      .waitingClients,
+      """
       Fewer operations ran than --rate specifies. For \(waited.short) of \(limit.short), operations were due \
       but all clients were waiting for replies.
-      """
+      """)
   }
 
   /// How full the queue of `--capacity` was; nil if the capacity has no limit.
-  private var remarkOnQueue: String? {
+  private var remarkOnQueue: Diagnostic? {
     network.queue.map { queue in
       guard queue.longestWait > .zero else {
         return
-          "--capacity had no effect, because the nodes sent no messages to each other or to a Maelstrom service."
+          Diagnostic.note(
+            .unusedCapacity,
+            "--capacity had no effect, because the nodes sent no messages to each other or to a Maelstrom service."
+          )
       }
       let backlog = queue.backlog(at: now)
       let end =
         backlog < .seconds(1)
         ? "" : " At the end the network was still overloaded, with a backlog of \(backlog.short)."
-      return "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)"
+      return Diagnostic.note(
+        .networkQueue, "Messages waited up to \(queue.longestWait.short) in the network's queue.\(end)",
+        about: end.isEmpty ? "drained" : "overloaded")
     }
   }
 
@@ -76,9 +90,12 @@ extension TestRun {
   package func noteUnfinishedLine(_ line: [UInt8], of node: Int) {
     let text = String(decoding: line, as: UTF8.self)
     guard unfinishedReply == nil, text.contains("in_reply_to") else { return }
-    unfinishedReply = """
+    unfinishedReply = Diagnostic.note(
+      .unfinishedLine,
+      """
       The last output of \(options.nodes[node]) does not end with a newline, so it is not a complete \
       message. End each message with a newline. The incomplete line:
-      """.quoting([text.shortened(to: 200)])
+      """.quoting([text.shortened(to: 200)]), about: options.nodes[node],
+      text.shortened(to: 200).withoutQuantities)
   }
 }

@@ -56,7 +56,7 @@ public final class TestRun {
   @exclusivity(unchecked) package var hasPrograms = false
   @exclusivity(unchecked) var oddLines = OddLines()
   /// A sentence about a node whose last line is a reply without a newline; nil if there is none.
-  var unfinishedReply: String?
+  var unfinishedReply: Diagnostic?
   /// A sentence of the driver about a node, which may explain requests without replies.
   package var hintOnNodes: String?
   /// Whether the nodes are the services of a Compose test.

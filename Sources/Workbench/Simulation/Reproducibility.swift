@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 public import EddyNode
 
 /// Whether another run of the same programs from the same seed gives the same messages, as far as this run can tell.
@@ -37,8 +37,10 @@ extension Reproducibility: CustomStringConvertible {
   /// `yes`, or `no: ` and the reasons.
   public var description: String { doubts.map { "no: \($0)" } ?? "yes" }
 
-  /// The remarks as sentences.
-  package var notes: [String] { remarks.map { "Virtual time: \($0)." } }
+  /// The remarks as sentences. They quote the addresses and paths that programs used.
+  package var notes: [Diagnostic] {
+    remarks.map { Diagnostic.note(.virtualTime, "Virtual time: \($0).", about: $0.withoutQuantities) }
+  }
 
   /// The reasons in one text; nil if there are none.
   package var doubts: String? {

@@ -24,7 +24,7 @@ public struct SimulationOutcome {
   /// The beginning of the last output line of the program that failed, if the line has no newline; otherwise empty.
   public internal(set) var unfinishedLine: [UInt8] = []
   /// Sentences on the course of a self-driven test.
-  package var notes: [String] = []
+  package var notes: [Diagnostic] = []
   /// Whether one of its programs has said that the set-up is complete.
   package var isSetupSaid = false
 

@@ -6,11 +6,11 @@ package struct SeedEvidence {
   var seed: UInt64
   /// Only the items that a sweep needs, and all warnings of the run.
   var evidence: Evidence
-  var notes: [String]
+  var notes: [Diagnostic]
 
   package var isEmpty: Bool { evidence.isEmpty && notes.isEmpty }
 
-  package init(seed: UInt64, evidence: Evidence, notes: [String]) {
+  package init(seed: UInt64, evidence: Evidence, notes: [Diagnostic]) {
     self.seed = seed
     self.evidence = evidence
     self.notes = notes

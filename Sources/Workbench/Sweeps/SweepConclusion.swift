@@ -29,7 +29,8 @@ package struct SweepConclusion {
 
   init(_ tally: SweepTally, _ scope: Scope) {
     let missing = tally.evidence.gaps(
-      isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen)
+      isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen
+    ).map(\.text)
     let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
     let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
     let more = missing.count > 3 ? ["… and \((missing.count - 3).counted("more reason"))."] : []

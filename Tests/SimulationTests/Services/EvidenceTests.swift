@@ -138,7 +138,7 @@ import Testing
         evidence.add(Evidence.Item(.command, "a", count: count, need: need, gap: count == 0 ? gap : nil))
         sum.add(evidence, notes: [], seed: UInt64(seed))
       }
-      return sum.gaps(isWhole: isWhole, needsCatalog: false)
+      return sum.gaps(isWhole: isWhole, needsCatalog: false).map(\.text)
     }
     #expect(gaps(.run, [0, 1]).isEmpty && gaps(.sweep, [1, 0]).isEmpty && gaps(.optional, [0, 0]).isEmpty)
     #expect(gaps(.run, [0, 0]).count == 1 && gaps(.sweep, [0, 0]).count == 1)

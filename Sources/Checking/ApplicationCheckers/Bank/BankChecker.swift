@@ -60,26 +60,36 @@ public struct BankChecker: Checker {
     }
   }
 
-  private func remark(_ bank: BankHistory, _ opening: Opening, _ audit: Audit?) -> String? {
-    var sentences: [String] = []
+  private func remark(_ bank: BankHistory, _ opening: Opening, _ audit: Audit?) -> Diagnostic? {
+    var sentences: [Diagnostic] = []
     if let read = opening.totalRead {
       sentences.append(
-        "The expected total of \(opening.total) comes from the first read (operation \(read.entry)).")
+        Diagnostic.note(
+          .inferredTotal,
+          "The expected total of \(opening.total) comes from the first read (operation \(read.entry))."))
     }
     let unseen = "so a lost or duplicated transfer may go unnoticed."
     if !bank.knowsAccounts {
-      sentences.append("The reads do not say which balance belongs to which account, \(unseen)")
+      sentences.append(
+        Diagnostic.note(
+          .unknownAccounts, "The reads do not say which balance belongs to which account, \(unseen)"))
     } else if let audit {
-      if !audit.hasFreshReads { sentences.append("The history has no final read, \(unseen)") }
+      if !audit.hasFreshReads {
+        sentences.append(Diagnostic.note(.noFinalRead, "The history has no final read, \(unseen)"))
+      }
       if audit.undecidedCount > 0 {
         sentences.append(
-          "For \(audit.undecidedCount.counted("read")), each account was only checked separately, "
-            + "because too many transfers are concurrent or have an unknown outcome.")
+          Diagnostic.note(
+            .accountsCheckedSeparately,
+            "For \(audit.undecidedCount.counted("read")), each account was only checked separately, "
+              + "because too many transfers are concurrent or have an unknown outcome."))
       }
     } else {
       sentences.append(
-        "The initial balances were neither specified nor read before the first transfer, \(unseen)")
+        Diagnostic.note(
+          .unknownBalances,
+          "The initial balances were neither specified nor read before the first transfer, \(unseen)"))
     }
-    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+    return sentences.combined
   }
 }

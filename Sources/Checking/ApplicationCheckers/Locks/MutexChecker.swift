@@ -86,20 +86,24 @@ extension LockHistory {
         "every lease had expired before its client got the reply, so the checker could not test whether holds overlap. "
           + "A lease counts from the invocation of its acquire. Use longer leases, or let an acquire fail instead of wait."
       } else { reason }
-    let remarks = [
+    let remarks: [Diagnostic?] = [
       isContended || acquireCount == 0
-        ? remark(on: delays) : "No lock was requested by more than one owner, so contention was not tested.",
+        ? remark(on: delays)
+        : Diagnostic.note(
+          .noContention, "No lock was requested by more than one owner, so contention was not tested."),
       expiredCount == 0 || lack != nil
         ? nil
-        : "\(expiredCount.counted("lease")) had expired before the reply to the acquire, counting from its invocation. "
-          + "The checker cannot detect an overlap with such a lease.",
-    ].compactMap(\.self)
+        : Diagnostic.note(
+          .expiredLeases,
+          "\(expiredCount.counted("lease")) had expired before the reply to the acquire, counting from its invocation. "
+            + "The checker cannot detect an overlap with such a lease."),
+    ]
     let result = CheckResult(
       anomalies: anomalies,
       details: [
         "lock-count": JSONValue(locks.count), "acquire-count": JSONValue(acquireCount),
         "token-count": JSONValue(tokenCount),
-      ], lack: lack, remark: remarks.isEmpty ? nil : remarks.joined(separator: " ")
+      ], lack: lack, remark: remarks.compactMap { $0 }.combined
     ).covering(
       "\(acquireCount.counted("successful acquire")) of \(locks.count.counted("lock"))",
       tokenCount == 0 ? "no fencing tokens" : "\(tokenCount.counted("fencing token")) compared")
@@ -119,14 +123,17 @@ extension LockHistory {
   }
 
   /// Sentences on the holds that only an old request with an unknown outcome can have ended; nil if there are none.
-  private func remark(on delays: [(lock: Lock, end: LockState)]) -> String? {
+  private func remark(on delays: [(lock: Lock, end: LockState)]) -> Diagnostic? {
     guard let (lock, end) = delays.first, let first = end.firstDelayed else { return nil }
     let count = delays.reduce(0) { $0 + $1.end.delayedCount }
     let (hold, ending) = (calls[lock.steps[first.hold].start], calls[lock.steps[first.ending].start])
     return
-      "In the order that the checker found, \(count.counted("hold")) \(count == 1 ? "ends" : "end") through an earlier "
-      + "request that timed out. For example, the \(ending.sentence) ends the later hold of the \(hold.sentence). "
-      + "If the server cannot apply a request that late, \(lock.name) had two holders."
+      Diagnostic.note(
+        .delayedRelease,
+        "In the order that the checker found, \(count.counted("hold")) \(count == 1 ? "ends" : "end") through an earlier "
+          + "request that timed out. For example, the \(ending.sentence) ends the later hold of the \(hold.sentence). "
+          + "If the server cannot apply a request that late, \(lock.name) had two holders.",
+        about: "\(lock.name)")
   }
 
   /// Whether the lease of a successful acquire or renewal had expired by the time of the reply.

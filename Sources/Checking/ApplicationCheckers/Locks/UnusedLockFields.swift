@@ -64,7 +64,8 @@ struct UnusedLockFields {
     guard !names.isEmpty else { return result }
     var result = result
     let sentence = "The checker ignored \(names.enumerated(limit: 6)) in the values of operations."
-    result.remark = [result.remark, sentence].compactMap(\.self).joined(separator: " ")
+    let note = Diagnostic.note(.ignoredFields, sentence, about: names.enumerated(limit: 6))
+    result.note = [result.note, note].compactMap { $0 }.combined
     result.anomalies = result.anomalies.map { $0.remarking(sentence) }
     return result
   }

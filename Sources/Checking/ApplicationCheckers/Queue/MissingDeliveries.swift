@@ -175,11 +175,13 @@ struct MissingDeliveries {
       + "empty, but the later \(queue.calls[last].sentence) has an unknown outcome, so it may have received a message."
   }
 
-  var remark: String? {
+  var remark: Diagnostic? {
     guard reasonIfLastDequeueTimedOut == nil, !missing.isEmpty, missing.count <= allowance, allowance < .max
     else { return nil }
     return
-      "No consumer received \(missing.count.counted("message")), "
-      + "which operations with an unknown outcome may have removed from the queue."
+      Diagnostic.note(
+        .possiblyDequeued,
+        "No consumer received \(missing.count.counted("message")), "
+          + "which operations with an unknown outcome may have removed from the queue.")
   }
 }

@@ -2,7 +2,7 @@
 struct IgnoredFields: Sendable {
   private static let limit = 8
 
-  private var names: [String] = []
+  private(set) var names: [String] = []
   private var firstPlace = ""
 
   /// - Parameter place: Where the line is, such as `ops.jsonl:7`.

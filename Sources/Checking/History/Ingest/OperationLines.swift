@@ -1,3 +1,4 @@
+package import EddyText
 package import EddyTiming
 package import EddyWire
 
@@ -27,7 +28,7 @@ package struct OperationLines {
   private lazy var parser = OperationLineParser()
   private var ignoredFields = IgnoredFields()
   private var habits: [Owner: Habits] = [:]
-  private var unusable: (count: Int, first: String)?
+  private var unusable: (count: Int, first: String, line: String)?
 
   package init() {}
 
@@ -35,12 +36,22 @@ package struct OperationLines {
   init(hasSeveralOrigins: Bool) { clients.showsOrigins = hasSeveralOrigins }
 
   /// Sentences on the lines that could not be used.
-  package var problems: [String] {
-    unusable.map { ["\($0.count.counted("`eddy_operation` line")) could not be used. \($0.first)"] } ?? []
+  package var problems: [Diagnostic] {
+    unusable.map {
+      [
+        Diagnostic.note(
+          .unusableOperations, "\($0.count.counted("`eddy_operation` line")) could not be used. \($0.first)",
+          about: $0.line.withoutQuantities)
+      ]
+    } ?? []
   }
 
   /// A sentence on the fields that Eddy does not know; nil if there are none.
-  package var noteOnFields: String? { ignoredFields.warning.map { "Eddy \($0)." } }
+  package var noteOnFields: Diagnostic? {
+    ignoredFields.warning.map {
+      Diagnostic.note(.unknownFields, "Eddy \($0).", about: ignoredFields.names.joined(separator: ","))
+    }
+  }
 
   /// Adds an invocation or a completion to a history.
   ///
@@ -71,7 +82,9 @@ package struct OperationLines {
     _ text: String, of place: String, because reason: String, at time: Instant, in history: inout History
   ) {
     let sentence = "\(place): \(text.shortened(to: 160)): \(reason)\(reason.hasSuffix(".") ? "" : ".")"
-    unusable = ((unusable?.count ?? 0) + 1, unusable?.first ?? sentence)
+    unusable = (
+      (unusable?.count ?? 0) + 1, unusable?.first ?? sentence, unusable?.line ?? text.shortened(to: 160)
+    )
     history.append(LineAmbiguity.unusable.entry(sentence, at: time))
   }
 

@@ -89,7 +89,9 @@ package struct RaftRecorder {
     do {
       try process.fields.update(with: line, at: trace.isOrdered ? time : nil, nodes: trace.nodes)
     } catch {
-      stop(because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)")
+      stop(
+        because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)",
+        cause: "\(name) \(error.field) \(text().withoutQuantities)")
       return nil
     }
     if process.fields.hasSkippedState { trace.hasSkippedChecksums = true }
@@ -153,11 +155,16 @@ package struct RaftRecorder {
     let change = RaftTrace.Change(time: time, node: node, kind: kind)
     room -= Self.stateWeight + (change.state?.log?.spans.count ?? 0)
     guard room >= 0 else {
-      return stop(because: "the nodes logged more than \(trace.changes.count.counted("state"))")
+      return stop(
+        because: "the nodes logged more than \(trace.changes.count.counted("state"))", cause: "full")
     }
     trace.changes.append(change)
   }
 
   /// Records no more states: with a state missing, the later states could seem to break a rule.
-  package mutating func stop(because reason: String) { trace.gap = trace.gap ?? reason }
+  package mutating func stop(because reason: String, cause: String? = nil) {
+    guard trace.gap == nil else { return }
+    trace.gap = reason
+    trace.gapCause = cause
+  }
 }

@@ -48,6 +48,8 @@ package struct RaftTrace: Equatable, Sendable {
   package var end = Instant.zero
   /// Why ``changes`` ends before the run does; nil if it is complete.
   package var gap: String?
+  /// What sets ``gap`` apart from the gaps of other seeds; nil if its text does. It is not stored.
+  var gapCause: String?
   /// The first line that has fields of a state line, but was taken for an ordinary log line.
   package var ignoredLine: String?
   package var usage = Usage()

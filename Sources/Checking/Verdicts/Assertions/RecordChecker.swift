@@ -60,7 +60,7 @@ struct RecordChecker {
         count == 1 ? entry.examples[0].explanation : "\(entry.diagnosis) \(often).",
         examples: entry.examples)
     }
-    let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)
+    let doubt = record.remark(on: ObservationLines.malformedLine, nodes: nodes)?.text
     var details: JSONObject = ["checks": .array(checks.map(\.json))]
     if !remarks.isEmpty { details["notes"] = JSONValue(strings: remarks) }
     return CheckResult(

@@ -65,7 +65,7 @@ extension Results {
       }
       return
     }
-    if isJudged { stats.remark = remarkOnFunctions }
+    if isJudged { stats.note = remarkOnFunctions }
     lacksOperations = !isJudged && (workload.validity != .unknown || workload.needsMore || count == 0)
     let cause =
       count == 0
@@ -82,10 +82,14 @@ extension Results {
   }
 
   /// A sentence on the functions that never succeeded; nil if there are none.
-  private var remarkOnFunctions: String? {
+  private var remarkOnFunctions: Diagnostic? {
     guard case .object(let functions)? = stats.details["by-f"] else { return nil }
     let names = functions.filter { $0.value["ok-count"] == 0 }.map { "`\($0.key)`" }
-    return names.isEmpty ? nil : "No \(names.enumerated(limit: 6, conjunction: "or")) ever succeeded."
+    return names.isEmpty
+      ? nil
+      : Diagnostic.note(
+        .neverSucceeded, "No \(names.enumerated(limit: 6, conjunction: "or")) ever succeeded.",
+        about: names.joined())
   }
 }
 

@@ -6,35 +6,54 @@ import EddyWire
 
 extension TestRecord {
   /// Sentences on the lines that were not used.
-  package func remarks(nodes: [String]) -> [String] {
+  package func remarks(nodes: [String]) -> [String] { notes(nodes: nodes).map(\.text) }
+
+  package func notes(nodes: [String]) -> [Diagnostic] {
     let unread = [ObservationLines.malformedLine, ObservationLines.strayLine].compactMap { name in
       remark(on: name, nodes: nodes)
     }
     let omitted = event(ObservationLines.omitted).map {
-      "Eddy left out \($0.at.count.counted("line"))\(firstOccurrence($0.at, nodes)). The programs wrote more events or "
-        + "different assertions than a run stores. The verdict does not depend on these lines."
+      Diagnostic.note(
+        .omittedLines,
+        "Eddy left out \($0.at.count.counted("line"))\(firstOccurrence($0.at, nodes)). The programs wrote more events or "
+          + "different assertions than a run stores. The verdict does not depend on these lines.",
+        about: writer(of: $0.at))
     }
     let operations = event(ObservationLines.operation).map {
-      "No checker read \($0.at.count.counted("`eddy_operation` line"))\(firstOccurrence($0.at, nodes)). "
-        + "To check such lines, use --check instead of -w."
+      Diagnostic.note(
+        .unreadOperations,
+        "No checker read \($0.at.count.counted("`eddy_operation` line"))\(firstOccurrence($0.at, nodes)). "
+          + "To check such lines, use --check instead of -w.", about: writer(of: $0.at))
     }
     return unread + [omitted, operations].compactMap(\.self)
   }
 
   /// A sentence on the lines that an event of ``ObservationLines`` stands for; nil if there are none.
-  func remark(on name: String, nodes: [String]) -> String? {
+  func remark(on name: String, nodes: [String]) -> Diagnostic? {
     guard let (first, value) = event(name) else { return nil }
     let noun = name == ObservationLines.malformedLine ? "assertion or operation line" : "test output line"
     let problem = value["problem"]?.text ?? "it is malformed"
     let line = (value["line"]?.text ?? "").onOneLine
     return
-      "Eddy could not read \(first.count.counted(noun))\(firstOccurrence(first, nodes)): \(problem): \(line)"
+      Diagnostic.note(
+        .unreadableLines,
+        "Eddy could not read \(first.count.counted(noun))\(firstOccurrence(first, nodes)): \(problem): \(line)",
+        about: name, writer(of: first), line.withoutQuantities)
   }
 
   /// Such as `, the first at 3.120 s in client`; empty if the time and the place are not known.
   private func firstOccurrence(_ observation: Observation, _ nodes: [String]) -> String {
     let place = whenAndWhere(observation, nodes)
     return place.isEmpty || observation.count == 1 ? place : ", the first\(place)"
+  }
+
+  /// The node and the command that wrote a line, as the subject of a note.
+  private func writer(of observation: Observation) -> String {
+    "\(observation.node) \(commandName(of: observation) ?? "")"
+  }
+
+  private func commandName(of observation: Observation) -> String? {
+    observation.command.flatMap { commands.indices.contains($0) ? commands[$0].name : nil }
   }
 
   private func event(_ name: String) -> (at: Observation, value: JSONValue)? {
@@ -47,7 +66,7 @@ extension TestRecord {
   /// Such as ` at 3.120 s in client (anytime_read.sh)`.
   private func whenAndWhere(_ observation: Observation, _ nodes: [String]) -> String {
     guard nodes.indices.contains(observation.node) else { return "" }
-    let command = observation.command.flatMap { commands.indices.contains($0) ? commands[$0].name : nil }
+    let command = commandName(of: observation)
     return " at \(observation.time.seconds) in \(nodes[observation.node])"
       + (command.map { " (\($0))" } ?? "")
   }

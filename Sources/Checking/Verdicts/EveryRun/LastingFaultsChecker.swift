@@ -35,7 +35,7 @@ struct LastingFaultsChecker {
     }
     var result = CheckResult(
       anomalies.isEmpty ? .valid : .invalid, details: faults.json, anomalies: anomalies)
-    if !faults.isEmpty { result.remark = describe(faults) }
+    if !faults.isEmpty { result.note = Diagnostic.note(.lastingFaults, describe(faults)) }
     return result
   }
 

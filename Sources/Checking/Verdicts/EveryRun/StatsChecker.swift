@@ -67,7 +67,8 @@ public struct StatsChecker: Checker {
     }
     let required = demandsSuccess ? failed : failed.filter(requiredFunctions.contains)
     guard !required.isEmpty else {
-      return excused(failed.map { "No `\($0)` ever succeeded." }.joined(separator: " "), all, details)
+      let account = failed.map { "No `\($0)` ever succeeded." }.joined(separator: " ")
+      return excused(account, about: failed, all, details)
     }
     let excuses = Excuses(history, latency: latency)
     let silences = required.map { Silence($0, history, excuses) }
@@ -77,15 +78,19 @@ public struct StatsChecker: Checker {
       "No \(Silence.functions(of: mistakes)) ever succeeded.",
       explain: \.example)
     guard anomalies.isEmpty else { return CheckResult(.invalid, details: details, anomalies: anomalies) }
-    return excused(Silence.account(of: silences), all, details)
+    return excused(Silence.account(of: silences), about: silences.map(\.subject), all, details)
   }
 
   /// The result for functions that never succeeded, where that is no mistake.
-  private func excused(_ account: String, _ all: Counts, _ details: JSONObject) -> CheckResult {
+  private func excused(_ account: String, about subjects: [String], _ all: Counts, _ details: JSONObject)
+    -> CheckResult
+  {
     var result = CheckResult(
       all.ok > 0 ? .valid : .unknown, details: details,
       reason: "no operation succeeded, so nothing was tested. \(account)")
-    if all.ok > 0 { result.remark = account }
+    if all.ok > 0 {
+      result.note = Diagnostic.note(.neverSucceeded, account, about: subjects.joined(separator: ","))
+    }
     return result
   }
 
@@ -152,6 +157,13 @@ private struct Silence {
     ]
     let counts = outcomes.filter { $0.0 > 0 }.map { "\($0.0.grouped) \($0.1)" }.joined(separator: ", ")
     return "No `\(function)` ever succeeded: \(counts)"
+  }
+
+  /// The function, its excuse and the names of its errors.
+  var subject: String {
+    let errors: [String] = ends.map { $0.error?.name ?? "" }
+    let cause: String = excuse.map { String(describing: $0) } ?? ""
+    return ([function, cause] + Set(errors).sorted()).joined(separator: " ")
   }
 
   var example: Anomaly.Example {

@@ -22,6 +22,8 @@ package struct EvidenceSum {
     var hasHappened = false
     /// The first seed that lacks the item and says why, preferring a gap that no other seed can fill.
     var gap: (item: Evidence.Item, seed: UInt64)?
+    /// The subject of the warning on that gap.
+    var cause = ""
     var isRequired = false
   }
 
@@ -34,7 +36,7 @@ package struct EvidenceSum {
   /// Adds a seed, once.
   ///
   /// - Parameter evidence: Its `warnings` are all that the run has, the gaps of its items included.
-  package mutating func add(_ evidence: Evidence, notes: [String], seed: UInt64) {
+  package mutating func add(_ evidence: Evidence, notes: [Diagnostic], seed: UInt64) {
     seedCount += 1
     for item in evidence.items {
       var total = totals[Key(kind: item.kind, name: item.name)] ?? Total()
@@ -43,14 +45,12 @@ package struct EvidenceSum {
       func rank(_ item: Evidence.Item) -> Int { item.need == .everyRun ? 0 : 1 }
       if item.gap != nil, total.gap.map({ (rank(item), seed) < (rank($0.item), $0.seed) }) ?? true {
         total.gap = (item, seed)
+        total.cause = item.gap.map { evidence.cause(of: $0) ?? $0 } ?? ""
       }
       totals[Key(kind: item.kind, name: item.name)] = total
     }
-    // Notes come from public properties, such as a checker's remark, which have only text.
     let said = evidence.warnings.map(\.text)
-    let remarks = notes.filter { !said.contains($0) }.map {
-      Diagnostic.note(.remark, $0, about: $0.withoutQuantities)
-    }
+    let remarks = notes.filter { !said.contains($0.text) }
     var seen: Set<Diagnostic.Key> = []
     for diagnostic in evidence.warnings + remarks where seen.insert(diagnostic.key).inserted {
       var line = lineByKey[diagnostic.key] ?? Line(diagnostic: diagnostic, firstSeed: seed)
@@ -77,26 +77,29 @@ package struct EvidenceSum {
   /// - Parameters:
   ///   - isWhole: Whether these are all seeds. Otherwise other seeds may still choose what none of these has.
   ///   - needsCatalog: Whether every assertion must have been seen, so that all of them must be known.
-  package func gaps(isWhole: Bool, needsCatalog: Bool) -> [String] {
+  package func gaps(isWhole: Bool, needsCatalog: Bool) -> [Diagnostic] {
     let sorted = totals.sorted { ($0.key.kind.rawValue, $0.key.name) < ($1.key.kind.rawValue, $1.key.name) }
     // A sweep of one seed has the verdict of that seed's run.
     let isSweep = seedCount > 1
-    let gaps = sorted.compactMap { key, total -> (rank: Int, text: String)? in
+    let gaps = sorted.compactMap { key, total -> (rank: Int, text: String, cause: String)? in
       if let (item, seed) = total.gap, let gap = item.gap {
-        if item.need == .everyRun { return (0, "in seed \(seed), \(gap)") }
+        if item.need == .everyRun { return (0, "in seed \(seed), \(gap)", total.cause) }
         if key.kind == .catalog {
-          return needsCatalog ? (1, "--require-seen needs a list of all assertions, but \(gap)") : nil
+          return needsCatalog
+            ? (1, "--require-seen needs a list of all assertions, but \(gap)", total.cause) : nil
         }
         return total.isRequired && !total.hasHappened && (isSweep || item.need == .run)
-          ? (1, "in every seed, \(gap)") : nil
+          ? (1, "in every seed, \(gap)", total.cause) : nil
       }
       guard isWhole, isSweep, total.isRequired, !total.hasHappened else { return nil }
       let problem =
         key.kind == .fault
         ? "injected no fault in any seed. Make the test longer, or run more seeds"
         : "did not run in any seed. Run more seeds"
-      return (2, "\(key.name) \(problem).")
+      return (2, "\(key.name) \(problem).", key.name)
     }
-    return gaps.sorted { $0.rank < $1.rank }.map(\.text)
+    return gaps.sorted { $0.rank < $1.rank }.map {
+      Diagnostic.warning(.missingEvidence, $0.text, about: "\($0.rank)", $0.cause)
+    }
   }
 }

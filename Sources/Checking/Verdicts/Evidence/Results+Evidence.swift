@@ -18,7 +18,8 @@ extension Results {
     var result = CheckResult(gap == nil ? .valid : .unknown, details: evidence.json, reason: gap)
     let skipped = evidence.items.filter { $0.kind == .command && $0.count == 0 && $0.gap == nil }.map(\.name)
     if !skipped.isEmpty {
-      result.remark = "This seed did not run \(skipped.enumerated(limit: 4, conjunction: "or"))."
+      result.note = Diagnostic.note(
+        .skippedCommands, "This seed did not run \(skipped.enumerated(limit: 4, conjunction: "or")).")
     }
     return result
   }
@@ -63,10 +64,10 @@ extension Results {
           .service, "output of \(period.node)", count: 0, need: .everyRun, gap: gap, cause: "unread"))
     }
     if let gap = record.remark(on: ObservationLines.malformedLine, nodes: nodes) {
-      // The gap quotes the line that the program wrote.
       evidence.add(
         Evidence.Item(
-          .sdk, "readable lines", count: 0, need: .everyRun, gap: gap, cause: gap.withoutQuantities))
+          .sdk, "readable lines", count: 0, need: .everyRun, gap: gap.text,
+          cause: gap.key.subject.joined(separator: " ")))
     }
     let evaluations = checks.filter(\.kind.isAssertion).reduce(0) { $0 + $1.count }
     if evaluations > 0 {

@@ -102,8 +102,9 @@ struct RunConclusion {
       return conclusion.judge()
     }
     var (files, recording) = writeRun()
-    let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes ?? [])).joined(
-      separator: "\n")
+    let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes.map(\.text) ?? []))
+      .joined(
+        separator: "\n")
     console.print(code == .notCarriedOut ? Anomaly.failureLabel + reason.hanging : reason)
     for warning in run.evidence.warnings { console.print(warning) }
     for line in nextSteps { console.report(line) }

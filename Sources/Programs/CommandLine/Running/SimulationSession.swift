@@ -65,13 +65,17 @@ struct SimulationSession {
   }
 
   /// The notes on a run that do not come from its nodes.
-  func notes(on outcome: SimulationOutcome) -> [String] { planner.notes(on: outcome.plan) + outcome.notes }
+  func notes(on outcome: SimulationOutcome) -> [String] {
+    planner.notes(on: outcome.plan) + outcome.notes.map(\.text)
+  }
 
   /// The notes on a run, with those on its nodes.
-  func allNotes(on outcome: SimulationOutcome) -> [String] {
+  func allNotes(on outcome: SimulationOutcome) -> [Diagnostic] {
     let warnings = outcome.results.allWarnings.map(\.text)
-    let ofNodes = outcome.run.remarks + (outcome.reproducibility?.notes ?? [])
-    return (notes(on: outcome) + ofNodes).filter { !warnings.contains($0) }
+    let ofNodes = outcome.run.notes + (outcome.reproducibility?.notes ?? [])
+    // The notes on a plan have no counts or times that depend on the seed.
+    let ofPlan = planner.notes(on: outcome.plan).map { Diagnostic.note(.plan, $0, about: $0) }
+    return (ofPlan + outcome.notes + ofNodes).filter { !warnings.contains($0.text) }
   }
 
   /// The flag that makes each seed choose its faults.
@@ -128,7 +132,9 @@ struct SimulationSession {
       outcome = try logs.timing { try session.shrink(outcome) }
     }
     logs.show(outcome, on: console)
-    if flags.simulation.seeds == nil { command.reports.write(outcome, notes: allNotes(on: outcome), console) }
+    if flags.simulation.seeds == nil {
+      command.reports.write(outcome, notes: allNotes(on: outcome).map(\.text), console)
+    }
     printTranscriptAndExecs(of: outcome)
     let directory: RunDirectory
     do throws(StoreError) {
@@ -226,7 +232,8 @@ struct SimulationSession {
   private func concludeWithoutFiles(_ outcome: SimulationOutcome, _ error: StoreError) -> ExitCode {
     let complaint = Diagnostic.error(.runNotStored, "this run was not stored: \(error)").line
     if let failure = outcome.decisiveFailure {
-      console.print((["\(failure)"] + (outcome.reproducibility?.notes ?? [])).joined(separator: "\n"))
+      console.print(
+        (["\(failure)"] + (outcome.reproducibility?.notes.map(\.text) ?? [])).joined(separator: "\n"))
       for line in outcome.nextSteps(digest: String(outcome.digest)) { console.report(line) }
       console.print(complaint)
       return .notCarriedOut

@@ -69,7 +69,7 @@ extension SimulationSession {
     // A swarm leaves some seeds without faults on purpose.
     if let gap = evidence.items.first(where: { $0.name == swarmFlag && $0.need == .sweep })?.warning {
       evidence.warnings.removeAll { $0 == gap }
-      remarks.append(gap.text)
+      remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
     return SeedEvidence(
       seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)

@@ -15,7 +15,7 @@ struct OddReplies {
   /// The requests that have timed out, and have had no reply since.
   private var unanswered: [Key: (function: String, node: String, time: Instant)] = [:]
   /// The first reply to a request that had one before, and the number of all.
-  private var second: (sentence: String, count: Int)?
+  private var second: (sentence: String, subject: String, count: Int)?
 
   var hasUnanswered: Bool { !unanswered.isEmpty }
 
@@ -29,31 +29,40 @@ struct OddReplies {
     if let id = reply.inReplyTo, unanswered.removeValue(forKey: Key(client: client, id: id)) != nil { return }
     guard let awaited, awaited > 0 else { return }
     if let id = reply.inReplyTo, (1...awaited).contains(id) {
-      second = (second?.sentence ?? reply.sentenceOnSecondReply(at: time), (second?.count ?? 0) + 1)
+      second =
+        second ?? (
+          reply.sentenceOnSecondReply(at: time), "\(reply.source) \(reply.destination) \(reply.type)", 0
+        )
+      second?.count += 1
     } else {
       stray = stray ?? StrayReply(reply, awaited: awaited)
     }
   }
 
   /// Sentences on replies that came twice; nil if there were none.
-  var repeated: String? {
+  var repeated: Diagnostic? {
     second.map {
-      $0.sentence + ($0.count > 1 ? " \($0.count.grouped) such replies arrived in total." : "")
+      Diagnostic.note(
+        .secondReply,
+        $0.sentence + ($0.count > 1 ? " \($0.count.grouped) such replies arrived in total." : ""),
+        about: $0.subject, "\($0.count > 1)")
     }
   }
 
   /// A sentence on the requests that timed out before an instant and never got a reply; nil if there are none.
-  func forgotten(before end: Instant?) -> String? {
+  func forgotten(before end: Instant?) -> Diagnostic? {
     let all = unanswered.filter { request in end.map { request.value.time < $0 } ?? true }
     guard let first = all.min(by: { ($0.value.time, $0.key.client) < ($1.value.time, $1.key.client) }) else {
       return nil
     }
     let (function, node, time) = first.value
-    return """
+    return Diagnostic.note(
+      .unansweredRequests,
+      """
       \(all.count.counted("request")) arrived but got no reply, although no fault had been injected. The \
       first was the `\(function)` request on \(node). Client \(ClientTable.name(of: first.key.client)) \
       waited for the reply until \(time.seconds).
-      """
+      """, about: function, node, "\(first.key.client)")
   }
 }
 
@@ -86,6 +95,10 @@ struct StrayReply {
     type = message.type
     inReplyTo = (try? message.raw("in_reply_to")).flatMap { $0 == .null ? nil : $0.excerpt }
     self.awaited = awaited
+  }
+
+  var note: Diagnostic {
+    .note(.strayReply, sentence, about: node, client, type, inReplyTo?.withoutQuantities ?? "")
   }
 
   /// A sentence about the mistake.

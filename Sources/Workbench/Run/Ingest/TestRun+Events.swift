@@ -64,9 +64,9 @@ extension TestRun {
   }
 
   /// Sentences on the lines for the test that were not used.
-  var remarksOnEvents: [String] {
+  var remarksOnEvents: [Diagnostic] {
     // A judge names the lines that were not used in its verdict.
-    testRecord.since(origin).remarks(nodes: options.nodes)
+    testRecord.since(origin).notes(nodes: options.nodes)
       + (options.check.name == nil ? context.operationLines.problems : [])
       + [context.operationLines.noteOnFields].compactMap(\.self)
   }

@@ -196,7 +196,7 @@ extension ServiceDriver {
         onceHealthy.contains(service)
         ? "was unhealthy for \(patience.short) at the end of the test" : "never passed its health check"
       let printed = check.lastLine.map { " and printed `\($0)`" } ?? ""
-      let cause = "\(onceHealthy.contains(service)) \(check.recordedCause.withoutQuantities)"
+      let cause = "\(onceHealthy.contains(service)) \(check.kind) \(check.lastLine?.withoutQuantities ?? "")"
       let gap =
         """
         \(name) \(problem). Its last health check \(check.summary)\(printed). If the service only needs \

@@ -62,10 +62,9 @@ extension ServiceDriver {
   private func warnOfUnhealthyStarts() {
     for (service, failure) in unhealthyAtStart.sorted(by: { $0.key < $1.key }) {
       let name = services[service].name
-      // The failure quotes the output of the health check.
-      let cause = failure.withoutQuantities
+      let cause = failure.cause
       let sentence =
-        "\(name) was unhealthy at startup: its \(failure) No service requires it to be healthy, so the test went on."
+        "\(name) was unhealthy at startup: its \(failure.text) No service requires it to be healthy, so the test went on."
       guard !onceHealthy.contains(service) else {
         run.evidence.warnings.append(
           .warning(

@@ -124,7 +124,8 @@ extension ServiceDriver {
           .restartedByPolicy,
           "\(service.name) needed \(restarted.count.counted("restart")) by its restart policy. It exited with code \(code)\(printed)."
             + (code == 0 ? "" : #" To make such an exit fail the test, set restart: "no"."#),
-          about: service.name, code == 0 ? "success" : "failure", printed.withoutQuantities))
+          about: service.name, code == 0 ? "success" : "failure",
+          line?.excerpt(limit: 200).withoutQuantities ?? ""))
     }
   }
 }

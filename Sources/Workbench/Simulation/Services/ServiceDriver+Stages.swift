@@ -126,7 +126,7 @@ extension ServiceDriver {
   private func noteUnhealthyServices() {
     guard startup.unhealthy == nil else { return }
     for service in services.indices where startup.isUnhealthy(service) && unhealthyAtStart[service] == nil {
-      unhealthyAtStart[service] = healthFailure(of: service)
+      unhealthyAtStart[service] = (healthFailure(of: service), (lastChecks[service] ?? .timedOut).kind)
     }
   }
 
@@ -171,11 +171,13 @@ extension ServiceDriver {
     let healthChecks =
       services.contains { $0.healthCheck == nil } ? "give each service a healthcheck, or " : ""
     notes.append(
-      """
-      Waited \(waited) (virtual) for setup after all services were up, but no service reported that setup \
-      is complete (antithesis_setup). To start sooner, \(healthChecks)call \
-      setup_complete(). If setup needs longer, raise --init-timeout.
-      """)
+      Diagnostic.note(
+        .setupNotReported,
+        """
+        Waited \(waited) (virtual) for setup after all services were up, but no service reported that setup \
+        is complete (antithesis_setup). To start sooner, \(healthChecks)call \
+        setup_complete(). If setup needs longer, raise --init-timeout.
+        """))
     return beginFirst()
   }
 

@@ -36,7 +36,7 @@ final class ServiceDriver {
   var startup: ServiceStartup
   var restarts: ServiceRestarts
   /// How the health checks failed during startup, of the services that no other service had to wait for.
-  var unhealthyAtStart: [Int: String] = [:]
+  var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
   /// Nil if the services are the whole test.
@@ -56,7 +56,7 @@ final class ServiceDriver {
   /// The number of instants that the run has had.
   private(set) var instantCount = 0
   /// Sentences on the course of the run.
-  var notes: [String] = []
+  var notes: [Diagnostic] = []
   /// Nil until the first instant has been handled.
   private var lastInstant: Instant?
 
@@ -195,6 +195,12 @@ struct HealthCheckResult {
 
   /// Such as `exited with code 1`.
   var summary: String { ending == .killed ? "timed out" : ending.inWords }
+
+  /// The ending without its exit code, as the subject of a warning.
+  var kind: String {
+    if case .exited = ending { return "exited" }
+    return summary
+  }
 
   /// The text for the run's record. It is part of the run's digest, so its wording must not change.
   var recordedCause: String {

@@ -48,11 +48,9 @@ package enum JobMessage {
     case .evidence(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
       writer.field("evidence") { $0.value(JSONValue.object(run.evidence.json)) }
-      if !run.evidence.warnings.isEmpty {
-        let keys: [JSONValue] = run.evidence.warnings.map { JSONValue(strings: $0.key.words) }
-        writer.field("codes") { $0.value(JSONValue.array(keys)) }
-      }
-      if !run.notes.isEmpty { writer.field("notes", run.notes) }
+      writer.keys("codes", of: run.evidence.warnings)
+      if !run.notes.isEmpty { writer.field("notes", run.notes.map(\.text)) }
+      writer.keys("note-codes", of: run.notes)
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .aborted(let reason): writer.field("aborted", reason)
@@ -96,12 +94,11 @@ package enum JobMessage {
     case .evidence:
       guard let seed = fields.number("seed"), var evidence = fields.value("evidence").flatMap(Evidence.init)
       else { return nil }
-      let keys: [JSONValue] = fields.value("codes")?.elements ?? []
-      for (index, json) in zip(evidence.warnings.indices, keys) {
-        if let key = Diagnostic.Key(words: json.strings ?? []) { evidence.warnings[index].key = key }
-      }
-      self = .evidence(
-        SeedEvidence(seed: seed, evidence: evidence, notes: fields.value("notes")?.strings ?? []))
+      let texts: [String] = fields.value("notes")?.strings ?? []
+      var notes = texts.map { Diagnostic.note(.stored, $0, about: "", $0.withoutQuantities, "note") }
+      notes.readKeys(fields.value("note-codes"))
+      evidence.warnings.readKeys(fields.value("codes"))
+      self = .evidence(SeedEvidence(seed: seed, evidence: evidence, notes: notes))
     case .ran:
       guard let seed = fields.number("ran") else { return nil }
       self = .ran(seed)
@@ -138,5 +135,21 @@ extension CheckTally {
     var brief = self
     brief.details = nil
     return brief.json
+  }
+}
+
+extension JSONWriter {
+  fileprivate mutating func keys(_ name: StaticString, of diagnostics: [Diagnostic]) {
+    let words: [JSONValue] = diagnostics.map { JSONValue(strings: $0.key.words) }
+    if !words.isEmpty { field(name) { $0.value(JSONValue.array(words)) } }
+  }
+}
+
+extension [Diagnostic] {
+  fileprivate mutating func readKeys(_ stored: JSONValue?) {
+    let keys: [JSONValue] = stored?.elements ?? []
+    for (index, json) in zip(indices, keys) {
+      if let key = Diagnostic.Key(words: json.strings ?? []) { self[index].key = key }
+    }
   }
 }

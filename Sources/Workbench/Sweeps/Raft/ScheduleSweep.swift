@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyProcess
 package import EddyRaftLab
 import EddySimulation
@@ -41,6 +41,8 @@ package final class ScheduleSweep {
   private var stopIndex: Int?
   /// By the index of the seed.
   private var problemsByIndex: [Int: Problem] = [:]
+  /// By seed, for the findings that report a gap in the evidence.
+  private var causes: [UInt64: String] = [:]
   private var tally = SweepTally()
   /// Why no seed can run on this machine; nil if seeds can run.
   package var abortReason: String? { tally.abortReason }
@@ -107,6 +109,7 @@ package final class ScheduleSweep {
     }
     guard let finding else { return }
     tally.add(.finding(finding))
+    for case .evidence(let run) in reports { causes[finding.seed] = run.evidence.cause(of: finding.text) }
     let problem = Problem(finding: finding, end: end)
     problemsByIndex[index] = problem
     if finding.kind.isUnknown || isSeparate && problem.isMissedLimit { return }
@@ -144,11 +147,14 @@ package final class ScheduleSweep {
   package var lastingGap: SweepFinding? { problems.map(\.finding).first { $0.kind == .undecided } }
 
   /// Why the verdict is Unknown; empty for any other verdict. A lasting gap hides the others, which it usually causes.
-  var gaps: [String] {
+  var gaps: [Diagnostic] {
     guard verdict == .unknown else { return [] }
     let gaps = tally.evidence.gaps(isWhole: true, needsCatalog: false)
     guard let finding = lastingGap ?? (gaps.isEmpty ? problem?.finding : nil) else { return gaps }
-    return ["in seed \(finding.seed), \(finding.text.prefix { !$0.isNewline })"]
+    let reason = String(finding.text.prefix { !$0.isNewline })
+    // A checker gives its reason only as text.
+    let cause = causes[finding.seed] ?? reason.withoutQuantities
+    return [.warning(.missingEvidence, "in seed \(finding.seed), \(reason)", about: cause)]
   }
 
   /// Such as `passed   churn (10 seeds)`.
@@ -166,10 +172,12 @@ package final class ScheduleSweep {
 
 extension [ScheduleSweep] {
   /// Each reason for an Unknown verdict once, with the schedules that have it.
-  package var gaps: [(reason: String, line: String)] {
-    let all = flatMap { sweep in sweep.gaps.map { (schedule: sweep.schedule.name, text: $0) } }
-    return all.map(\.text.withoutQuantities).uniqued().map { reason in
-      let same = all.filter { $0.text.withoutQuantities == reason }
+  package var gaps: [(reason: Diagnostic.Key, line: String)] {
+    let all = flatMap { sweep in
+      sweep.gaps.map { (schedule: sweep.schedule.name, key: $0.key, text: $0.text) }
+    }
+    return all.map(\.key).uniqued().map { reason in
+      let same = all.filter { $0.key == reason }
       return (reason, "\(same.map(\.schedule).uniqued().enumerated(limit: 4)): \(same[0].text)")
     }
   }

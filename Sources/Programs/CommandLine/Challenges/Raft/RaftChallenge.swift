@@ -35,7 +35,7 @@ struct RaftChallenge {
     try checkPrograms()
     try Runner.checkMachine()
     var firstUnknown: RaftStep?
-    var shownGaps: Set<String> = []
+    var shownGaps: Set<Diagnostic.Key> = []
     for step in steps {
       if step.number != steps[0].number { console.report("") }
       let sweeps = try sweep(step)
@@ -140,7 +140,7 @@ struct RaftChallenge {
     return code
   }
 
-  private func reportGaps(of sweeps: [ScheduleSweep], in step: RaftStep, shown: inout Set<String>) {
+  private func reportGaps(of sweeps: [ScheduleSweep], in step: RaftStep, shown: inout Set<Diagnostic.Key>) {
     let gaps = sweeps.gaps.filter { shown.insert($0.reason).inserted }
     let ending = gaps.isEmpty ? ", for the reasons above." : ": no seed failed, but evidence is missing."
     console.report("\nChallenge \(step.name) has an unknown result\(ending)")
