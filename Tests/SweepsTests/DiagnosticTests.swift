@@ -40,6 +40,23 @@ struct DiagnosticTests {
     #expect(lines.first?.text == "some words")
   }
 
+  @Test func oldAndNewFindingsMergeInAnyOrder() throws {
+    let note = Diagnostic.note(.networkQueue, "waited 2 s")
+    let reworded = Diagnostic.note(.networkQueue, "another wording")
+    let file: [String] = [
+      #"{"seed":1,"evidence":{"items":[],"warnings":["n0 exited at 1 s"]},"notes":["waited 5 ms"]}"#,
+      line(2, .warning(.earlyExit, "n0 exited at 2 s", about: "n0")),
+      line(3, .warning(.earlyExit, "n1 exited at 1 s", about: "n1")),
+      JobMessage.evidence(SeedEvidence(seed: 4, evidence: Evidence(), notes: [note])).json,
+      JobMessage.evidence(SeedEvidence(seed: 5, evidence: Evidence(), notes: [reworded])).json,
+    ]
+    let lines = try merged(file)
+    let backwards = try merged(file.reversed())
+    #expect(lines.map(\.text) == ["n0 exited at 1 s", "n1 exited at 1 s", "waited 5 ms"])
+    #expect(lines.map(\.seedCount) == [2, 1, 3])
+    #expect(backwards == lines)
+  }
+
   @Test func warningsOfOldFilesMergeIfOnlyTheirNumbersDiffer() throws {
     let texts = ["n0 lost 3 writes in 1.5 s", "n0 lost 1 write in 20 ms", "n1 lost 3 writes in 1.5 s"]
     let file = texts.indices.map { #"{"seed":\#($0),"evidence":{"items":[],"warnings":["\#(texts[$0])"]}}"# }

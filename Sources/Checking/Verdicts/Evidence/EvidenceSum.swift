@@ -11,6 +11,13 @@ package struct EvidenceSum {
     /// Whether it is a warning. Otherwise it is a note, which only describes a run.
     package var isWarning: Bool { diagnostic.severity == .warning }
     package var text: String { diagnostic.text }
+
+    fileprivate mutating func add(_ other: Line) {
+      seedCount += other.seedCount
+      guard other.firstSeed < firstSeed else { return }
+      diagnostic = other.diagnostic
+      firstSeed = other.firstSeed
+    }
   }
 
   private struct Key: Hashable {
@@ -54,18 +61,29 @@ package struct EvidenceSum {
     var seen: Set<Diagnostic.Key> = []
     for diagnostic in evidence.warnings + remarks where seen.insert(diagnostic.key).inserted {
       var line = lineByKey[diagnostic.key] ?? Line(diagnostic: diagnostic, firstSeed: seed)
-      if seed < line.firstSeed {
-        line.diagnostic = diagnostic
-        line.firstSeed = seed
-      }
-      line.seedCount += 1
+      line.add(Line(diagnostic: diagnostic, firstSeed: seed, seedCount: 1))
       lineByKey[diagnostic.key] = line
     }
   }
 
   /// Warnings before notes, and the most frequent first.
   package var lines: [Line] {
-    lineByKey.values.sorted {
+    let all = Self.sorted(Array(lineByKey.values))
+    let coded = all.filter { $0.diagnostic.key.code != .stored }
+    var merged = coded
+    for old in all where old.diagnostic.key.code == .stored {
+      let alike = coded.indices.filter { old.diagnostic.isStoredForm(of: coded[$0].diagnostic) }
+      if let index = alike.first(where: { coded[$0].text == old.text }) ?? alike.first {
+        merged[index].add(old)
+      } else {
+        merged.append(old)
+      }
+    }
+    return Self.sorted(merged)
+  }
+
+  private static func sorted(_ lines: [Line]) -> [Line] {
+    lines.sorted {
       ($0.isWarning ? 0 : 1, -$0.seedCount, $0.firstSeed, $0.text) < (
         $1.isWarning ? 0 : 1, -$1.seedCount, $1.firstSeed, $1.text
       )
@@ -101,5 +119,15 @@ package struct EvidenceSum {
     return gaps.sorted { $0.rank < $1.rank }.map {
       Diagnostic.warning(.missingEvidence, $0.text, about: "\($0.rank)", $0.cause)
     }
+  }
+}
+
+extension Diagnostic {
+  /// Whether this diagnostic from a file without codes says the same as one that has a code.
+  fileprivate func isStoredForm(of other: Diagnostic) -> Bool {
+    // The names of scripted faults may differ only in their times.
+    let fault = key.subject.first ?? ""
+    guard severity == other.severity, fault.isEmpty || other.key.subject.contains(fault) else { return false }
+    return text.withoutQuantities == other.text.withoutQuantities
   }
 }
