@@ -44,12 +44,19 @@ extension Anomaly {
   /// The number of occurrences with what they are, such as "1,990 lost values".
   package var countedName: String {
     if isSighted {
-      let subject = name.hasPrefix("command ") ? "test \(name)" : name
+      var subject = name
+      if case .command? = examples[0].sighting { subject = "test \(name)" }
       return "\(subject) failed\(count == 1 ? "" : " \(count.grouped) times")"
     }
     if category == .raft { return name }
     let noun = Self.nouns[name] ?? ("\(name) anomaly", "\(name) anomalies")
     return "\(count.grouped) \(count == 1 ? noun.one : noun.several)"
+  }
+
+  /// The name with the count, such as "unseen: 23 records never read" or "3 G0 anomalies".
+  package var heading: String {
+    guard count != 1, !isSighted else { return name }
+    return category != .raft && Self.nouns[name] == nil ? countedName : "\(name): \(countedName)"
   }
 
   /// What ``count`` counts, for the names that do not say it. Elle's names and custom names are used as they are.

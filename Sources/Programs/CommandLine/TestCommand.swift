@@ -137,7 +137,7 @@ struct TestCommand: ParsableCommand {
   }
 
   private func run(_ program: Program, _ options: TestOptions, on console: Console) throws -> ExitCode {
-    console.report("Seed: \(options.seed)")
+    console.report(ReplayLabel.seed.line("\(options.seed)"))
     if let note = noteOnMissingDisk(program, SimulationPlan(options)) {
       console.report(.note(.missingDisk, note))
     }

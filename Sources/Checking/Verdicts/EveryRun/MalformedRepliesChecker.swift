@@ -46,7 +46,7 @@ public struct MalformedRepliesChecker: Checker {
   ///
   /// Only the replies of kafka are nested so deeply that the place of a defect in the JSON says little.
   static func shape(for operation: Operation) -> String {
-    guard operation.error?.text?.contains(" at byte ") == true else { return "" }
+    guard operation.error?.hasByteOffset == true else { return "" }
     if operation.function == "assign" {
       return
         " Every value in `offsets` must be an integer. If a key has no committed offset, omit the key instead of returning null."

@@ -217,13 +217,20 @@ extension OperationError {
   /// The name of the error of an operation whose values the workbench has made too long for the nodes.
   package static let tooLong = "too-long"
 
+  /// Histories store it as a part of the text, so it must not change.
+  private static let offsetLabel = " at byte "
+
+  /// Whether the text says where the JSON of a reply is malformed.
+  var hasByteOffset: Bool { text?.contains(Self.offsetLabel) == true }
+
   /// An error with the defect of a reply, and what the reply has there. The codec reports it as an RPC error; only its text is
   /// kept, because no node sent the code.
   package init(malformedReply problem: any Error, in reply: Message) {
     var text = (problem as? RPCError)?.text ?? "\(problem)"
-    if let offset = (problem as? JSONError)?.offset {
+    if let error = problem as? JSONError {
+      let offset = error.offset
       let part = reply.withUnsafeBytes { String(decoding: $0.prefix(offset + 20).suffix(70), as: UTF8.self) }
-      text += " of `\(reply.type)`, in …\(part)"
+      text = "\(error.reason)\(Self.offsetLabel)\(offset) of `\(reply.type)`, in …\(part)"
     } else if problem is RPCError {
       text += ", in \(reply.rawBody.description.shortened(to: 120))"
     }

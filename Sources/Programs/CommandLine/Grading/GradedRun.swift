@@ -86,10 +86,7 @@ struct GradedRun {
 
   /// What a run without results has printed, but for how to repeat it and how to use `eddy`.
   static func complaint(in lines: [String]) -> String {
-    let labels = ["replay: ", "digest: ", "Seed: "]
-    let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { line in
-      !labels.contains { line.hasPrefix($0) }
-    }
+    let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { !ReplayLabel.begins($0) }
     return said.isEmpty ? "The run printed no output." : said.joined(separator: "\n")
   }
 }

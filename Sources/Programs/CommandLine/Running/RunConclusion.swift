@@ -9,6 +9,7 @@ import EddyReport
 import EddyRun
 import EddySimulation
 import EddyStore
+import EddySweeps
 import EddyTiming
 
 /// The steps after a run: write its files, check it, print the verdict, return the exit code.
@@ -254,7 +255,7 @@ extension SimulationOutcome {
   /// - Parameter digest: The run's digest. Computing it encodes the whole history, so callers do that once.
   func nextSteps(digest: String) -> [String] {
     // Equal digests mean equal histories.
-    run.hasNotStarted ? [] : ["replay: \(plan.command)", "digest: \(digest)"]
+    run.hasNotStarted ? [] : [ReplayLabel.replay.line(plan.command), ReplayLabel.digest.line("\(digest)")]
   }
 }
 

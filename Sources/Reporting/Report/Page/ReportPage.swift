@@ -213,7 +213,7 @@ extension ReportPage {
   /// Writes an anomaly: name, count and explanation, then the examples with their operations. `stories` are the numbers of
   /// the stories that are left for them.
   private func write(_ anomaly: Anomaly, _ stories: inout Range<Int>, _ article: inout Markup) {
-    article.element("h3", text: Self.heading(of: anomaly))
+    article.element("h3", text: anomaly.heading)
     if !anomaly.isOneCase { article.paragraphs(anomaly.explanation) }
     for (number, example) in anomaly.examples.enumerated() {
       let story = report.hasStory(example) ? stories.popFirst() : nil
@@ -226,13 +226,6 @@ extension ReportPage {
         article.element("p") { $0.element("a", ["href": "#story-\(story)"], text: "Show in the diagram") }
       }
     }
-  }
-
-  /// The name with the count, such as "unseen: 23 records never read" or "3 G0 anomalies".
-  private static func heading(of anomaly: Anomaly) -> String {
-    guard anomaly.count != 1, anomaly.examples[0].sighting == nil else { return anomaly.name }
-    let counted = anomaly.countedName
-    return counted.hasSuffix("\(anomaly.name) anomalies") ? counted : "\(anomaly.name): \(counted)"
   }
 
   private func writeRerun(_ page: inout Markup) {
