@@ -190,7 +190,7 @@ let package = Package(
     // Runs many seeds as jobs, and adds up their results. It parses no flags and prints nothing.
     library(
       "Sweeps", in: "Workbench/", simulator, system,
-      ["EddyReport", "EddyRunner", "EddyServices", "EddyVerdicts", "EddyVirtualDisk"]),
+      ["EddyReport", "EddyRunner", "EddyServices", "EddyStore", "EddyVerdicts", "EddyVirtualDisk"]),
     // For the tests of other packages: a diagram of each failure.
     library(
       "SimulationTesting", in: "Workbench/", histories, system,

@@ -17,7 +17,7 @@ import Testing
   }
   private static let timeout = Job.End(wasStopped: true, excess: .time(1))
 
-  private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradePlan.Step {
+  private func step(_ fields: String = "", plan: String = #""seeds": [1, 2]"#) throws -> GradedStep {
     let plan = try GradePlan(#"{\#(plan), "challenges": [{"challenge": "raft-1", "points": 10\#(fields)}]}"#)
     return try #require(plan.steps.first)
   }
@@ -25,8 +25,7 @@ import Testing
   /// Starts all jobs at once and ends them in reverse order.
   ///
   /// - Parameter findings: Those of each schedule whose `isLimit` is `inLimits`.
-  private func grade(_ step: GradePlan.Step, inLimits: Bool, _ findings: [SweepFinding]) throws -> [Grade.Run]
-  {
+  private func grade(_ step: GradedStep, inLimits: Bool, _ findings: [SweepFinding]) throws -> [Grade.Run] {
     let grader = StepGrader(step, Self.setup)
     let cases = zip(step.lab.schedules, step.seeds).flatMap { schedule, seeds in seeds.map { (schedule, $0) }
     }

@@ -1,6 +1,7 @@
 import EddyReport
 import EddyRun
 import EddySweeps
+import EddyWire
 
 /// Grades a task whose runs each earn a share of the points.
 final class ChallengeGrader: TaskGrader {
@@ -55,8 +56,9 @@ final class ChallengeGrader: TaskGrader {
     var result = Grade.Run(
       challenge: task.name, seed: task.seeds[index], points: task.pointsPerRun, problem: run.problem,
       command: run.command, seconds: run.end.duration.gradedSeconds)
+    let figures = run.results.map { RunFigures(results: $0) }
     for figure in Challenge.Figure.allCases {
-      guard let limit = task.limits[figure], let figures = run.figures else { continue }
+      guard let limit = task.limits[figure], let figures else { continue }
       let line = figure.comparison(figures[figure], with: limit)
       result.figures.append(line)
       if !limit.isMet(by: figures[figure]), result.problem == nil {

@@ -75,7 +75,7 @@ extension GradePlan {
       return try tasks(of: file, runs: runs ?? 3).map(Entry.task)
     }
 
-    private func step(of file: File, runs: Int?) throws(Problem) -> Step {
+    private func step(of file: File, runs: Int?) throws(Problem) -> GradedStep {
       guard steps.count == 1, let step = steps.first else {
         throw Problem("\(place): list each step with its points, from raft-1 to raft-\(steps.count)")
       }
@@ -91,7 +91,7 @@ extension GradePlan {
         throw Problem(
           "\(place): \"election-timeout\" must be from \(range.lowerBound) to \(range.upperBound) ms")
       }
-      var result = Step(
+      var result = GradedStep(
         name: name ?? step.name, lab: step, points: points, limitPoints: limitPoints,
         electionTimeout: timeout, addedFlags: flags ?? [])
       for schedule in step.schedules {

@@ -46,33 +46,9 @@ struct GradePlan {
     }
   }
 
-  /// A step of the Raft lab, and what it is worth.
-  struct Step {
-    var name: String
-    var lab: RaftStep
-    var points: Double
-    /// The points for the schedules that test speed or size; nil if these schedules count for ``points``.
-    var limitPoints: Double?
-    /// In milliseconds.
-    var electionTimeout: Int
-    var addedFlags: [String]
-    /// The seeds of each schedule.
-    var seeds: [[UInt64]] = []
-    /// For each schedule, the seeds that run only while a required situation has not occurred.
-    var spareSeeds: [[UInt64]] = []
-
-    func flags(of schedule: RaftSchedule) -> [String] {
-      schedule.arguments(electionTimeout: electionTimeout) + addedFlags
-    }
-
-    fileprivate var digestWords: [String] {
-      [name, "\(points)", limitPoints?.shortest ?? "", "\(seeds)"] + lab.schedules.flatMap(flags)
-    }
-  }
-
   enum Entry {
     case task(Task)
-    case step(Step)
+    case step(GradedStep)
   }
 
   /// The secret of `Examples/Raft/plan.json`.

@@ -1,12 +1,11 @@
 import EddyCheckers
 import EddyHistory
 import EddyRaftLab
-import EddyReport
+package import EddyReport
 import EddyRun
-import EddySweeps
 
 /// Grades a step of the Raft lab. Its points require that all seeds pass. Only the seeds that cost points are stored.
-final class StepGrader: TaskGrader {
+package final class StepGrader: TaskGrader {
   /// Points that are earned as a whole.
   private struct Part {
     var name: String
@@ -19,13 +18,13 @@ final class StepGrader: TaskGrader {
     }
   }
 
-  private let step: GradePlan.Step
+  private let step: GradedStep
   private let setup: GradingSetup
   private let sweep: StepSweep
   /// The stored runs by the name of their schedule; nil while a run is in progress.
   private var replays: [String: GradedRun?] = [:]
 
-  init(_ step: GradePlan.Step, _ setup: GradingSetup) {
+  package init(_ step: GradedStep, _ setup: GradingSetup) {
     (self.step, self.setup) = (step, setup)
     let program = NodeCommand(
       bins: setup.program.bins, arguments: step.lab.nodeArguments(setup.program.arguments))
@@ -38,14 +37,14 @@ final class StepGrader: TaskGrader {
     sweep = StepSweep(schedules, bounds: setup.bounds)
   }
 
-  func nextJob(in slot: Int) -> Job? {
+  package func nextJob(in slot: Int) -> Job? {
     guard sweep.current == nil else { return sweep.nextJob(in: slot) }
     guard let (name, arguments) = missingReplays.first else { return nil }
     replays[name] = .some(nil)
     return GradedRun.job(arguments, bounds: setup.bounds) { self.replays[name] = $0 }
   }
 
-  var results: [Grade.Run]? {
+  package var results: [Grade.Run]? {
     guard sweep.current == nil, missingReplays.isEmpty, replays.values.allSatisfy({ $0 != nil }) else {
       return nil
     }
@@ -101,8 +100,8 @@ final class StepGrader: TaskGrader {
     guard let replay else {
       return problem.end.excess?.sentence ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
     }
-    if let anomaly = replay.figures?.summary.anomalies.first, let explanation = anomaly.explanation {
-      let causes = (replay.figures?.summary.likelyCauses ?? []).map { "Likely cause: \($0)" }
+    if let anomaly = replay.summary?.anomalies.first, let explanation = anomaly.explanation {
+      let causes = (replay.summary?.likelyCauses ?? []).map { "Likely cause: \($0)" }
       return (["\(anomaly.name): \(explanation)"] + causes).joined(separator: "\n")
     }
     return replay.problem

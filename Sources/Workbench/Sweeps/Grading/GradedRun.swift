@@ -4,11 +4,11 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyStore
-import EddySweeps
 import EddyTiming
+package import EddyWire
 
 /// A run of a submission that has ended, and what it has stored.
-struct GradedRun {
+package struct GradedRun {
   /// The entries of a stored run whose size the nodes decide. The HTML report does not need them.
   private static let bulkyEntries = [
     "node-logs", "logs.jsonl", "messages.jsonl", "node-data", "history.jsonl", "results.json", "raft.jsonl",
@@ -17,18 +17,20 @@ struct GradedRun {
   /// Each of them is kept if this many of its size fit into the bound on disk space.
   private static let entriesPerBound = 20
 
-  let end: Job.End
+  package let end: Job.End
   /// The command that replays it.
-  let command: String
-  private(set) var figures: RunFigures?
+  package let command: String
+  package private(set) var results: JSONValue?
   /// The address of its report, relative to the submission's directory.
-  private(set) var page: String?
-  private(set) var notes: [String] = []
+  package private(set) var page: String?
+  package private(set) var notes: [String] = []
 
   /// - Parameters:
   ///   - arguments: Those of `eddy`.
   ///   - ended: Not called if the job is canceled.
-  static func job(_ arguments: [String], bounds: Job.Bounds, ended: @escaping (GradedRun) -> Void) -> Job {
+  package static func job(_ arguments: [String], bounds: Job.Bounds, ended: @escaping (GradedRun) -> Void)
+    -> Job
+  {
     var receipt: (directory: String, command: String)?
     return Job(
       arguments: arguments, bounds: bounds,
@@ -47,7 +49,7 @@ struct GradedRun {
   }
 
   private mutating func read(_ directory: String) {
-    figures = (try? ResultsReader.read(directory)).map(RunFigures.init)
+    results = try? ResultsReader.read(directory)
     guard FileSystem.info(of: "\(directory)/index.html") != nil else { return }
     page = "./" + directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
   }
@@ -60,7 +62,9 @@ struct GradedRun {
     notes.append("Too large to keep: \(names.joined(separator: ", ")). Replay the run to get these files.")
   }
 
-  var problem: String? { Self.problem(of: end, figures?.summary) }
+  var summary: RunSummary? { results.map { RunSummary($0) } }
+
+  package var problem: String? { Self.problem(of: end, summary) }
 
   /// What keeps a run from its points, but for limits; nil if nothing does. Its first line stands for it in JUnit's file.
   private static func problem(of run: Job.End, _ summary: RunSummary?) -> String? {
@@ -93,5 +97,5 @@ struct GradedRun {
 
 extension Duration {
   /// In seconds, to the millisecond.
-  var gradedSeconds: Double { Double(nanoseconds / 1_000_000) / 1000 }
+  package var gradedSeconds: Double { Double(nanoseconds / 1_000_000) / 1000 }
 }

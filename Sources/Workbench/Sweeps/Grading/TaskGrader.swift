@@ -1,8 +1,7 @@
-import EddyReport
-import EddySweeps
+package import EddyReport
 
 /// Hands out the jobs of one task of a plan for one submission, and turns their results into points.
-protocol TaskGrader: AnyObject {
+package protocol TaskGrader: AnyObject {
   /// The job for a slot of a ``JobQueue``; nil if no job can start now.
   func nextJob(in slot: Int) -> Job?
 
@@ -11,11 +10,18 @@ protocol TaskGrader: AnyObject {
 }
 
 /// How the runs of a task start for one submission.
-struct GradingSetup {
+package struct GradingSetup {
   /// With the submission's path filled in.
-  var program: NodeCommand
+  package var program: NodeCommand
   /// The directory for the submission's runs.
-  var store: String
-  var bounds: Job.Bounds
-  var isRealTime: Bool
+  package var store: String
+  package var bounds: Job.Bounds
+  package var isRealTime: Bool
+
+  package init(program: NodeCommand, store: String, bounds: Job.Bounds, isRealTime: Bool) {
+    self.program = program
+    self.store = store
+    self.bounds = bounds
+    self.isRealTime = isRealTime
+  }
 }

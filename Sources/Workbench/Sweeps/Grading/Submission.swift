@@ -1,13 +1,18 @@
 import EddyProcess
 
 /// What is graded: a path, and its name in tables and among the folders of the results.
-struct Submission: Equatable {
-  var name: String
+package struct Submission: Equatable {
+  package var name: String
   /// As it was given; empty if `--bin` alone names the program.
-  var path: String
+  package var path: String
+
+  package init(name: String, path: String) {
+    self.name = name
+    self.path = path
+  }
 
   /// The same for all ways to write a path, if it exists.
-  static func place(of path: String) -> String { (try? FileSystem.realPath(path)) ?? path }
+  package static func place(of path: String) -> String { (try? FileSystem.realPath(path)) ?? path }
 
   /// Names paths, each with another name.
   ///
@@ -18,7 +23,7 @@ struct Submission: Equatable {
   ///   - earlier: The submissions that were graded before, by their places. They keep their names. The name of one
   ///     whose place is unknown or gone passes to a new path.
   ///   - reserved: Names that none may have.
-  static func named(_ paths: [String], after earlier: [Submission] = [], reserved: [String] = [])
+  package static func named(_ paths: [String], after earlier: [Submission] = [], reserved: [String] = [])
     -> [Submission]
   {
     let known = paths.map(place).map { place in earlier.first { $0.path == place }?.name }
