@@ -140,7 +140,7 @@ struct RunConclusion {
   private var noteOnReproducibility: [String] {
     guard let reproducibility else { return [] }
     let doubts = reproducibility.doubts.map { ["This run may not be reproducible: \($0)."] } ?? []
-    return doubts + reproducibility.notes
+    return doubts + reproducibility.notes.map(\.text)
   }
 
   private func writeRun() -> (RunFiles, Recording) {
