@@ -30,11 +30,9 @@ extension Raft {
     guard !isLearner else { return }
     note(.suspectsLeader(term: term))
     guard count > 1 else { return startElection() }
-    // A late answer also counts for the next attempt. So after a failure, a round trip that a pause has inflated
-    // need not delay that.
-    let length =
-      contact.failedCampaigns == 0
-      ? campaignLength : min(campaignLength, options.electionLease * (2 << Self.doublings))
+    // A late answer also counts for the next attempt. So a round trip that a pause has inflated need not delay that.
+    let limit = max(options.electionLease * (2 << Self.doublings), (contact.roundTrip.shortest ?? .zero) * 8)
+    let length = min(campaignLength, limit)
     var candidate = Candidate(
       isPreliminary: true, term: term + 1, last: log.last, supporters: [id], voteRecord: 0,
       deadline: now + length, predecessor: contact.latest)

@@ -6,6 +6,7 @@ struct NetworkRoundTrip {
   private static let firstLimit = Duration.seconds(2)
 
   private(set) var estimate = Duration.zero
+  private(set) var shortest: Duration?
   private var raisedAt = Instant.zero
 
   /// Takes the answer to a message that was sent at `sent`.
@@ -16,6 +17,7 @@ struct NetworkRoundTrip {
   /// - Parameter held: The time for which the other node may have held its answer back.
   mutating func add(sent: Instant, held: Duration = .zero, at now: Instant) {
     let sample = max(now - sent - held, .zero)
+    shortest = min(shortest ?? sample, sample)
     if sample < estimate {
       estimate = (estimate * 3 + sample) / 4
     } else if sent >= raisedAt {

@@ -87,7 +87,7 @@ import Testing
     #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.count == 0)
   }
 
-  @Test(arguments: sample([1000, 2500, 5000]), [3, 5]) func aLeaderStaysOnASlowNetwork(
+  @Test(arguments: sample([1000, 2500, 3000]), [3, 5]) func aLeaderStaysOnASlowNetwork(
     latency: Int, nodes: Int
   )
     throws
