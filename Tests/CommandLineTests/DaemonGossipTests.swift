@@ -81,6 +81,17 @@ import Testing
     #expect(code == 0 && text.contains("is solved"), "\(text)")
   }
 
+  /// A cycle of parents, a slow reply past the end of kafka's log, and an election after a long pause.
+  @Test(
+    .long,
+    arguments: [
+      "g-counter --no-heal --seed 622", "kafka --no-heal --seed 2930", "txn-list-append --seed 260",
+    ])
+  func `hard swarm seeds pass`(flags: String) throws {
+    let (code, text) = try ProjectFolder(services: "").eddy("simulate --swarm -w \(flags)")
+    #expect(code == 0, "\(text)")
+  }
+
   /// The challenges themselves send a thousand requests per second.
   @Test(
     .needsPtrace,

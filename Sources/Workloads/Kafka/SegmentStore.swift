@@ -170,23 +170,28 @@ extension SegmentStore {
 
   /// Reads the next `count` slots at the same time. If none is empty, continues with twice as many.
   private func readSlots(_ count: Int, on node: Node) {
-    var (awaited, foundEnd, failed) = (count, false, false)
+    var awaited = Array(nextSlot..<(nextSlot + count))
+    var (foundEnd, failed) = (false, false)
     var bytes = 0
-    for slot in nextSlot..<(nextSlot + count) {
+    for slot in awaited {
       reader.read(Self.key(of: slot), attempts: .max, on: node) { [unowned self] result, node in
+        guard awaited.contains(slot) else { return }
         switch result {
         case .success(let value?):
           bytes += value.bytes.count
           if slot >= nextSlot { ahead[slot] = Self.segment(value, slot: slot) }
-        case .success(nil): foundEnd = true
+        case .success(nil):
+          foundEnd = true
+          // Replies for slots past the end are not worth waiting for.
+          awaited.removeAll { $0 > slot }
         case .failure(let error):
           if !failed {
             node.log(.warning, "cannot read a segment", ["slot": "\(slot)", "reason": "\(error)"])
           }
           failed = true
         }
-        awaited -= 1
-        guard awaited == 0 else { return }
+        awaited.removeAll { $0 == slot }
+        guard awaited.isEmpty else { return }
         meanLength = bytes / count
         deliverAhead(on: node)
         if failed {

@@ -157,7 +157,7 @@ import Testing
 
   @Test func `the built-in nodes are replayed, but cannot be debugged`() throws {
     let project = try ProjectFolder(services: "")
-    try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 5")
+    try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 6")
     let replay = try project.eddy("replay broadcast")
     #expect(replay.code == 0 && replay.text.contains("The replay matches"), "\(replay.text)")
     let debug = try project.eddy("debug --at 1 --node n0")

@@ -123,7 +123,8 @@ extension Gossip {
       let needsRound = tree.hasChildren && (coverage.hasNews || !isBusy && (!isSettled || peers.hasWatcher))
       return (needsRound ? planRound(at: now) : []) + probeUnreached(at: now)
     }
-    return (tree.isElecting ? [] : watchParent(parent, at: now)) + probeUnreached(at: now)
+    return (tree.isElecting ? [] : watchParent(parent, at: now)) + passDownWithoutRoot(at: now)
+      + probeUnreached(at: now)
   }
 
   /// The longest time between two messages of a parent whose tree is not settled.

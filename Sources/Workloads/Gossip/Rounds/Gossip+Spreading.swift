@@ -72,6 +72,14 @@ extension Gossip {
     return [.disarm(.batch)] + messages + (isBatchLate ? sendBatch(at: now) : [])
   }
 
+  /// Sends the children their entries while no root starts rounds, as in a cycle of parents.
+  func passDownWithoutRoot(at now: Instant) -> [Directive] {
+    guard tree.hasChildren, pacing.allowsEarlySend,
+      now - max(coverage.lastSignOfRoot, schedule.nextFromParent ?? .zero) > .seconds(1)
+    else { return [] }
+    return children.filter(lacksEntries).map { send(.entries, to: $0, at: now) }
+  }
+
   /// - Parameter isFromRoot: Whether the root has made this round since the last one. Only then do children get a round
   ///   without entries. Otherwise such a round would circulate in a cycle of parents.
   private func sendRound(
