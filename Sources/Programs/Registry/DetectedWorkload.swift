@@ -9,6 +9,11 @@ package final class DetectedWorkload: Handler {
   /// The messages that wait for the peers' answers; nil if no question is open.
   private var held: [Message]?
 
+  /// Whether only a plain `read` speaks for the chosen workload.
+  private var isGuess = false
+  /// The number of questions so far. Each goes to the next peer, because the first ones may be down.
+  private var questionCount = 0
+
   package init() {}
 
   package func start(on node: Node) {
@@ -17,15 +22,24 @@ package final class DetectedWorkload: Handler {
 
   package func receive(_ message: Message, on node: Node) throws(RPCError) {
     guard message.type != "which_workload" else {
-      return node.reply(to: message, type: "which_workload_ok") { $0.field("workload", chosen?.name) }
+      return node.reply(to: message, type: "which_workload_ok") {
+        $0.field("workload", isGuess ? nil : chosen?.name)
+      }
     }
     if chosen == nil, let name = Self.workload(of: message) {
       guard !Self.ambiguous.contains(name) else { return giveUp(message, belongsTo: name, on: node) }
       choose(name, on: node)
     }
     guard let (name, handler) = chosen else { return try hold(message, on: node) }
-    if let others = Self.lookalikes[name], let other = Self.workload(of: message), others.contains(other) {
-      return giveUp(message, belongsTo: other, on: node)
+    let named = Self.workload(of: message)
+    if let named, Self.lookalikes[name]?.contains(named) == true {
+      return giveUp(message, belongsTo: named, on: node)
+    }
+    if named == name { isGuess = false }
+    if message.type == "gossip" {
+      // A node of another workload would acknowledge entries without keeping them.
+      if isGuess { return verifyGuess(with: message.source, on: node) }
+      if name != Self.counter, named == Self.counter { return }
     }
     try handler.receive(message, on: node)
   }
@@ -56,12 +70,13 @@ package final class DetectedWorkload: Handler {
   private func askPeers(holding messages: [Message] = [], on node: Node) {
     guard chosen == nil, held == nil else { return }
     held = messages
-    let peers = node.peers.prefix(4)
+    let all = Array(node.peers)
+    let peers = (0..<min(4, all.count)).map { all[(questionCount + $0) % all.count] }
+    questionCount += peers.count
     var awaited = peers.count
     for peer in peers {
-      node.call(peer, type: "which_workload", timeout: .milliseconds(500)) { _ in
-      } then: { [unowned self] result, node in
-        if let name = try? result.get().string("workload") { choose(name, on: node) }
+      ask(peer, on: node) { [unowned self] name, node in
+        if let name { choose(name, on: node) }
         awaited -= 1
         if awaited == 0 { guess(on: node) }
       }
@@ -69,9 +84,24 @@ package final class DetectedWorkload: Handler {
     if peers.isEmpty { guess(on: node) }
   }
 
+  private func ask(_ peer: String, on node: Node, then: @escaping (String?, Node) -> Void) {
+    node.call(peer, type: "which_workload", timeout: .milliseconds(500)) { _ in
+    } then: { result, node in
+      then(try? result.get().string("workload"), node)
+    }
+  }
+
+  private func verifyGuess(with peer: String, on node: Node) {
+    ask(peer, on: node) { [unowned self] name, node in
+      guard let name else { return }
+      if name == Self.counter { isGuess = false } else { giveUp(nil, belongsTo: name, on: node) }
+    }
+  }
+
   /// Among Fly.io's challenges, only the counter can begin with a `read`: a new broadcast node gets `topology` first.
   private func guess(on node: Node) {
     if !node.isRestart, held?.contains(where: { $0.type == "read" }) == true {
+      isGuess = true
       choose(Self.counter, on: node)
     }
     for message in held.take() ?? [] {
@@ -84,9 +114,11 @@ package final class DetectedWorkload: Handler {
   }
 
   /// Stops the node, because it or its peers may already have given wrong answers.
-  private func giveUp(_ message: Message, belongsTo name: String, on node: Node) {
+  private func giveUp(_ message: Message?, belongsTo name: String, on node: Node) {
     let reason = "cannot detect the workload \(name) reliably. Add '-- \(name)' to the command"
-    node.reply(to: message, error: RPCError(code: RPCError.Code.notSupported, text: reason))
+    if let message {
+      node.reply(to: message, error: RPCError(code: RPCError.Code.notSupported, text: reason))
+    }
     node.stopTakingPart(reason)
   }
 }

@@ -1,0 +1,28 @@
+import EddyNode
+import EddyRegistry
+import EddyTiming
+import Testing
+
+/// A node without a workload argument whose first request is a plain `read`.
+@Suite struct DetectedWorkloadTests {
+  @Test func `a node that has guessed acknowledges no gossip`() throws {
+    let node = ScriptedNode(DetectedWorkload(), place: 1, of: 2)
+    node.receive("read")
+    node.advance(by: .milliseconds(600))
+    _ = try #require(node.take("which_workload"))
+    ScriptedPeer("n0", route: [0, 0, 1]).say(["reply": true, "entries": [[0, 1, 0, 7]]], to: node)
+    #expect(node.take("gossip") == nil)
+    #expect(node.take("which_workload")?.destination == "n0")
+  }
+
+  @Test func `a node asks other peers when the first ones are silent`() {
+    let node = ScriptedNode(DetectedWorkload(), place: 0, of: 8)
+    var asked: Set<String> = []
+    for _ in 0..<2 {
+      ScriptedPeer("n7", route: [7, 0, 1]).say([:], to: node)
+      while let question = node.take("which_workload") { asked.insert(question.destination) }
+      node.advance(by: .milliseconds(600))
+    }
+    #expect(asked.count == 7)
+  }
+}
