@@ -37,10 +37,15 @@ import Testing
       "\(text)")
   }
 
-  @Test(.needsPtrace) func `a stop ends in the history when the node restarts`() throws {
-    let text = try run(
-      "simulate", "stop n0 1..1.5", "ignore; grep start-terminated store/latest/history.jsonl")
-    #expect(text.contains(/"time":11\d{9},/), "\(text)")
+  @Test(.needsPtrace) func `a stop ends in the history when its node restarts`() throws {
+    let text = try ProjectFolder(services: "").shell(
+      """
+      eddy simulate -w echo --bin '\(Files.node("stoppable"))' --node-count 2 --time-limit 3 \
+        --fault 'stop n0 1..1.5; stop n1 2..2.5' -- '{dir}' ignore
+      grep start-terminated store/latest/history.jsonl
+      """
+    ).text
+    #expect(text.contains(/"time":11\d{9},.*"n0"/) && text.contains(/"time":12\d{9},.*"n1"/), "\(text)")
   }
 
   @Test func `a stop of a dead node has no effect`() throws {

@@ -26,19 +26,29 @@ extension TestRun {
       pendingRestarts.append(entry)
       recordRestarts()
     case .record(let entry):
-      recordRestarts(isForced: Self.gracefulFaults.contains { $0.entries.start == entry.function })
+      let isStop = Self.gracefulFaults.contains { $0.entries.start == entry.function }
+      recordRestarts(stoppedAgain: isStop ? victims(of: entry) : [])
       context.history.append(entry)
     }
   }
 
-  /// A stop ends in the history when its nodes have really restarted, or when the next stop begins.
-  private func recordRestarts(isForced: Bool = false) {
-    guard isForced || !terminating.values.contains(where: \.restarts) else { return }
-    for var entry in pendingRestarts {
-      entry.time = context.relativeNow
-      context.history.append(entry)
+  /// A stop ends in the history when its nodes have really restarted, or when one of them is stopped again.
+  private func recordRestarts(stoppedAgain: [Int] = []) {
+    for var entry in exchange(&pendingRestarts, with: []) {
+      let nodes = victims(of: entry)
+      if nodes.contains(where: { terminating[$0]?.restarts == true }),
+        !nodes.contains(where: stoppedAgain.contains)
+      {
+        pendingRestarts.append(entry)
+      } else {
+        entry.time = context.relativeNow
+        context.history.append(entry)
+      }
     }
-    pendingRestarts = []
+  }
+
+  private func victims(of entry: Operation) -> [Int] {
+    ((try? entry.value?.decoded(as: [String].self)) ?? []).compactMap(options.nodes.firstIndex)
   }
 
   private func give(_ order: NodeOrder, to node: Int) {
