@@ -169,5 +169,5 @@ import Testing
 
 extension GradePlan {
   var tasks: [Task] { entries.compactMap { if case .task(let task) = $0 { task } else { nil } } }
-  var steps: [Step] { entries.compactMap { if case .step(let step) = $0 { step } else { nil } } }
+  var steps: [GradedStep] { entries.compactMap { if case .step(let step) = $0 { step } else { nil } } }
 }

@@ -225,7 +225,9 @@ struct CheckCommand: ParsableCommand {
     _ stored: StoredRun, _ options: TestOptions
   ) throws(StoreError) -> RunDirectory {
     if let output { return try RunDirectory(at: output) }
-    if let own = reportDirectory(of: stored) { return try RunDirectory(at: own) }
+    if let own = reportDirectory(of: stored), !edn || FileSystem.info(of: own + "/index.html") == nil {
+      return try RunDirectory(at: own)
+    }
     let directory = try RunDirectory(
       unlinkedIn: store, workload: options.workload, time: System.wallClockNow)
     try directory.write(stored.recording, options, checked: path)

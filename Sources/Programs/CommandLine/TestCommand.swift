@@ -102,9 +102,11 @@ struct TestCommand: ParsableCommand {
 
   func run() throws {
     let program = try findProgram()
-    if try Fault.all(with: .erasesDisk).contains(where: flags.plan().options.has), !program.needsDirectory {
+    if let fault = try Fault.all(with: .erasesDisk).first(where: flags.plan().options.has),
+      !program.needsDirectory
+    {
       throw ValidationError(
-        "wipe would be the same as kill: there is no data directory. Use kill instead"
+        "\(fault) would be the same as kill: there is no data directory. Use kill instead"
           + (bins.isEmpty ? "" : ", or add {dir} to the program's arguments")
       )
     }

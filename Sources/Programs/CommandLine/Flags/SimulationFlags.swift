@@ -57,9 +57,8 @@ struct SimulationFlags: ParsableArguments {
 
   @Flag(
     help: """
-      Like --swarm, but prefer configurations with more faults and load. For each seed, --search generates \
-      several configurations and runs the one with the most operations, nodes and faults. On average, \
-      --search needs about half as many runs as --swarm to find a bug.
+      Like --swarm, but generate several configurations for each seed, and run the one with the most \
+      operations, nodes and faults.
       """)
   var search = false
 

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyProcess
 import EddyReport
 import EddyStore
+import EddySweeps
 import EddyWire
 
 /// The folder with the results of `eddy grade`. Its tables have the latest grade of each submission that was ever graded

@@ -39,6 +39,9 @@ extension NodePromise {
         "A wipe loses any value that has not reached another node. Use '-- --ack replicated' to prevent that."
       )
     }
+    if waitsForReplica, options.keepsFaults, options.livenessBound != nil {
+      notes.append("With --ack replicated, an isolated node does not answer, so it fails --liveness.")
+    }
     guard let promised = models?.first else { return notes }
     let more = options.consistencyModels.filter { !$0.isImplied(by: promised) }.map(\.rawValue)
     if !more.isEmpty {
