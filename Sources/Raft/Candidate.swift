@@ -104,6 +104,13 @@ extension Raft {
   }
 
   mutating func proceedAsCandidate() {
+    // After a split vote, ask before answering. Otherwise both candidates would support each other, and split it again.
+    if case .candidate(let lost) = role, !lost.isPreliminary, lost.deadline <= now,
+      lost.supporters.count < majority
+    {
+      contact.failedCampaigns += 1
+      startCampaign()
+    }
     answerHeldRequests()
     guard case .candidate(let candidate) = role else { return }
     let isElected = candidate.supporters.count >= majority
