@@ -81,11 +81,13 @@ import Testing
     #expect(code == 0 && text.contains("is solved"), "\(text)")
   }
 
-  /// A cycle of parents, a slow reply past the end of kafka's log, and an election after a long pause.
+  /// A cycle of parents, a slow reply past the end of kafka's log, an election after a long pause, failed
+  /// requests before and after an idle period, and repeated split votes.
   @Test(
     .long,
     arguments: [
       "g-counter --no-heal --seed 622", "kafka --no-heal --seed 2930", "txn-list-append --seed 260",
+      "lin-kv --seed 2452", "txn-list-append --seed 2991",
     ])
   func `hard swarm seeds pass`(flags: String) throws {
     let (code, text) = try ProjectFolder(services: "").eddy("simulate --swarm -w \(flags)")

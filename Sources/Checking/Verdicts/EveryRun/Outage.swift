@@ -54,7 +54,8 @@ struct Outage {
         sent >= lastAnswers[subject] ?? sent
       else { continue }
       // Nothing is known about a long time without requests.
-      let index = open[subject].flatMap { sent - outages[$0].latest.time < bound ? $0 : nil } ?? outages.count
+      let index =
+        open[subject].flatMap { sent - outages[$0].latest.time < bound / 2 ? $0 : nil } ?? outages.count
       if index == outages.count {
         outages.append(Outage(subject: subject, requests: sent...sent, latest: completion))
       }
