@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import Foundation
+import Skipping
 import TestPaths
 import Testing
 
@@ -175,21 +176,23 @@ import Testing
         "flags for the built-in nodes: \(reason)"))
   }
 
-  @Test(arguments: [
-    (["--verify"], "--verify applies only to programs. Specify a program with --bin"),
-    (["--env", "A=1"], "--env applies only to programs"),
-    (["--random-schedule"], "--random-schedule applies only to programs"),
-    (["--thread-priorities"], "--thread-priorities applies only to programs"),
-    (
-      ["--bin", "/bin/cat", "--random-schedule", "--thread-priorities"],
-      "--random-schedule and --thread-priorities cannot be used together"
-    ),
-    (["--clock-jump", "5"], "built-in nodes do not read the wall clock"),
-    (["--bin", "/bin/cat", "--disk"], "Add {dir} to the program's arguments"),
-    (["--bin", "/bin/cat", "--date", "-1"], "--date must be from 0"),
-    (["--bin", "/no/such/program"], "there is no program /no/such/program"),
-    (["--bin", "/etc/passwd"], "is not executable"),
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: [
+      (["--verify"], "--verify applies only to programs. Specify a program with --bin"),
+      (["--env", "A=1"], "--env applies only to programs"),
+      (["--random-schedule"], "--random-schedule applies only to programs"),
+      (["--thread-priorities"], "--thread-priorities applies only to programs"),
+      (
+        ["--bin", "/bin/cat", "--random-schedule", "--thread-priorities"],
+        "--random-schedule and --thread-priorities cannot be used together"
+      ),
+      (["--clock-jump", "5"], "built-in nodes do not read the wall clock"),
+      (["--bin", "/bin/cat", "--disk"], "Add {dir} to the program's arguments"),
+      (["--bin", "/bin/cat", "--date", "-1"], "--date must be from 0"),
+      (["--bin", "/no/such/program"], "there is no program /no/such/program"),
+      (["--bin", "/etc/passwd"], "is not executable"),
+    ])
   func flagsOfProgramsInVirtualTimeSayWhatIsWrong(flags: [String], reason: String) {
     let text = refusal(["simulate", "-w", "broadcast"] + flags)
     #expect(text.contains(reason), "\(text)")

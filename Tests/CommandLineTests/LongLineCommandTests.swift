@@ -1,4 +1,5 @@
 import Foundation
+import Skipping
 import TestPaths
 import Testing
 
@@ -19,7 +20,9 @@ import Testing
     #expect(text.contains("more than the limit of 696"))
   }
 
-  @Test(arguments: ["simulate", "test"]) func theLimitIsNotForOtherPrograms(command: String) throws {
+  @Test(.needsPtrace, arguments: ["simulate", "test"]) func theLimitIsNotForOtherPrograms(command: String)
+    throws
+  {
     let (code, text) = try eddy([command, "-w", "echo", "--bin", "/bin/cat", "--max-line", "4096"])
     #expect(code == 254)
     #expect(text.contains("--max-line applies only to built-in nodes"))

@@ -17,24 +17,26 @@ import Testing
     try Planner(PlanFlags.parse(words(flags))).plan(seed: seed)
   }
 
-  @Test(arguments: [
-    ("simulate \(program) --nemesis power-loss", "the same as kill: there is no data directory"),
-    (
-      "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis power-loss",
-      "Add {dir} to the program's arguments"
-    ),
-    ("test \(program) --nemesis kill,power-loss -- {dir}", "power-loss is not supported in real time"),
-    ("simulate -w kafka --nemesis power-loss", "built-in kafka nodes store nothing on disk"),
-    ("simulate -w lin-kv --nemesis power-loss --no-disk", "--no-disk disables disks"),
-    ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
-    (
-      "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
-      "this run has no power loss. Add --nemesis"
-    ),
-    ("simulate -w lin-kv --nemesis power-loss --disk-faults strict", "strict applies only to programs"),
-    ("simulate -w lin-kv --nemesis gave-up", "must be one of"),
-    ("simulate -w lin-kv --disk-faults burn", "must be one of lose, tear, slow, full, fail, strict"),
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: [
+      ("simulate \(program) --nemesis power-loss", "the same as kill: there is no data directory"),
+      (
+        "simulate -w g-set --bin n1=/bin/cat --bin /bin/sh --nemesis power-loss",
+        "Add {dir} to the program's arguments"
+      ),
+      ("test \(program) --nemesis kill,power-loss -- {dir}", "power-loss is not supported in real time"),
+      ("simulate -w kafka --nemesis power-loss", "built-in kafka nodes store nothing on disk"),
+      ("simulate -w lin-kv --nemesis power-loss --no-disk", "--no-disk disables disks"),
+      ("simulate \(program) --disk-faults fail", "Add {dir} to the program's arguments"),
+      (
+        "simulate \(program) --nemesis kill --disk-faults strict -- --data={dir}",
+        "this run has no power loss. Add --nemesis"
+      ),
+      ("simulate -w lin-kv --nemesis power-loss --disk-faults strict", "strict applies only to programs"),
+      ("simulate -w lin-kv --nemesis gave-up", "must be one of"),
+      ("simulate -w lin-kv --disk-faults burn", "must be one of lose, tear, slow, full, fail, strict"),
+    ])
   func whatWouldDoNothingIsRefused(command: String, reason: String) throws {
     let error = try #require(throws: (any Error).self) { try EddyCommand.parseAsRoot(words(command)) }
     #expect(EddyCommand.message(for: error).contains(reason))
@@ -45,11 +47,13 @@ import Testing
     #expect(code == 254 && text.contains("'eddy simulate'"), "\(text)")
   }
 
-  @Test(arguments: [
-    "-w lin-kv --nemesis power-loss --disk-faults fail,tear",
-    "\(program) --nemesis power-loss -- {dir}",
-    "\(program) --nemesis kill --disk-faults strict,lose,fail --disk-latency 3 -- --data={dir}/a",
-  ])
+  @Test(
+    .needsPtrace,
+    arguments: [
+      "-w lin-kv --nemesis power-loss --disk-faults fail,tear",
+      "\(program) --nemesis power-loss -- {dir}",
+      "\(program) --nemesis kill --disk-faults strict,lose,fail --disk-latency 3 -- --data={dir}/a",
+    ])
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
     let plan = try plan(flags)
     #expect(plan.disks != nil && plan.losesPower)
@@ -57,7 +61,7 @@ import Testing
     #expect(try SimulationPlan(json: plan.json) == plan)
   }
 
-  @Test func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
+  @Test(.needsPtrace) func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
     let plans = try (1...40).map { try plan("\(Self.program) --swarm -- {dir}", seed: $0) }
     #expect((8...25).contains(plans.count { $0.losesPower }))
     for plan in plans {
@@ -67,6 +71,7 @@ import Testing
   }
 
   @Test(
+    .needsPtrace,
     arguments: sample([
       "\(program) --swarm", "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
       "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk", "\(program) --swarm --no-heal",
@@ -98,7 +103,7 @@ import Testing
     }
   }
 
-  @Test func aStrictSwarmAlwaysLosesPower() throws {
+  @Test(.needsPtrace) func aStrictSwarmAlwaysLosesPower() throws {
     for seed in 1...10 as ClosedRange<UInt64> {
       #expect(try plan("\(Self.program) --swarm --disk-faults strict -- {dir}", seed: seed).losesPower)
     }

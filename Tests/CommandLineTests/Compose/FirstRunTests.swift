@@ -61,7 +61,7 @@ import Testing
     #expect(code == 2 && text.contains("app exited with code 0"), "\(text)")
   }
 
-  @Test func `a broken env file does not switch to the built-in nodes`() throws {
+  @Test(.needsPtrace) func `a broken env file does not switch to the built-in nodes`() throws {
     let project = try ProjectFolder(services: "app: {command: 'false'}")
     try project.write("other/.env", "COMPOSE_FILE=../compose.yaml\nURL=${TOKEN:?}\n")
     let (code, text) = try project.shell("cd other; eddy simulate")
