@@ -37,6 +37,14 @@ extension Gossip {
     case suspects(parent: Int, Suspicion)
     case follows(parent: Int, root: Int)
     case becomesRoot
+    case sendsEarly(Urgency)
+  }
+
+  /// Why entries do not wait for the next round or batch.
+  enum Urgency: String {
+    case detour = "entries took a detour"
+    case retransmission = "entries were lost"
+    case unreachedNode = "a node does not answer"
   }
 
   /// Why a node gives up its parent.

@@ -137,5 +137,4 @@ extension Gossip {
 
   /// Whether something known here has not been sent to a peer. O(origins).
   func lacksEntries(_ peer: Int) -> Bool { peers[peer].progress.lacksEntries(of: log) }
-
 }

@@ -95,7 +95,6 @@ extension Gossip {
         peers[peer].progress.noteHas(log.index(of: entry.origin), entry.count)
       }
     }
-
   }
 
   private func mergeEntries(_ turn: inout Turn) -> [Directive] {
@@ -193,7 +192,7 @@ extension Gossip {
     }
     // Entries that arrive outside of the tree are late: a node has lost its parent or found a new one.
     let isLate = turn.isFromNeighbour ? message.flags.contains(.urgent) : !message.flags.contains(.push)
-    if turn.hasLearnt, isLate { markUrgent() }
+    if turn.hasLearnt, isLate { markUrgent(because: .detour) }
     if turn.showsRestart { return directives + callRoll(at: now) }
     if turn.hasLearnt || message.flags.contains(.complete) { directives += spread(at: now) }
     return directives

@@ -229,9 +229,10 @@ extension Gossip {
   }
 
   private func timerFired(_ timer: Timer, at now: Instant) -> [Directive] {
-    switch timer {
-    case .round: roundTimerFired(at: now)
-    case .batch: batchTimerFired(at: now)
+    let reason: [Directive] = schedule.urgency.map { [.log(.sendsEarly($0))] } ?? []
+    return switch timer {
+    case .round: reason + roundTimerFired(at: now)
+    case .batch: reason + batchTimerFired(at: now)
     case .election: electionTimerFired(at: now)
     }
   }
@@ -243,6 +244,7 @@ extension Gossip {
     case .follows(let parent, let root):
       node.log(.info, "follows", ["parent": node.cluster[parent], "root": node.cluster[root]])
     case .becomesRoot: node.log(.info, "becomes the root")
+    case .sendsEarly(let reason): node.log(.debug, "sends early", ["reason": reason.rawValue])
     }
   }
 }

@@ -36,7 +36,6 @@ struct Peer {
     lastCorrected = now
     return true
   }
-
 }
 
 /// A node's knowledge of all nodes of its cluster, by their indices.

@@ -29,7 +29,7 @@ private struct Model {
   // MARK: Down
 
   mutating func noteUrgent() {
-    schedule.markUrgent()
+    schedule.markUrgent(because: .detour)
     isUrgent = true
   }
 

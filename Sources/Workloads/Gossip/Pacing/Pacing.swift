@@ -46,7 +46,6 @@ struct Pacing {
 // MARK: - Measurements
 
 extension Pacing {
-
   /// Measures a round trip without synchronized clocks, as RTCP does (RFC 3550, section 6.4.1).
   mutating func noteEcho(_ echo: GossipMessage.Echo, from peer: Int, at now: Instant) {
     guard let held = echo.held, !isAfterLongStall(at: now) else { return }

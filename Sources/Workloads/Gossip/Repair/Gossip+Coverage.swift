@@ -89,7 +89,7 @@ extension Gossip {
     let unreached = lacking.filter { peers[$0].questions.isSilent }
     if unreached != coverage.unreached {
       // Another node may reach these nodes, and must learn of them before the next round is due.
-      if !Set(unreached).isSubset(of: coverage.unreached) { markUrgent() }
+      if !Set(unreached).isSubset(of: coverage.unreached) { markUrgent(because: .unreachedNode) }
       coverage.setUnreached(unreached)
     }
     if isSubtreeDone, unreached.count == lacking.count { coverage.noteSettled(at: log.revision) }

@@ -2,7 +2,6 @@ import EddyTiming
 
 /// The retransmit timer. At each tick a node repeats what is unacknowledged, and checks which peers are silent.
 extension Gossip {
-
   /// Looks at all peers with something pending. O(k log k) for k of them, and O(nodes) for the tree.
   func tick(at now: Instant) -> [Directive] {
     // After a stall the input that has arrived meanwhile is read first.
@@ -39,7 +38,7 @@ extension Gossip {
       return []
     }
     peers[peer].progress.resetToAcknowledged()
-    if peer == tree.parent, pacing.roundTrip(of: peer) != nil { markUrgent() }
+    if peer == tree.parent, pacing.roundTrip(of: peer) != nil { markUrgent(because: .retransmission) }
     return [send(.question, to: peer, at: now)]
   }
 

@@ -121,5 +121,4 @@ extension PeerProgress {
     request = nil
     owed.removeAll(keepingCapacity: true)
   }
-
 }

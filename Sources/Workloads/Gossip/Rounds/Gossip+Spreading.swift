@@ -17,7 +17,9 @@ extension Gossip {
     return carryOutBatch(schedule.planBatch(by: due), at: now)
   }
 
-  func markUrgent() { if pacing.allowsEarlySend { schedule.markUrgent() } }
+  func markUrgent(because reason: Urgency) {
+    if pacing.allowsEarlySend { schedule.markUrgent(because: reason) }
+  }
 
   /// Whether a client waits for another node to have an entry.
   var awaitsReplication: Bool { replicated != nil && local.replicatedCount < publishedCount }

@@ -47,14 +47,16 @@ struct RoundSchedule {
 
   // Up.
   private(set) var batchDue: Instant?
-  /// Whether this node has entries that are late, and should not wait for the next round.
-  private(set) var hasUrgentEntries = false
+  /// Nil unless this node has entries that are late, and should not wait for the next round.
+  private(set) var urgency: Gossip.Urgency?
 
   init(_ options: Gossip.Options) { self.options = options }
 
-  mutating func markUrgent() { hasUrgentEntries = true }
+  var hasUrgentEntries: Bool { urgency != nil }
 
-  mutating func clearUrgency() { hasUrgentEntries = false }
+  mutating func markUrgent(because reason: Gossip.Urgency) { urgency = reason }
+
+  mutating func clearUrgency() { urgency = nil }
 }
 
 // MARK: - Rounds of a root
@@ -95,7 +97,7 @@ extension RoundSchedule {
   mutating func announceRound(
     at now: Instant, isSettled: Bool, interval: Duration
   ) -> Announcement {
-    hasUrgentEntries = false
+    clearUrgency()
     let isPromised = options.areRoundsRare && !isSettled
     let next = nextRound ?? now
     guard next <= now else {
@@ -117,7 +119,6 @@ extension RoundSchedule {
 // MARK: - Rounds of a parent
 
 extension RoundSchedule {
-
   /// Takes a round of the parent, which announces the next one. Returns whether a batch was still waiting for this round.
   /// With a slow clock or late timers that would happen in every round, and the batch would never leave.
   mutating func takeRound(_ round: GossipMessage.Round, at now: Instant) -> Bool {

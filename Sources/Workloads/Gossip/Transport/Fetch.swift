@@ -62,5 +62,4 @@ struct Fetch {
     return FetchRequest(
       name: name, receiver: sender, next: end, missing: Array(missing), known: count == nil ? known() : nil)
   }
-
 }

@@ -72,7 +72,7 @@ extension Gossip {
       transport.fetches[peer]?.isBurstComplete == true ? requestPieces(from: peer, at: now) : []
     if transport.fetches[peer]?.isComplete == true { directives += endFetch(from: peer, at: now) }
     if log.revision != revision {
-      if !tree.isNeighbour(peer) { markUrgent() }
+      if !tree.isNeighbour(peer) { markUrgent(because: .detour) }
       directives += spread(at: now)
     }
     carryOut(directives, on: node)
@@ -116,5 +116,4 @@ extension Gossip {
     peers[peer].progress.retransmission.restart(at: now)
     return pieces.map { .sendPiece($0, to: peer) }
   }
-
 }

@@ -59,7 +59,6 @@ extension GossipMessage {
       throw .malformedRequest("the field \"tree\" must give each node's parent, and one root")
     }
   }
-
 }
 
 extension Message {

@@ -84,5 +84,4 @@ struct Transport {
       sender: Origin(node: node.index, incarnation: incarnation), number: fragmentedCount)
     for part in parts { node.send(to: destination, type: GossipMessage.type) { part.write(to: &$0) } }
   }
-
 }

@@ -2,7 +2,6 @@ import EddyTiming
 
 /// The search for a parent that answers.
 extension Gossip {
-
   /// Decides after a message whether its sender is a better parent.
   func reconsiderParent(after message: GossipMessage, from peer: Int, at now: Instant) -> [Directive] {
     guard message.parent != local.index, detector.isProved(peer) else { return [] }

@@ -8,7 +8,6 @@ import EddyTiming
 /// another one only if the way up from there does not lead back to it, so there is no cycle of parents in which
 /// distances count to infinity.
 struct TreeMembership {
-
   struct Child {
     var parent: Int
     /// This node's route, derived from the parent's latest message.
@@ -127,10 +126,6 @@ extension TreeMembership {
   /// Whether any peer reports this node as its parent. O(1).
   var hasChildren: Bool { childCount > 0 }
 
-  func parent(of peer: Int) -> Int? { positions[peer].parent }
-
-  func route(of peer: Int) -> RootRoute? { positions[peer].route }
-
   /// Whether a peer is this node's parent or child, so that entries arrive from it along the tree.
   func isNeighbour(_ peer: Int) -> Bool { peer == parent || positions[peer].parent == localIndex }
 
@@ -150,7 +145,6 @@ extension TreeMembership {
     defer { passedRoute = route }
     return route.root != passedRoute?.root || route.isLater(than: passedRoute)
   }
-
 }
 
 // MARK: - A better parent
