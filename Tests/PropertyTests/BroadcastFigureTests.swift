@@ -24,13 +24,14 @@ import Testing
   private func run(
     nodes: Int = 25, seed: UInt64, latency: Latency = Latency(mean: 100), faults: [Fault] = [],
     partitions: [Partition.Kind] = [], interval: Duration = .seconds(5), topology: Topology? = nil,
-    stalls: Int = 0,
+    stalls: Int = 0, receivers: DeliveryOrder? = nil,
     arguments: [String] = []
   ) throws -> Figures {
     var options = TestOptions(
       workload: "broadcast", nodes: TestOptions.nodeNames(nodes), timeLimit: .seconds(20), rate: 100,
       latency: latency, faults: faults, partitions: partitions, nemesisInterval: interval, seed: seed)
     if let topology { options.topology = topology }
+    if let receivers { options.deliveryOrder = receivers }
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: arguments))
     var conditions = Conditions()
     conditions.longestStall = stalls
@@ -121,9 +122,16 @@ import Testing
     let figures = try run(
       nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
       arguments: ["--window", "400"])
-    #expect(try #require(figures.longestConnected) <= 1400)
+    #expect(try #require(figures.longestConnected) <= (nodes == 5 ? 1000 : 1200))
     // Each partition costs those that lose the root a message to everybody; there are up to five.
     #expect(figures.messagesAnOperation <= 0.12 * Double(nodes))
+  }
+
+  @Test(arguments: sample([8, 4, 9] as [UInt64]))
+  func `the default takes a detour within a second and a window`(seed: UInt64) throws {
+    let figures = try run(
+      seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
+    #expect(try #require(figures.longestConnected) <= 1200)
   }
 
   /// After a partition nodes followed each other in a circle, and left it again and again: 1.4 to 2.8 messages.

@@ -50,6 +50,7 @@ extension Gossip {
   /// Why a node gives up its parent.
   enum Suspicion: String {
     case noAnswer = "no answer"
+    case missingRound = "a round is missing"
     case lostBySibling = "another child has lost it"
   }
 }

@@ -18,6 +18,8 @@ struct Pacing {
   private static let longestRoundInterval = Duration.seconds(2)
   /// The length from which a stall of this node is left out of the round trips that it and its peers measure.
   private static let longStall = Duration.milliseconds(400)
+  /// The time after a needless election in which a missing round is put down to packet loss.
+  private static let caution = Duration.seconds(30)
 
   /// The number of retransmissions per tick without evidence of a loss.
   static let blindRetransmissions = 4
@@ -33,6 +35,7 @@ struct Pacing {
   private var lastTick: Instant
   /// The stall before that tick; zero if it came in time.
   private var lastStall = Duration.zero
+  private var endOfCaution = Instant.zero
 
   init(peers count: Int, options: Gossip.Options, at now: Instant) {
     self.options = options
@@ -61,6 +64,8 @@ extension Pacing {
     congestion = queue.delay(at: now)
     slack = queue.expectedDelay(at: now) * 3
   }
+
+  mutating func noteFalseSuspicion(at now: Instant) { endOfCaution = now + Self.caution }
 
   /// Notes a tick. Returns whether it is the first after a stall, so that answers may be waiting in the input.
   mutating func noteTick(at now: Instant) -> Bool {
@@ -98,6 +103,12 @@ extension Pacing {
   func isFast(_ peer: Int) -> Bool {
     max(roundTrip(of: peer) ?? .zero, latestRoundTrip) < max(options.tick, Self.fastRoundTrip)
       && allowsEarlySend
+  }
+
+  /// Whether a missing round starts an election at once. On a slow, steady link, asking the parent first would delay all
+  /// entries by a timeout.
+  func skipsProbe(of parent: Int, at now: Instant) -> Bool {
+    !isFast(parent) && roundTrip(of: parent) != nil && slack <= options.patience && now >= endOfCaution
   }
 
   /// The time by which a parent's round may be late.

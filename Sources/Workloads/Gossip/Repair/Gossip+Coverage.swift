@@ -149,6 +149,7 @@ extension Gossip {
     }
     if !isSettled, isLost(parent, at: now) { return suspectParent(because: .noAnswer, at: now) }
     if schedule.takeMissingRound(at: now, tolerance: pacing.tolerance(of: parent)) {
+      if pacing.skipsProbe(of: parent, at: now) { return suspectParent(because: .missingRound, at: now) }
       return [send(.probe, to: parent, at: now)]
     }
     if descendants != coverage.reported.below {

@@ -81,6 +81,7 @@ extension Gossip {
   private func adopt(_ peer: Int?, at now: Instant) -> [Directive] {
     let (former, formerRoot) = (tree.parent, tree.route.root)
     let wasElecting = tree.isElecting
+    if wasElecting, former == peer { pacing.noteFalseSuspicion(at: now) }
     schedule.forgetParent()
     coverage.unsettle()
     coverage.noteSignOfRoot(at: now)
