@@ -14,9 +14,8 @@ struct ChallengeCommand: ParsableCommand {
     abstract:
       "Run a Gossip Glomers challenge or a step of the Raft lab.",
     discussion: """
-      Runs one of Fly.io's Gossip Glomers challenges with its official flags, and compares the run's \
-      statistics with the challenge's limits. Without arguments, 'eddy challenge' shows which challenges you \
-      have solved.
+      Uses the official flags and limits of Fly.io's challenges. Without arguments, shows which challenges \
+      you have solved.
 
         eddy challenge
         eddy challenge 3d --bin ./node.py
@@ -30,16 +29,12 @@ struct ChallengeCommand: ParsableCommand {
         eddy challenge raft-3 --bin ./node.py
         eddy challenge raft-3 --bin ./node.py --schedule churn --seeds 1..100
 
-      Exits with code 0 if the challenge is solved, and with code 1 if it is not. Exit codes other than 0 \
-      and 1 mean the same as for 'eddy test'.
+      Exits with 0 if the challenge is solved and 1 if it is not. Other codes are those of 'eddy test'.
       """)
 
   @Argument(
     help: ArgumentHelp(
-      """
-      The challenge to run, such as 3d, broadcast-3d or raft-1. Without a challenge number, Eddy shows the status of \
-      all challenges.
-      """,
+      "The challenge to run, such as 3d, broadcast-3d or raft-1.",
       valueName: "number"))
   var number: String?
 
@@ -55,8 +50,7 @@ struct ChallengeCommand: ParsableCommand {
   @Flag(
     help:
       """
-      Run in virtual time. With --simulate, Eddy first tests several seeds for bugs, then checks one run \
-      against the challenge's performance limits.
+      Run in virtual time. Tests several seeds for bugs, then checks one run against the performance limits.
       """
   )
   var simulate = false
