@@ -16,20 +16,16 @@ struct CheckCommand: ParsableCommand {
     commandName: "check",
     abstract: "Check a history file or a stored run for consistency anomalies.",
     discussion: """
-      The path can be a history file (JSON lines or EDN, optionally compressed with gzip), - for standard input, the \
-      directory of an Eddy or Maelstrom run, the name of a run in the results directory, or a workload name for its \
-      latest run. The exit code is 0 for Valid, 1 for Invalid and 2 for Unknown.
+      The path can be a history file (JSON lines or EDN, optionally compressed with gzip), - for standard \
+      input, the directory of an Eddy or Maelstrom run, the name of a run in the results directory, or a \
+      workload name for its latest run. The exit code is 0 for Valid, 1 for Invalid and 2 for Unknown.
 
-      For a log with eddy_operation lines, such as the output of docker compose logs, select the checker with --check. \
-      If the operations have timestamps, you can pass several files or a directory, and Eddy merges the logs into one \
-      history. Eddy reports every file, line and field that it does not use.
+      For a log with eddy_operation lines, such as the output of docker compose logs, select the checker \
+      with --check. If the operations have timestamps, you can pass several files or a directory, and Eddy \
+      merges them.
 
-      A Maelstrom run is checked with the options in its jepsen.log. For a history from another tool, such as Jepsen, \
-      Eddy runs the workload's consistency checker. Proving a lost value requires reads of the final state. Without \
-      those reads, a missing value makes the verdict Unknown instead of Invalid.
-
-      If you check only a complete run that Eddy stored, and override none of its options, the HTML report goes into \
-      the run's directory. Otherwise, the HTML report goes into a new subdirectory of the results directory.
+      A Maelstrom run is checked with the options in its jepsen.log. For other tools and the history format, \
+      see docs/guides/check-a-history.md.
 
         eddy check latest
         eddy check history.edn -w broadcast
