@@ -109,7 +109,7 @@ struct EddyCommand: ParsableCommand {
     commandName: "eddy",
     abstract: "Test distributed systems with fault injection and deterministic simulation.",
     discussion: """
-      Eddy runs your Maelstrom node, an unmodified server or a Compose project on one Linux machine. Eddy \
+      Eddy runs your Maelstrom node, an unmodified server or a Compose project on one Linux machine. It \
       injects crashes, network partitions and power losses, checks the results, and explains each failure.
 
       A test exits with one of these codes:
@@ -119,7 +119,7 @@ struct EddyCommand: ParsableCommand {
         254  usage error
         255  the run was aborted, for example because a node crashed
 
-      Output is colored on a terminal. Set the environment variable NO_COLOR=1 to turn colors off.
+      Set NO_COLOR=1 to turn colors off.
 
         eddy simulate -w broadcast --nemesis partition
         eddy simulate compose.yaml --test client:test --swarm --seeds 1..100
