@@ -12,9 +12,8 @@ struct CompareCommand: ParsableCommand {
     commandName: "compare",
     abstract: "Show where two runs diverge.",
     discussion: """
-      Compares the messages and history entries of two runs and prints the first difference. 'eddy compare' \
-      writes an HTML report that shows the two runs side by side. For example, compare a failing run with \
-      the minimized run from --shrink, or compare the same seed with and without a dropped message (--drop).
+      Compares messages and history entries, and writes an HTML report with the runs side by side. Useful \
+      after --shrink or --drop.
 
         eddy compare broadcast/20261123T011500.123+0000 latest
 
@@ -22,10 +21,7 @@ struct CompareCommand: ParsableCommand {
       """)
 
   @Argument(
-    help: """
-      The first run. Specify the run's directory, its name in the results directory, or a workload name for \
-      that workload's latest run.
-      """)
+    help: "The path or name of the first run. A workload's name selects its latest run.")
   var first: String
 
   @Argument(help: "The second run.")
