@@ -14,8 +14,7 @@ struct DiagramCommand: ParsableCommand {
     abstract: "Draw a run's messages as a sequence diagram.",
     discussion: """
       By default, the diagram shows the messages around the first anomaly of an invalid run, the end of an \
-      aborted run, or the start of any other run. Use --around, --from or --to to draw another part of the \
-      run. The top of the diagram says how much of the run was omitted.
+      aborted run, or the start of any other run. Select another part with --around, --from or --to.
 
         eddy diagram latest
         eddy diagram latest --from 2 --to 3 --nodes n0,n1
@@ -25,10 +24,7 @@ struct DiagramCommand: ParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      """
-      The run to draw. Specify the run's directory (such as store/latest), its name in the results \
-      directory, or a workload name for that workload's latest run.
-      """,
+      "The path or name of a stored run. A workload's name selects its latest run.",
       valueName: "run"))
   var name: String
 
@@ -50,9 +46,8 @@ struct DiagramCommand: ParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      Draw the causes and effects of these operations. Give --around the operations' indices in \
-      history.jsonl, separated by commas. The diagram shows the operations in --around and their messages \
-      even if they exceed --limit.
+      Draw the causes and effects of these operations. Takes indices in history.jsonl, separated by commas. \
+      Their messages are drawn even beyond --limit.
       """, valueName: "indices"), transform: FlagValue.indices)
   var around: [Int]?
 
@@ -86,9 +81,9 @@ struct DiagramCommand: ParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      Draw at most this many messages. For svg, the default message limit is \(DiagramFilter.excerptLimit), \
-      or \(DiagramFilter.defaultLimit) with --around, --from, --to, --nodes or --types. The default message \
-      limit is \(MermaidDiagram.defaultLimit) for mermaid and \(TraceEventFile.defaultLimit) for perfetto.
+      Draw at most this many messages. For svg, the default is \(DiagramFilter.excerptLimit), or \
+      \(DiagramFilter.defaultLimit) with --around, --from, --to, --nodes or --types. It is \
+      \(MermaidDiagram.defaultLimit) for mermaid and \(TraceEventFile.defaultLimit) for perfetto.
       """,
       valueName: "number"),
     transform: FlagValue.positive)
@@ -97,8 +92,8 @@ struct DiagramCommand: ParsableCommand {
   @Option(
     name: [.short, .long],
     help: """
-      The file to write, or - for standard output. By default, the diagram goes to messages.svg, \
-      messages.mmd or trace.json in the run's directory, depending on --format.
+      The file to write, or - for standard output. By default, Eddy writes messages.svg, messages.mmd or \
+      trace.json in the run's directory.
       """, transform: FlagValue.path)
   var output: String?
 
