@@ -12,8 +12,8 @@ struct DoctorCommand: ParsableCommand {
     commandName: "doctor",
     abstract: "Check whether this machine can run programs and Compose tests.",
     discussion: """
-      Each line shows one requirement and, if the requirement is not met, a remedy. The exit code is 0 if Compose \
-      tests can run, and 1 if they cannot.
+      Lists the requirements, with a remedy for each that is not met. The exit code is 0 if Compose tests \
+      can run, and 1 if they cannot.
 
         eddy doctor
       """)
