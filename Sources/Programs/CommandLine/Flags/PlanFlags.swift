@@ -11,9 +11,9 @@ struct PlanFlags: ParsableArguments {
   @Argument(
     help: ArgumentHelp(
       """
-      A Compose file, or the arguments for the nodes. Without -w and --bin, Eddy looks for a Compose file in the working \
-      directory. Put -- before node arguments that begin with a dash. In the arguments for --bin, {dir} is replaced \
-      with the node's private data directory, which starts empty and survives a restart.
+      A Compose file, or the arguments for the nodes. Without -w and --bin, Eddy looks for a Compose file in \
+      the working directory. Put -- before node arguments that begin with a dash. With --bin, {dir} stands \
+      for the node's data directory, which survives a restart.
       """, valueName: "file-or-arguments"))
   var nodeArguments: [String] = []
 }
