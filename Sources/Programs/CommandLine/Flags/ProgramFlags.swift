@@ -12,18 +12,16 @@ struct ProgramFlags: ParsableArguments {
     name: .customLong("bin"),
     help: ArgumentHelp(
       """
-      The program that each node runs, in any language. Without --bin, a workload runs on the built-in \
-      nodes. To run different programs on different nodes, name the nodes: '--bin n0,n1=./mine --bin \
-      n2=./theirs'.
+      The program that each node runs, in any language. To mix programs, name the nodes: '--bin n0,n1=./mine \
+      --bin n2=./theirs'.
       """, valueName: "path"))
   var bins: [String] = []
 
   @Option(
     help: ArgumentHelp(
       """
-      Set an environment variable for the program. '--env TOKEN', without a value, copies TOKEN from your \
-      environment to the program. Can be repeated. By default, the program gets only PATH, HOME, USER, LANG, \
-      TZ and the environment variables of language runtimes, such as PYTHONPATH.
+      Set an environment variable for the program. A name alone copies your value. Only PATH, HOME, USER, \
+      LANG, TZ and runtime variables such as PYTHONPATH are inherited. Can be repeated.
       """, valueName: "name=value"))
   var env: [String] = []
 
@@ -35,29 +33,22 @@ struct ProgramFlags: ParsableArguments {
   var date: Int?
 
   @Flag(
-    help: """
-      Schedule threads at random, to find race conditions. With --random-schedule, the seed determines which \
-      thread runs next, and how many system calls the thread makes before the next switch. Without \
-      --random-schedule or --thread-priorities, threads take turns.
-      """
+    help: "Schedule threads at random, to find race conditions. By default, threads take turns."
   )
   var randomSchedule = false
 
   @Flag(
     help: """
-      Schedule threads by random priorities, to find race conditions. With --thread-priorities, Eddy runs \
-      the runnable thread with the highest priority, and occasionally gives the running thread the lowest \
-      priority. --thread-priorities finds more kinds of race conditions than --random-schedule does.
+      Schedule threads by random priorities. This finds more kinds of race conditions than \
+      --random-schedule.
       """
   )
   var threadPriorities = false
 
   @Flag(
     help: """
-      Run the seed twice to detect nondeterminism, and show the first line that differs. Use --verify on a \
-      flaky test, or when the same seed gives different results. --verify compares the messages that nodes \
-      print on standard output, their logs, the events from the Antithesis SDK, and the results of test \
-      commands. --verify does not compare the data on sockets.
+      Run the seed twice to detect nondeterminism, and show the first line that differs. Data on sockets is \
+      not compared.
       """
   )
   var verify = false
@@ -66,9 +57,8 @@ struct ProgramFlags: ParsableArguments {
 
   static let execHelp = ArgumentHelp(
     """
-    Run a shell command in a node or service at a virtual time. The command is part of the simulation, so it can use \
-    the network, as in --exec '3.2:db:redis-cli info replication'. Its output goes to the console and to the log. The \
-    command changes the run from that time on, and its exit code does not affect the verdict. Can be repeated.
+    Run a shell command in a node or service at a virtual time, as in '3.2:db:redis-cli info'. This can \
+    change the rest of the run. Can be repeated.
     """, valueName: "time:node:command")
 
   /// The processor that this process and the programs share.
