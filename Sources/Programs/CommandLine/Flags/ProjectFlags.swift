@@ -7,8 +7,8 @@ struct ProjectFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Run an existing test suite in a service while Eddy injects faults, as in --run 'api: pytest /tests'. The test fails \
-      if the command exits with a nonzero code.
+      Run an existing test suite in a service while Eddy injects faults, as in --run 'api: pytest /tests'. A \
+      nonzero exit code fails the test.
       """, valueName: "service:command"))
   var run: [String] = []
 
@@ -16,18 +16,15 @@ struct ProjectFlags: ParsableArguments {
     name: .customLong("test"),
     help: ArgumentHelp(
       """
-      Test commands for a Compose test. For example, '--test client:test' makes the service 'client' run \
-      the commands in the directory 'test'. Can be repeated. Without --test, Eddy looks for test \
-      commands in /opt/antithesis/test/v1 in each service.
+      Test commands for a Compose test. With 'client:test', the service 'client' runs the commands in the \
+      directory 'test'. Can be repeated. By default, Eddy looks in each service's /opt/antithesis/test/v1.
       """, valueName: "service:dir"))
   var tests: [String] = []
 
   @Option(
     help: ArgumentHelp(
-      """
-      The test template to run in a Compose test. A template is a directory of test commands. (default: each \
-      seed chooses a template)
-      """, valueName: "name"
+      "The test template (a directory of test commands) to run. (default: each seed chooses one)",
+      valueName: "name"
     ))
   var template: String?
 
