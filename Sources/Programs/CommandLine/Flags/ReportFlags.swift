@@ -16,19 +16,13 @@ struct ReportFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      """
-      Write a JUnit XML report. The JUnit report has one test case for each assertion, test command and \
-      service, and one for the history's consistency check.
-      """,
+      "Write a JUnit XML report.",
       valueName: "file"), transform: FlagValue.path)
   var junit: String?
 
   @Option(
     help: ArgumentHelp(
-      """
-      Write a SARIF report. The SARIF report lists the assertions that failed or never passed, with their \
-      source locations.
-      """,
+      "Write a SARIF report. It locates the assertions that failed or never passed.",
       valueName: "file"),
     transform: FlagValue.path)
   var sarif: String?
@@ -141,10 +135,7 @@ struct CoverageFlags: ParsableArguments {
 
   @Flag(
     help:
-      """
-      Fail if an assertion or a test command passed in none of the seeds. This catches an 'always' or \
-      'reachable' assertion that no seed reached, and a 'sometimes' assertion that was never true.
-      """
+      "Fail if an assertion or a test command passed in none of the seeds."
   )
   var requireSeen = false
 }
