@@ -229,8 +229,8 @@ struct RepetitionFlags: ParsableArguments {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      Run the test this many times with consecutive seeds. --test-count stops after the first run whose \
-      verdict is not Valid. (default: 1)
+      Run the test this many times with consecutive seeds. Stops at the first run that is not Valid. \
+      (default: 1)
       """,
       valueName: "number"), transform: FlagValue.positive)
   var testCount = 1
