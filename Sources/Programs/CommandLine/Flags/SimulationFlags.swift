@@ -7,9 +7,8 @@ struct SimulationFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Run a sweep: every seed of a range, such as 1..1000. With --seeds, Eddy lists the seeds that fail, \
-      then replays the first failing seed and stores its results. You can also list seeds, ranges and files of \
-      seeds, as in '--seeds regression-seeds.txt,7,100..200'.
+      Run a sweep: every seed of a range, such as 1..1000. Also takes lists and files, as in \
+      'seeds.txt,7,100..200'.
       """, valueName: "range"),
     transform: SeedRanges.argument)
   var seeds: SeedRanges?
@@ -19,21 +18,15 @@ struct SimulationFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      """
-      Run one shard of --seeds, to split the seeds across machines. For example, '--part 2/8' runs the \
-      second of eight shards.
-      """,
+      "Run one shard of --seeds: 2/8 is the second of eight.",
       valueName: "number/count"),
     transform: Self.part)
   var part: SweepPart?
 
   @Option(
     help: ArgumentHelp(
-      """
-      Append the results of --seeds to this file as JSON lines. If the --findings file already exists, Eddy \
-      runs only the seeds that the file does not cover yet. To merge several --findings files, use 'eddy \
-      summary'.
-      """, valueName: "file"),
+      "Record the results of --seeds in this file, or resume from it. 'eddy summary' merges such files.",
+      valueName: "file"),
     transform: FlagValue.path)
   var findings: String?
 
@@ -49,9 +42,8 @@ struct SimulationFlags: ParsableArguments {
 
   @Flag(
     help: """
-      Let each seed choose its own faults and load. With --swarm (swarm testing), Eddy derives the number of \
-      nodes and clients, the request rate, the latencies, the faults and the clock errors from each seed. \
-      --swarm never overrides a setting that you give explicitly, such as --rate.
+      Let each seed choose its own faults and load. Its choices replace the defaults, but not the flags that \
+      you give.
       """)
   var swarm = false
 
@@ -63,10 +55,7 @@ struct SimulationFlags: ParsableArguments {
   var search = false
 
   @Flag(
-    help: """
-      Let each seed choose only the message latencies and the slow nodes. --draw-timing never overrides an \
-      explicit --latency or --slow-nodes.
-      """)
+    help: "Let each seed choose only the message latencies and the slow nodes.")
   var drawTiming = false
 
   /// Whether the seed determines what flags do not.
@@ -74,10 +63,7 @@ struct SimulationFlags: ParsableArguments {
 
   @Flag(
     help:
-      """
-      Minimize a failing run. To find a minimal reproduction, Eddy keeps removing nodes, operations and \
-      faults while the run still fails in the same way.
-      """)
+      "Minimize a failing run. Removes nodes, operations and faults while it still fails in the same way.")
   var shrink = false
 
   @Option(.operations, without: "no limit") var operations: PlanArgument?
@@ -103,7 +89,7 @@ struct SimulationFlags: ParsableArguments {
 
   @Flag(
     help:
-      "Print all messages and log lines of the nodes. Use --transcript for verbose output when you debug a run."
+      "Print all messages and log lines of the nodes."
   )
   var transcript = false
 
