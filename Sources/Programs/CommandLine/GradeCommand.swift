@@ -35,8 +35,8 @@ struct GradeCommand: ParsableCommand {
   @Argument(
     help: ArgumentHelp(
       """
-      The paths of the submissions to grade. For each submission, Eddy replaces {submission} in --bin and in \
-      the program's arguments with the submission's path. Put the program's arguments after --.
+      The paths of the submissions to grade. Each replaces {submission} in --bin and in the program's \
+      arguments, which follow --.
       """, valueName: "submissions"))
   var positionals: [String] = []
 
