@@ -33,18 +33,15 @@ struct ImageCommand: ParsableCommand {
     @Argument(
       help:
         """
-        The archive or directory to import, or - for standard input. You can import a 'docker save' archive, \
-        an OCI layout, or a root file system (a directory or a tar archive).
+        The archive or directory to import, or - for standard input. Accepts a 'docker save' archive, an OCI \
+        layout, or a root file system (a directory or a tar archive).
         """,
       transform: FlagValue.path)
     var source: String
 
     @Argument(
       help: ArgumentHelp(
-        """
-        The name to give the image. By default, the image is named after the tags in the archive, or after \
-        the file if the archive has no tags.
-        """,
+        "The name to give the image. Defaults to the archive's tags, or else to its file name.",
         valueName: "name"))
     var secondArgument: String?
 
@@ -101,8 +98,7 @@ struct ImageCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Remove images from the image store.",
       discussion: """
-        An image can have several names. Eddy deletes an image's files when you remove the image's last \
-        name.
+        An image can have several names. Its files are deleted with the last one.
 
           eddy image remove redis:7
         """, aliases: ["rm"])
