@@ -17,8 +17,8 @@ struct NewCommand: ParsableCommand {
         eddy new raft
         eddy new compose
 
-      Starter nodes in Python exist for every workload, and for the Raft lab. In languages other than Python, starter nodes exist \
-      only for echo and broadcast.
+      Starter nodes in Python exist for every workload, and for the Raft lab. Other languages have only echo \
+      and broadcast.
 
       'eddy new compose' writes test commands for the Compose file in the working directory.
       """)
