@@ -10,9 +10,7 @@ struct OpenCommand: ParsableCommand {
     commandName: "open",
     abstract: "Open a run's HTML report in a browser.",
     discussion: """
-      Eddy opens the report with the browser in the BROWSER environment variable, or with xdg-open if there \
-      is a display. If no browser is available, Eddy prints the report's path and how to view the report \
-      from another machine.
+      Uses $BROWSER, or xdg-open if there is a display. Without either, prints the report's path.
 
         eddy open                   the latest run
         eddy open broadcast         the latest run of a workload
