@@ -6,9 +6,9 @@ struct ReplayCommand: ParsableCommand {
     commandName: "replay",
     abstract: "Run a stored simulation again, and check that it is the same run.",
     discussion: """
-      The replay uses the project's current files, so you can add logging or try a fix. Eddy compares the digest \
-      with that of the stored run, and lists the files, images, environment variables and versions that differ. The \
-      replay is stored as a new run, and its verdict sets the exit code.
+      The replay uses the project's current files, so you can add logging or try a fix. Eddy reports whether \
+      it matches the stored run, and which inputs have changed. The replay is stored as a new run, and its \
+      verdict sets the exit code.
 
         eddy replay
         eddy replay ~/Downloads/store/latest --directory ~/src/shop
