@@ -13,12 +13,9 @@ struct SimulateCommand: ParsableCommand {
     discussion: """
       You can test a Compose project, a program that speaks the Maelstrom protocol (--bin), or Eddy's \
       built-in nodes (-w without --bin). Eddy controls the clocks, the network, the disks and the thread \
-      schedule, so a failure can be replayed exactly. When you test your own program, the last line of \
-      Eddy's output says whether the run is reproducible.
+      schedule, so a failure can be replayed exactly.
 
-      Some flags have a different default in a Compose test. A test that combines --bin with --check uses \
-      the same defaults as a Compose test. With --swarm or --search, settings such as the request rate and \
-      the faults are derived from the seed instead of taking their defaults.
+      The defaults of a Compose test also apply to --bin with --check.
 
         eddy simulate compose.yaml --test client:test --swarm --seeds 1..100
         eddy simulate -w broadcast --bin ./node.py --nemesis partition --seed 7
@@ -56,8 +53,8 @@ struct SimulateCommand: ParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      The most MiB of the nodes' files to store with a run that is not valid. Eddy copies volumes and data directories to \
-      node-data in the run's directory. 0 keeps no files. (default: 256)
+      The size limit, in MiB, for the nodes' files stored with a run that is not valid. 0 keeps none. \
+      (default: 256)
       """, valueName: "size"),
     transform: FlagValue.mebibytes)
   var keepData = 256 << 20
