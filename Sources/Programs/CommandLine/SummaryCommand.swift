@@ -9,11 +9,9 @@ struct SummaryCommand: ParsableCommand {
     commandName: "summary",
     abstract: "Merge results of many-seed tests.",
     discussion: """
-      A findings file holds the results of a test of many seeds, and is written by 'eddy simulate \
-      --findings'. The summary groups the seeds that failed in the same way, and prints a command that \
-      replays the first seed of each group. The exit code is 0 if all seeds ran and passed, 1 if a seed \
-      failed, 2 if a check could not decide or a requested fault never happened, and 255 if some seeds were \
-      not run.
+      Groups the seeds that failed in the same way, and prints a replay command for each group. The exit \
+      code is 0 if all seeds ran and passed, 1 if a seed failed, 2 if a check could not decide or a \
+      requested fault never happened, and 255 if some seeds were not run.
 
         eddy simulate -w broadcast --seeds 1..1000 --part 1/4 --findings 1.jsonl
         eddy summary *.jsonl
