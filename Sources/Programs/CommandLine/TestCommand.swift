@@ -32,8 +32,8 @@ struct TestCommand: ParsableCommand {
     name: .customLong("bin"),
     help: ArgumentHelp(
       """
-      The program that each node runs. To run different programs on different nodes, name the nodes: '--bin \
-      n0,n1=./mine --bin n2=./theirs'. (default: eddy-node)
+      The program that each node runs. To mix programs, name the nodes: '--bin n0,n1=./mine --bin \
+      n2=./theirs'. (default: eddy-node)
       """, valueName: "path"))
   var bins: [String] = []
 
@@ -61,10 +61,7 @@ struct TestCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      """
-      Set an environment variable for the program. In 'eddy test', the program inherits all your environment \
-      variables. Can be repeated.
-      """,
+      "Set an environment variable for the program, which also inherits yours. Can be repeated.",
       valueName: "name=value"))
   var env: [String] = []
 
@@ -74,8 +71,8 @@ struct TestCommand: ParsableCommand {
 
   @Argument(
     help: """
-      Arguments for the program. Put -- before arguments that begin with a dash. {dir} is replaced with the node's \
-      private data directory, which starts empty and survives a restart.
+      Arguments for the program. Put -- before arguments that begin with a dash. {dir} stands for the node's \
+      data directory, which survives a restart.
       """)
   var arguments: [String] = []
 
