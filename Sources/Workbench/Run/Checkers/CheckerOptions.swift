@@ -31,10 +31,7 @@ extension PlanOption {
 
   package static let check = PlanOption(
     "check", \.options.check.name, .optional(.checker), onlySimulated: true,
-    help: """
-      The checker for operations that your programs record. A program records an operation, such as a read \
-      or a write, by writing an eddy_operation line of JSON.
-      """)
+    help: "The checker for operations that your programs record. Each is an eddy_operation line of JSON.")
 
   package static let initialValue = PlanOption(
     "initial-value", \.options.check.initialValue, .optional(.json), onlySimulated: true,
@@ -54,8 +51,8 @@ extension PlanOption {
     "initial-balances", \.options.check.initialBalances, .optional(.json), onlySimulated: true,
     help:
       """
-      The initial balances for --check bank, as JSON. Give --initial-balances one number for all accounts, \
-      or the balances in the format that a read returns.
+      The initial balances for --check bank, as JSON. Give one number for all accounts, or the balances in \
+      the format that a read returns.
       """)
 
   package static let negativeBalances = PlanOption(
@@ -64,17 +61,11 @@ extension PlanOption {
 
   package static let freshReads = PlanOption(
     switch: "fresh-reads", \.options.check.demandsFreshReads,
-    help: """
-      Treat stale reads as failures in --check bank. With --fresh-reads, a read of the balances must reflect \
-      every transfer that completed before the read began.
-      """)
+    help: "Treat stale reads as failures in --check bank.")
 
   package static let leaseDuration = PlanOption(
     "lease-duration", \.options.check.leaseDuration, .optional(.seconds), onlySimulated: true,
-    help: """
-      The default lease duration for --check lease, in seconds. --lease-duration applies to recorded \
-      operations that do not specify a lease duration.
-      """)
+    help: "The default lease duration for --check lease, in seconds.")
 
   package static let fifo = PlanOption(
     switch: "fifo", \.options.check.demandsOrder,
