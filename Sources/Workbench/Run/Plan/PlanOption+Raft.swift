@@ -10,8 +10,7 @@ extension PlanOption {
   package static let raft = PlanOption(
     "raft", requirements, standard: nil, isAlwaysWritten: false,
     help: """
-      Add requirements for a Raft node, separated by commas. Without --raft, Eddy checks only Raft's invariants, and \
-      only if the nodes log state lines such as 'role=leader term=3'. '--raft off' skips the invariants too. See \
+      Add requirements for a Raft node, separated by commas. 'off' also skips the invariants. See \
       docs/reference/raft-lab.md.
       """,
     reader: { (text, plan) throws(OptionError) in
@@ -28,23 +27,19 @@ extension PlanOption {
 
   package static let electionTimeout = PlanOption(
     "election-timeout", \.options.raft.electionTimeout, .optional(.integer(RaftStep.electionTimeouts, "ms")),
-    help: """
-      The shortest election timeout of Raft nodes, in milliseconds. Nodes get the timeout as election_timeout_ms in the \
-      init message. The time limits of --raft are multiples of the timeout.
-      """
+    help: "The shortest election timeout of Raft nodes, in milliseconds. Sent in init as election_timeout_ms."
   ).limited(to: .clients)
 
   package static let snapshotEntries = PlanOption(
     "snapshot-entries", \.options.raft.snapshotEntries, .optional(.integer(1...1_000_000)),
     help:
-      "Ask Raft nodes to take a snapshot after this many entries. Nodes get the number as snapshot_entries in the init message."
+      "Ask Raft nodes to take a snapshot after this many entries. Sent in init as snapshot_entries."
   ).limited(to: .clients)
 
   package static let clientRetries = PlanOption(
     "client-retries", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
     help: """
-      Make clients retry a request on the next node after a timeout. Every request then has the fields client and seq, \
-      which are the same in a retry, so that the nodes can execute the request only once.
+      Make clients retry on the next node after a timeout. The fields client and seq identify the request.
       """,
     reader: { (text, plan) throws(OptionError) in plan.options.raft.retriesRequests = try presence.parse(text)
     },
