@@ -7,7 +7,7 @@ import EddySweeps
 struct SummaryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "summary",
-    abstract: "Merge results of many-seed tests.",
+    abstract: "Merge the results of sweeps.",
     discussion: """
       Groups the seeds that failed in the same way, and prints a replay command for each group. The exit \
       code is 0 if all seeds ran and passed, 1 if a seed failed, 2 if a check could not decide or a \

@@ -6,8 +6,7 @@ package struct KafkaFlags: WorkloadFlags {
   package static let workload = "kafka"
   package static let abstract =
     """
-    Run append-only logs. A node stores each record in Maelstrom's lin-kv service before acknowledging the \
-    record.
+    Run append-only logs, stored in lin-kv.
     """
   package static let example = "--window 20"
 

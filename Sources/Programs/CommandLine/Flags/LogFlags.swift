@@ -8,7 +8,7 @@ import EddyTiming
 
 /// The flags for what is shown during a run.
 struct LogFlags: ParsableArguments {
-  @Flag(help: "Print each client operation and each fault. Use --log-ops for verbose output.")
+  @Flag(help: "Print each client operation and each fault.")
   var logOps = false
 
   @Flag(help: "Print what the nodes write to standard error.")

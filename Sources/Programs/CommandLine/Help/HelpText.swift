@@ -150,8 +150,8 @@ extension PlanOption {
 
   /// A sentence on the targets of `eddy simulate` that the option is not for; nil if it is for all of them.
   fileprivate var scopeSentence: String? {
-    if scope.targets == [.builtIn] { return "--\(name) applies only to the built-in nodes." }
-    if !scope.targets.contains(.builtIn) { return "--\(name) does not apply to the built-in nodes." }
+    if scope.targets == [.builtIn] { return "Only for the built-in nodes." }
+    if !scope.targets.contains(.builtIn) { return "Not for the built-in nodes." }
     return scope.targets.contains(.compose) ? nil : "--\(name) does not apply to Compose tests."
   }
 }

@@ -246,7 +246,7 @@ extension PlanOption {
   public static let finalReads = PlanOption(
     "final-reads", presence, standard: nil, workloads: ["txn-list-append", "txn-rw-register"],
     isAlwaysWritten: false, isSwitch: true,
-    help: "Read every key at the end of a transaction workload.",
+    help: "Read every key at the end of a transaction workload, as Jepsen 0.3.13 does.",
     reader: { (text, plan) throws(OptionError) in plan.options.finalReads = try presence.parse(text) },
     writer: { presence.print($0.options.finalReads) }
   ).limited(to: .clients)
@@ -255,7 +255,7 @@ extension PlanOption {
     "consistency-models", \.options.consistencyModels, .list(of: .choice),
     workloads: ["txn-list-append", "txn-rw-register"], isAlwaysTyped: true,
     help:
-      "The consistency models (isolation levels) to check transactions for. Separate the models with commas.")
+      "The consistency models (isolation levels) to check transactions for. Separate them with commas.")
 
   // MARK: Simulated runs
 
@@ -360,7 +360,7 @@ extension PlanOption {
 
   public static let diskLatency = PlanOption(
     "disk-latency", syncTime, standard: "1", isAlwaysWritten: false,
-    help: "The duration of an fsync, in milliseconds. --disk-latency implies --disk.",
+    help: "The duration of an fsync, in milliseconds. Implies --disk.",
     reader: { (text, plan) throws(OptionError) in
       let latency = try syncTime.parse(text)
       plan.conditions.giveDisks()
