@@ -74,7 +74,7 @@ import Testing
   }
 
   @Test func aFlagSaysWhichTargetsItIsNotFor() throws {
-    #expect(try description(of: "--node-count", in: "simulate").contains("does not apply to Compose tests."))
+    #expect(try description(of: "--node-count", in: "simulate").contains("Not for Compose tests."))
     #expect(try !description(of: "--node-count", in: "test").contains("Compose"))
   }
 }

@@ -152,6 +152,6 @@ extension PlanOption {
   fileprivate var scopeSentence: String? {
     if scope.targets == [.builtIn] { return "Only for the built-in nodes." }
     if !scope.targets.contains(.builtIn) { return "Not for the built-in nodes." }
-    return scope.targets.contains(.compose) ? nil : "--\(name) does not apply to Compose tests."
+    return scope.targets.contains(.compose) ? nil : "Not for Compose tests."
   }
 }
