@@ -48,22 +48,22 @@ import Testing
     Design("broadcast", "fires and forgets", finds: "lost", faults: [.partition, .loss]) {
       WrongSet(.fireAndForget)
     },
-    Design("broadcast", "keeps what comes twice", finds: "duplicated") { WrongSet(.repeating) },
-    Design("broadcast", "stutters", finds: "duplicated") { StutteringBroadcast() },
-    Design("broadcast", "distorts", finds: "unexpected") { WrongSet(.distorting) },
+    Design("broadcast", "stores duplicates", finds: "duplicated") { WrongSet(.repeating) },
+    Design("broadcast", "repeats a value in reads", finds: "duplicated") { StutteringBroadcast() },
+    Design("broadcast", "corrupts values", finds: "unexpected") { WrongSet(.distorting) },
     Design("g-set", "forwards nothing", finds: "lost") { WrongSet(.hoarding, field: "value") },
     Design("g-set", "last set wins", finds: "lost") { WrongSet(.overwriting, field: "value") },
-    Design("unique-ids", "clock's seconds", finds: "duplicated") { RepeatingIDs(.seconds) },
-    Design("unique-ids", "clock alone", finds: "duplicated") { RepeatingIDs(.clock) },
-    Design("unique-ids", "counts anew", finds: "duplicated", faults: [.kill]) {
+    Design("unique-ids", "uses the time in seconds", finds: "duplicated") { RepeatingIDs(.seconds) },
+    Design("unique-ids", "uses only the time", finds: "duplicated") { RepeatingIDs(.clock) },
+    Design("unique-ids", "resets its counter on restart", finds: "duplicated", faults: [.kill]) {
       RepeatingIDs(.countSinceStart)
     },
     Design("unique-ids", "asks n0", finds: "unavailable", faults: [.partition], availability: .total) {
       CentralIDs()
     },
-    Design("echo", "changes", finds: "changed") { FaultyEcho(.changing) },
-    Design("echo", "refuses", finds: "refused") { FaultyEcho(.refusing) },
-    Design("echo", "is silent", finds: "unavailable", availability: .total) { FaultyEcho(.silent) },
+    Design("echo", "changes the payload", finds: "changed") { FaultyEcho(.changing) },
+    Design("echo", "rejects requests", finds: "refused") { FaultyEcho(.refusing) },
+    Design("echo", "does not reply", finds: "unavailable", availability: .total) { FaultyEcho(.silent) },
     Design("g-counter", "last total wins", finds: "wrong-sum") { ToyCounter(.lastWriterWins) },
     Design("pn-counter", "reads, then writes", finds: "wrong-sum") { ToyCounter(.readThenWrite) },
     Design("g-counter", "retries blindly", finds: "wrong-sum", faults: [.loss]) { ToyCounter(.blindRetry) },
@@ -72,14 +72,14 @@ import Testing
     },
     Design("pn-counter", "deltas get lost", finds: "wrong-sum", faults: [.partition]) { ToyCounter(.deltas) },
     Design("g-counter", "forgets when killed", finds: "wrong-sum", faults: [.kill]) { ToyCounter(.volatile) },
-    Design("lin-kv", "each node for itself", finds: "nonlinearizable") { ToyRegister(.local) },
-    Design("lin-kv", "reads of copies", finds: "nonlinearizable") { ToyRegister(.staleReads) },
+    Design("lin-kv", "no replication", finds: "nonlinearizable") { ToyRegister(.local) },
+    Design("lin-kv", "reads stale replicas", finds: "nonlinearizable") { ToyRegister(.staleReads) },
     Design("lin-kv", "compares, then sets", finds: "nonlinearizable") { ToyRegister(.twoSteps) },
     Design("lin-kv", "acknowledges and forgets", finds: "nonlinearizable") { ToyRegister(.forgetful) },
     Design("lin-kv", "loses its memory when killed", finds: "nonlinearizable", faults: [.kill]) {
       ToyRegister(.primary)
     },
-    Design("lin-kv", "sets what it refuses", finds: "nonlinearizable") { ToyRegister(.falseFailure) },
+    Design("lin-kv", "applies a failed cas", finds: "nonlinearizable") { ToyRegister(.falseFailure) },
     Design("txn-rw-register", "key by key", finds: "G1b", models: [.readCommitted]) {
       ToyTransactions(.keyByKey)
     },
@@ -89,16 +89,16 @@ import Testing
     Design("txn-rw-register", "half visible to readers", finds: "fractured-read", models: [.readAtomic]) {
       ToyTransactions(.halfVisible)
     },
-    Design("txn-rw-register", "refuses too late", finds: "G1a", models: [.readCommitted]) {
+    Design("txn-rw-register", "keeps aborted writes", finds: "G1a", models: [.readCommitted]) {
       ToyTransactions(.dirty)
     },
     Design("txn-rw-register", "does not read its own writes", finds: "internal", models: [.readAtomic]) {
       ToyTransactions(.readsFirst)
     },
-    Design("txn-rw-register", "reads of copies", finds: "G-single-item-realtime") {
+    Design("txn-rw-register", "reads stale replicas", finds: "G-single-item-realtime") {
       ToyTransactions(.staleCopies)
     },
-    Design("txn-rw-register", "garbles", finds: "garbage-read", models: [.readUncommitted]) {
+    Design("txn-rw-register", "corrupts reads", finds: "garbage-read", models: [.readUncommitted]) {
       ToyTransactions(.garbled)
     },
     Design("txn-list-append", "no isolation", finds: "G0", models: [.readUncommitted]) {
@@ -110,16 +110,16 @@ import Testing
     Design("txn-list-append", "half visible to readers", finds: "fractured-read", models: [.readAtomic]) {
       ToyTransactions(.halfVisible)
     },
-    Design("txn-list-append", "refuses too late", finds: "G1a", models: [.readCommitted]) {
+    Design("txn-list-append", "keeps aborted writes", finds: "G1a", models: [.readCommitted]) {
       ToyTransactions(.dirty)
     },
     Design("txn-list-append", "does not read its own appends", finds: "internal", models: [.readAtomic]) {
       ToyTransactions(.readsFirst)
     },
-    Design("txn-list-append", "reads of copies", finds: "G-single-item-realtime") {
+    Design("txn-list-append", "reads stale replicas", finds: "G-single-item-realtime") {
       ToyTransactions(.staleCopies)
     },
-    Design("txn-list-append", "garbles", finds: "garbage-read", models: [.readUncommitted]) {
+    Design("txn-list-append", "corrupts reads", finds: "garbage-read", models: [.readUncommitted]) {
       ToyTransactions(.garbled)
     },
   ]
@@ -132,13 +132,13 @@ import Testing
     Design("txn-rw-register", "whole transactions on n0", faults: [.partition, .loss]) {
       ToyTransactions(.whole)
     },
-    Design("txn-rw-register", "reads of copies", faults: [.loss], models: [.serializable]) {
+    Design("txn-rw-register", "reads stale replicas", faults: [.loss], models: [.serializable]) {
       ToyTransactions(.staleCopies)
     },
     Design("txn-list-append", "whole transactions on n0", faults: [.partition, .loss]) {
       ToyTransactions(.whole)
     },
-    Design("txn-list-append", "reads of copies", faults: [.loss], models: [.serializable]) {
+    Design("txn-list-append", "reads stale replicas", faults: [.loss], models: [.serializable]) {
       ToyTransactions(.staleCopies)
     },
     Design("unique-ids", "asks n0", faults: [.partition, .pause]) { CentralIDs() },
