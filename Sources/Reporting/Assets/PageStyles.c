@@ -13,6 +13,7 @@ EddyPageText eddy_theme_css(void) {
 
 EddyPageText eddy_report_css(void) {
   static const unsigned char css[] = {
+#embed "styles/base.css" suffix(, )
 #embed "styles/report.css" suffix(, )
 #embed "styles/walk.css" suffix(, )
 #embed "styles/merged-log.css" suffix(, )
@@ -62,6 +63,7 @@ EddyPageText eddy_comparison_css(void) {
 
 EddyPageText eddy_grade_css(void) {
   static const unsigned char css[] = {
+#embed "styles/base.css" suffix(, )
 #embed "styles/grade.css"
   };
   return (EddyPageText){css, sizeof css};
@@ -76,6 +78,7 @@ EddyPageText eddy_sweep_css(void) {
 
 EddyPageText eddy_store_css(void) {
   static const unsigned char css[] = {
+#embed "styles/base.css" suffix(, )
 #embed "styles/store.css"
   };
   return (EddyPageText){css, sizeof css};
