@@ -271,7 +271,7 @@ let package = Package(
       ["EddyDiagnosis", "EddyReport", "EddyStore", "EddyWorkloads", "HistoryScripts"]),
     tests("SweepsTests", simulator, system, ["EddyReport", "EddyRunner", "EddySweeps"]),
     tests("ServicesTests", base, ["EddyServices"]),
-    tests("ComposeTests", ["EddyCompose", "EddyServices"]),
+    tests("ComposeTests", ["EddyCompose", "EddyNetwork", "EddyServices"]),
     // The kernel's decisions, without programs.
     tests("VirtualKernelTests", ["EddyNode", "EddyTiming", "EddyVirtualKernel"]),
     // Programs in virtual time.

@@ -96,6 +96,19 @@ import Testing
     #expect(text("store/latest/history.edn").isEmpty != writesEDN)
   }
 
+  @Test func ednKeepsAReportWithAnotherVerdict() throws {
+    let store = directory.appending(path: "store").path
+    _ = try eddy(["simulate", "-w", "echo", "--time-limit", "1", "--seed", "1", "--store", store])
+    let results = #"{"valid?": false}"#
+    try results.write(toFile: "\(store)/latest/results.json", atomically: false, encoding: .utf8)
+    let report = text("store/latest/index.html")
+    let result = try check("latest", "--store", store, "--edn")
+    #expect(text("store/latest/index.html") == report)
+    #expect(text("store/latest/results.json") == results)
+    let other = try #require(result.text.firstMatch(of: /Page: (.*)index\.html/)).1
+    #expect(FileManager.default.fileExists(atPath: "\(other)results.edn"))
+  }
+
   @Test func aRunIsFoundByItsName() throws {
     let store = directory.appending(path: "named").path
     let flags = ["-w", "echo", "--time-limit", "1", "--store", store]

@@ -4,7 +4,7 @@ import EddyText
 /// The services of a project that run, with what ties them together: names, addresses and dependencies.
 struct Cluster {
   /// The names of the Maelstrom services.
-  private static let reserved = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"]
+  static let reserved = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"]
 
   /// The address that `host-gateway` stands for. As on Docker's default bridge; no simulated host has it.
   private static let hostGateway = "172.17.0.1"

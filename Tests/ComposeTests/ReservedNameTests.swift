@@ -1,0 +1,13 @@
+import EddyNetwork
+import Testing
+
+@testable import EddyCompose
+
+struct ReservedNameTests {
+  @Test func theReservedNamesAreThoseOfTheMaelstromServices() {
+    let names: [String] = [
+      LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name,
+    ]
+    #expect(Cluster.reserved.sorted() == names.sorted())
+  }
+}
