@@ -30,7 +30,7 @@ import Testing
 
   private static func record(at time: Instant) throws -> TestRecord {
     var record = TestRecord()
-    let endings: [CommandRun.Ending] = [.exited(code: 3), .broken("SIGSEGV"), .killed, .overdue]
+    let endings: [CommandRun.Ending] = [.exited(code: 3), .broken("SIGSEGV", signal: 11), .killed, .overdue]
     record.commands = endings.map { ending in
       var run = CommandRun(node: 1, name: "first_\"x\"", start: time - .seconds(2))
       (run.end, run.ending, run.output) = (time, ending, ["a\u{1}", ""])

@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import EddySimulation
 import Testing
 
 @testable import EddySweeps
@@ -63,5 +64,22 @@ struct DiagnosticTests {
     let lines = try merged(file)
     #expect(lines.map(\.text) == [texts[0], texts[2]])
     #expect(lines.map(\.seedCount) == [2, 1])
+  }
+
+  @Test func theKeyOfAGapDoesNotDependOnItsWording() {
+    func key(_ gap: String, cause: String? = nil) -> Diagnostic.Key? {
+      Evidence.Item(.command, "a", count: 0, need: .run, gap: gap, cause: cause).warning?.key
+    }
+    #expect(key("some words") == key("another wording"))
+    #expect(key("some words") != key("some words", cause: "killed"))
+  }
+
+  @Test func theKeyOfANoteOnVirtualTimeIsItsSubject() {
+    var audit = Reproducibility()
+    audit.add(remark: "option 1", about: "a")
+    audit.add(remark: "another wording", about: "a")
+    audit.add(remark: "option 2", about: "b")
+    #expect(audit.notes[0].key == audit.notes[1].key)
+    #expect(audit.notes[0].key != audit.notes[2].key)
   }
 }

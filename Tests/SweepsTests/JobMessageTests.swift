@@ -9,6 +9,7 @@ import Testing
     #"{"seed":1,"kind":"failing","text":"t","failure":"crashed"}"#,
     #"{"seed":2,"plan":1,"command":"c","checks":[]}"#,
     #"{"ran":18446744073709551615}"#, #"{"done":[1,50]}"#, #"{"aborted":"why"}"#,
+    #"{"seed":1,"kind":"undecided","text":"why","cause":"workload too-few"}"#,
     #"{"stage":"started"}"#, #"{"stage":"ended"}"#, #"{"stage":"repeating","explanation":"e","command":"c"}"#,
     #"{"directory":"d","command":"c"}"#, #"{"created":"a","inode":7,"replaces":true,"origin":"b"}"#,
   ])

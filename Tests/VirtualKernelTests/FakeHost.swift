@@ -122,7 +122,7 @@ final class Fixture {
       woken.append((thread.id, thread.resumption))
       thread.isQueued = false
     }
-    kernel.didWarn = { [unowned self] in remarks.append($0) }
+    kernel.didWarn = { [unowned self] text, _ in remarks.append(text) }
   }
 
   var main: VirtualThread { process.threads[0] }

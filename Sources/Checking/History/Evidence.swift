@@ -37,7 +37,7 @@ package struct Evidence: Sendable, Equatable {
     package let gap: String?
     /// The option that requests a fault, such as `nemesis`; nil for other kinds.
     package fileprivate(set) var option: String?
-    /// What sets the gap apart from other gaps of this item. Nil if the gap has no counts or times, and so is its own cause.
+    /// What sets the gap apart from other gaps of this item. Nil if the item has only one kind of gap.
     private let cause: String?
 
     package init(
@@ -69,7 +69,7 @@ package struct Evidence: Sendable, Equatable {
 
     /// The gap as a warning.
     package var warning: Diagnostic? {
-      gap.map { Diagnostic.warning(.missingEvidence, $0, about: kind.rawValue, name, cause ?? $0) }
+      gap.map { Diagnostic.warning(.missingEvidence, $0, about: kind.rawValue, name, cause ?? "") }
     }
 
     package var leavesRunUnknown: Bool { gap != nil && (need == .run || need == .everyRun) }

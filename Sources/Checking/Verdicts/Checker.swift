@@ -35,6 +35,8 @@ public struct CheckResult: Sendable {
   public var anomalies: [Anomaly]
   /// Why the verdict is unknown, in a sentence or two; nil for other verdicts.
   public var reason: String?
+  /// What sets ``reason`` apart from the checker's other reasons, whatever its wording.
+  package var cause = ""
   /// Whether more operations would have allowed a verdict.
   public var needsMore: Bool
   /// A sentence on what the verdict does not prove; nil for none.
@@ -59,6 +61,13 @@ public struct CheckResult: Sendable {
     self.anomalies = anomalies
     self.reason = validity == .unknown ? reason : nil
     self.needsMore = validity == .unknown && needsMore
+  }
+
+  /// An unknown verdict with the ``cause`` of its reason.
+  package static func unknown(_ reason: String, cause: String, details: JSONObject = [:]) -> CheckResult {
+    var result = CheckResult(.unknown, details: details, reason: reason)
+    result.cause = cause
+    return result
   }
 
   /// The result with these clauses as its ``coverage``.

@@ -20,7 +20,7 @@ package struct MalformedHistory: Error {
       return try check()
     } catch {
       let place = error.entry.flatMap(history.place).map { " The operation is at \($0)." }
-      return CheckResult(.unknown, reason: error.reason + (place ?? ""))
+      return CheckResult.unknown(error.reason + (place ?? ""), cause: "malformed")
     }
   }
 }

@@ -166,6 +166,15 @@ public struct Results: Sendable {
       separator: " ")
   }
 
+  /// The checker that gives ``reason``, and its cause; nil if no checker gives one.
+  package var causeOfReason: String? {
+    for part in Part.allCases {
+      guard let result = table[part], result.reason != nil else { continue }
+      return "\(part) " + (result.needsMore ? "too-few" : result.cause)
+    }
+    return nil
+  }
+
   /// The word before each of ``likelyCauses``: in a valid run they have caused nothing.
   package var causeLabel: String { validity == .valid ? "Note" : "Likely cause" }
 
@@ -280,6 +289,7 @@ extension Results {
     guard validity != .invalid else { return }
     workload.validity = .unknown
     workload.reason = reason
+    workload.cause = "left-out"
   }
 }
 

@@ -186,26 +186,20 @@ extension DebugCommand {
     let time = origin + (failure.time - .zero)
     let before = Breakpoint(at: max(.zero, time - .nanoseconds(1)), on: .time, inspection)
     switch (failure.kind, failure.node) {
-    case (.exit, let node?):
-      return [Breakpoint(at: time, on: Self.exit(of: node, labeled: failure.label), inspection), before]
+    case (.exit(let code, let signal), let node?):
+      return [Breakpoint(at: time, on: Self.exit(of: node, code: code, signal: signal), inspection), before]
     case (.assertion(let id), let node?):
       return [Breakpoint(at: time, on: .assertion(node: node, id: id), inspection), before]
     default: return [before]
     }
   }
 
-  /// Reads the signal from words such as `killed by signal 11`, or from the code with which a shell reports it, such as `code 139`.
-  private static func exit(of node: Int, labeled label: String) -> Breakpoint.Trigger {
-    let words = label.split { !$0.isLetter && !$0.isNumber }
-    // The label begins with the name of a service or command, which may contain the same words.
-    let ending = Array(zip(words, words.dropFirst())).last { word, next in
-      ["signal", "code", "status"].contains(word) && Int32(next) != nil
+  private static func exit(of node: Int, code: Int?, signal: Int?) -> Breakpoint.Trigger {
+    guard let code else {
+      return .exit(node: node, signal: signal.flatMap { Int32(exactly: $0) }, killsChild: false)
     }
-    guard let (word, digits) = ending, let number = Int32(digits) else {
-      return .exit(node: node, signal: nil, killsChild: false)
-    }
-    let signal = word == "signal" ? number : number > 128 ? number - 128 : nil
-    return .exit(node: node, signal: signal, killsChild: word != "signal")
+    // A shell adds 128 to the signal that killed its child.
+    return .exit(node: node, signal: code > 128 ? Int32(exactly: code - 128) : nil, killsChild: true)
   }
 
   private func inspection(in stored: StoredRun, defaultNode: Int?) throws -> Inspection {

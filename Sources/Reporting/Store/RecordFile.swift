@@ -79,7 +79,9 @@ extension LineFields {
     run.output = output
     switch try text("ending") {
     case "exited": run.ending = .exited(code: try integer("code"))
-    case "broken": run.ending = .broken(try text("cause"))
+    case "broken":
+      let cause = try text("cause")
+      run.ending = .broken(cause, signal: json["signal"]?.integer ?? OldExitText(cause).signal)
     case "killed": run.ending = .killed
     case "overdue": run.ending = .overdue
     case "unhealthy": run.ending = .unhealthy(try text("cause"))
@@ -148,8 +150,9 @@ extension RecordFile {
     case .exited(let code):
       writer.field("ending", "exited")
       writer.field("code", code)
-    case .broken(let cause):
+    case .broken(let cause, let signal):
       writer.field("ending", "broken")
+      if let signal { writer.field("signal", signal) }
       writer.field("cause", cause)
     case .killed: writer.field("ending", "killed")
     case .overdue: writer.field("ending", "overdue")

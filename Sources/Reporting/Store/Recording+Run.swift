@@ -45,6 +45,7 @@ extension Recording {
     injectedNumbers = run.faultNumbers
     evidence = run.recordedEvidence
     abortTime = run.abortTime
+    abortCause = run.abortCause
     raft = run.raftTrace
     disks = run.disks.since(run.origin)
     testRecord = run.testRecord.since(run.origin)
@@ -55,5 +56,11 @@ extension TestRun {
   /// When a failure ended the run, on the history's clock; nil if none did.
   var abortTime: Instant? {
     if case .failed = phase { Instant.zero + (now - origin) } else { nil }
+  }
+
+  var abortCause: AbortCause? {
+    guard case .failed(let failure) = phase else { return nil }
+    return AbortCause(
+      node: failure.node, code: failure.termination?.code, signal: failure.termination?.signalNumber)
   }
 }

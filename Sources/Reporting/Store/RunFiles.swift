@@ -87,6 +87,7 @@ public struct RunFiles {
     var facts = facts
     facts["origin"] = .integer(run.origin.nanoseconds)
     facts["aborted"] = run.abortTime.map { .integer($0.nanoseconds) }
+    facts[AbortCause.option] = run.abortCause?.json
     let messageOmission = run.network.journal.omission(
       nodes: run.options.nodes, operations: run.progress.invoked)
     let notes = [messageOmission].compactMap { $0 } + records.stateOmissions(since: run.origin)

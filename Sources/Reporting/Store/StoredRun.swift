@@ -83,6 +83,8 @@ public struct StoredRun: Sendable {
 
     var recording = try Self.recording(of: history, options, at: location, path, isOfLines: isOfLines)
     recording.abortReason = interruption
+    recording.abortCause = AbortCause.stored(
+      options?[AbortCause.option], reason: interruption, nodes: recording.nodes)
     if let record = reader.record { recording.take(recordOfFiles: record) }
     isImported = options == nil ? !isMaelstroms : options?["checked"] != nil
     // The evidence of a run says more about a truncated history than the file can.

@@ -161,8 +161,6 @@ extension Errno {
 extension ChildProcess.Exit {
   init(_ end: eddy_exit) { self = end.signalled ? .signal(Signal(rawValue: end.status)) : .code(end.status) }
 
-  package var isSignal: Bool { if case .signal = self { true } else { false } }
-
   /// Whether the program died of SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE or SIGSEGV. A shell adds 128 to its child's signal.
   package var isCrash: Bool {
     [4, 5, 6, 7, 8, 11].contains { self == .signal(Signal(rawValue: $0)) || self == .code(128 + $0) }

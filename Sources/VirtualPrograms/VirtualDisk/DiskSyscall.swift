@@ -80,7 +80,9 @@ extension DiskSyscall {
   private func path(_ path: FileCall.Path, followsLast: Bool = false) -> String? {
     guard let bytes = host.pathBytes(at: path.address, of: thread.process) else { return nil }
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      disk.owner.warn("a file name is not valid UTF-8, so a power loss does not undo changes to that name")
+      disk.owner.warn(
+        "a file name is not valid UTF-8, so a power loss does not undo changes to that name",
+        about: "file-name")
       return nil
     }
     return thread.hostPath(
@@ -224,6 +226,6 @@ extension DiskSyscall {
       """
       \(service) syncs \(file), which is not in a volume that only this service writes to. Disk faults and \
       power losses do not affect such files
-      """)
+      """, about: "sync \(service) \(file)")
   }
 }

@@ -24,16 +24,18 @@ package final class ProgramDisk {
     var processes: () -> [Int32]
     var report: (Instant, DiskEvent.Kind) -> Void
     /// Called with a sentence about what the model cannot do.
-    var warn: (String) -> Void
+    var didWarn: (_ text: String, _ subject: String) -> Void
 
     package init(
       processes: @escaping () -> [Int32], report: @escaping (Instant, DiskEvent.Kind) -> Void,
-      warn: @escaping (String) -> Void
+      warn: @escaping (String, String) -> Void
     ) {
       self.processes = processes
       self.report = report
-      self.warn = warn
+      self.didWarn = warn
     }
+
+    func warn(_ text: String, about subject: String) { didWarn(text, subject) }
   }
 
   /// The most changes that wait for a sync, and the most bytes that they have replaced. Then the disk takes them, as Linux does
@@ -159,7 +161,7 @@ package final class ProgramDisk {
       """
       \(what) were waiting for fsync at once, which is the limit. Eddy made them durable, so a power loss \
       loses less data than it could on a real disk
-      """)
+      """, about: "disk-limit")
     journal.writeAll(upTo: journal.last)
   }
 
@@ -169,7 +171,9 @@ package final class ProgramDisk {
     do {
       return try work()
     } catch {
-      owner.warn("a disk was not simulated exactly, because of an error in the host file system: \(error)")
+      owner.warn(
+        "a disk was not simulated exactly, because of an error in the host file system: \(error)",
+        about: "host-error \(error)")
       return nil
     }
   }

@@ -36,7 +36,7 @@ package final class Kernel {
   /// Called when a process may have sent a signal to another thread of the node.
   package var didSignal: () -> Void = {}
   /// Called when a program uses a feature that is not supported.
-  package var didWarn: (String) -> Void = { _ in }
+  package var didWarn: (_ text: String, _ subject: String) -> Void = { _, _ in }
   /// Called when the run depends on more than its seed.
   package var didFindNondeterminism: (String) -> Void = { _ in }
   /// Whether the node has a simulated disk, which handles fsync.
@@ -190,15 +190,20 @@ package final class Kernel {
   }
 
   private func reject(_ call: Syscall) -> Decision {
-    if call.number == .io_uring_setup { warn("io_uring is not supported, so io_uring_setup failed") }
-    if call.number == .io_setup { warn("Linux asynchronous I/O is not supported, so io_setup failed") }
+    if call.number == .io_uring_setup {
+      warn("io_uring is not supported, so io_uring_setup failed", about: "io-uring")
+    }
+    if call.number == .io_setup {
+      warn("Linux asynchronous I/O is not supported, so io_setup failed", about: "aio")
+    }
     return .fail(call.number == .ptrace ? .EPERM : .ENOSYS)
   }
 
   /// The wall clock of a process, in nanoseconds since 1970.
   package func wallTime(of process: VirtualProcess) -> Int { monotonicTime(of: process) + clock.wall }
 
-  func warn(_ text: String) { didWarn(text) }
+  /// A sweep shows the warnings with the same subject as one.
+  package func warn(_ text: String, about subject: String) { didWarn(text, subject) }
 }
 
 extension Kernel: NetStackKernel {

@@ -353,7 +353,9 @@ extension TracedNodes {
     case .hostFull:
       isHostFull = true
       fail(.notStarted(reason: "the host file system is full"), node)
-    case .warning: audit.add(remark: event.text)
+    case .warning(let length):
+      let subject = String(decoding: event.bytes[..<length], as: UTF8.self)
+      audit.add(remark: String(decoding: event.bytes[length...], as: UTF8.self), about: subject)
     case .executed(let length):
       let path = event.text
       guard !audit.executables.contains(where: { $0.path == path }) else { return }
@@ -375,7 +377,7 @@ extension TracedNodes {
     var message = IPCMessage(report.event.bytes)
     let (ending, output) = message.takeEnd()
     if recordsLines {
-      let text = (["a program's end, \(ending)"] + output).joined(separator: ": ")
+      let text = (["a program's end, \(ending.digestText)"] + output).joined(separator: ": ")
       lines.append(PrintedLine(time: now, node: report.node, text: Array(text.utf8), calls: []))
     }
     guard case .exec(let index) = purpose else {

@@ -59,7 +59,7 @@ public struct FailureReport: Error, Sendable {
 
     init(of failure: RunFailure) {
       findsReason = failure.isCrash
-      reason = CrashLogLines(isKilled: failure.termination == .signal)
+      reason = CrashLogLines(isKilled: failure.termination?.signalNumber != nil)
     }
 
     mutating func take(_ line: String) {

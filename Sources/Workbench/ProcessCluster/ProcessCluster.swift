@@ -296,7 +296,13 @@ extension ProcessCluster {
     case .closed(let stream): fail(.closed(stream: stream.rawValue), node)
     case .notStarted(let reason): fail(.notStarted(reason: reason), node)
     case .ended(.code(0)): fail(.ended, node)
-    case .ended(let exit): fail(.crashed(status: exit.explanation), node, by: exit.isSignal ? .signal : .exit)
+    case .ended(let exit):
+      let cause = RunFailure.Cause.crashed(status: exit.explanation)
+      switch exit {
+      case .code(let code): fail(cause, node, by: .exit(code: Int(code)))
+      case .signal(let signal): fail(cause, node, by: .signal(Int(signal.rawValue)))
+      case .unknown: fail(cause, node)
+      }
     }
     settleAtEndOfTurn()
   }

@@ -56,7 +56,13 @@ public struct RunFailure: Error, Equatable, Sendable {
   var isService = false
 
   /// How a program that crashed has ended. ``Cause/crashed(status:)`` has that only in words.
-  package enum Termination: Sendable { case exit, signal }
+  package enum Termination: Sendable {
+    case exit(code: Int)
+    case signal(Int)
+
+    package var code: Int? { if case .exit(let code) = self { code } else { nil } }
+    package var signalNumber: Int? { if case .signal(let number) = self { number } else { nil } }
+  }
 
   /// What `==` ignores, because users cannot set it in the failure that they expect.
   private struct Uncompared: Equatable, Sendable {
@@ -67,7 +73,7 @@ public struct RunFailure: Error, Equatable, Sendable {
 
   private var uncompared = Uncompared()
 
-  /// Nil unless a program has crashed.
+  /// Nil unless a program has crashed with a known status.
   package var termination: Termination? { uncompared.termination }
 
   /// Creates a failure of a node.

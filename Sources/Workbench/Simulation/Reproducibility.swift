@@ -9,6 +9,8 @@ public struct Reproducibility: Equatable, Sendable {
   public private(set) var reasons: [(text: String, count: Int)] = []
   /// The requests of programs that were refused, in words. They make no difference between two runs.
   public private(set) var remarks: [String] = []
+  /// The remarks as sentences, with their subjects.
+  package private(set) var notes: [Diagnostic] = []
   /// The executables that ran, in the order of their first starts, with their lengths in bytes. With other versions the seed gives another run.
   package var executables: [(path: String, length: Int)] = []
   /// What else must be the same, in words: images, and variables that a Compose file uses.
@@ -26,7 +28,11 @@ public struct Reproducibility: Equatable, Sendable {
     }
   }
 
-  package mutating func add(remark text: String) { if !remarks.contains(text) { remarks.append(text) } }
+  package mutating func add(remark text: String, about subject: String) {
+    guard !remarks.contains(text) else { return }
+    remarks.append(text)
+    notes.append(Diagnostic.note(.virtualTime, "Virtual time: \(text).", about: subject))
+  }
 
   public static func == (a: Self, b: Self) -> Bool {
     a.reasons.elementsEqual(b.reasons, by: ==) && a.remarks == b.remarks
@@ -36,11 +42,6 @@ public struct Reproducibility: Equatable, Sendable {
 extension Reproducibility: CustomStringConvertible {
   /// `yes`, or `no: ` and the reasons.
   public var description: String { doubts.map { "no: \($0)" } ?? "yes" }
-
-  /// The remarks as sentences. They quote the addresses and paths that programs used.
-  package var notes: [Diagnostic] {
-    remarks.map { Diagnostic.note(.virtualTime, "Virtual time: \($0).", about: $0.withoutQuantities) }
-  }
 
   /// The reasons in one text; nil if there are none.
   package var doubts: String? {

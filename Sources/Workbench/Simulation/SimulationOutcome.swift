@@ -56,7 +56,9 @@ public struct SimulationOutcome {
     guard plan.options.isSelfDriven else { return digest }
     let record = run.testRecord
     for command in record.commands + record.endedServices {
-      add("\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending)".utf8)
+      add(
+        "\(command.name) \(command.start.nanoseconds) \(command.end.nanoseconds) \(command.ending.digestText)"
+          .utf8)
     }
     for observation in record.observations {
       add("\(observation.node) \(observation.time.nanoseconds)".utf8)

@@ -26,6 +26,8 @@ package struct SweepFinding: Hashable, Sendable {
   var command: String
   /// The anomalies of a failing run, or how it was aborted. Nil for other findings, and in files of earlier versions.
   var symptom: Symptom?
+  /// What sets a checker's reason for an unknown verdict apart from others. Nil for other findings, and in old files.
+  package var cause: String?
 
   package init(seed: UInt64, kind: Kind, text: String, command: String = "", symptom: Symptom? = nil) {
     assert(symptom == nil || kind == .failing, "only a failing run has a symptom")
@@ -54,9 +56,10 @@ extension [SweepFinding] {
   func merged(done: SeedRanges) -> [SweepFinding] {
     var known: Set<SweepFinding> = []
     let kept = filter { finding in
-      // An earlier version may have written the same finding without its symptom.
+      // An earlier version may have written the same finding without its symptom or cause.
       var key = finding
       key.symptom = nil
+      key.cause = nil
       return (finding.kind != .ended || !done.contains(finding.seed)) && known.insert(key).inserted
     }
     return kept.sorted { $0.seed < $1.seed }

@@ -38,17 +38,19 @@ package struct AdaptedChecker: Checker {
   }
 
   package func check(_ history: History) -> CheckResult {
-    if let reason = reasonNotToCheck(history) { return CheckResult(.unknown, reason: reason) }
+    if let (cause, reason) = reasonNotToCheck(history) { return CheckResult.unknown(reason, cause: cause) }
     var result = MalformedHistory.catching(in: history) { () throws(MalformedHistory) in
       let adapted = try adapted(history)
       return checkingTimeUnit(self.result(of: adapted), of: adapted)
     }
     guard result.validity == .invalid else {
       let hasSuccess = history.spans.contains { $0.outcome == .ok }
-      return hasSuccess ? result : CheckResult(.unknown, reason: lack(in: history))
+      let cause = history.invocationCount == 0 ? "none" : "none-ok"
+      return hasSuccess ? result : CheckResult.unknown(lack(in: history), cause: cause)
     }
     result.anomalies = result.anomalies.map { $0.remarking(adapter?.remark(initial: initial)) }
-    return reasonToDistrustOrder(result, in: history).map { CheckResult(.unknown, reason: $0) } ?? result
+    return reasonToDistrustOrder(result, in: history).map { CheckResult.unknown($0, cause: "order") }
+      ?? result
   }
 
   /// The inner checker's result on a history in its form.
@@ -75,20 +77,24 @@ package struct AdaptedChecker: Checker {
   }
 
   /// Why the history may not be what has happened; nil if it is.
-  private func reasonNotToCheck(_ history: History) -> String? {
+  private func reasonNotToCheck(_ history: History) -> (cause: String, reason: String)? {
     if case let files = LineAmbiguity.missingInput.sentences(in: history), !files.isEmpty {
-      return
+      return (
+        "missing",
         "operations are missing, so the history was not checked. \(files.prefix(3).joined(separator: " "))"
+      )
     }
     if case let lines = LineAmbiguity.unusable.sentences(in: history), !lines.isEmpty {
-      return
+      return (
+        "unusable",
         "\(lines.count.counted("`eddy_operation` line")) could not be used, so the history was not checked. "
-        + lines.prefix(3).joined(separator: " ")
+          + lines.prefix(3).joined(separator: " ")
+      )
     }
     guard needsClients, let mixed = LineAmbiguity.mixedClients.sentences(in: history).first else {
       return nil
     }
-    return "the \(name) checker must know which client ran each operation, but \(mixed)"
+    return ("mixed", "the \(name) checker must know which client ran each operation, but \(mixed)")
   }
 
   /// Why the anomalies may come from the order that Eddy gave the lines; nil if an anomaly does not.

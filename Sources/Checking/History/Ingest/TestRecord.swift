@@ -51,7 +51,7 @@ package struct CommandRun: Sendable, Equatable {
   package enum Ending: Sendable, Equatable {
     case exited(code: Int)
     /// A signal has ended it, or it could not be started. The words say which, such as `SIGSEGV`.
-    case broken(String)
+    case broken(String, signal: Int? = nil)
     /// It was killed with its service or at the end of the run. That is no failure.
     case killed
     /// It had not ended when the run stopped waiting for it.
@@ -64,6 +64,12 @@ package struct CommandRun: Sendable, Equatable {
     case crashLoop(code: Int, restarts: Int)
     /// A service exited, and the services that wait for it do not require it. That is no failure.
     case optional(code: Int)
+
+    /// The form that digests hash, which must not change.
+    package var digestText: String {
+      guard case .broken(let words, _) = self else { return "\(self)" }
+      return "broken(\(words.debugDescription))"
+    }
   }
 
   package var node: Int

@@ -73,12 +73,12 @@ extension Results {
     // A checker that has its own reason says more.
     let reason = workload.needsMore ? nil : workload.reason
     let gap = reason ?? "the checker of --check had nothing to check: \(cause)"
-    if !isJudged { workload = CheckResult(.unknown, details: workload.details, reason: gap) }
-    // A custom checker gives its reason only as text.
+    let subject: String = reason != nil ? workload.cause : count == 0 ? "none" : "none-ok"
+    if !isJudged { workload = CheckResult.unknown(gap, cause: subject, details: workload.details) }
     evidence.add(
       Evidence.Item(
         .checker, "operations", count: okCount, need: .run, gap: isJudged ? nil : gap,
-        cause: reason?.withoutQuantities ?? (count == 0 ? "none" : "none-ok")))
+        cause: subject))
   }
 
   /// A sentence on the functions that never succeeded; nil if there are none.

@@ -104,7 +104,7 @@ extension CommandRun {
     case .crashLoop(let code, let restarts):
       "never stayed up: after \(restarts.counted("restart")), it exited with code \(code) again"
     case .exited(let code): "exited with code \(code)"
-    case .broken(let cause): cause.hasPrefix("SIG") ? "was killed by \(cause)" : "was aborted (\(cause))"
+    case .broken(let cause, _): cause.hasPrefix("SIG") ? "was killed by \(cause)" : "was aborted (\(cause))"
     case .overdue: "was still running at its timeout"
     case .unhealthy(let check): "was still unhealthy after the faults (its last health check \(check))"
     }

@@ -23,7 +23,7 @@ struct LastingFaultsChecker {
   func check(_ history: History) -> CheckResult? {
     guard let faults = LastingFaults(history) else { return nil }
     if let reason = Self.reasonForNoProgress(faults) {
-      return CheckResult(.unknown, details: faults.json, reason: reason)
+      return CheckResult.unknown(reason, cause: "no-progress", details: faults.json)
     }
     let divergences = divergences(in: history, faults)
     let anomalies = Anomaly.group(

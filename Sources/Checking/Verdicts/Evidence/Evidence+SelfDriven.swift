@@ -28,7 +28,7 @@ extension Evidence {
       add(
         Item(
           .command, title, count: count, need: repeats ? .sweep : .run,
-          gap: count == 0 && !started.isEmpty ? gap : nil))
+          gap: count == 0 && !started.isEmpty ? gap : nil, cause: "killed"))
     }
     for (title, runs) in runs.sorted(by: { $0.key < $1.key }) { addSlowKill(among: runs, title: title) }
     let drivers = record.commands.filter(\.isDriver)

@@ -193,7 +193,7 @@ struct Replay {
     // Earlier versions did not store the digest.
     func outline(_ history: History, _ record: TestRecord) -> [String] {
       history.map { "\($0.time) \(OperationLog.line($0))" }
-        + (record.commands + record.endedServices).map { "\($0.name) \($0.end) \($0.ending)" }
+        + (record.commands + record.endedServices).map { "\($0.name) \($0.end) \($0.ending.digestText)" }
         + record.observations.map { observation in
           let fails = if case .assertion(let assertion) = observation.kind { assertion.fails } else { false }
           return "\(observation.node) \(observation.time) \(fails)"

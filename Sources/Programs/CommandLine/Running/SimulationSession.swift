@@ -108,7 +108,7 @@ struct SimulationSession {
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
       option: option, count: 0, need: isRequired ? .run : .sweep,
-      ifNever: "\(swarmFlag) injected no fault: \(reason).")
+      ifNever: "\(swarmFlag) injected no fault: \(reason).", cause: isPossible ? "not-chosen" : "exempt")
   }
 
   /// Runs a plan whose outcome is shown and stored.

@@ -83,8 +83,8 @@ extension SimulationSession {
           SweepFinding(
             seed: outcome.plan.options.seed, kind: kind, text: text, command: command, symptom: symptom)))
     }
+    let seed = outcome.plan.options.seed
     if !outcome.results.checks.isEmpty {
-      let seed = outcome.plan.options.seed
       let checks = CheckTally.all(
         of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
       let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
@@ -94,7 +94,10 @@ extension SimulationSession {
     if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.send(.evidence(evidence)) }
     if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
     if let doubt = outcome.doubt {
-      pass(outcome.results.isIncomplete ? .incomplete : .undecided, doubt, outcome.plan.command)
+      let kind: SweepFinding.Kind = outcome.results.isIncomplete ? .incomplete : .undecided
+      var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.plan.command)
+      finding.cause = outcome.results.causeOfReason
+      console.send(.finding(finding))
     }
     guard let symptom = outcome.symptom else { return false }
     // A program may have crashed because of what it was refused.

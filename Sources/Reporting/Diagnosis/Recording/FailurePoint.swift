@@ -6,7 +6,7 @@ package import EddyVerdicts
 package struct FailurePoint {
   package enum Kind: Equatable {
     /// A service, a node or a test command exited.
-    case exit
+    case exit(code: Int?, signal: Int?)
     case assertion(id: String)
     /// A client got a wrong answer, or no answer.
     case operation(index: Int)
@@ -21,6 +21,8 @@ package struct FailurePoint {
   package let node: Int?
   package let kind: Kind
   package let label: String
+
+  var isExit: Bool { if case .exit = kind { true } else { false } }
 }
 
 extension Recording {
@@ -47,8 +49,9 @@ extension Recording {
     }
     guard let abortTime else { return nil }
     let reason = (abortReason ?? "the run was aborted").firstUnquotedLine
-    let node = reason.split { " ,:".contains($0) }.lazy.compactMap { nodes.firstIndex(of: String($0)) }.first
-    return FailurePoint(time: abortTime, node: node, kind: .exit, label: reason.visible(limit: 200))
+    let node: Int? = abortCause?.node.flatMap { nodes.firstIndex(of: $0) }
+    let exit = FailurePoint.Kind.exit(code: abortCause?.code, signal: abortCause?.signal)
+    return FailurePoint(time: abortTime, node: node, kind: exit, label: reason.visible(limit: 200))
   }
 
   private func kind(of sighting: Anomaly.Sighting) -> FailurePoint.Kind {
@@ -61,7 +64,8 @@ extension Recording {
     case .endedService(let index): ending = testRecord.endedServices[index].ending
     }
     switch ending {
-    case .exited, .broken: return .exit
+    case .exited(let code): return .exit(code: code, signal: nil)
+    case .broken(_, let signal): return .exit(code: nil, signal: signal)
     default: return .other
     }
   }

@@ -31,7 +31,7 @@ extension Recording {
     var entries = faultEntries + records.filter { $0.style == .start }.map(entry) + lines
     entries += records.filter { $0.style != .start }.map(entry)
     if let failure, failure.kind == .raftState || !records.contains(where: { $0.style == .failed }) {
-      let text = failure.kind == .exit ? failure.label : "the anomaly shows in \(failure.label)"
+      let text = failure.isExit ? failure.label : "the anomaly shows in \(failure.label)"
       entries.append(
         LogEntry(time: failure.time, node: failure.node, kind: .failure, text: text, isFailure: true))
     }

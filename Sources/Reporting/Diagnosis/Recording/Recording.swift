@@ -44,6 +44,8 @@ public struct Recording: Sendable {
   package var abortTime: Instant?
   /// Why the run was aborted; nil if it was not.
   package var abortReason: String?
+  /// Which node aborted the run, and how; nil if none did.
+  package var abortCause: AbortCause?
 
   public init(
     nodes: [String], concurrency: Int, history: History, messages: [MessageRecord], logs: [[String]] = [],

@@ -59,7 +59,9 @@ public struct Comparison: Sendable {
   /// what happened, rather than what was asked for, are left out.
   var differingOptions: [(name: String, texts: [String])] {
     let names = runs.flatMap { $0.options.keys }.uniqued().sorted()
-    let outcomes = ["replay", "origin", "aborted", "notes", "event-lines", "history-lines", "raft-trace"]
+    let outcomes = [
+      "replay", "origin", "aborted", "abort-cause", "notes", "event-lines", "history-lines", "raft-trace",
+    ]
     return names.filter { !outcomes.contains($0) }.compactMap { name in
       let values = runs.map { $0.options[name] }
       guard values[0] != values[1] else { return nil }

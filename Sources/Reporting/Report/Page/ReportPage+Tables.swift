@@ -42,7 +42,7 @@ extension ReportPage {
   /// The options that mean nothing in a Compose test.
   private static let workloadOptions: Set = [
     "workload", "topology", "key-count", "max-txn-length", "max-writes-per-key", "availability",
-    "event-lines", "history-lines", "receivers", "kafka-start",
+    "abort-cause", "event-lines", "history-lines", "receivers", "kafka-start",
   ]
 
   func writeOptions(_ page: inout Markup) {

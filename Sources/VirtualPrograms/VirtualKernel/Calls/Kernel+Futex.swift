@@ -20,7 +20,9 @@ extension Kernel {
         return .emulate(requeue(futex, key, process))
       case FUTEX_WAKE_OP: return .emulate(try wakeOp(futex, key, process))
       default:
-        warn("futex operation \(futex.operation) (priority inheritance) is not supported, so the call failed")
+        warn(
+          "futex operation \(futex.operation) (priority inheritance) is not supported, so the call failed",
+          about: "futex")
         throw .ENOSYS
       }
     }

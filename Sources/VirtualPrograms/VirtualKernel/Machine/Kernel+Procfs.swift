@@ -52,8 +52,8 @@ extension Kernel {
     if ownPrefixes.contains(where: path.hasPrefix) { return nil }
     if path.hasPrefix("sys/") {
       warn(
-        "a program read the host's setting /proc/\(path), so the seed may give a different run on another machine"
-      )
+        "a program read the host's setting /proc/\(path), so the seed may give a different run on another machine",
+        about: "proc \(path)")
     } else {
       didFindNondeterminism("a program read /proc/\(path), which comes from the host")
     }

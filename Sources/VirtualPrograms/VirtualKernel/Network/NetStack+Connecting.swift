@@ -27,8 +27,8 @@ extension NetStack {
   {
     guard socket.canConnect else {
       kernel.warn(
-        "reusing a socket after a refused non-blocking connect is not supported. Create a new socket for each attempt"
-      )
+        "reusing a socket after a refused non-blocking connect is not supported. Create a new socket for each attempt",
+        about: "reused-socket")
       throw .ECONNREFUSED
     }
     guard let node = table.node(at: address.host) else {

@@ -44,7 +44,8 @@ extension NetStack {
       let file = host.inspect(call.fd, forWriting: true, by: thread)
     else { return .passThrough }
     if call.io.has(MSG_OOB) {
-      kernel.warn("TCP urgent data (MSG_OOB) is not supported, so it was sent as ordinary data")
+      kernel.warn(
+        "TCP urgent data (MSG_OOB) is not supported, so it was sent as ordinary data", about: "urgent-data")
     }
     let mayBlock = !file.isNonBlocking && !call.io.has(MSG_DONTWAIT)
     var isFull = false

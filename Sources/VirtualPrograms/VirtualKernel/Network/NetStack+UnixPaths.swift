@@ -14,7 +14,9 @@ extension NetStack {
     else {
       return nil
     }
-    kernel.warn("the host's Unix socket \(path) was blocked, because a run has no access outside the cluster")
+    kernel.warn(
+      "the host's Unix socket \(path) was blocked, because a run has no access outside the cluster",
+      about: "unix-socket \(path)")
     return .fail(.ECONNREFUSED)
   }
 

@@ -69,12 +69,14 @@ package final class NetStack {
 
   private func rawSocket() -> Decision {
     guard hasNetworkNamespace else {
-      kernel.warn("a program was denied a raw socket, because its packets would leave the cluster")
+      kernel.warn(
+        "a program was denied a raw socket, because its packets would leave the cluster",
+        about: "raw-socket-denied")
       return .fail(.EPERM)
     }
     kernel.warn(
-      "a program opened a raw socket, whose packets reach neither other nodes nor anything outside the cluster"
-    )
+      "a program opened a raw socket, whose packets reach neither other nodes nor anything outside the cluster",
+      about: "raw-socket")
     return .passThrough
   }
 
@@ -134,13 +136,17 @@ package final class NetStack {
     else { return }
     externalAddresses.append(address)
     if externalAddresses.count > Self.maximumExternalAddresses {
-      kernel.warn("programs tried to reach more addresses outside the cluster, which are not listed")
+      kernel.warn(
+        "programs tried to reach more addresses outside the cluster, which are not listed",
+        about: "more-addresses")
     } else if address.host.isGroup {
       kernel.warn(
-        "packets to \(address) are delivered only inside the cluster, because a run has no external network access"
-      )
+        "packets to \(address) are delivered only inside the cluster, because a run has no external network access",
+        about: "group-address")
     } else {
-      kernel.warn("\(address) was blocked, because a run has no network access outside the cluster")
+      kernel.warn(
+        "\(address) was blocked, because a run has no network access outside the cluster",
+        about: "blocked-address")
     }
   }
 }
@@ -173,5 +179,5 @@ protocol NetStackKernel: AnyObject {
   func endBatch(_ call: Syscall, count: Int, _ deadline: Int, _ thread: VirtualThread) -> Decision
 
   func raiseSIGPIPE(in process: VirtualProcess)
-  func warn(_ text: String)
+  func warn(_ text: String, about subject: String)
 }

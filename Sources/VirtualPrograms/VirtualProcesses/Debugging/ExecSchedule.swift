@@ -50,7 +50,7 @@ struct ExecSchedule {
   private static func words(for ending: CommandRun.Ending) -> String {
     switch ending {
     case .exited(let code): "exited with code \(code)"
-    case .broken(let reason): "failed (\(reason))"
+    case .broken(let reason, _): "failed (\(reason))"
     default: "did not finish, because its node was down or was killed"
     }
   }

@@ -13,8 +13,10 @@ struct NodeEvent {
     case called(SyscallNumber)
     /// The bytes are a line for another node's host: what programs say to each other by sockets.
     case transmitted(to: Int, isLossy: Bool)
-    /// The text says what depends on more than the seed, or what is not supported.
-    case nondeterminism, warning
+    /// The text says what depends on more than the seed.
+    case nondeterminism
+    /// The bytes are a subject, followed by a text that says what is not supported.
+    case warning(subjectLength: Int)
     /// The text says why assertions or operations may have been lost.
     case lostLines
     /// The host's file system that holds the nodes' files is full.
@@ -35,6 +37,7 @@ struct NodeEvent {
     case ended(SideProgram.Purpose?)
     /// The inspection at a breakpoint is over. The text says why it has failed, if it has.
     case inspected(exitCode: Int32)
+    /// The amount of a crash is its exit code or its signal; 0 if that is unknown.
     case failed(Failure, amount: Int = 0, limit: Int = 0)
   }
 
@@ -51,6 +54,10 @@ struct NodeEvent {
   }
 
   init(_ kind: Kind, _ text: String) { self.init(kind, bytes: Array(text.utf8)) }
+
+  init(warning text: String, about subject: String) {
+    self.init(.warning(subjectLength: subject.utf8.count), subject + text)
+  }
 
   init(failure: RunFailure.Cause) {
     switch failure {
@@ -84,8 +91,8 @@ struct NodeEvent {
   /// How a program that crashed has ended; nil for other events.
   var termination: RunFailure.Termination? {
     switch kind {
-    case .failed(.crashed, _, _): .exit
-    case .failed(.signaled, _, _): .signal
+    case .failed(.crashed, let code, _) where code != 0: .exit(code: code)
+    case .failed(.signaled, let number, _): .signal(number)
     default: nil
     }
   }

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyHistory
 import EddyProcess
 import EddyRun
@@ -94,6 +95,11 @@ extension StopHandler {
 
 extension CommandRun.Ending {
   init(_ exit: ChildProcess.Exit?) {
-    self = if case .code(let code) = exit { .exited(code: Int(code)) } else { .broken("\(exit ?? .unknown)") }
+    let exit: ChildProcess.Exit = exit ?? .unknown
+    switch exit {
+    case .code(let code): self = .exited(code: Int(code))
+    case .signal(let signal): self = .broken("\(exit)", signal: Int(signal.rawValue))
+    case .unknown: self = .broken("\(exit)")
+    }
   }
 }

@@ -108,11 +108,11 @@ final class StopHandler: SyscallHandler {
     guard let delay = scheduler.charge(call.number, to: thread) else { return nil }
     if scheduler.slowdown > 1, !hasWarnedOfSlowdown {
       hasWarnedOfSlowdown = true
-      kernel.didWarn(
+      kernel.warn(
         """
         \(node.name) made system calls such as \(call.number) for 2 s without a pause. Eddy slowed it down, by up to \
         \(CPUBudget.maximumSlowdown) times, so that the run can finish
-        """)
+        """, about: "slowdown \(node.name)")
     }
     return scheduler.sleep(thread, .restart, for: delay)
   }

@@ -16,9 +16,9 @@ extension TracedNode {
     case .order(.kill): stop(losingPower: table.main != nil && setup.disks?.conditions.killsLosePower == true)
     case .order(.cutPower):
       if diskActivity.hasExposedConnections {
-        kernel.didWarn(
-          "\(name) lost power before it had written to a simulated disk, so only its connections were affected"
-        )
+        kernel.warn(
+          "\(name) lost power before it had written to a simulated disk, so only its connections were affected",
+          about: "unused-disk \(name)")
       }
       kernel.net.losePower()
       stop(losingPower: setup.disks?.conditions.keepsPower != true)

@@ -140,9 +140,13 @@ extension TracedNode: NodeLifecycle {
     case .ended where isReactionToDiskError(exit), .crashed where isReactionToDiskError(exit),
       .closed where isReactionToDiskError(exit):
       state = .exiting(.diskError)
-    case .crashed(let status) where exit?.isSignal == true:
+    case .crashed(let status):
       state = .failed
-      report(NodeEvent(.failed(.signaled), status))
+      switch exit {
+      case .code(let code)?: report(NodeEvent(.failed(.crashed, amount: Int(code)), status))
+      case .signal(let signal)?: report(NodeEvent(.failed(.signaled, amount: Int(signal.rawValue)), status))
+      case .unknown?, nil: report(NodeEvent(failure: cause))
+      }
     default:
       state = .failed
       report(NodeEvent(failure: cause))
@@ -153,7 +157,9 @@ extension TracedNode: NodeLifecycle {
 
   func mainProgramExited(_ exit: ChildProcess.Exit?) {
     if isTerminating, mayRun, exit?.isCrash != true {
-      if let warning = exit?.warningAfterSIGTERM(to: name) { kernel.didWarn(warning) }
+      if let exit, let warning = exit.warningAfterSIGTERM(to: name) {
+        kernel.warn(warning, about: "shutdown \(name) \(exit)")
+      }
       state = .exiting(.terminated)
       return
     }
@@ -201,11 +207,11 @@ extension TracedNode {
     // A service that exits with code 0 has finished.
     if setup.onExit == .report, exit == .code(0) { return false }
     if let error = disk?.lastError, !hasRecentDiskError {
-      kernel.didWarn(
+      kernel.warn(
         """
         \(name) exited \((now - error).short) after its last disk error. Only an exit \
         within \(Self.reactionTime.short) counts as a reaction to the error
-        """)
+        """, about: "late-exit \(name)")
     }
     return hasRecentDiskError && setup.services?.all[number].exitIsResult != true
   }
@@ -219,7 +225,7 @@ extension TracedNode {
     let owner = ProgramDisk.Owner(
       processes: { table.processes.map(\.id) },
       report: { report(NodeEvent(.disk, bytes: IPCMessage(DiskEvent(node: node, time: $0, $1)).bytes)) },
-      warn: { report(NodeEvent(.warning, $0)) })
+      warn: { report(NodeEvent(warning: $0, about: $1)) })
     let name = setup.hosts.names[node]
     let tree =
       setup.services.map {

@@ -107,7 +107,7 @@ final class TracedNode {
   private func configureKernel(seed: UInt64, _ namespaces: Namespaces?) {
     kernel.enqueue = { [unowned scheduler] in scheduler.enqueue($0) }
     kernel.didSignal = { [unowned wakeUps] in wakeUps.hasSignalled = true }
-    kernel.didWarn = { [report] in report(NodeEvent(.warning, $0)) }
+    kernel.didWarn = { [report] in report(NodeEvent(warning: $0, about: $1)) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
     kernel.hasDisk = disk != nil
     kernel.bootID = seed ^ 0xB007
@@ -121,8 +121,9 @@ final class TracedNode {
 
   private func reportMissingIsolation(_ namespaces: Namespaces?) {
     if output.eventFile == nil, setup.stdout == .mixed {
-      kernel.didWarn(
-        "sdk.jsonl is unavailable without namespaces, so Eddy reads only lines on standard output")
+      kernel.warn(
+        "sdk.jsonl is unavailable without namespaces, so Eddy reads only lines on standard output",
+        about: "no-sdk-file")
     }
     if namespaces == nil {
       kernel.didFindNondeterminism(

@@ -102,7 +102,7 @@ final class OutputCollector {
     for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
       let warning =
         "the assertions in $ANTITHESIS_OUTPUT_DIR/\(name) were ignored, because Eddy reads only sdk.jsonl in that directory"
-      report(NodeEvent(.warning, warning))
+      report(NodeEvent(warning: warning, about: "misplaced \(name)"))
     }
   }
 

@@ -153,8 +153,8 @@ extension IPCMessage {
   init(_ ending: CommandRun.Ending, output: [String]) {
     switch ending {
     case .exited(let code): put((EndingKind.exited, code))
-    case .broken(let words):
-      put((EndingKind.broken, 0))
+    case .broken(let words, let signal):
+      put((EndingKind.broken, signal ?? 0))
       put(bytes: Array(words.utf8))
     case .killed, .overdue, .unhealthy, .restarted, .crashLoop, .optional: put((EndingKind.killed, 0))
     }
@@ -166,7 +166,7 @@ extension IPCMessage {
     let ending: CommandRun.Ending =
       switch kind {
       case .exited: .exited(code: code)
-      case .broken: .broken(takeText())
+      case .broken: .broken(takeText(), signal: code == 0 ? nil : code)
       case .killed: .killed
       }
     return (ending, takeList { $0.takeText() })

@@ -33,7 +33,7 @@ extension TestRun {
   public var faultsThatNeverStarted: [String] {
     options.script.indices.compactMap { index in
       options.script[index].start >= options.timeLimit || scriptOutcome(index) == .noTarget
-        ? scriptGap(index) : nil
+        ? scriptGap(index)?.text : nil
     }
   }
 
@@ -42,18 +42,28 @@ extension TestRun {
     history.faults.count { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
   }
 
+  private struct Reason {
+    /// The same in all seeds that have this reason.
+    let cause: String
+    let text: String
+  }
+
   /// Why a fault of the history changed nothing; nil if it had an effect.
-  private func reasonForNoEffect(of interval: FaultInterval) -> String? {
+  private func reasonForNoEffect(of interval: FaultInterval) -> Reason? {
     let victims = interval.record.victims
     switch interval.fault.effect {
     case .links:
       if interval.record.isEffective { return nil }
       if options.nodes.count > 1 {
-        return "it did not separate any nodes. Use more nodes or --partitions one"
+        return Reason(
+          cause: "not-separated", text: "it did not separate any nodes. Use more nodes or --partitions one")
       }
-      return options.isSelfDriven ? Self.tooFewServices : "it requires at least two nodes. Raise --node-count"
+      return Reason(
+        cause: "too-few",
+        text: options.isSelfDriven
+          ? Self.tooFewServices : "it requires at least two nodes. Raise --node-count")
     case .messages(let fate):
-      guard options.canHit(interval.fault) else { return Self.tooFewServices }
+      guard options.canHit(interval.fault) else { return Reason(cause: "too-few", text: Self.tooFewServices) }
       let count =
         switch fate {
         case .lost: network.randomlyLostCount
@@ -61,29 +71,38 @@ extension TestRun {
         case .duplicated: network.duplicatedCount
         }
       return count > 0
-        ? nil : "it affected no messages, because little or no network traffic was sent while it was active"
+        ? nil
+        : Reason(
+          cause: "no-traffic",
+          text: "it affected no messages, because little or no network traffic was sent while it was active")
     case .nodes(.held, _):
-      return network.heldCount > 0 ? nil : "no message from another node arrived while it was active"
-    case .nodes where victims.isEmpty: return "it selected no node"
+      return network.heldCount > 0
+        ? nil : Reason(cause: "no-traffic", text: "no message from another node arrived while it was active")
+    case .nodes where victims.isEmpty: return Reason(cause: "no-target", text: "it selected no node")
     case .nodes:
       let ended = testRecord.endedServices.filter {
         $0.leavesServiceDown && $0.end - origin <= interval.start - .zero
       }
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
-      if running.isEmpty { return "\(victims.enumerated(limit: 4)) had already exited" }
+      if running.isEmpty {
+        return Reason(cause: "exited", text: "\(victims.enumerated(limit: 4)) had already exited")
+      }
       if interval.fault.has(.endsGracefully), running.allSatisfy({ wasKilled($0, before: interval) }) {
-        return "another fault had already killed \(running.enumerated(limit: 4))"
+        return Reason(
+          cause: "killed", text: "another fault had already killed \(running.enumerated(limit: 4))")
       }
       guard let storage = interval.fault.storage, haveUnusedDisks(running, at: interval.start) else {
         return nil
       }
       let times = running.flatMap { lossesWithConnections[$0] ?? [] }
       if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
-      return
-        """
-        it affected no files, because \(running.enumerated(limit: 4)) had written nothing to \
-        \(storage). \(diskAdvice)
-        """
+      return Reason(
+        cause: "no-files",
+        text:
+          """
+          it affected no files, because \(running.enumerated(limit: 4)) had written nothing to \
+          \(storage). \(diskAdvice)
+          """)
     }
   }
 
@@ -120,23 +139,31 @@ extension TestRun {
     nemesis?.scriptOutcomes[index] ?? .notStarted
   }
 
-  private func scriptGap(_ index: Int) -> String? {
+  private func scriptGap(_ index: Int) -> Reason? {
     let fault = "the fault \"\(options.script[index])\""
     switch scriptOutcome(index) {
     case .skipped: return nil
     case .started(let position):
       let faults = history.faults
       return (faults.indices.contains(position) ? reasonForNoEffect(of: faults[position]) : nil).map {
-        "\(fault) had no effect: \($0)."
+        Reason(cause: $0.cause, text: "\(fault) had no effect: \($0.text).")
       }
     case .noTarget:
-      return "\(fault) had no effect: no leader was known at that time, or a conflicting fault was active."
+      return Reason(
+        cause: "no-target",
+        text: "\(fault) had no effect: no leader was known at that time, or a conflicting fault was active.")
     case .notStarted where options.script[index].start >= options.timeLimit:
-      return
-        "\(fault) never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s. Raise --time-limit."
+      return Reason(
+        cause: "time-limit",
+        text:
+          "\(fault) never started: operations ended after \((options.timeLimit.milliseconds / 1000).shortest) s. Raise --time-limit."
+      )
     case .notStarted:
-      return
-        "\(fault) never started: the test had already ended or stopped all faults. Give --fault an earlier time."
+      return Reason(
+        cause: "not-started",
+        text:
+          "\(fault) never started: the test had already ended or stopped all faults. Give --fault an earlier time."
+      )
     }
   }
 
@@ -150,7 +177,7 @@ extension TestRun {
       }
       return Evidence.Item(
         option: "fault", value: "\(options.script[index])", count: gap == nil ? 1 : 0, need: need,
-        ifNever: gap)
+        ifNever: gap?.text, cause: gap?.cause)
     }
   }
 
@@ -160,22 +187,28 @@ extension TestRun {
     return (nemesis?.eventFaults ?? EventFaults(options)).rules.filter { !$0.isThinned }.map { rule in
       let reasons = rule.positions.filter(faults.indices.contains).map { reasonForNoEffect(of: faults[$0]) }
       let event = rule.trigger.event.rawValue
-      let reason =
+      let reason: Reason =
         if let reason = reasons.first.flatMap(\.self) {
           reason
         } else if !hasRaftStates {
-          "no node logged a Raft state line, such as role=leader term=1"
+          Reason(cause: "no-states", text: "no node logged a Raft state line, such as role=leader term=1")
         } else if rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
-          "no node logged a \(event) event. The built-in nodes log commits and snapshots only with --raft or --election-timeout"
+          Reason(
+            cause: "not-logged",
+            text:
+              "no node logged a \(event) event. The built-in nodes log commits and snapshots only with --raft or --election-timeout"
+          )
         } else if rule.eventCount == 0 {
-          "no \(event) event occurred before the time limit"
+          Reason(cause: "no-event", text: "no \(event) event occurred before the time limit")
         } else {
-          "it did not start after any of the run's \(rule.eventCount.counted("\(event) event"))"
+          Reason(
+            cause: "not-started",
+            text: "it did not start after any of the run's \(rule.eventCount.counted("\(event) event"))")
         }
       return Evidence.Item(
         option: "fault", value: "\(rule.fault)", count: reasons.count { $0 == nil }, need: .run,
-        ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason).",
-        cause: reasons.isEmpty && rule.eventCount > 0 ? "not-started" : nil)
+        ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason.text).",
+        cause: reason.cause)
     }
   }
 
@@ -191,7 +224,8 @@ extension TestRun {
       if isThinned {
         return Evidence.Item(
           option: "nemesis", value: kind.rawValue, count: count, need: .optional,
-          ifNever: "\(name) had no effect, because --faults or --without-faults removed all of its faults.")
+          ifNever: "\(name) had no effect, because --faults or --without-faults removed all of its faults.",
+          cause: "removed")
       }
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
       let isAsInMaelstrom = workloadDriver != nil && kind == .partition && !reasons.isEmpty
@@ -199,7 +233,8 @@ extension TestRun {
       return Evidence.Item(
         option: "nemesis", value: kind.rawValue, count: count,
         need: isAsInMaelstrom ? .sweep : reasons.isEmpty ? .run : need(of: kind),
-        ifNever: "\(name) had no effect: \(reason ?? reasonForNoStart(of: kind)).")
+        ifNever: "\(name) had no effect: \(reason?.text ?? reasonForNoStart(of: kind)).",
+        cause: reason?.cause ?? (options.canHit(kind) ? "not-started" : "exempt"))
     }
   }
 
@@ -231,7 +266,7 @@ extension TestRun {
       option: "stale-seq-kv", count: context.serviceNetwork.hasForgottenView ? 1 : 0,
       need: kills ? .sweep : .run,
       ifNever: "--stale-seq-kv had no effect, because no node was restarted after it had used seq-kv."
-        + (kills ? "" : " Add --nemesis kill."))
+        + (kills ? "" : " Add --nemesis kill."), cause: kills ? nil : "no-kills")
   }
 
   // MARK: Disk faults
@@ -268,7 +303,7 @@ extension TestRun {
         Evidence.Item(
           option: "disk-faults", value: name, count: causes[name] == nil ? losses : counts[name, default: 0],
           need: hasPrograms && name != "slow" ? .run : .sweep,
-          ifNever: "--disk-faults \(name) had no effect: \(cause)."))
+          ifNever: "--disk-faults \(name) had no effect: \(cause).", cause: isUnused ? "no-files" : nil))
     }
   }
 }

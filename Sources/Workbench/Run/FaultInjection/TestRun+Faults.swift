@@ -1,3 +1,4 @@
+import EddyCheckers
 import EddyHistory
 import EddyNetwork
 package import EddyTiming
@@ -67,7 +68,7 @@ extension TestRun {
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       resumeReading(node)
       driver.nodeRestarted(node, self)
-    default: break
+    case .kill, .wipe, .pause, .resume: break
     }
   }
 
@@ -128,10 +129,13 @@ extension TestRun {
   public var startedFaultCount: Int { nemesis?.startedCount ?? 0 }
 
   /// The periods in which a simulated disk was full, on the clock of the history.
-  var fullDiskPeriods: [Range<Instant>] {
-    disks.events.compactMap { event in
+  var fullDiskPeriods: [FullDisk] {
+    let needsMajority = ProgressRule(options).needsMajority
+    return disks.events.compactMap { event -> FullDisk? in
       guard case .full(let end) = event.kind else { return nil }
-      return (.zero + (event.time - origin))..<(.zero + (max(end, event.time) - origin))
+      let first: Instant = .zero + (event.time - origin)
+      let last: Instant = .zero + (max(end, event.time) - origin)
+      return FullDisk(first..<last, excusing: needsMajority ? nil : options.nodes[event.node])
     }
   }
 

@@ -73,7 +73,8 @@ extension ServiceDriver {
         instead. Eddy runs it repeatedly.
         """
       run.evidence.add(
-        Evidence.Item(.command, title, count: 0, need: hasReported ? .optional : .sweep, gap: warning))
+        Evidence.Item(
+          .command, title, count: 0, need: hasReported ? .optional : .sweep, gap: warning, cause: "endless"))
     }
     kill(commands)
   }
@@ -116,7 +117,8 @@ extension ServiceDriver {
     if schedule.hasDrivers, !run.testRecord.commands.contains(where: \.isDriver) {
       let skipped = schedule.last.map { ", so \($0.name) did not run" } ?? ""
       let gap = "no driver command started\(skipped). Raise --time-limit, --rate or --operations."
-      run.evidence.add(Evidence.Item(.command, Evidence.anyDriver, count: 0, need: .run, gap: gap))
+      run.evidence.add(
+        Evidence.Item(.command, Evidence.anyDriver, count: 0, need: .run, gap: gap, cause: "not-started"))
       return nil
     }
     let last = lastCommand
@@ -128,7 +130,9 @@ extension ServiceDriver {
           ? " Make the killed command exit, or use an eventually_ command." : " " + Evidence.exemption)
       let gap = "\(title(of: planned)) did not run, because \(killed.name) was killed.\(advice)"
       run.evidence.add(
-        Evidence.Item(.command, title(of: planned), count: 0, need: last == nil ? .run : .sweep, gap: gap))
+        Evidence.Item(
+          .command, title(of: planned), count: 0, need: last == nil ? .run : .sweep, gap: gap,
+          cause: "skipped \(killed.name) \(last?.name ?? "") \(hasHung)"))
     }
     if let last, last.kind == .eventually, !schedule.hasDrivers {
       run.evidence.warnings.append(
@@ -146,7 +150,9 @@ extension ServiceDriver {
     if starts[command.service] == nil {
       let gap =
         "\(title(of: command)) did not run, because its service had exited. Keep the service running with \"command: [sleep, infinity]\"."
-      run.evidence.add(Evidence.Item(.command, title(of: command), count: 0, need: .everyRun, gap: gap))
+      run.evidence.add(
+        Evidence.Item(
+          .command, title(of: command), count: 0, need: .everyRun, gap: gap, cause: "service-exited"))
     }
     start(command)
     return enter(.last, for: patience)

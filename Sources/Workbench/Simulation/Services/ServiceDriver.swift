@@ -216,7 +216,7 @@ extension CommandRun.Ending {
     switch self {
     case .exited(let code), .restarted(let code), .crashLoop(let code, _), .optional(let code):
       "exited with code \(code)"
-    case .broken(let words): "failed (\(words))"
+    case .broken(let words, _): "failed (\(words))"
     case .killed, .overdue, .unhealthy: "was killed"
     }
   }

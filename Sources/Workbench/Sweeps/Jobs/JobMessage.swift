@@ -40,6 +40,7 @@ package enum JobMessage {
       if !finding.command.isEmpty { writer.field("command", finding.command) }
       if case .anomalies(let names)? = finding.symptom { writer.field("anomalies", names.sorted()) }
       if case .failure(let kind)? = finding.symptom { writer.field("failure", kind) }
+      if let cause = finding.cause { writer.field("cause", cause) }
     case .checks(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
       if run.planSeed != run.seed { writer.field("plan") { $0.encoded("\(run.planSeed)") } }
@@ -83,6 +84,7 @@ package enum JobMessage {
       var finding = SweepFinding(seed: seed, kind: kind, text: text, command: command)
       if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
       if let failure = fields.text("failure") { finding.symptom = .failure(kind: failure) }
+      finding.cause = fields.text("cause")
       self = .finding(finding)
     case .checks:
       guard let seed = fields.number("seed"), case .array(let rows)? = fields.value("checks") else {

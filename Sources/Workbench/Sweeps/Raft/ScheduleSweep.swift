@@ -152,8 +152,7 @@ package final class ScheduleSweep {
     let gaps = tally.evidence.gaps(isWhole: true, needsCatalog: false)
     guard let finding = lastingGap ?? (gaps.isEmpty ? problem?.finding : nil) else { return gaps }
     let reason = String(finding.text.prefix { !$0.isNewline })
-    // A checker gives its reason only as text.
-    let cause = causes[finding.seed] ?? reason.withoutQuantities
+    let cause = causes[finding.seed] ?? finding.cause ?? reason
     return [.warning(.missingEvidence, "in seed \(finding.seed), \(reason)", about: cause)]
   }
 

@@ -1,0 +1,39 @@
+import EddyHistory
+import EddyReport
+import EddyTiming
+import Testing
+
+@testable import EddyStore
+
+struct AbortCauseTests {
+  private let nodes = ["n0", "n1"]
+  private let reason = "node n0 crashed: killed by signal 11 (SIGSEGV)"
+
+  @Test func theFailurePointDoesNotDependOnWording() {
+    let cause = AbortCause(node: "n1", code: 3, signal: nil)
+    var recording = Recording(nodes: nodes, concurrency: 1, history: History(), messages: [])
+    recording.abortTime = Instant.zero
+    recording.abortReason = reason
+    recording.abortCause = AbortCause.stored(cause.json, reason: reason, nodes: nodes)
+    let point = recording.failurePoint(operations: [])
+    #expect(point?.node == 1)
+    #expect(point?.kind == FailurePoint.Kind.exit(code: 3, signal: nil))
+  }
+
+  @Test func anOldRunHasItsCauseInItsReason() {
+    let cause = AbortCause.stored(nil, reason: reason, nodes: nodes)
+    #expect(cause == AbortCause(node: "n0", code: nil, signal: 11))
+    #expect(OldExitText("node n0 crashed: exit status 139").code == 139)
+  }
+
+  @Test func aSignalDoesNotChangeTheDigest() {
+    enum Earlier {
+      case broken(String)
+      case other
+    }
+    let words = "it's \"killed\"\n"
+    #expect(
+      CommandRun.Ending.broken(words, signal: 11).digestText == String(describing: Earlier.broken(words)))
+    #expect(CommandRun.Ending.exited(code: 3).digestText == "exited(code: 3)")
+  }
+}
