@@ -34,7 +34,7 @@ import Testing
   }
 
   /// Requests of alternating types time out for six seconds, before the demand.
-  private func outage(fullDisks: [Range<Instant>]) -> CheckResult? {
+  private func outage(fullDisks: [FullDisk]) -> CheckResult? {
     let functions = ["read", "write", "cas"]
     var history = History(
       (0..<6).map {
@@ -49,7 +49,29 @@ import Testing
 
   @Test func `an outage counts across request types, unless a disk is full`() {
     #expect(outage(fullDisks: [])?.names == ["unresponsive"])
-    #expect(outage(fullDisks: [.zero ..< .zero + .seconds(6)])?.validity == .valid)
+    let times = Instant.zero..<Instant(nanoseconds: 6_000_000_000)
+    #expect(outage(fullDisks: [FullDisk(times, excusing: nil)])?.validity == .valid)
+    #expect(outage(fullDisks: [FullDisk(times, excusing: "n0")])?.validity == .valid)
+    #expect(outage(fullDisks: [FullDisk(times, excusing: "n1")])?.names == ["unresponsive"])
+  }
+
+  /// Requests fail at the given milliseconds. The first probe fails too, at 7 s, and the second succeeds.
+  private func validity(failingAt starts: [Int]) -> Validity? {
+    var history = History(starts.map { timeOut($0...($0 + 100), on: "n0") })
+    history.append(
+      LivenessChecker.demand(["generate"], of: ["n0"], within: .seconds(4), at: .zero + .seconds(7)))
+    let probes = [timeOut(7000...7100, on: "n0"), op("generate", 7200...7300, on: "n0")]
+    for entry in History(probes).operations { history.append(entry) }
+    return LivenessChecker().check(history)?.validity
+  }
+
+  @Test func `an outage spans gaps between requests up to the bound`() {
+    #expect(validity(failingAt: [0, 3000, 6000]) == .invalid)
+    #expect(validity(failingAt: [0, 1000, 6000]) == .valid)
+  }
+
+  @Test func `an outage ends with the load`() {
+    #expect(validity(failingAt: [2500, 4000, 5500]) == .valid)
   }
 
   @Test func aNodeWhoseAttemptsTimeOutIsNamed() throws {

@@ -20,15 +20,14 @@ public struct LivenessChecker {
   /// - Parameter fullDisks: The periods so far in which a disk was full, which excuse outages.
   package static func demand(
     _ functions: some Sequence<String>, of nodes: [String], within bound: Duration, at time: Instant,
-    fullDisks: [Range<Instant>] = []
+    fullDisks: [FullDisk] = []
   ) -> Operation {
     var value: JSONObject = [
       "bound": JSONValue(bound.milliseconds / 1000), "nodes": .array(nodes.map { .string($0) }),
       "functions": .array(functions.map { .string($0) }),
     ]
     if !fullDisks.isEmpty {
-      value["full-disks"] = .array(
-        fullDisks.map { [JSONValue($0.lowerBound.nanoseconds), JSONValue($0.upperBound.nanoseconds)] })
+      value["full-disks"] = .array(fullDisks.map(\.json))
     }
     return Operation(
       time: time, process: .nemesis, kind: .info, function: function,
@@ -39,10 +38,11 @@ public struct LivenessChecker {
   ///
   /// - Complexity: O(n) in the operations.
   public func check(_ history: History) -> CheckResult? {
-    guard let recovery = checkRecovery(history), let demand = demands(in: history).last else { return nil }
+    guard let recovery = checkRecovery(history), let demand = demands(in: history).first else { return nil }
     guard recovery.validity == .valid else { return recovery }
     let outages = Outage.all(
-      in: history, longerThan: demand.bound, functions: Set(demand.questions.map(\.function)),
+      in: history, before: demand.index, longerThan: demand.bound,
+      functions: Set(demand.questions.map(\.function)),
       fullDisks: demand.fullDisks)
     guard !outages.isEmpty else { return recovery }
     return CheckResult(
@@ -120,7 +120,7 @@ private struct Demand {
   var questions: [Question]
   /// Whether all faults had ended.
   var isHealed: Bool
-  var fullDisks: [Range<Instant>] = []
+  var fullDisks: [FullDisk] = []
 
   /// The demanded period in words.
   var period: String {
@@ -146,12 +146,7 @@ private struct Demand {
       }
     }
     guard case .array(let periods)? = value["full-disks"] else { return }
-    for case .array(let ends) in periods {
-      guard case .integer(let start)? = ends.first, case .integer(let end)? = ends.last, start <= end else {
-        continue
-      }
-      fullDisks.append(Instant(nanoseconds: Int(start))..<Instant(nanoseconds: Int(end)))
-    }
+    fullDisks = periods.compactMap { FullDisk(json: $0) }
   }
 }
 

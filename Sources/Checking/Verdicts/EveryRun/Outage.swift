@@ -22,17 +22,21 @@ struct Outage {
   private var latest: Operation
 
   /// The outages that lasted longer than `bound`, in the order of their starts. O(operations · log faults).
+  ///
+  /// - Parameter end: The index of an entry between the load and the probes, which have their own bound.
   static func all(
-    in history: History, longerThan bound: Duration, functions: Set<String>, fullDisks: [Range<Instant>]
+    in history: History, before end: Int, longerThan bound: Duration, functions: Set<String>,
+    fullDisks: [FullDisk]
   ) -> [Outage] {
     var periods = StablePeriods(history, fullDisks: fullDisks)
-    let ofOneType = find(history, bound, functions, &periods, byType: true)
+    let ofOneType = find(history, end, bound, functions, &periods, byType: true)
     // Clients that wait for timeouts send few requests of each type.
-    return ofOneType.isEmpty ? find(history, bound, functions, &periods, byType: false) : ofOneType
+    return ofOneType.isEmpty ? find(history, end, bound, functions, &periods, byType: false) : ofOneType
   }
 
   private static func find(
-    _ history: History, _ bound: Duration, _ functions: Set<String>, _ periods: inout StablePeriods,
+    _ history: History, _ end: Int, _ bound: Duration, _ functions: Set<String>,
+    _ periods: inout StablePeriods,
     byType: Bool
   ) -> [Outage] {
     let answers = LegalAnswers(history)
@@ -40,6 +44,7 @@ struct Outage {
     var open: [Subject: Int] = [:]
     var lastAnswers: [Subject: Instant] = [:]
     for completion in history.clientEntries where completion.kind != .invoke && !completion.isFinal {
+      guard completion.index < end else { break }
       guard let node = completion.node, functions.contains(completion.function) else { continue }
       let subject = Subject(
         node: node, function: byType ? completion.function : nil,
@@ -54,8 +59,7 @@ struct Outage {
         sent >= lastAnswers[subject] ?? sent
       else { continue }
       // Nothing is known about a long time without requests.
-      let index =
-        open[subject].flatMap { sent - outages[$0].latest.time < bound / 2 ? $0 : nil } ?? outages.count
+      let index = open[subject].flatMap { sent - outages[$0].latest.time < bound ? $0 : nil } ?? outages.count
       if index == outages.count {
         outages.append(Outage(subject: subject, requests: sent...sent, latest: completion))
       }
@@ -97,11 +101,11 @@ struct Outage {
 /// The periods of a history in which no fault starts or ends that can keep a node from answering.
 private struct StablePeriods {
   private let faults: [(record: FaultRecord, times: Range<Instant>)]
-  private let fullDisks: [Range<Instant>]
+  private let fullDisks: [FullDisk]
   private let lasting: LastingFaults?
   private var changes: [String: [Instant]] = [:]
 
-  init(_ history: History, fullDisks: [Range<Instant>]) {
+  init(_ history: History, fullDisks: [FullDisk]) {
     faults = history.faults.map {
       ($0.record, $0.start..<max($0.start, $0.end ?? Instant(nanoseconds: .max)))
     }
@@ -111,7 +115,8 @@ private struct StablePeriods {
 
   mutating func index(of time: Instant, for node: String) -> Int {
     if changes[node] == nil {
-      let periods = faults.filter { concerns($0.record, node) }.map(\.times) + fullDisks
+      let full = fullDisks.filter { $0.excuses(node) }.map(\.times)
+      let periods = faults.filter { concerns($0.record, node) }.map(\.times) + full
       changes[node] = periods.flatMap { [$0.lowerBound, $0.upperBound] }.sorted()
     }
     return changes[node, default: []].partitioningIndex { $0 > time }
@@ -124,7 +129,7 @@ private struct StablePeriods {
 
   /// Whether a node must answer. Without `--no-heal`, no node must while any fault is active.
   func allowsProgress(of node: String, at time: Instant) -> Bool {
-    if fullDisks.contains(where: { $0.contains(time) }) { return false }
+    if fullDisks.contains(where: { $0.excuses(node) && $0.times.contains(time) }) { return false }
     let active = faults.filter { $0.times.contains(time) }.map(\.record)
     guard !active.isEmpty else { return true }
     guard let lasting, active.allSatisfy(\.fault.canLast) else { return false }
