@@ -54,6 +54,12 @@ final class ScriptedNode {
     collect()
   }
 
+  /// Stops it, as SIGTERM does.
+  func stop() {
+    node.stop(at: now)
+    collect()
+  }
+
   /// Lets time pass in which it does nothing, as in a process that is frozen.
   func stall(for duration: Duration) { now = now + duration }
 

@@ -8,6 +8,8 @@ extension Kafka {
   private static func offsetsKey(of index: Int, part: Int) -> String { "kafka/offsets/\(index)/\(part)" }
 
   public func stop(on node: Node) {
+    // Its keys may hold offsets that it has not read yet. It has acknowledged nothing, and peers keep what they forward.
+    guard isReady else { return }
     let peer = isOwner(node) ? (node.index + 1) % node.cluster.count : owner.index
     for (part, commits) in backlog.commitPortions(of: segmentRoom).enumerated() {
       let segment = KafkaSegment(slot: part, writer: node.index, batches: [], commits: commits)

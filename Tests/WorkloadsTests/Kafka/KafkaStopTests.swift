@@ -1,5 +1,6 @@
 import EddyNode
 import EddySimulation
+import EddyWorkloads
 import Testing
 
 @Suite struct KafkaStopTests {
@@ -17,6 +18,14 @@ import Testing
       try cluster.request("n1", "list_committed_offsets", ["keys": ["0", "1", "2"]])["offsets"] == [
         "0": 0, "1": 0, "2": 0,
       ])
+  }
+
+  @Test func `a stop during recovery does not overwrite the offsets of the previous stop`() {
+    let node = ScriptedNode(Kafka(), place: 1)
+    node.receive("append", ["batch": [0, 1, 0], "commits": ["b": 0]], from: "n0")
+    #expect(node.take("error") == nil)
+    node.stop()
+    #expect(node.take("write") == nil)
   }
 
   @Test(arguments: [(1, 0), (3, 0), (3, 1)], [true, false])
