@@ -75,7 +75,7 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
       raft?.noteDurable(durableCount, at: node.now)
       proceed(on: node)
     }
-    if case .new = start { endOfStartup = node.now + options.patience * 2 }
+    if case .new = start { endOfStartup = node.now + options.patience * 3 }
     raftOptions.readmitsLearners = disk != nil
     raft = Raft(
       id: node.index, count: node.cluster.count, options: raftOptions,
@@ -224,7 +224,7 @@ extension ConsensusHost {
   private func giveUp(on node: Node) {
     let isHeard = raft?.hearsLeader(at: node.now) ?? false
     for token in waiting.takeImpatient(at: node.now) {
-      if isHeard || raft?.commit == 0 && node.now <= endOfStartup {
+      if isHeard || raft?.commit == 0 && node.now < endOfStartup {
         waiting.postpone(token, to: node.now + options.patience)
         continue
       }

@@ -35,6 +35,18 @@ import Testing
     }
   }
 
+  /// Times are in milliseconds since the start, and the patience is 900.
+  @Test(arguments: [(0, 2700), (50, 2750), (3000, 3900)])
+  func `a new node waits three times its patience for the first leader`(sent: Int, rejected: Int) throws {
+    let node = ScriptedNode(LinKV(), of: 3)
+    node.advance(by: .milliseconds(sent))
+    node.receive("write", ["key": 1, "value": 1])
+    node.advance(by: .milliseconds(rejected - sent - 10))
+    #expect(node.take("error") == nil)
+    node.advance(by: .milliseconds(20))
+    #expect(try node.take("error")?.integer("code") == 11)
+  }
+
   @Test func errorsAreThoseOfMaelstrom() throws {
     let cluster = cluster(3)
     for node in cluster.nodes {
