@@ -26,6 +26,16 @@ import Testing
     }
   }
 
+  @Test func `some swarms wipe a node while the others are stale or paused`() throws {
+    let isDrawn = try (1...100 as ClosedRange<UInt64>).contains { seed in
+      var plan = try SimulationPlan.promised("lin-kv", seed: seed)
+      plan.drawRestarts(survivesKills: true, survivesWipes: true, isLivenessGiven: false)
+      let faults: [Fault] = plan.options.script.map(\.fault)
+      return faults == [.kill, .pause, .wipe]
+    }
+    #expect(isDrawn)
+  }
+
   /// A node without a disk that was killed, and then heard no leader, set a timer without end for what it had to tell it.
   /// With messages of up to 0.6 s, seed 8064 answers after more than 10 s.
   @Test(arguments: [1384, 2139, 8064, 8645] as [UInt64]) func aSeedThatHasFailedOncePasses(seed: UInt64)

@@ -16,6 +16,7 @@ extension SimulationPlan {
     if random.chance(0.4), survivesKills { options.faults.append(.stop) }
     // A lasting fault beside a wipe could leave no majority.
     guard random.chance(0.4), survivesWipes, !(needsMajority && options.keepsFaults) else { return }
+    if needsMajority, options.nodes.count >= 3, random.chance(0.4) { return wipeBesideStaleNodes() }
     if random.chance(0.6) || isLivenessGiven || options.nodes.count < 3 {
       return hitMinority(with: .wipe, &random)
     }
@@ -30,6 +31,23 @@ extension SimulationPlan {
       let length = Duration.milliseconds(1 + random.below(3_000))
       options.script.append(ScriptedFault(fault, of: [node], from: start, to: start + length))
     }
+  }
+
+  /// Replaces the faults with a wipe after which only paused nodes have the latest writes. If the wiped node votes, the
+  /// others elect a leader without them. Random faults rarely coincide like this.
+  private mutating func wipeBesideStaleNodes() {
+    options.faults.removeAll { $0 != .duplicate }
+    conditions.disks?.syncsFail = false
+    let nodes = options.nodes
+    let middle = nodes.count / 2
+    let tenth = Duration.milliseconds(options.timeLimit.nanoseconds / 10_000_000)
+    let wipe: Duration = tenth * 5
+    let restart: Duration = wipe + .milliseconds(1)
+    options.script = [
+      ScriptedFault(.kill, of: Array(nodes[(middle + 1)...]), from: tenth, to: restart),
+      ScriptedFault(.pause, of: Array(nodes[..<middle]), from: wipe, to: restart + tenth * 4),
+      ScriptedFault(.wipe, of: [nodes[middle]], from: wipe, to: restart),
+    ]
   }
 
   /// Replaces the faults with a rolling restart, which even nodes without disks survive.
