@@ -15,6 +15,16 @@ import Testing
     #expect(node.take("which_workload")?.destination == "n0")
   }
 
+  @Test(arguments: [true, false]) func `the guess of a peer confirms nothing`(hasGuessed: Bool) {
+    let node = ScriptedNode(DetectedWorkload(), place: 1, of: 3)
+    if hasGuessed { node.receive("read") }
+    node.advance(by: .milliseconds(600))
+    ScriptedPeer("n2", route: [0, 1, 0]).say(["workload": "pn-counter"], to: node)
+    while node.take("which_workload") != nil {}
+    ScriptedPeer("n0", route: [0, 0, 1]).say(["reply": true, "entries": [[0, 1, 0, 7]]], to: node)
+    #expect(node.take("which_workload")?.destination == "n0")
+  }
+
   @Test func `a node asks other peers when the first ones are silent`() {
     let node = ScriptedNode(DetectedWorkload(), place: 0, of: 8)
     var asked: Set<String> = []

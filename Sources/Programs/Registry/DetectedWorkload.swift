@@ -11,6 +11,8 @@ package final class DetectedWorkload: Handler {
 
   /// Whether only a plain `read` speaks for the chosen workload.
   private var isGuess = false
+  /// The peers whose gossip has named the counter. They may have guessed too.
+  private var counterPeers: Set<String> = []
   /// The number of questions so far. Each goes to the next peer, because the first ones may be down.
   private var questionCount = 0
 
@@ -28,6 +30,7 @@ package final class DetectedWorkload: Handler {
     }
     if chosen == nil, let name = Self.workload(of: message) {
       guard !Self.ambiguous.contains(name) else { return giveUp(message, belongsTo: name, on: node) }
+      isGuess = name == Self.counter && message.type == "gossip"
       choose(name, on: node)
     }
     guard let (name, handler) = chosen else { return try hold(message, on: node) }
@@ -35,11 +38,19 @@ package final class DetectedWorkload: Handler {
     if let named, Self.lookalikes[name]?.contains(named) == true {
       return giveUp(message, belongsTo: named, on: node)
     }
-    if named == name { isGuess = false }
     if message.type == "gossip" {
       // A node of another workload would acknowledge entries without keeping them.
-      if isGuess { return verifyGuess(with: message.source, on: node) }
+      if isGuess {
+        if named == name { counterPeers.insert(message.source) }
+        guard counterPeers.contains(message.source) else {
+          return verifyGuess(with: message.source, on: node)
+        }
+        // A counter has entries only after an `add`.
+        if message.contains("entries") { isGuess = false }
+      }
       if name != Self.counter, named == Self.counter { return }
+    } else if named == name {
+      isGuess = false
     }
     try handler.receive(message, on: node)
   }
