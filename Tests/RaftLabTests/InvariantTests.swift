@@ -11,11 +11,11 @@ import Testing
   @Test(arguments: [
     (
       "n1 restarts\nn1 role=follower term=0", RaftRule.termWentBack,
-      "n1 went back from term 1 to term 0 at 0.090 s, after a restart."
+      "n1 forgot its term in a restart, and went back from term 1 to term 0 at 0.090 s."
     ),
     (
       "n1 restarts\nn1 role=follower term=1 vote=n2", .twoVotes,
-      "for n0 at 0.020 s, and after a restart for n2"
+      "n1 forgot its vote in a restart, and voted twice in term 1: for n0 at 0.020 s, and for n2"
     ),
     (
       "100 n2 role=candidate term=2 vote=n2\n100 n2 role=follower vote=n1", .twoVotes,
@@ -27,8 +27,11 @@ import Testing
     ("n1 log=3:1,4:2\nn2 log=2:1,4:2", .logsDoNotMatch, "entries of term 2 start at index 3"),
     ("n2 log=9:1,5:2", .logsDoNotMatch, "entries of term 1 start at index 6"),
     ("n0 log=5:1\nn0 log=4:1", .leaderRewroteLog, "n0 removed entry 5"),
-    ("n0 log=4:1 commit=4", .committedWithoutMajority, "when only n0 had the entry"),
-    ("n1 log=1:1", .committedWithoutMajority, "n1 removed entries 2 to 3 of term 1"),
+    ("n0 log=4:1 commit=4", .committedWithoutMajority, "when only n0 had logged the entry"),
+    (
+      "n1 log=1:1", .committedWithoutMajority,
+      "without a conflict with the leader's log: it removed entries 2 to 3 of term 1"
+    ),
     (
       "n1 restarts\nn1 role=follower term=1 log=2:1", .committedWithoutMajority,
       "n1 restarted without entry 3"
@@ -37,9 +40,16 @@ import Testing
       "n0 log=4:1\nn1 term=2 vote=n0\nn0 role=leader term=2\nn1 log=4:1\nn0 commit=4", .oldTermCommitted,
       "entry 4 of the earlier term 1"
     ),
-    ("n2 log=2:1,3:2 commit=3", .appliedDiffers, "n2 committed entry 3 of term 2"),
+    ("n2 log=2:1,3:2 commit=3", .appliedDiffers, "match the leader's log: it committed entry 3 of term 2"),
     ("n1 snapshot=3:2 log=", .appliedDiffers, "the committed entry 3 has term 1"),
     ("n0 applied=3 state=a\nn1 applied=3 state=b", .appliedDiffers, "n1 had `state=b`"),
+    (
+      "n0 applied=3 state=a\nn1 restarts\nn1 role=follower term=1 snapshot=3:1 log= applied=3 state=b",
+      .appliedDiffers, "n1 had a different state machine after it restarted"
+    ),
+    (
+      "n2 term=2 vote=n1\nn1 role=leader term=3 vote=n1", .leaderWithoutVotes, "n2 was for the earlier term 2"
+    ),
     ("n2 snapshot=3:1\nn2 snapshot=2:1", .snapshotWentBack, "older snapshot of entry 2"),
   ])
   func theFirstSentenceNamesTheBug(script: String, rule: RaftRule, words: String) throws {
@@ -53,9 +63,8 @@ import Testing
     #expect(
       TraceScript(script.replacing("log=", with: field)).results().consoleText.hasPrefix(
         """
-        FAILED  leader-lacks-committed: n2 became the leader of term 2 at 0.100 s without entries 2 to 3 of term 1, which n0 had committed.
-          n2 had log=1:1.
-          n1 voted for n2, although n1 had log=3:1.
+        FAILED  leader-lacks-committed: n1 voted for n2, whose log was less up to date than its own (last entry 1:1 against 3:1).
+          n2 became the leader of term 2 at 0.100 s without entries 2 to 3 of term 1, which n0 had committed.
           Does a voter compare the candidate's log with its own, the last term first?
           See section 5.4.1 of the Raft paper.
           | index  1   2-3

@@ -158,8 +158,10 @@ import Testing
   }
 
   @Test func aTraceSurvivesItsFile() {
-    let trace = TraceScript(TraceScript.election + "n0 snapshot=2:1 log=4:1 applied=2 state=a\nn1 restarts")
-      .trace
+    let trace = TraceScript(
+      TraceScript.election + "n0 snapshot=2:1 log=4:1 applied=2 state=a\n50 n0 sends\nn0 sends\nn1 restarts"
+    )
+    .trace
     let changes = trace.changes.compactMap {
       RaftTrace.Change($0.json(nodes: trace.nodes), nodes: trace.nodes)
     }

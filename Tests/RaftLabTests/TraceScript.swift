@@ -4,7 +4,7 @@ import EddyTiming
 
 @testable import EddyRaftLab
 
-/// A trace as tests write it. Each line is `[MILLISECONDS] NODE TEXT`, where the text is a log line or `restarts`. A line
+/// A trace as tests write it. Each line is `[MILLISECONDS] NODE TEXT`, where the text is a log line, `sends` or `restarts`. A line
 /// without a time follows the previous line by 10 ms.
 struct TraceScript {
   private(set) var recorder: RaftRecorder
@@ -21,6 +21,8 @@ struct TraceScript {
       if words == ["restarts"] {
         recorder.noteStop(of: node, at: time)
         recorder.noteStart(of: node, at: time)
+      } else if words == ["sends"] {
+        recorder.noteMessage(from: node, to: 0, length: 1, at: time)
       } else {
         let found = Array(words.joined(separator: " ").utf8).withUnsafeBytes {
           recorder.take($0, from: node, at: time)

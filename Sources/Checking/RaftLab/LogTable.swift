@@ -5,7 +5,7 @@
 ///     n1     t1    t2     follower in term 4, voted for n0, commit 88
 struct LogTable {
   private static let columnLimit = 8
-  private static let rowLimit = 15
+  static let rowLimit = 15
 
   private let cluster: ClusterView
 

@@ -25,7 +25,7 @@ package struct RaftChecker {
       let finding = RaftFinding(
         "service-used", call, "This test forbids Maelstrom's services (--no-services).",
         question: "The nodes must store and replicate the data themselves.")
-      results.raft = CheckResult(.invalid, anomalies: [finding.anomaly])
+      results.raft = CheckResult(.invalid, anomalies: [finding.anomaly(in: trace)])
       return results
     }
     guard !options.isOff, options.isLab || !trace.changes.isEmpty || trace.gap != nil else { return results }
@@ -52,11 +52,16 @@ package struct RaftChecker {
         JSONObject(RaftSituations.all.map { ($0.situation.rawValue, JSONValue(situations[$0.situation])) }))
       if coverage.gaps.isEmpty {
         if findings.isEmpty { findings = missedRequirements(limits, results.workload) }
+        if findings.isEmpty, trace.isOrdered, options.requires(.replication) {
+          let reads = ReadCauses(trace: trace, history: history)
+          let names = results.workload.anomalies.map(\.name)
+          results = results.mapAnomalies { names.contains($0.name) ? reads.explaining($0) : $0 }
+        }
         for item in limits.gaps + situations.evidence(for: options) { results.evidence.add(item) }
       }
     }
     results.raft = CheckResult(
-      findings.isEmpty ? .valid : .invalid, details: details, anomalies: findings.map(\.anomaly))
+      findings.isEmpty ? .valid : .invalid, details: details, anomalies: findings.map { anomaly(of: $0) })
     results.raft?.note =
       coverage.remark
       ?? (hasClients || !options.isLab
@@ -72,6 +77,14 @@ package struct RaftChecker {
 
   private var clients: ClientRules { ClientRules(trace: trace, history: history) }
 
+  private func anomaly(of finding: RaftFinding) -> Anomaly {
+    var finding = LateLines(trace: trace).explaining(finding)
+    if finding.dependsOnTimes || !finding.lines.isEmpty, let note = trace.noteOnIgnoredLines {
+      finding.facts.append(note)
+    }
+    return finding.anomaly(in: trace)
+  }
+
   private func brokenRule(_ coverage: RaftCoverage) -> RaftFinding? {
     var finding = InvariantChecker.firstViolation(in: trace, faults: history.faults)
     if finding == nil, coverage.hasAllCommits {
@@ -80,7 +93,6 @@ package struct RaftChecker {
     if !coverage.hasVotes, !options.isLab {
       finding?.facts.append("If the nodes are not a single Raft group, pass --raft off.")
     }
-    if let note = trace.noteOnIgnoredLines { finding?.facts.append(note) }
     return finding
   }
 

@@ -40,7 +40,9 @@ struct RaftCoverage {
       if options.requires(missing.level) {
         addGap(
           "Raft's invariants were not all checked, because \(cause) on standard error. "
-            + (trace.noteOnIgnoredLines ?? "See docs/reference/raft-lab.md."), cause: cause)
+            + (trace.noteOnIgnoredLines
+              ?? "If the node prints such lines, flush each one. See docs/reference/raft-lab.md."),
+          cause: cause)
       } else if missing.level == .replication {
         remark = Diagnostic.note(
           .missingRaftField, "Raft's rules for logs were not all checked, because \(cause) field.",

@@ -5,6 +5,9 @@ import EddyWire
 ///
 ///     {"time":412000000,"node":"n1","role":"leader","term":3,"vote":"n1","log":[[5,1],[9,3]],"commit":7}
 ///     {"time":900000000,"node":"n1","event":"stopped"}
+///
+/// A state can also have the text of its `line`. `with-message` says that the node sent another node a message along
+/// with the line, and `next-message` is the time of its first message after that.
 enum RaftFile {
   static let name = "raft.jsonl"
   /// The field of `options.json` with the rest of the trace.

@@ -140,6 +140,8 @@ public struct RunDirectory: Sendable {
 
   /// Writes `index.html` and the pictures.
   public func write(_ report: Report) throws(StoreError) {
+    var report = report
+    report.raftStep = (try? TestOptions(json: report.options))?.raftStepTitle
     for (name, text) in report.contents {
       try Self.perform(on: "\(path)/\(name)") { (path) throws(Errno) in
         // `eddy check` makes it again from the other files.

@@ -6,7 +6,7 @@ import EddyTiming
 /// What a run learns about Raft from the nodes' logs and messages: their states, the events that trigger faults, and the
 /// counts for the limits of `--raft`.
 struct RaftObserver {
-  /// Whether ``noteMessage(from:to:length:)`` has anything to count.
+  /// Whether ``noteMessage(from:to:length:at:)`` has anything to count.
   let countsUsage: Bool
 
   private var recorder: RaftRecorder
@@ -62,11 +62,11 @@ struct RaftObserver {
   mutating func noteRetry() { recorder.trace.usage.retries += 1 }
 
   /// Counts a node's message for the limits of `--raft`, and for `--no-services`.
-  mutating func noteMessage(from node: Int, to receiver: Network.Endpoint, length: Int) {
+  mutating func noteMessage(from node: Int, to receiver: Network.Endpoint, length: Int, at time: Instant) {
     assert(countsUsage, "a run without limits does not pay for counting")
     switch receiver {
     case .node(let other) where countsMessages:
-      recorder.noteMessage(from: node, to: other, length: length)
+      recorder.noteMessage(from: node, to: other, length: length, at: time)
     case .service(let name) where forbidsServices && recorder.trace.usage.serviceCall == nil:
       let sender = recorder.trace.nodes[node]
       recorder.trace.usage.serviceCall = "\(sender) sent a message to the Maelstrom service \(name)."

@@ -163,7 +163,9 @@ extension TestRun {
         if driver.discardsMessages(to: kind.destination) { return }
         throw RunFailure(.unknownDestination(kind.destination, Array(line)), node: options.nodes[node])
       }
-      if context.raft.countsUsage { context.raft.noteMessage(from: node, to: receiver, length: line.count) }
+      if context.raft.countsUsage {
+        context.raft.noteMessage(from: node, to: receiver, length: line.count, at: context.now)
+      }
       context.network.send(
         parsed.line, parsed: parsed.message, kind: kind, from: .node(node), to: receiver, at: context.now)
       pump()

@@ -7,6 +7,8 @@ struct CommittedLog {
   struct Part {
     var span: LogOutline.Span
     let committer: String
+    /// The index of the committer.
+    let node: Int
     /// The committer's term.
     let commitTerm: Int
     /// When the last of the entries was committed.
@@ -32,7 +34,8 @@ struct CommittedLog {
       {
         new.indices = parts.removeLast().span.indices.lowerBound...new.indices.upperBound
       }
-      parts.append(Part(span: new, committer: step.name, commitTerm: step.new.term, time: step.time))
+      parts.append(
+        Part(span: new, committer: step.name, node: step.node, commitTerm: step.new.term, time: step.time))
     }
     end = index
     return true

@@ -32,6 +32,10 @@ struct InvariantChecker {
         checker.cluster.apply(change)
         finding.moment = Anomaly.Moment(time: change.time, node: change.node, change: index)
         finding.cluster = checker.cluster
+        finding.lines.append(index)
+        if let previous = trace.lastLine(of: change.node, at: change.time, among: index) {
+          finding.lines.append(previous)
+        }
         let isAboutVotes = [.twoVotes, .leaderWithoutVotes].contains(RaftRule(rawValue: finding.name))
         if isAboutVotes, let consequence = twoLeaders(in: trace) { finding.facts.append(consequence) }
         return finding

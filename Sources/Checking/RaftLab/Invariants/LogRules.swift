@@ -5,7 +5,7 @@ import EddyVerdicts
 /// The rules for logs that do not depend on what is committed.
 struct LogRules {
   /// By term: the entry before the term's first entry, and where it was first seen.
-  private var predecessors: [Int: (entry: LogPosition, name: String, time: Instant)] = [:]
+  private var predecessors: [Int: (entry: LogPosition, node: Int, name: String, time: Instant)] = [:]
 
   private static let matchQuestion =
     "Does a follower check the index and the term of the previous entry, and remove conflicting entries, before it appends?"
@@ -44,15 +44,21 @@ struct LogRules {
     func start(after entry: LogPosition) -> String {
       "at index \(entry.index + 1)" + (entry.term > 0 ? ", after an entry of term \(entry.term)" : "")
     }
-    let first = predecessors[span.term] ?? (previous, step.name, step.time)
+    let first = predecessors[span.term] ?? (previous, step.node, step.name, step.time)
     predecessors[span.term] = first
     guard first.entry != previous || span.term < previous.term else { return }
+    let isAppend = step.new.role == .follower && !step.isRestart && step.old?.log?.contains(previous) == true
+    let mistake =
+      isAppend
+      ? "appended entries after an entry that does not match the leader's log"
+      : "has a log that no leader had"
     throw RaftFinding(
       .logsDoNotMatch,
-      "\(step.name) has a log that no leader had: at \(step.time.seconds), its entries of term \(span.term) start \(start(after: previous)).",
+      "\(step.name) \(mistake): at \(step.time.seconds), its entries of term \(span.term) start \(start(after: previous)).",
       first.entry == previous
         ? "The terms in a log never decrease."
         : "In the log of \(first.name) at \(first.time.seconds), they start \(start(after: first.entry)).",
-      question: Self.matchQuestion)
+      question: Self.matchQuestion
+    ).resting(on: [first.node], at: first.time)
   }
 }

@@ -8,6 +8,9 @@ struct ClientRules {
   let trace: RaftTrace
   let history: History
 
+  static let questionOnLeading =
+    "Before a leader answers, has a majority replied to a message that it sent after the request arrived?"
+
   /// The time by which a state line may follow a reply, as when an fsync comes between them.
   private static let slack = Duration.milliseconds(20)
 
@@ -46,7 +49,8 @@ struct ClientRules {
           + "request arrived at \(span.start.seconds).",
         question:
           "Does the leader reply only after it has committed the entry, and does it log every new commit index?"
-      ).at(end, on: node, in: trace).citing([span.completion ?? span.invocation])
+      ).at(end, on: node, in: trace).citing([span.completion ?? span.invocation]).resting(
+        on: Array(trace.nodes.indices), at: end)
     }
   }
 
@@ -69,8 +73,9 @@ struct ClientRules {
         "\(trace.nodes[node]) answered a `\(request.function)` at \(end.seconds) as the leader of term \(state.term), but "
           + "\(trace.nodes[election.node]) had become the leader of term \(term) at \(election.time.seconds).",
         question:
-          "How does a leader know that it still leads when it answers? See section 8 of the Raft paper."
-      ).at(end, on: node, in: trace).citing([completion])
+          "\(Self.questionOnLeading) See section 8 of the Raft paper."
+      ).at(end, on: node, in: trace).citing([completion]).resting(on: [node], at: end).resting(
+        on: [election.node], at: election.time)
     }
     return nil
   }

@@ -99,7 +99,7 @@ struct LimitRules {
         "\(trace.nodes[change.node]) started an election at \(change.time.seconds), although a leader had been elected and there was no fault.",
         question:
           "Does the leader send heartbeats several times per election timeout, and does a heartbeat reset the follower's timer?"
-      ).at(change.time, on: change.node, in: trace)
+      ).at(change.time, on: change.node, in: trace).resting(on: [change.node], at: change.time)
     }
     let rate = Double(trace.usage.busiestLink) / trace.end.inSeconds
     let limit = Self.messagesPerTimeout * 1000 / options.timeout.milliseconds

@@ -82,7 +82,8 @@ struct ProgressRules {
         "\(name) still lacked the entry at \(deadline.seconds), although the two nodes were connected.",
         question:
           "Does the leader retry after a rejection, and how many round trips does it need to find where the logs agree?"
-      ).at(deadline, on: node, in: trace)
+      ).at(deadline, on: node, in: trace).resting(on: [debt.leader], at: debt.since).resting(
+        on: [node], at: deadline)
     }
   }
 
@@ -110,11 +111,17 @@ struct ProgressRules {
           "Do nodes grant and count votes, and do the random timeouts differ from node to node and from election to election?"
         )
       }
-    return RaftFinding(
+    var finding = RaftFinding(
       "no-leader",
       "\(cluster.list(majority)) had no common leader from \(since.seconds) to \(deadline.seconds), although they were a connected majority.",
       evidence, question: question
-    ).at(deadline, on: majority[0], in: trace)
+    ).at(deadline, on: majority[0], in: trace).resting(on: majority, at: deadline)
+    if let cause = FailedElections(trace, cluster, among: majority, during: since...deadline).cause {
+      finding.facts = [cause.sentence, finding.facts[0]]
+      finding.question = cause.question
+      finding.lines = cause.lines
+    }
+    return finding
   }
 
   private func checkMinority(_ change: RaftTrace.Change, _ period: CalmPeriod) throws(RaftFinding) {
@@ -128,6 +135,6 @@ struct ProgressRules {
       "\(trace.nodes[change.node]) became the leader of term \(state.term) at \(change.time.seconds), although it had been "
         + "cut off from the majority since \(period.start.seconds).",
       question: "Does a candidate wait for the votes of a majority of all nodes?"
-    ).at(change.time, on: change.node, in: trace)
+    ).at(change.time, on: change.node, in: trace).resting(on: [change.node], at: change.time)
   }
 }

@@ -11,6 +11,9 @@ package struct LogPosition: Hashable, Sendable, CustomStringConvertible {
     self.term = term
   }
 
+  /// Whether a log that ends here is more up to date than a log that ends with another entry.
+  func isAhead(of other: LogPosition) -> Bool { (term, index) > (other.term, other.index) }
+
   package var description: String { "\(index):\(term)" }
 }
 

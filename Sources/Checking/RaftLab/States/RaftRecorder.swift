@@ -8,6 +8,12 @@ package struct RaftRecorder {
     var prefixWords: Set<String>
     var fields = LoggedFields()
     var state = RaftState()
+    var mainFields: Set<StateLine.Field> = []
+    /// The term of its last line that was not doubtful.
+    var certainTerm = 0
+    /// The index of its last change.
+    var lastChange: Int?
+    var lastMessage: Instant?
   }
 
   package var trace: RaftTrace
@@ -20,12 +26,17 @@ package struct RaftRecorder {
   private var claims: [(node: Int, term: Int?)] = []
   /// By term: the entries before that term in the log of its leader. Only for nodes that log `last` instead of `log`.
   private var prefixes: [Int: [LogPosition]] = [0: []]
+  private var style = StateLineStyle()
   private var down: Set<Int> = []
   private var linkCounts: [Int: Int] = [:]
   /// What the trace may still take, in spans of logs. A state counts as ``stateWeight`` spans.
   private var room: Int
 
   private static let stateWeight = 8
+  /// Later changes do not keep their text, which would take more memory than their states.
+  private static let quotableChanges = 200_000
+  /// A line and a message that are this close come from one handler.
+  private static let handlerTime = Duration.microseconds(200)
 
   package init(nodes: [String], stateLimit: Int = 2_000_000) {
     trace = RaftTrace(nodes: nodes)
@@ -51,13 +62,15 @@ package struct RaftRecorder {
     let new = read(line, from: node, at: time) {
       String(decoding: bytes.prefix(1000), as: UTF8.self).visible(limit: 200)
     }
-    if new != nil || line[.role] != nil && (old == nil || !line.isAmbiguous) {
+    let isUnreadable = trace.gap != nil && !line.isAmbiguous
+    if new != nil || line[.role] != nil && (old == nil || isUnreadable) {
       noteRole(
         of: node, isLeader: new?.role ?? line.role == .leader,
         term: (new ?? old)?.term ?? line[.term].flatMap { Int($0) })
     }
     guard let state = new, state != old else { return [] }
-    append(.state(state), of: node, at: time)
+    let text = trace.changes.count < Self.quotableChanges ? StateLine.text(of: bytes) : nil
+    append(.state(state), of: node, at: time, line: text)
     // The line was printed before the node was killed.
     guard !down.contains(node) else {
       noteStop(of: node, at: time)
@@ -71,37 +84,78 @@ package struct RaftRecorder {
     -> RaftState?
   {
     guard processes[node] != nil || line.canStartState else { return nil }
-    var process = processes[node] ?? Process(prefixWords: line.otherWords)
+    let words = line.otherWords
+    let isFirst = processes[node] == nil
+    var process = processes[node] ?? Process(prefixWords: words)
     let name = trace.nodes[node]
-    guard !line.isAmbiguous,
-      line[.role] != nil || line.otherWords.isSubset(of: process.prefixWords.union([name.lowercased()]))
-    else {
-      // Debug output often quotes a term, but seldom these fields.
-      if [.vote, .log, .commit].contains(where: { line[$0] != nil }) {
-        trace.ignoredLine = trace.ignoredLine ?? text()
-      }
-      return nil
-    }
-    if line[.role] != nil, !process.prefixWords.isEmpty {
-      process.prefixWords.formIntersection(line.otherWords)
-    }
-    let previousLast = process.fields.last
+    let fields = line.mainFields
+    let form = StateLineStyle.Form(
+      fields: fields.union(process.mainFields), isComplete: fields.isSuperset(of: process.mainFields),
+      words: words.subtracting(process.prefixWords).subtracting([name.lowercased()]))
+    let old = process.fields
+    var unreadable: LoggedFields.Unreadable?
     do {
       try process.fields.update(with: line, at: trace.isOrdered ? time : nil, nodes: trace.nodes)
     } catch {
-      stop(
-        because: "\(name) logged `\(text())`, but \(error.field)= must be \(error.expected)",
-        cause: "\(name) \(error.field) \(text().withoutQuantities)")
+      unreadable = error
+    }
+    let new: LoggedFields? = unreadable == nil ? process.fields : nil
+    guard !line.isAmbiguous, line[.role] != nil || form.words.isEmpty,
+      !describesPeer(process.fields.state, form, insteadOf: old.state),
+      isFirst || !style.isDebugging(line, form, from: old, to: new)
+    else {
+      // Debug output often quotes a term, but seldom the other fields.
+      if !fields.isSubset(of: [.term]) { trace.ignoredLine = trace.ignoredLine ?? text() }
       return nil
+    }
+    if let unreadable {
+      stop(
+        because: "\(name) logged `\(text())`, but \(unreadable.field)= must be \(unreadable.expected)",
+        cause: "\(name) \(unreadable.field) \(text().withoutQuantities)")
+      return nil
+    }
+    if !isFirst { style.learn(line, form, from: old, to: process.fields) }
+    if !form.isDoubtful, line[.role] != nil {
+      process.prefixWords.formIntersection(words)
+      process.mainFields = form.fields
+    }
+    if !form.isDoubtful, line[.term] != nil {
+      let term = process.fields.state.term
+      if term < old.state.term, term >= process.certainTerm { retractTerms(above: term, of: node) }
+      process.certainTerm = term
     }
     if process.fields.hasSkippedState { trace.hasSkippedChecksums = true }
     process.state = process.fields.state
-    if process.state.log == nil, let log = inferLog(from: process.fields, after: previousLast) {
+    if process.state.log == nil, let log = inferLog(from: process.fields, after: old.last) {
       process.state.log = log
       trace.hasInferredLogs = true
     }
     processes[node] = process
     return process.state
+  }
+
+  /// Whether a line names another node and has that node's role, as in `heartbeat from n1 role=leader term=3`.
+  private func describesPeer(_ state: RaftState, _ form: StateLineStyle.Form, insteadOf old: RaftState)
+    -> Bool
+  {
+    guard form.isDoubtful, state.role != .follower, state.role != old.role else { return false }
+    return trace.nodes.indices.contains { peer in
+      guard let other = processes[peer]?.state, form.words.contains(trace.nodes[peer].lowercased()) else {
+        return false
+      }
+      return other.role == state.role && other.term == state.term
+    }
+  }
+
+  /// Undoes the terms of a node's last, doubtful lines. They have turned out to quote messages, such as pre-votes.
+  private mutating func retractTerms(above term: Int, of node: Int) {
+    for index in trace.changes.indices.reversed() where trace.changes[index].node == node {
+      guard var state = trace.changes[index].state, state.term > term else { return }
+      state.term = term
+      state.role = .follower
+      state.vote = nil
+      trace.changes[index].kind = .state(state)
+    }
   }
 
   package mutating func noteStop(of node: Int, at time: Instant) {
@@ -117,7 +171,15 @@ package struct RaftRecorder {
     if !trace.changes.isEmpty { append(.restarted, of: node, at: time) }
   }
 
-  package mutating func noteMessage(from sender: Int, to receiver: Int, length: Int) {
+  package mutating func noteMessage(from sender: Int, to receiver: Int, length: Int, at time: Instant) {
+    processes[sender]?.lastMessage = time
+    if let index = processes[sender]?.lastChange {
+      if time - trace.changes[index].time <= Self.handlerTime {
+        trace.changes[index].hasMessage = true
+      } else if trace.changes[index].nextMessage == nil {
+        trace.changes[index].nextMessage = time
+      }
+    }
     let link = sender * trace.nodes.count + receiver
     linkCounts[link, default: 0] += 1
     trace.usage.messages += 1
@@ -150,13 +212,20 @@ package struct RaftRecorder {
     return log?.last == last ? log : nil
   }
 
-  private mutating func append(_ kind: RaftTrace.Change.Kind, of node: Int, at time: Instant) {
+  private mutating func append(
+    _ kind: RaftTrace.Change.Kind, of node: Int, at time: Instant, line: String? = nil
+  ) {
     guard trace.gap == nil else { return }
-    let change = RaftTrace.Change(time: time, node: node, kind: kind)
+    var change = RaftTrace.Change(time: time, node: node, kind: kind, line: line)
     room -= Self.stateWeight + (change.state?.log?.spans.count ?? 0)
     guard room >= 0 else {
       return stop(
         because: "the nodes logged more than \(trace.changes.count.counted("state"))", cause: "full")
+    }
+    if change.state != nil {
+      let index = trace.changes.count
+      processes[node]?.lastChange = index
+      if let sent = processes[node]?.lastMessage { change.hasMessage = time - sent <= Self.handlerTime }
     }
     trace.changes.append(change)
   }

@@ -63,6 +63,9 @@ extension RaftTrace.Change {
     object["commit"] = state.commit.map { JSONValue($0) }
     object["applied"] = state.checksum.map { JSONValue($0.index) }
     object["state"] = state.checksum.map { .string($0.text) }
+    object["line"] = line.map { .string($0) }
+    if hasMessage { object["with-message"] = true }
+    object["next-message"] = nextMessage.map { JSONValue($0.nanoseconds) }
     return .object(object)
   }
 
@@ -77,6 +80,9 @@ extension RaftTrace.Change {
     case (_, let state?): self.init(time: time, node: node, kind: .state(state))
     default: return nil
     }
+    line = json["line"]?.text
+    hasMessage = json["with-message"] == true
+    nextMessage = json["next-message"]?.instant
   }
 }
 

@@ -14,6 +14,14 @@ package struct RaftTrace: Equatable, Sendable {
     package var time: Instant
     package var node: Int
     package var kind: Kind
+    /// The text of the state line; nil in runs of earlier versions, and late in a very long run.
+    var line: String?
+    /// Whether the node sent another node a message along with the line. Messages are noted only for `--raft`.
+    var hasMessage = false
+    /// When it first sent a message after that, if that was before its next line.
+    var nextMessage: Instant?
+
+    static let lineLimit = 400
 
     package var state: RaftState? { if case .state(let state) = kind { state } else { nil } }
   }
@@ -60,13 +68,18 @@ package struct RaftTrace: Equatable, Sendable {
   package var isEmpty: Bool { changes.isEmpty && gap == nil && usage == Usage() }
 
   var noteOnIgnoredLines: String? {
-    ignoredLine.map { "Eddy ignored lines such as `\($0)`, because they have no role= or repeat a field." }
+    ignoredLine.map {
+      "Eddy ignored lines such as `\($0)`, because they look like debugging output: they lack or repeat a field, or have other words."
+    }
   }
 
   /// The same trace, with times that count from `origin`.
   package func since(_ origin: Instant) -> RaftTrace {
     var trace = self
-    for index in changes.indices { trace.changes[index].time = .zero + (changes[index].time - origin) }
+    for (index, change) in changes.enumerated() {
+      trace.changes[index].time = .zero + (change.time - origin)
+      if let time = change.nextMessage { trace.changes[index].nextMessage = Instant.zero + (time - origin) }
+    }
     trace.end = .zero + (end - origin)
     return trace
   }

@@ -42,6 +42,16 @@ struct StateLine {
 
   subscript(field: Field) -> String? { fields.last { $0.field == field }?.value }
 
+  /// Its fields among those that a node has at all times.
+  var mainFields: Set<Field> { Self.main.filter { self[$0] != nil } }
+
+  /// The beginning of a line, without colors, for a quote.
+  static func text(of line: UnsafeRawBufferPointer) -> String {
+    // One more byte shows that the line is longer.
+    let bytes = withoutColors(line).prefix(RaftTrace.Change.lineLimit + 1)
+    return String(decoding: bytes.map { $0 < 0x20 ? UInt8(ascii: " ") : $0 }, as: UTF8.self)
+  }
+
   /// Whether a field has two values, as when a line shows the node's term and the term of a message.
   var isAmbiguous: Bool { fields.count > Self.mostFields || fields.contains { self[$0.field] != $0.value } }
 
@@ -68,6 +78,7 @@ struct StateLine {
     "trace", "debug", "info", "warn", "warning", "root", "raft", "state", "node", "time", "ts", "level",
     "msg",
   ]
+  private static let main: Set<Field> = [.role, .term, .vote, .log, .commit]
   private static let mostFields = 64
   private static let escape: UInt8 = 0x1B
   private static let names = Field.allCases.map { (bytes: Array($0.rawValue.utf8), field: $0) }

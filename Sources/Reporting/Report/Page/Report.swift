@@ -14,7 +14,9 @@ public struct Report {
   let results: Results?
   let failure: String?
   let notes: [String]
-  let options: JSONObject
+  package let options: JSONObject
+  /// The step of the Raft lab that the run belongs to, for the title.
+  package var raftStep: String?
   let command: String
   /// The entries of the record that have failed at a known instant.
   private let failures: Set<Anomaly.Sighting>

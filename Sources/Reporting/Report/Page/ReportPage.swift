@@ -68,7 +68,7 @@ struct ReportPage {
     var title = trace.recording.nodes.count.counted("node")
     if !report.hasClients { return "custom test" + (trace.recording.nodes.isEmpty ? "" : ", \(title)") }
     if case .string(let workload)? = report.options["workload"] { title = "\(workload), \(title)" }
-    return title
+    return report.raftStep.map { "\($0), \(title)" } ?? title
   }
 
   /// The verdict as a word and as a class in the style sheet.

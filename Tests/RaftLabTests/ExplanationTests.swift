@@ -1,0 +1,110 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import HistoryScripts
+import Testing
+
+@testable import EddyRaftLab
+
+/// What a finding says first, and which lines it rests on.
+@Suite struct ExplanationTests {
+  /// Every line is complete. n0 leads term 2.
+  private static let complete = """
+    n0 role=follower term=0 vote=-
+    n1 role=follower term=0 vote=-
+    n2 role=follower term=0 vote=-
+    n0 role=candidate term=2 vote=n0
+    n1 role=follower term=2 vote=n0
+    n0 role=leader term=2 vote=n0
+
+    """
+
+  private func text(_ script: String, end: Int? = nil) -> String {
+    TraceScript(script, end: end).results(.elections).anomalies.first?.explanation ?? ""
+  }
+
+  @Test(arguments: [
+    "n1 rejecting append from n2 with term=1, my role=follower", "n1 DEBUG term=1",
+    "n1 role=follower got a pre-vote for term=3", "n1 heartbeat from n0 role=leader term=2",
+    "n1 reply role=follower term=2 vote=True", "n1 stale request: role=candidate term=1 vote=n2",
+    "n0 role=leader saw term=5", "n0 role=leader sends log=[{'op': 1}]", "n0 accepted role=client",
+  ])
+  func aDebuggingLineChangesNothing(line: String) {
+    let script = TraceScript(Self.complete + line)
+    #expect(script.trace.changes.count == 6)
+    #expect(script.trace.gap == nil)
+    #expect(script.recorder.leader == 0)
+  }
+
+  @Test func stateLinesMayHaveWords() {
+    let events = "n0 role=follower term=0 vote=-\nn0 timeout role=candidate term=1\nn0 won role=leader"
+    #expect(TraceScript(events).lastState?.leads(1) == true)
+    #expect(TraceScript(Self.complete + "n2 role=follower term=2 vote=- leader=n0").trace.changes.count == 7)
+  }
+
+  @Test func theNextStateLineCorrectsAnEarlyDebuggingLine() {
+    let line = "n0 role=follower term=0 vote=-\n"
+    #expect(TraceScript(line + "n0 pre-vote term=1 role=follower\n" + line).violation?.name == nil)
+  }
+
+  @Test func aFindingQuotesItsLines() {
+    let quotes = """
+      | n1 logged at 0.050 s: role=follower term=2 vote=n0
+      | n1 logged at 0.070 s: INFO role=follower term=1 vote=-
+      """
+    #expect(text(Self.complete + "n1 INFO role=follower term=1 vote=-").hasSuffix(quotes))
+  }
+
+  @Test func aLateLineIsToldFromAnEarlyCommit() {
+    let start = TraceScript.election + "n0 log=1:1\n"
+    let end = "n0 commit=1\n200 n1 log=1:1\n"
+    #expect(text(start + "n1 sends\n" + end).hasPrefix("The state lines of n1 seem to be late"))
+    #expect(!text(start + end).contains("late"))
+    let unclear = text(start + "n1 sends\n" + end + "200 n1 sends")
+    #expect(unclear.hasPrefix("n0 committed entry 1") && unclear.contains("could also be late"))
+  }
+
+  @Test func omittedAndBufferedLinesAreNamed() {
+    let rounds: [String] = (1...30).map { "n0 log=\($0 + 1):1 commit=\($0)\nn1 log=\($0):1 commit=\($0)\n" }
+    #expect(text(TraceScript.election + "n1 sends\n" + rounds.joined()).contains("only its log has grown"))
+    let burst: [String] = (1...30).map { "100 n0 role=leader term=1 vote=n0 log=\($0):1\n" }
+    let voters = "n1 role=follower term=1 vote=n0\nn2 role=follower term=1 vote=n0"
+    #expect(text(burst.joined() + voters).hasPrefix("The standard error of n0 seems to be buffered"))
+  }
+
+  @Test(arguments: [
+    ("role=follower vote=- log=5:1", "n1 withheld its vote from n0 in term 3"),
+    ("role=follower vote=- log=1:1,3:2", "n1 never became a candidate"),
+    ("role=follower vote=n0", "n0 did not become the leader of term 3"),
+    ("role=candidate vote=n1", "n0 and n1 split the vote"), ("role=2 vote=n1", "n1 logged `role=2`"),
+  ])
+  func aMissingLeaderHasACause(fields: String, start: String) throws {
+    let terms: [String] = (3...5).map {
+      "n0 role=candidate term=\($0) vote=n0 log=1:1,2:2\nn1 term=\($0) \(fields)\n"
+    }
+    let results = TraceScript(terms.joined(), nodes: 2, end: 4000).results(.elections)
+    let anomaly = try #require(results.anomalies.first)
+    #expect(anomaly.name == "no-leader" && anomaly.explanation.hasPrefix(start), "\(anomaly.explanation)")
+  }
+
+  @Test(arguments: [("n1", "before the leader n1 had committed"), ("n2", "whose leader n0 was deposed")])
+  func aStaleReadHasACause(node: String, words: String) {
+    let lines = "n0 log=3:1\nn1 log=3:1\nn0 commit=3\nn1 role=leader term=2 vote=n1"
+    let history = History(op("read", "[0,null]", 200...210, on: node))
+    let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
+    let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
+    #expect(anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
+  }
+
+  @Test func theOptionsOfAScheduleNameItsStep() throws {
+    for step in RaftStep.all {
+      let schedule = try #require(step.schedules.last)
+      var texts = schedule.optionTexts(electionTimeout: 600)
+      let stored = try TestOptions(json: SimulationPlan(texts).options.json)
+      #expect(stored.raftStepTitle == "\(step.name) (\(schedule.name))")
+      texts["time-limit"] = "777"
+      let changed = try SimulationPlan(texts).options
+      #expect(changed.raftStepTitle == nil)
+    }
+  }
+}
