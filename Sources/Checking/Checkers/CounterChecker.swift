@@ -18,6 +18,17 @@ public struct CounterChecker: Checker {
   public var add: String
   /// The function that reads.
   public var read: String
+  /// What follows from a read that misses an acknowledged add.
+  package var staleReads = StaleReads.ignored
+
+  package enum StaleReads: Sendable {
+    /// Maelstrom's counters are eventually consistent.
+    case ignored
+    /// They are allowed, and the verdict counts them.
+    case counted
+    /// As in Jepsen's `checker/counter`.
+    case forbidden
+  }
 
   /// A checker for these functions.
   public init(add: String = "add", read: String = "read") {
@@ -42,7 +53,16 @@ public struct CounterChecker: Checker {
     let shortfalls = CounterWitnesses(add: add, read: read).shortfalls(of: reads, in: history)
       .filter { shortfall in !wrong.contains { $0.index == shortfall.read.index } }
     let failed = malformed + wrong + impossible.map(\.read) + shortfalls.map(\.read)
-    let errors = failed.sorted { $0.index < $1.index }
+    let stale: [StaleCounterRead] =
+      staleReads == .ignored || !failed.isEmpty ? [] : StaleCounterRead.all(in: history, add: add, read: read)
+    let forbidden: [StaleCounterRead] = staleReads == .forbidden ? stale : []
+    let staleAnomalies = Anomaly.group(
+      "stale-read", .stale, forbidden, "\(stale.count.grouped) reads missed an acknowledged add.",
+      explain: \.example)
+    let allowed: String? =
+      stale.isEmpty ? nil : "\(stale.count.counted("stale read")) allowed (--fresh-reads forbids stale reads)"
+    let rejected: [Operation] = failed + forbidden.map(\.read)
+    let errors = rejected.sorted { $0.index < $1.index }
     let details: JSONObject = [
       "errors": .array(
         errors.map { ["operation": JSONValue($0.index), "value": $0.value?.decoded() ?? .null] }),
@@ -66,14 +86,16 @@ public struct CounterChecker: Checker {
       + CounterWitnesses.anomalies(shortfalls)
     let isKnown = !reads.isEmpty && (adds.definiteCount > 0 || reads.contains { $0.integer != 0 })
     return CheckResult(
-      !errors.isEmpty ? .invalid : isKnown ? .valid : .unknown, details: details, anomalies: anomalies,
+      !errors.isEmpty ? .invalid : isKnown ? .valid : .unknown, details: details,
+      anomalies: anomalies + staleAnomalies,
       reason: reads.isEmpty
         ? "no final read succeeded, so the sum is unknown. See the reads in history.jsonl."
         : adds.count == 0 ? "nothing was added." : "no add succeeded, so the sum proves nothing.",
       needsMore: !reads.isEmpty
     ).covering(
       "\(adds.definiteCount.counted("acknowledged add")) counted",
-      finals.lastReads.isEmpty ? finals.coverage : "\(reads.count.counted("read")) after the last add")
+      finals.lastReads.isEmpty ? finals.coverage : "\(reads.count.counted("read")) after the last add",
+      allowed)
   }
 
   /// The adds that a final read must count, and their possible sums.
@@ -219,5 +241,5 @@ extension Operation {
 }
 
 extension History {
-  fileprivate func integer(of index: Int) -> Int? { withValue(of: index) { $0?.integer } }
+  func integer(of index: Int) -> Int? { withValue(of: index) { $0?.integer } }
 }

@@ -8,7 +8,8 @@ import EddyWire
 /// Registers are read, written, and changed by compare-and-set; a missing key counts as `null`. An operation
 /// that failed did not happen. One of unknown outcome took effect at any time after its invocation, or never.
 /// The verdict on each key is that of Knossos' `cas-register`, with two exceptions: there a read of `null` is
-/// always accepted, and a read that failed because the key was missing claims nothing.
+/// always accepted, and a read that failed because the key was missing claims nothing. The error of a
+/// compare-and-set must also agree with the writes before it.
 ///
 /// A register with too many possible orders is undecided, and the verdict `unknown` if no other is invalid.
 /// The verdict is also `unknown` if no register was read after a write.
@@ -37,7 +38,7 @@ public struct LinearizabilityChecker: Checker {
       }
     }
     let explainer = LinearizabilityExplainer(history, histories)
-    let anomalies =
+    var anomalies =
       explainer.explain(malformed: histories.malformed)
       + Anomaly.group(
         "nonlinearizable", .stale, failures,
@@ -51,6 +52,7 @@ public struct LinearizabilityChecker: Checker {
         }
         return example
       }
+    if anomalies.isEmpty { anomalies = wrongErrors(in: history) }
     let names = { (registers: [RegisterHistories.Register]) in
       JSONValue.array(
         registers.map {
@@ -73,6 +75,22 @@ public struct LinearizabilityChecker: Checker {
       "\(observations.counted("result")) compared",
       histories.registers.count > 1
         ? "\(tested.grouped) of \(histories.registers.count.grouped) keys read after a write" : nil)
+  }
+
+  private func wrongErrors(in history: History) -> [Anomaly] {
+    var reader = RegisterArguments(history)
+    let null = reader.null()
+    let errors = WrongCASError.all(in: history, null: null) {
+      (invocation: Int, isCAS: Bool) -> (key: Int32, from: Int32?, to: Int32)? in
+      guard let parts = reader.parts(of: invocation, in: history, isPair: isCAS) else { return nil }
+      if isCAS { return (parts.key, parts.first, parts.second) }
+      return (parts.key, nil, parts.first)
+    }
+    return Anomaly.group(
+      "wrong-error", .stale, errors,
+      "\(errors.count.grouped) `cas` operations failed with an error that contradicts an earlier write.",
+      explain: \.example
+    ).map(\.beyondMaelstrom)
   }
 }
 

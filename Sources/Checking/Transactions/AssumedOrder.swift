@@ -21,6 +21,14 @@ extension TransactionHistory {
     return orders
   }
 
+  /// Whether the write of the supposedly newer version completed before that of the older one began.
+  func contradictsTime(_ order: AssumedOrder) -> Bool {
+    guard order.basis != .rereads, let older = committedWriter(of: order.older),
+      let newer = committedWriter(of: order.newer), transactions[newer].status == .committed
+    else { return false }
+    return transactions[newer].operation < transactions[older].invocation
+  }
+
   /// Two versions of a key that one transaction read, of others each.
   ///
   /// Nobody need know which is older: the transaction saw the writer of one and missed that of the other.

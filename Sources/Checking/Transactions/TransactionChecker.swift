@@ -254,7 +254,35 @@ public struct RWRegisterChecker: TransactionChecker {
       versions.assumed += index.ordersOfTime(order, history)
     }
     let direct = DirectAnomalies(registers: index, versions, isSought: isSoughtApart)
-    return judge(history, index, versions, direct)
+    var result = judge(history, index, versions, direct)
+    if result.validity == .valid, result.note == nil { result.note = noteOnLocalReads(index, history) }
+    guard result.validity == .invalid, isRuledOut(.cycle(.gSingleItem, .realtime)) else { return result }
+    // A stale read implies a reversed order of versions, by which the correct reads look stale. Prefer a proof without it.
+    let count = versions.assumed.count
+    versions.assumed.removeAll { index.contradictsTime($0) }
+    guard versions.assumed.count < count else { return result }
+    let plainer = judge(history, index, versions, direct)
+    return plainer.details == result.details ? plainer : result
+  }
+
+  /// A note if several nodes have returned many writes, but each only its own. Weak models allow that.
+  private func noteOnLocalReads(_ index: TransactionHistory, _ history: History) -> Diagnostic? {
+    func node(_ transaction: Int) -> String? {
+      history.entryLabels[history.outline(of: Int(index.transactions[transaction].operation)).label].node
+    }
+    var counts: [String: Int] = [:]
+    for version in index.versions.indices {
+      guard let writer = index.committedWriter(of: version) else { continue }
+      guard let origin = node(writer) else { return nil }
+      for reader in index.readers(of: version) {
+        guard node(Int(reader)) == origin else { return nil }
+        counts[origin, default: 0] += 1
+      }
+    }
+    guard counts.values.count(where: { $0 >= 50 }) > 1 else { return nil }
+    return Diagnostic.note(
+      .onlyLocalReads, "No read returned a write from another node, which this consistency model allows.",
+      about: "txn")
   }
 }
 

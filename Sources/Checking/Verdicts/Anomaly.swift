@@ -192,6 +192,9 @@ extension Anomaly {
     ]
   }
 
+  /// The anomaly with the remark that Eddy is stricter than Maelstrom here.
+  package var beyondMaelstrom: Anomaly { remarking("Maelstrom does not check for this anomaly.") }
+
   /// The anomaly with a sentence after its explanation.
   package func remarking(_ sentence: String?) -> Anomaly {
     guard let sentence else { return self }

@@ -44,7 +44,8 @@ extension FunctionNames {
   package static let lease = FunctionNames("acquire", "release", "renew", aliases: lockAliases)
   package static let queue = FunctionNames("enqueue", "dequeue", "drain", "ack")
   package static let kafka = FunctionNames(
-    "send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions", "commit-offsets")
+    "send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions", "commit-offsets",
+    "list-offsets")
 
   /// - Parameter add: The function that adds an element.
   package static func set(add: String) -> FunctionNames {

@@ -198,17 +198,21 @@ extension ChallengeCommand {
   private func take(_ challenge: Challenge, _ console: Console) throws -> ChallengeTable.Row {
     let latest = "\(store)/latest"
     let former = try? FileSystem.realPath(latest)
+    let faulty = challenge.flags + challenge.faultFlags
     var exit: ChildProcess.Exit
     if simulate {
       let seeds = seeds ?? 1...10
       let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
-      exit = try run("simulate", challenge, challenge.flags + Challenge.searchFlags + sweep, console)
+      exit = try run("simulate", challenge, faulty + Challenge.searchFlags + sweep, console)
       // A sweep keeps the files of a run that fails only. The figures are those of the page's own conditions.
       if exit == .code(0) {
         exit = try run("simulate", challenge, challenge.flags + ["--seed", "\(seeds.lowerBound)"], console)
       }
     } else {
-      exit = try run("test", challenge, challenge.flags, console)
+      exit = try run("test", challenge, faulty, console)
+      if exit == .code(0), !challenge.faultFlags.isEmpty {
+        exit = try run("test", challenge, challenge.flags, console)
+      }
     }
     switch exit {
     case .code(0...2): break

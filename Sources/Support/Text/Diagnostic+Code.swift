@@ -61,6 +61,7 @@ extension Diagnostic {
     case oldFindings = "old-findings"
     case omittedLines = "omitted-lines"
     case onlyHealthChecked = "only-health-checked"
+    case onlyLocalReads = "only-local-reads"
     case onlyPairsChecked = "only-pairs-checked"
     case optionalServiceExited = "optional-service-exited"
     case outsideVirtualTime = "outside-virtual-time"

@@ -87,6 +87,9 @@ public struct TestOptions: Sendable, Equatable {
   /// The judge of the operations that programs write themselves.
   package var check = CheckerOptions()
 
+  /// Whether the run checks what the challenges ask for beyond Maelstrom's checks.
+  package var hasChallengeRules = false
+
   package var raft = RaftLabOptions()
 
   /// One operation per nanosecond. With more, operations would share an instant and virtual time would not

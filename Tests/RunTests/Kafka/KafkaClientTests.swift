@@ -36,7 +36,18 @@ struct KafkaClientTests {
   private func talk(_ start: KafkaStart = .beginning) -> Talk {
     var options = TestOptions(workload: "kafka", nodes: ["n0"])
     options.kafkaStart = start
-    return Talk(client: KafkaWorkload(options).makeClient(process: 0, node: "n0"))
+    let workload = KafkaWorkload(options)
+    var other = Talk(client: workload.makeClient(process: 1, node: "n0"))
+    _ = other.invoke("commit-offsets", #"{"1":9,"2":9}"#)
+    return Talk(client: workload.makeClient(process: 0, node: "n0"))
+  }
+
+  @Test(arguments: [(#"{"1":9,"3":0}"#, true), (#"{"1":10}"#, false), (#"{"3":1}"#, false)])
+  func aListedOffsetMustNotExceedAllCommits(offsets: String, isLegal: Bool) throws {
+    var talk = talk()
+    _ = talk.invoke("assign", #"["1","3"]"#)
+    let outcome = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":\#(offsets)}"#)
+    #expect(outcome == (isLegal ? #"ok ["1","3"]"# : "fail uncommitted-offset"))
   }
 
   @Test func aSendIsCompletedByItsOffset() throws {

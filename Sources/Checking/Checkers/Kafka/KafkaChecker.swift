@@ -9,6 +9,7 @@ import EddyWire
 /// of a message that no client sent makes the history invalid; Jepsen's analysis throws and the verdict is
 /// unknown. A history in which no poll returns a record is unknown; in Jepsen it is valid. Polls need not return recent
 /// messages, but every acknowledged message must have been polled by the end of the history.
+/// Unlike Jepsen, it also rejects a listed offset that no client has committed.
 ///
 /// - Complexity: O(n log n) in the size of the history, and the cost of `KafkaLag.worst`.
 public struct KafkaChecker: Checker {
@@ -17,14 +18,15 @@ public struct KafkaChecker: Checker {
   public func check(_ history: History) -> CheckResult {
     let analysis = KafkaAnomalies(KafkaHistory(history))
     let report = KafkaReport(analysis, history)
-    let isValid = analysis.findings.allSatisfy { $0.kind.isAllowed }
+    let listings = KafkaListings.uncommittedOffsets(in: history)
+    let isValid = listings.isEmpty && analysis.findings.allSatisfy { $0.kind.isAllowed }
     let operations = analysis.history.operations
     let polled = operations.reduce(0) {
       $1.outcome == .ok ? $1.reads.reduce($0) { $0 + $1.sightings.count } : $0
     }
     return CheckResult(
       !isValid ? .invalid : polled > 0 ? .valid : .unknown, details: report.details,
-      anomalies: report.anomalies,
+      anomalies: report.anomalies + listings,
       reason: operations.contains { !$0.writes.isEmpty } ? "no poll returned a record." : "nothing was sent.",
       needsMore: true
     ).covering(

@@ -12,7 +12,8 @@ package struct LegalAnswers {
 
   /// The functions of Eddy's own workloads.
   private static let known: Set = [
-    "add", "assign", "commit-offsets", "broadcast", "cas", "echo", "generate", "poll", "read", "send",
+    "add", "assign", "commit-offsets", "list-offsets", "broadcast", "cas", "echo", "generate", "poll", "read",
+    "send",
     "subscribe", "txn",
     "write",
   ]

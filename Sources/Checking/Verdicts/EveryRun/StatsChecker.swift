@@ -10,7 +10,7 @@ package import EddyWire
 /// completed counts as `info`. Functions that are meant to fail, as in Jepsen's `tests/kafka.clj`, are counted, not judged.
 ///
 /// Histories of other programs are made for one checker, so that a function may be there that never succeeds. Of
-/// them the checker only remarks on it, unless no operation succeeded at all.
+/// them the checker only remarks on it, unless one of its replies was malformed, or no operation succeeded at all.
 public struct StatsChecker: Checker {
   /// The functions that may never succeed.
   public var exempt: [String]
@@ -65,7 +65,9 @@ public struct StatsChecker: Checker {
           ? "no operation was invoked." : "no operation succeeded, so nothing was tested.",
         needsMore: functions.isEmpty)
     }
-    let required = demandsSuccess ? failed : failed.filter(requiredFunctions.contains)
+    let errors = history.entries { $0.isClient && $0.hasError }
+    let demanded = requiredFunctions.union(errors.filter(\.isReplyMalformed).map(\.function))
+    let required = demandsSuccess ? failed : failed.filter { demanded.contains($0) }
     guard !required.isEmpty else {
       let account = failed.map { "No `\($0)` ever succeeded." }.joined(separator: " ")
       return excused(account, about: failed, all, details)

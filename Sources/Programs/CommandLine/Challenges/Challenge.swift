@@ -115,7 +115,12 @@ public struct Challenge: Sendable {
 
   /// The flags that Eddy adds to those of the page. A node that forwards requests to the service `lin-kv` has not implemented
   /// consensus.
-  var restrictions: [String] { name == "lin-kv" ? ["--no-services"] : [] }
+  var restrictions: [String] {
+    name == "lin-kv" ? ["--challenge-rules", "--no-services"] : ["--challenge-rules"]
+  }
+
+  /// The faults of further runs, to which the limits do not apply: an efficient broadcast must still be fault tolerant.
+  var faultFlags: [String] { number == "3d" || number == "3e" ? ["--nemesis", "partition"] : [] }
 
   /// The word for it on the command line.
   var word: String { number == "-" ? name : number }

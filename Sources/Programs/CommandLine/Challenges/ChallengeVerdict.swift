@@ -23,7 +23,12 @@ struct ChallengeVerdict {
         \(row.figures?.doubt.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } ?? "the run produced no results")
         """
       }
-    let limits = Challenge.Figure.allCases.compactMap(line)
+    // A failed run may be one with further faults, whose figures have no limits.
+    let hasLimits = row.challenge.faultFlags.isEmpty || row.figures?.validity == .valid
+    let limits: [String] =
+      hasLimits
+      ? Challenge.Figure.allCases.compactMap(line)
+      : ["  The nodes must also survive partitions, as in challenge 3c."]
     return (["Challenge \(row.challenge.word) \(verdict)."] + limits + [next]).joined(separator: "\n")
   }
 

@@ -26,7 +26,8 @@ extension CheckCommand {
     let needsAdapter = workload == nil || stored.isImported || hasParameters
     do throws(OptionError) {
       // Only the options that affect the verdict are read; the others may be Maelstrom's.
-      var deciding = [PlanOption.consistencyModels, .availability, .latency] + PlanOption.ofCheckers
+      var deciding =
+        [PlanOption.consistencyModels, .availability, .latency, .challengeRules] + PlanOption.ofCheckers
       if stored.options[PlanOption.raft.name] != nil { deciding += PlanOption.ofRaft + [.rate] }
       let names = deciding.map(\.name)
       var plan = try SimulationPlan(

@@ -16,7 +16,7 @@ extension StoredRun {
         selfDriven: history, record: recording.testRecord, nodes: nodes, evidence: recording.evidence,
         network: network,
         availability: options.availability, checker: checker)
-      : resultsOfClients(options, checker.check(history))
+      : resultsOfClients(options, checker.check(history).includingChallengeRules(history, options))
         .including(recording.testRecord, nodes: nodes, evidence: recording.evidence, history)
     results = results.includingRaft(recording.raft, history, options)
     results.statesCoverage = true

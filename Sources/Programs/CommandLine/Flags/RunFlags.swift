@@ -49,6 +49,7 @@ struct RunFlags: ParsableArguments {
 
   @Flag(help: ArgumentHelp(PlanOption.uniqueValues.help)) var uniqueValues = false
   @Flag(help: ArgumentHelp(PlanOption.finalReads.help)) var finalReads = false
+  @Flag(help: ArgumentHelp(PlanOption.challengeRules.help)) var challengeRules = false
 
   @Option(.raft) var raft: PlanArgument?
   @Option(.electionTimeout, without: "300 with --raft") var electionTimeout: PlanArgument?

@@ -72,7 +72,7 @@ struct HelpTopic {
       "Maelstrom workloads",
       others: """
         --topology --key-count --max-txn-length --max-writes-per-key --unique-values --final-reads --kafka-start --idle
-        --read-only-nodes --value-size --max-line --stale-seq-kv --no-services
+        --read-only-nodes --value-size --max-line --stale-seq-kv --no-services --challenge-rules
         """),
     HelpTopic("Raft", others: "--raft --election-timeout --snapshot-entries --client-retries"),
   ]

@@ -5,7 +5,7 @@ import EddyVerdicts
 import EddyWire
 
 extension Recording {
-  /// A sentence on nodes of kafka that keep committed offsets to themselves; nil if they do not.
+  /// A sentence on nodes of kafka that never list committed offsets, or keep them to themselves; nil if they do not.
   ///
   /// No checker requires that a listed offset is recent. But a client that moves to another node starts again from what that one
   /// lists.
@@ -18,6 +18,8 @@ extension Recording {
     var (asked, missed) = (
       [String: [String]](), [(key: String, commit: MessageRecord, list: MessageRecord)]()
     )
+    // The listings on a node that was given a commit of the key.
+    var own = (shown: 0, missed: 0)
     let servers = Set(nodes)
     for record in messages
     where record.type.hasPrefix("commit_offsets") || record.type.hasPrefix("list_committed_offsets") {
@@ -32,12 +34,22 @@ extension Recording {
       case "list_committed_offsets": asked[record.source] = body["keys"]?.strings
       case "list_committed_offsets_ok":
         for key in asked[record.destination] ?? [] {
-          guard let (first, nodes) = commits[key], !nodes.contains(record.source) else { continue }
+          guard let (first, nodes) = commits[key] else { continue }
+          if nodes.contains(record.source) {
+            if offsets[key]?.integer ?? 0 > 0 { own.shown += 1 } else { own.missed += 1 }
+            continue
+          }
           if offsets[key]?.integer ?? 0 > 0 { return nil }
           if record.sent - first.sent >= .seconds(1) { missed.append((key, first, record)) }
         }
       default: break
       }
+    }
+    if own.shown == 0, own.missed >= 3 {
+      return """
+        Committed offsets seem to be ignored. No reply to `list_committed_offsets` showed a commit, although \
+        clients asked \(own.missed.grouped) times for a key that they had committed on the same node.
+        """
     }
     guard let (key, commit, list) = missed.first else { return nil }
     return """

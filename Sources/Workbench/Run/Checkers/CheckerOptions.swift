@@ -61,7 +61,7 @@ extension PlanOption {
 
   package static let freshReads = PlanOption(
     switch: "fresh-reads", \.options.check.demandsFreshReads,
-    help: "Treat stale reads as failures in --check bank.")
+    help: "Treat stale reads as failures in --check bank and --check counter.")
 
   package static let leaseDuration = PlanOption(
     "lease-duration", \.options.check.leaseDuration, .optional(.seconds), onlySimulated: true,

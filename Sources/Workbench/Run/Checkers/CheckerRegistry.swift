@@ -34,11 +34,15 @@ package enum CheckerRegistry {
     return [
       Entry(name: "broadcast", adapter: SetAdapter(add: "broadcast"), timeUse: .forFinalReads),
       Entry(name: "echo", adapter: PlainAdapter(function: "echo", result: "the echoed value")),
-      Entry(name: "g-counter", adapter: CounterAdapter(), timeUse: .forFinalReads),
+      Entry(
+        name: "g-counter", adapter: CounterAdapter(), parameters: [.freshReads], timeUse: .forFinalReads,
+        make: counter),
       Entry(name: "g-set", otherNames: ["set"], adapter: SetAdapter(add: "add"), timeUse: .forFinalReads),
       Entry(name: "kafka", adapter: KafkaAdapter(), timeUse: .forFinalReads, needsClients: { _ in true }),
       Entry(name: "lin-kv", adapter: RegisterAdapter(), parameters: initial, make: registers),
-      Entry(name: "pn-counter", otherNames: ["counter"], adapter: CounterAdapter(), timeUse: .forFinalReads),
+      Entry(
+        name: "pn-counter", otherNames: ["counter"], adapter: CounterAdapter(), parameters: [.freshReads],
+        timeUse: .forFinalReads, make: counter),
       Entry(
         name: "txn-list-append", otherNames: ["list-append"], adapter: TransactionAdapter(write: "append"),
         needsClients: hasSessions),
@@ -91,6 +95,12 @@ package enum CheckerRegistry {
     return BankChecker(
       total: check.total, initialBalances: check.initialBalances,
       allowsNegativeBalances: check.allowsNegativeBalances, demandsFreshReads: check.demandsFreshReads)
+  }
+
+  private static func counter(_ options: TestOptions) -> any Checker {
+    var checker = CounterChecker()
+    checker.staleReads = options.check.demandsFreshReads ? .forbidden : .counted
+    return checker
   }
 
   private static func registers(_ options: TestOptions) -> any Checker {

@@ -51,9 +51,10 @@ final class WorkloadDriver: LoadDriver {
   func results(of run: TestRun, checker: any Checker) -> Results {
     var stats = StatsChecker()
     stats.latency = run.options.latency.mean
+    let result = checker.check(run.history).includingChallengeRules(run.history, run.options)
     var results = Results(
       history: run.history, network: run.network.statistics, availability: run.options.availability,
-      workload: checker, stats: stats)
+      workload: FixedResult(result), stats: stats)
     results.clients?.advice = run.adviceForMoreOperations
     return results.including(
       run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history)

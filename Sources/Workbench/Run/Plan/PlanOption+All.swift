@@ -9,7 +9,7 @@ extension PlanOption {
       workload, nodes, nodeCount, concurrency, initTimeout, timeLimit, rate, latency, latencyDistribution,
       deliveryOrder, capacity, staleSeqKV,
       topology, nemesis, nemesisTarget, nemesisInterval, partitions, fault, noHeal, availability, liveness,
-      idle, readOnlyNodes, kafkaStart,
+      idle, readOnlyNodes, kafkaStart, challengeRules,
       keyCount, valueSize, maxLine,
       uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
       withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
@@ -197,6 +197,13 @@ extension PlanOption {
       (300 s by default).
       """
   )
+
+  package static let challengeRules = PlanOption(
+    "challenge-rules", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    help: "Also check what 'eddy challenge' requires, such as replication.",
+    reader: { (text, plan) throws(OptionError) in plan.options.hasChallengeRules = try presence.parse(text) },
+    writer: { presence.print($0.options.hasChallengeRules) }
+  ).limited(to: .clients)
 
   public static let kafkaStart = PlanOption(
     "kafka-start", \.options.kafkaStart, .choice, workloads: ["kafka"],

@@ -55,8 +55,11 @@ public struct TransactionWorkload<Data: TransactionData>: Workload {
   public init(_ options: TestOptions) {
     load = TransactionLoad(options, write: Data.changingFunction)
     models = options.consistencyModels
-    hasFinalReads = options.finalReads || options.keepsFaults && ProgressRule(options).comparesFinalReads
-    readsEverywhere = RunPolicy(options).readsEverywhere
+    let checksReplication = options.hasChallengeRules && !Data.isList
+    hasFinalReads =
+      options.finalReads || checksReplication
+      || options.keepsFaults && ProgressRule(options).comparesFinalReads
+    readsEverywhere = checksReplication || RunPolicy(options).readsEverywhere
     padding = ValuePadding(options)
   }
 

@@ -35,7 +35,10 @@ public enum WorkloadRegistry {
     case "echo": ["echo"]
     case "g-set", "g-counter", "pn-counter": ["add", "read"]
     case "kafka":
-      ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions", "commit-offsets"]
+      [
+        "send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions", "commit-offsets",
+        "list-offsets",
+      ]
     case "lin-kv": ["read", "write", "cas"]
     case "txn-list-append", "txn-rw-register": ["txn"]
     case "unique-ids": ["generate"]

@@ -8,12 +8,15 @@ import EddyWire
 /// that it returned; both are one operation.
 struct KafkaClient: Client {
   private let start: KafkaStart
+  private let node: String
+  private let commits: KafkaCommits?
   private enum Step {
     case idle
     case listing
+    case listingAtEnd
     case sending(key: String, message: RawJSON)
     case polling
-    case committing(polled: RawJSON)
+    case committing([String: Int], polled: RawJSON)
   }
 
   private var step = Step.idle
@@ -21,16 +24,29 @@ struct KafkaClient: Client {
   private var offsets: [String: Int] = [:]
   private var assigned: [String] = []
 
-  /// - Parameter start: Where the client begins to read a newly assigned key.
-  init(start: KafkaStart = .beginning) { self.start = start }
+  /// - Parameters:
+  ///   - start: Where the client begins to read a newly assigned key.
+  ///   - commits: The commits of all clients, against which it checks listed offsets.
+  init(start: KafkaStart = .beginning, node: String = "", commits: KafkaCommits? = nil) {
+    self.start = start
+    self.node = node
+    self.commits = commits
+  }
 
   mutating func invoke(_ invocation: Invocation) -> ClientStep {
     switch invocation.function {
     case "crash": return .complete(.info(OperationError(name: "crash")))
     case "assign": return assign(invocation)
+    case KafkaListings.function:
+      let keys = invocation.value ?? .null
+      step = .listingAtEnd
+      return .send(Request("list_committed_offsets") { $0.field("keys", keys) })
     case "commit-offsets":
       let offsets = invocation.value ?? .null
-      step = .committing(polled: offsets)
+      var reader = offsets.reader
+      let byKey = [String: Int](lastOf: (try? reader.readIntegersByKey()) ?? [])
+      commits?.noteRequest(byKey, to: node)
+      step = .committing(byKey, polled: offsets)
       return .send(Request("commit_offsets") { $0.field("offsets", offsets) })
     case "send":
       guard case .send(let key, let record) = KafkaMicroOperation.list(invocation.value).first else {
@@ -70,8 +86,10 @@ struct KafkaClient: Client {
     }
   }
 
-  /// An assign without a reply has had no effect. Every other operation may have had one.
-  func isIdempotent(_ invocation: Invocation) -> Bool { invocation.function == "assign" }
+  /// An assign or a listing without a reply has had no effect. Every other operation may have had one.
+  func isIdempotent(_ invocation: Invocation) -> Bool {
+    invocation.function == "assign" || invocation.function == KafkaListings.function
+  }
 }
 
 // MARK: - Replies
@@ -82,10 +100,12 @@ extension KafkaClient {
   private mutating func advance(_ reply: Message) throws -> ClientStep {
     switch step {
     case .idle: preconditionFailure("a reply without a request")
-    case .listing:
+    case .listing, .listingAtEnd:
       try Schema("list_committed_offsets_ok", fields: ["offsets"]).check(reply)
       var reader = try reply.reader("offsets")
       let listed = [String: Int](lastOf: try reader.readIntegersByKey())
+      if let error = commits?.error(in: listed) { return .complete(.fail(error)) }
+      if case .listingAtEnd = step { return .complete(.ok(try reply.raw("offsets"))) }
       let committed = start == .committed ? listed : [:]
       offsets = Dictionary(
         assigned.map { ($0, offsets[$0] ?? committed[$0] ?? 0) }, uniquingKeysWith: { first, _ in first })
@@ -97,8 +117,9 @@ extension KafkaClient {
     case .polling:
       try Schema("poll_ok", fields: ["msgs"]).check(reply)
       return try take(try reply.checkedRecords("msgs"), try reply.raw("msgs"))
-    case .committing(let polled):
+    case .committing(let committed, let polled):
       try Schema("commit_offsets_ok").check(reply)
+      commits?.noteAcknowledgement(committed)
       return .complete(.ok(polled))
     }
   }
@@ -119,7 +140,8 @@ extension KafkaClient {
     }
     let polled = KafkaMicroOperation.encode(poll: spelling)
     guard !highest.isEmpty else { return .complete(.ok(polled)) }
-    step = .committing(polled: polled)
+    commits?.noteRequest(highest, to: node)
+    step = .committing(highest, polled: polled)
     return .send(Request("commit_offsets") { [highest] in $0.field("offsets", highest) })
   }
 }

@@ -113,12 +113,15 @@ struct KafkaFinalPolls: FinalOperations {
   /// The highest offset polled of each of them.
   private var reached: [Int: Int] = [:]
   private var opening: [Invocation]
+  /// They come first, because the final polls commit every key on every node.
+  private var listings: [Invocation]
   /// When it gives up; nil before the first operation, and after a poll that returned something new.
   private var end: Instant?
   private var last: Instant?
   private var nextPoll = Instant.zero
 
-  init(targets: [Int: Int]) {
+  init(targets: [Int: Int], listings: [Invocation] = []) {
+    self.listings = listings
     self.targets = targets
     opening = [Invocation("crash", isFinal: true), .assign(targets.keys.sorted(), isFinal: true)]
   }
@@ -126,6 +129,7 @@ struct KafkaFinalPolls: FinalOperations {
   mutating func next(
     at now: Instant, _ random: inout SeededGenerator
   ) -> (invocation: Invocation, due: Instant)? {
+    guard listings.isEmpty else { return (listings.removeFirst(), now) }
     last = last ?? now + Self.timeLimit
     end = end ?? min(now + Self.patience, last!)
     let due = opening.isEmpty ? max(now, nextPoll) : now

@@ -21,16 +21,21 @@ public struct KafkaWorkload: Workload {
   private let start: KafkaStart
   private let hasLastingFaults: Bool
   private let padding: ValuePadding?
+  private let commits = KafkaCommits()
+  private let nodes: [String]
+  private let hasFinalListings: Bool
 
   public init(_ options: TestOptions) {
     generator = KafkaGenerator(options)
     start = options.kafkaStart
     hasLastingFaults = options.keepsFaults
     padding = ValuePadding(options)
+    nodes = options.nodes
+    hasFinalListings = options.hasChallengeRules && !options.keepsFaults
   }
 
   public func makeClient(process: Int, node: String) -> any Client {
-    KafkaClient(start: start).padded(by: padding)
+    KafkaClient(start: start, node: node, commits: commits).padded(by: padding)
   }
 
   public mutating func nextInvocation(for thread: ClientThread, _ random: inout SeededGenerator)
@@ -52,7 +57,8 @@ public struct KafkaWorkload: Workload {
   public mutating func observe(_ completion: Operation) { generator.observe(completion) }
 
   public func makeFinalOperations(for thread: ClientThread) -> (any FinalOperations)? {
-    KafkaFinalPolls(targets: generator.highest)
+    let listings = hasFinalListings ? commits.listings(on: nodes[thread.process % nodes.count]) : []
+    return KafkaFinalPolls(targets: generator.highest, listings: listings)
   }
 
   public var checker: any Checker { KafkaChecker() }

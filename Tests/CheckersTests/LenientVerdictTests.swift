@@ -1,0 +1,51 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import HistoryScripts
+import Testing
+
+/// Stale, local and malformed reads, which only some rules forbid.
+struct LenientVerdictTests {
+  @Test(arguments: ["2", "-2"]) func aStaleCounterReadIsCountedOrForbidden(amount: String) {
+    let stale = History(add(amount, 0...1), read("0", 2...3), finalRead(amount, 8...9))
+    let concurrent = History(add(amount, 0...4), read("0", 2...5), finalRead(amount, 8...9))
+    var checker = CounterChecker()
+    checker.staleReads = .counted
+    #expect(checker.check(stale).validity == .valid)
+    #expect(checker.check(stale).coverage.last?.hasPrefix("1 stale read allowed") == true)
+    checker.staleReads = .forbidden
+    #expect(checker.check(stale).names == ["stale-read"])
+    #expect(checker.check(concurrent).validity == .valid)
+  }
+
+  @Test func aMissingKeyDoesNotExcuseMalformedReadsInAnImportedHistory() {
+    let missing = op("read", "[0,null]", 0...1, .fail, error: "key-does-not-exist")
+    let write = op("write", "[0,1]", 2...3)
+    let malformed = op("read", "[0,null]", 4...5, .info, error: "malformed-reply")
+    var checker = StatsChecker()
+    checker.demandsSuccess = false
+    #expect(checker.check(History(missing, write)).validity == .valid)
+    #expect(checker.check(History(missing, write, malformed)).names == ["never-ok"])
+  }
+
+  @Test func aStaleReadIsNotBlamedOnACorrectOne() throws {
+    let history = History(
+      op("txn", #"[["w",1,10]]"#, 0...1), op("txn", #"[["w",2,30],["w",1,20]]"#, 2...3),
+      op("txn", #"[["r",2,null],["r",1,null]]"#, result: #"[["r",2,30],["r",1,10]]"#, 4...7),
+      op("txn", #"[["r",1,null]]"#, result: #"[["r",1,20]]"#, 5...6))
+    let anomaly = try #require(RWRegisterChecker([.strictSerializable]).check(history).anomalies.first)
+    #expect(anomaly.operations.contains(7) && !anomaly.operations.contains(6))
+  }
+
+  @Test(arguments: [0, 1]) func nodesThatReadOnlyTheirOwnWritesGetANote(shift: Int) {
+    var spans: [Span] = []
+    for key in 0..<100 {
+      let (reader, result) = ("n\((key + shift) % 2)", #"[["r",\#(key),1]]"#)
+      spans.append(op("txn", #"[["w",\#(key),1]]"#, 0...1, on: "n\(key % 2)"))
+      spans.append(op("txn", #"[["r",\#(key),null]]"#, result: result, 2...3, on: reader))
+    }
+    let result = RWRegisterChecker([.readCommitted]).check(History(spans))
+    let (hasNote, isLocal) = (result.remark != nil, shift == 0)
+    #expect(result.validity == .valid && hasNote == isLocal)
+  }
+}

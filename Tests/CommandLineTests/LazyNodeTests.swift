@@ -1,0 +1,100 @@
+import EddyCheckers
+import EddyNode
+import EddyRun
+import EddySimulation
+import Testing
+
+@testable import EddyCommandLine
+
+/// A node that omits a request or a requirement of a challenge must not solve it.
+@Suite struct LazyNodeTests {
+  struct Attempt: Sendable {
+    let challenge: String
+    let shortcut: LazyNode.Shortcut
+    /// Nil if it solves the challenge.
+    let anomaly: String?
+
+    init(_ challenge: String, _ shortcut: LazyNode.Shortcut, _ anomaly: String?) {
+      self.challenge = challenge
+      self.shortcut = shortcut
+      self.anomaly = anomaly
+    }
+  }
+
+  static let attempts: [Attempt] = [
+    Attempt("echo", .rejects("echo"), "refused"),
+    Attempt("echo", .ignores("echo"), "changed"),
+    Attempt("unique-ids", .local, "duplicated"),
+    Attempt("unique-ids", .asksFirst, "unavailable"),
+    Attempt("broadcast-3a", .ignores("broadcast"), "lost"),
+    Attempt("broadcast-3b", .local, "lost"),
+    Attempt("broadcast-3b", .onlyFirstServes("broadcast"), "rarely-ok"),
+    Attempt("broadcast-3c", .sendsOnce, "lost"),
+    Attempt("g-counter", .ignores("add"), "wrong-sum"),
+    Attempt("g-counter", .local, "wrong-sum"),
+    Attempt("g-counter", .sendsOnce, "wrong-sum"),
+    Attempt("g-counter", .onlyFirstServes("add"), "rarely-ok"),
+    Attempt("pn-counter", .local, "wrong-sum"),
+    Attempt("kafka-5a", .ignores("poll"), "unseen"),
+    Attempt("kafka-5a", .rejects("commit_offsets"), "unseen"),
+    Attempt("kafka-5a", .rejects("list_committed_offsets"), "rarely-ok"),
+    Attempt("kafka-5a", .ignores("commit_offsets"), "missing-commit"),
+    Attempt("kafka-5a", .listsEnds, "uncommitted-offset"),
+    Attempt("kafka-5b", .local, "inconsistent-offsets"),
+    Attempt("kafka-5b", .localCommits, "missing-commit"),
+    Attempt("kafka-5c", .onlyFirstServes("send"), "rarely-ok"),
+    Attempt("txn-6a", .ignores("txn"), "missing-write"),
+    Attempt("txn-6a", .keepsFirstWrites, "missing-write"),
+    Attempt("txn-6b-healthy", .local, "missing-write"),
+    Attempt("txn-6b-partition", .sendsOnce, "missing-write"),
+    Attempt("txn-6b-partition", .asksFirst, "unavailable"),
+    Attempt("txn-6c", .local, "missing-write"),
+    Attempt("lin-kv", .local, "nonlinearizable"),
+    Attempt("lin-kv", .ignores("read"), "nonlinearizable"),
+    Attempt("lin-kv", .rejects("cas"), "rarely-ok"),
+    Attempt("lin-kv", .ignores("cas"), "wrong-error"),
+    Attempt("lin-kv", .casError(20), "wrong-error"),
+    Attempt("lin-kv", .casError(22), "wrong-error"),
+    Attempt("txn-list-append", .local, "incompatible-order"),
+    Attempt("txn-list-append", .ignores("txn"), "incompatible-order"),
+    Attempt("g-set", .local, "lost"),
+    // Without partitions, one copy is enough.
+    Attempt("txn-6b-healthy", .sendsOnce, nil),
+  ]
+
+  static let controls: [Attempt] = Set(attempts.map(\.challenge)).sorted().map { Attempt($0, .nothing, nil) }
+
+  @Test(arguments: attempts + controls) func onlyACompleteNodeSolvesAChallenge(attempt: Attempt) throws {
+    let challenge = try #require(Challenge.named(attempt.challenge).first)
+    let results = try run(challenge, challenge.flags, attempt.shortcut)
+    let row = ChallengeTable.Row(challenge, RunFigures(results: results.json))
+    let names = results.anomalies.map(\.name)
+    let isCorrect = attempt.anomaly == nil
+    #expect(row.isSolved == isCorrect, "\(results.consoleText)")
+    if let anomaly = attempt.anomaly { #expect(names.contains(anomaly)) }
+  }
+
+  @Test(arguments: ["3d", "3e"]) func anEfficientBroadcastMustSurvivePartitions(number: String) throws {
+    let challenge = try #require(Challenge.named(number).first)
+    let flags = challenge.flags + challenge.faultFlags + ["--node-count", "5"]
+    #expect(try run(challenge, flags, .sendsOnce).validity == .invalid)
+  }
+
+  /// A short run with the challenge's rules.
+  private func run(_ challenge: Challenge, _ flags: [String], _ shortcut: LazyNode.Shortcut) throws -> Results
+  {
+    var texts = ["workload": challenge.workload, "seed": "1"]
+    for index in stride(from: 2, to: flags.count, by: 2) {
+      texts[String(flags[index].dropFirst(2))] = flags[index + 1]
+    }
+    for flag in challenge.restrictions { texts[String(flag.dropFirst(2))] = "yes" }
+    texts["time-limit"] = challenge.workload == "kafka" ? "2" : "3"
+    if challenge.workload != "kafka" { texts["rate"] = "150" }
+    if texts["nemesis"] != nil { texts["nemesis-interval"] = "0.5" }
+    let shared = LazyNode.State()
+    let outcome = try SimulationPlan(texts).run(makeHandler: { _ in
+      LazyNode(challenge.workload, shortcut, shared)
+    })
+    return try #require(outcome).results
+  }
+}
