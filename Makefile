@@ -78,7 +78,7 @@ manual: build
 	@for program in $(EDDY) $(NODE); do \
 	  $(BUILD_DIR)/generate-manual $$program --multi-page --output-directory $(MANUAL) || exit; done
 
-## install: installs the programs, man pages and shell completions under PREFIX (/usr/local); DESTDIR stages them
+## install: installs the programs, man pages, completions and Swift libraries under PREFIX (/usr/local); DESTDIR stages them
 PREFIX  ?= /usr/local
 DESTDIR ?=
 PROGRAMS = eddy eddy-node
@@ -87,11 +87,17 @@ MAN      = $(DESTDIR)$(PREFIX)/share/man/man1
 BASH     = $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 ZSH      = $(DESTDIR)$(PREFIX)/share/zsh/site-functions
 FISH     = $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d
+# The source on which the packages of `eddy new --language swift` depend. CTemplates embeds the examples.
+LIBRARY  = $(patsubst ~/%,$(HOME)/%,$(DESTDIR)$(PREFIX))/share/eddy-swift
+LIBRARY_FILES = Package.swift LICENSE Sources docs/guides/swift-nodes.md docs/reference/workloads.md \
+  $(shell grep -o 'Examples/[^"]*' Sources/Programs/CTemplates/CTemplates.c)
 .PHONY: install
 install: manual
 	install -d $(BIN) $(MAN) $(BASH) $(ZSH) $(FISH)
 	install -m 755 $(EDDY) $(NODE) $(BIN)
 	install -m 644 $(MANUAL)/*.1 $(MAN)
+	rm -rf "$(LIBRARY)" && install -d "$(LIBRARY)"
+	@cp -R --parents $(LIBRARY_FILES) "$(LIBRARY)" && chmod -R a+rX "$(LIBRARY)"
 	@for program in $(PROGRAMS); do \
 	  $(BIN)/$$program --generate-completion-script bash > $(BASH)/$$program && \
 	  $(BIN)/$$program --generate-completion-script zsh > $(ZSH)/_$$program && \
@@ -100,6 +106,7 @@ install: manual
 ## uninstall: removes what install has installed
 .PHONY: uninstall
 uninstall:
+	@rm -rf "$(LIBRARY)"
 	@for program in $(PROGRAMS); do \
 	  rm -f $(BIN)/$$program $(MAN)/$$program.1 $(MAN)/$$program.*.1 $(BASH)/$$program $(ZSH)/_$$program \
 	    $(FISH)/$$program.fish; done

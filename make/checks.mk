@@ -14,16 +14,14 @@ api: build
 	@$(release_build) --target Eddy
 	python3 .ci/api.py $(BUILD_DIR)
 
-## examples: builds and tests the packages in Examples/, and a copy of one package outside the repository
+## examples: builds and tests the packages in Examples/, and the Swift starters outside the repository
 EXAMPLES = Bank Greeter Lock Register Tickets
 .PHONY: examples
 examples:
+	@$(forget_plan) && $(quick_build) --product eddy
+	@elsewhere=$$(mktemp -d) && trap 'rm -rf "$$elsewhere"' EXIT && \
+	  Tests/Starters/swift-package.sh $(QUICK_DIR)/release/eddy "$$elsewhere" && $(call test_package,"$$elsewhere/1")
 	@for example in $(EXAMPLES); do $(call test_package,Examples/$$example) || exit; done
-	@# A package of somebody else, elsewhere, that depends on Eddy by its path.
-	@elsewhere=$$(mktemp -d) && trap 'rm -rf "$$elsewhere"' EXIT && cp -r Examples/Lock "$$elsewhere/" && \
-	  rm -rf "$$elsewhere/Lock/.build" && \
-	  sed -i 's|path: "../.."|path: "$(CURDIR)"|' "$$elsewhere/Lock/Package.swift" && \
-	  $(call test_package,"$$elsewhere/Lock")
 	@$(forget_plan)
 
 # Tests a package. All packages share the build of Eddy that `make test` has made.

@@ -5,7 +5,7 @@ import Testing
 
 /// The nodes of `Examples/Nodes` are right under all faults, and those of `Examples/BuggyNodes` have one mistake.
 ///
-/// ``NewCommandTests`` builds and sweeps the nodes in other languages. `EDDY_EXAMPLE_SEEDS=1..100` sweeps more seeds.
+/// `EDDY_EXAMPLE_SEEDS=1..100` sweeps more seeds.
 @Suite(.serialized) struct ExampleNodeTests {
   private static func simulate(_ flags: String, _ more: [String]) throws -> (code: Int32, text: String) {
     let store = TestPath.temporary()
@@ -44,6 +44,29 @@ import Testing
     ]))
   func aNodeInPythonIsRightUnderAllFaults(workload: String, node: String) throws {
     let swept = try Self.sweep(workload, Files.example("Nodes/Python/\(node).py"), seeds: "1")
+    #expect(swept.code == 0, "\(swept.text)")
+  }
+
+  @Test(
+    .long, .needsPtrace,
+    arguments: [
+      ("Ruby/node.rb", "ruby"), ("JavaScript/node.js", "node"), ("Shell/node.sh", "sh"),
+      ("build/go-static", "go"),
+      ("build/rust", "rustc"), ("build/swift", "swiftc"), ("Java/node.sh", "javac"), ("build/c-epoll", "cc"),
+    ])
+  func theNodeInEachLanguageIsRightUnderAllFaults(node: String, tool: String) throws {
+    let program = Files.example("Nodes/\(node)")
+    let product = tool == "javac" ? Files.example("Nodes/build/java") : program
+    guard isInstalled(tool), FileManager.default.fileExists(atPath: product) else {
+      return try skip("\(node) needs \(tool) and make -C Examples/Nodes")
+    }
+    let store = TestPath.temporary()
+    defer { try? FileManager.default.removeItem(at: store) }
+    // A real pause interrupts some calls that wait.
+    let words = ["test", "-w", "echo", "--node-count", "1", "--rate", "20", "--time-limit", "0.6"]
+    let paused = try eddy(words + ["--store", store.path, "--bin", program, "--fault", "pause n0 0.2..0.4"])
+    #expect(paused.code == 0, "\(paused.text)")
+    let swept = try Self.sweep("broadcast", program, seeds: "1")
     #expect(swept.code == 0, "\(swept.text)")
   }
 

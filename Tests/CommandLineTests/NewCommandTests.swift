@@ -5,7 +5,7 @@ import Testing
 
 @testable import EddyCommandLine
 
-/// `eddy new`: each node that it writes passes its own test.
+/// `eddy new`: its nodes build and run, and only the echo node solves its challenge. `make examples` builds those in Swift.
 ///
 /// One after another: compilers and simulations would slow down the tests that run in real time.
 @Suite(.serialized) final class NewCommandTests {
@@ -28,59 +28,104 @@ import Testing
       in: folder)
   }
 
-  @Test(
-    .needsPtrace,
-    arguments: sample([
-      "echo", "broadcast", "g-counter", "g-set", "kafka", "lin-kv", "pn-counter", "txn-list-append",
-      "txn-rw-register", "unique-ids",
-    ]))
-  func theNodeForEachWorkloadPassesItsTest(workload: String) throws {
-    let result = try new(workload)
+  /// Sends `init` and then each body to the node, and returns its output.
+  private func answers(of language: TemplateLanguage, to bodies: [String]) throws -> String {
+    let start = #""type":"init","node_id":"n0","node_ids":["n0"]"#
+    let lines: [String] = ([start] + bodies).map { #"{"src":"c1","dest":"n0","body":{"msg_id":1,\#($0)}}"# }
+    let script = "set -e\n\(language.build ?? "")\nprintf '%s\\n' \"$@\" | ./\(language.program)"
+    let result = try output(of: "/bin/sh", ["-c", script, "sh"] + lines, in: folder)
     #expect(result.code == 0, "\(result.text)")
-    #expect(result.text.hasSuffix("Next: cd '\(folder.path)' && ./test.sh\n"))
-    let tested = try test("1..1")
-    #expect(tested.code == 0, "\(tested.text)")
-    #expect(tested.text.contains("1 seed, 0 failing"))
+    return result.text
   }
 
-  /// A language that is not installed is skipped.
+  /// rustc links with cc.
+  private func canRun(_ tool: String) -> Bool { isInstalled(tool) && (tool != "rustc" || isInstalled("cc")) }
+
+  @Test(.needsPtrace, arguments: [("echo", true), ("3c", false)])
+  func theScriptRunsTheChallenge(name: String, isSolved: Bool) throws {
+    let result = try new(name)
+    #expect(result.text.hasSuffix("Next: cd '\(folder.path)' && ./test.sh\n"))
+    #expect(result.text.contains("Fill in the handlers") != isSolved)
+    let tested = try test("1..1")
+    #expect((tested.code == 0) == isSolved, "\(tested.text)")
+    #expect(
+      tested.text.contains(isSolved ? "Challenge 1 is solved" : "topology is not implemented"),
+      "\(tested.text)")
+  }
+
+  @Test(arguments: ["python", "go", "rust", "ruby", "js"])
+  func eachChallengeHasHandlersToFillIn(name: String) throws {
+    let language = try #require(TemplateLanguage(argument: name))
+    for challenge in Challenge.all + Challenge.further where challenge.workload != "echo" {
+      let files = try #require(NodeTemplate(challenge.word, in: language)).files
+      #expect(files[0].text.contains("Request: {"))
+      #expect(!files[0].text.contains("echo"))
+      #expect(files.contains { $0.text.contains("${2:-\(challenge.word)}") })
+    }
+  }
+
   @Test(
-    .long, .needsPtrace,
+    .long,
     arguments: [
-      ("rb", "ruby"), ("js", "node"), ("Go", "go"), ("rust", "rustc"), ("Swift", "swiftc"), ("java", "javac"),
-      ("C", "cc"),
+      ("rb", "ruby"), ("js", "node"), ("Go", "go"), ("rust", "rustc"), ("java", "javac"), ("C", "cc"),
       ("shell", "sh"),
     ])
-  func theNodeInEachLanguagePassesItsTest(language: String, tool: String) throws {
-    // rustc links with cc.
-    for tool in [tool] + (tool == "rustc" ? ["cc"] : []) where !isInstalled(tool) {
-      return try skip("\(tool) is not installed")
-    }
-    #expect(try new("3a", "--language", language).code == 0)
-    let tested = try test("1..1")
-    #expect(tested.code == 0, "\(tested.text)")
-    #expect(tested.text.contains("1 seed, 0 failing"))
-    let program = ["--bin", "./" + (try #require(TemplateLanguage(argument: language))).program]
-    // A real pause interrupts some calls that wait.
-    let pause = "test -w echo --node-count 1 --rate 20 --time-limit 0.6".split(separator: " ").map(
-      String.init)
-    let paused = try output(
-      of: Files.executable("eddy"), pause + program + ["--fault", "pause n0 0.2..0.4"], in: folder)
-    #expect(paused.code == 0, "\(paused.text)")
-    let swept = try ExampleNodeTests.sweep("broadcast", folder.appending(path: program[1]).path, seeds: "1")
-    #expect(swept.code == 0, "\(swept.text)")
+  func eachLanguageAnswersOnlyEcho(name: String, tool: String) throws {
+    guard canRun(tool) else { return try skip("\(tool) is not installed") }
+    let language = try #require(TemplateLanguage(argument: name))
+    #expect(try new("1", "-l", name).code == 0)
+    let hasRuntime = language == .go || language == .rust
+    let sent = hasRuntime ? #"[-1, 2.5, {"a": null}, [], "\"\\\ud83d\ude00é"]"# : #""a b""#
+    let expected = hasRuntime ? #"[-1,2.5,{"a":null},[],"\"\\😀é"]"# : sent
+    let echoed = try answers(of: language, to: [#""type":"echo","echo":"# + sent])
+    #expect(echoed.contains("\"echo\":\(expected)"))
+    try FileManager.default.removeItem(at: folder)
+    #expect(try new("3a", "-l", name).code == 0)
+    let types = ["topology", "broadcast", "read"]
+    let rejected = try answers(of: language, to: types.map { "\"type\":\"\($0)\"" })
+    for type in types { #expect(rejected.contains("\"text\":\"\(type) is not implemented")) }
   }
 
-  @Test(.long, .needsPtrace) func theTestFailsWhenTheNodeIsWrong() throws {
-    _ = try new("g-set")
-    let node = folder.appending(path: "node.py")
-    let text = try String(contentsOf: node, encoding: .utf8)
-    let wrong = text.replacing("learn(body[\"elements\"])", with: "pass")
-    #expect(wrong != text)
-    try wrong.write(to: node, atomically: false, encoding: .utf8)
-    let tested = try test("1..1")
-    #expect(tested.code == 1)
-    #expect(tested.text.contains("1 seed, 1 failing"), "\(tested.text)")
+  @Test(
+    .long, .needsPtrace,
+    arguments: [("go", "build -o", "node.go"), ("rustc", "--edition 2021 -o", "node.rs")])
+  func aRuntimeSufficesForChallenges3cAnd4(tool: String, flags: String, file: String) throws {
+    guard canRun(tool) else { return try skip("\(tool) is not installed") }
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    let program = folder.appending(path: "node").path
+    let sources = TestPath.root.appending(path: "Tests/Starters")
+    let built = try output(of: "/bin/sh", ["-c", "\(tool) \(flags) \"$0\" \(file)", program], in: sources)
+    try #require(built.code == 0, "\(built.text)")
+    for challenge in ["3c", "4"] {
+      let words = [
+        "challenge", challenge, "--bin", program, "--simulate", "--seeds", "1..1", "--", "{workload}",
+      ]
+      let result = try output(of: Files.executable("eddy"), words, in: folder)
+      #expect(result.code == 0, "\(result.text)")
+    }
+  }
+
+  @Test func aSwiftPackageDependsOnThisClone() throws {
+    #expect(try new("4", "-l", "swift").code == 0)
+    let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
+    #expect(manifest.contains(TestPath.root.resolvingSymlinksInPath().path.debugDescription))
+    let main = try String(contentsOf: folder.appending(path: "Sources/Starter/Main.swift"), encoding: .utf8)
+    #expect(main.contains("Daemon.run(CounterNode())"))
+  }
+
+  @Test(arguments: [
+    ("usr/bin/eddy", "usr/share/eddy-swift"), ("moved/.build/tests/release/eddy", "moved"),
+    ("bin/eddy", "clone"),
+  ])
+  func theSwiftLibraryIsFound(program: String, library: String) throws {
+    let root = directory.path
+    let (path, file) = ("\(root)/\(program)", "\(root)/clone/Sources/Programs/A.swift")
+    #expect(SwiftStarter.findLibrary(of: path, builtFrom: file) == nil)
+    for name in ["clone", library] {
+      try FileManager.default.createDirectory(
+        atPath: "\(root)/\(name)/Sources/Eddy", withIntermediateDirectories: true)
+    }
+    #expect(SwiftStarter.findLibrary(of: path, builtFrom: file) == "\(root)/\(library)")
   }
 
   @Test func aFolderWithFilesIsNotTouched() throws {
@@ -95,8 +140,8 @@ import Testing
   @Test(
     arguments: [
       (["brodcast"], "unknown workload brodcast. Workloads: broadcast, echo"),
-      (["kafka", "-l", "go"], "there is no Go template for kafka"),
-      (["kafka", "-l", "go"], "Use --language python"),
+      (["kafka", "-l", "c"], "there is no C template for kafka"),
+      (["lin-kv", "-l", "swift"], "Use --language python"),
       (["echo", "-l", "cobol"], "'cobol' is invalid"),
     ])
   func whatThereIsNotIsNamed(arguments: [String], reason: String) throws {

@@ -9,65 +9,89 @@ static const struct {
   const char *path;
   const unsigned char *text;
 } templates[] = {
-    {"Python/maelstrom.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/maelstrom.py" suffix(, 0)
-    }},
-    {"Python/threads.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/threads.py" suffix(, 0)
-    }},
-    {"Python/echo.py", (const unsigned char[]){
+    {"Nodes/Python/echo.py", (const unsigned char[]){
 #embed "../../../Examples/Nodes/Python/echo.py" suffix(, 0)
     }},
-    {"Python/unique-ids.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/unique-ids.py" suffix(, 0)
+    {"Nodes/Python/maelstrom.py", (const unsigned char[]){
+#embed "../../../Examples/Nodes/Python/maelstrom.py" suffix(, 0)
     }},
-    {"Python/g-set.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/g-set.py" suffix(, 0)
-    }},
-    {"Python/g-counter.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/g-counter.py" suffix(, 0)
-    }},
-    {"Python/kafka.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/kafka.py" suffix(, 0)
-    }},
-    {"Python/txn-rw-register.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/txn-rw-register.py" suffix(, 0)
-    }},
-    {"Python/lin-kv.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/lin-kv.py" suffix(, 0)
-    }},
-    {"Python/txn-list-append.py", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Python/txn-list-append.py" suffix(, 0)
-    }},
-    {"Ruby/node.rb", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Ruby/node.rb" suffix(, 0)
-    }},
-    {"JavaScript/node.js", (const unsigned char[]){
-#embed "../../../Examples/Nodes/JavaScript/node.js" suffix(, 0)
-    }},
-    {"Go/node.go", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Go/node.go" suffix(, 0)
-    }},
-    {"Rust/node.rs", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Rust/node.rs" suffix(, 0)
-    }},
-    {"Java/Node.java", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Java/Node.java" suffix(, 0)
-    }},
-    {"Java/node.sh", (const unsigned char[]){
+    {"Nodes/Java/node.sh", (const unsigned char[]){
 #embed "../../../Examples/Nodes/Java/node.sh" suffix(, 0)
     }},
-    {"C/epoll.c", (const unsigned char[]){
-#embed "../../../Examples/Nodes/C/epoll.c" suffix(, 0)
+    {"Starters/C/node.c", (const unsigned char[]){
+#embed "../../../Examples/Starters/C/node.c" suffix(, 0)
     }},
-    {"C/message.h", (const unsigned char[]){
-#embed "../../../Examples/Nodes/C/message.h" suffix(, 0)
+    {"Starters/Go/go.mod", (const unsigned char[]){
+#embed "../../../Examples/Starters/Go/go.mod" suffix(, 0)
     }},
-    {"Swift/node.swift", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Swift/node.swift" suffix(, 0)
+    {"Starters/Go/maelstrom/maelstrom.go", (const unsigned char[]){
+#embed "../../../Examples/Starters/Go/maelstrom/maelstrom.go" suffix(, 0)
     }},
-    {"Shell/node.sh", (const unsigned char[]){
-#embed "../../../Examples/Nodes/Shell/node.sh" suffix(, 0)
+    {"Starters/Go/node.go", (const unsigned char[]){
+#embed "../../../Examples/Starters/Go/node.go" suffix(, 0)
+    }},
+    {"Starters/Java/Node.java", (const unsigned char[]){
+#embed "../../../Examples/Starters/Java/Node.java" suffix(, 0)
+    }},
+    {"Starters/JavaScript/node.js", (const unsigned char[]){
+#embed "../../../Examples/Starters/JavaScript/node.js" suffix(, 0)
+    }},
+    {"Starters/Ruby/node.rb", (const unsigned char[]){
+#embed "../../../Examples/Starters/Ruby/node.rb" suffix(, 0)
+    }},
+    {"Starters/Rust/maelstrom/json.rs", (const unsigned char[]){
+#embed "../../../Examples/Starters/Rust/maelstrom/json.rs" suffix(, 0)
+    }},
+    {"Starters/Rust/maelstrom/mod.rs", (const unsigned char[]){
+#embed "../../../Examples/Starters/Rust/maelstrom/mod.rs" suffix(, 0)
+    }},
+    {"Starters/Rust/node.rs", (const unsigned char[]){
+#embed "../../../Examples/Starters/Rust/node.rs" suffix(, 0)
+    }},
+    {"Starters/Shell/node.sh", (const unsigned char[]){
+#embed "../../../Examples/Starters/Shell/node.sh" suffix(, 0)
+    }},
+    {"Starters/Swift/Package.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Package.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/BroadcastNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/BroadcastNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/CounterNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/CounterNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/EchoNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/EchoNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/KafkaNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/KafkaNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/Main.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/Main.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/TransactionNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/TransactionNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Sources/Starter/UniqueIDNode.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Sources/Starter/UniqueIDNode.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/BroadcastNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/BroadcastNodeTests.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/CounterNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/CounterNodeTests.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/EchoNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/EchoNodeTests.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/KafkaNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/KafkaNodeTests.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/TransactionNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/TransactionNodeTests.swift" suffix(, 0)
+    }},
+    {"Starters/Swift/Tests/StarterTests/UniqueIDNodeTests.swift", (const unsigned char[]){
+#embed "../../../Examples/Starters/Swift/Tests/StarterTests/UniqueIDNodeTests.swift" suffix(, 0)
     }},
     {"Raft/node.py", (const unsigned char[]){
 #embed "../../../Examples/Raft/node.py" suffix(, 0)

@@ -14,11 +14,13 @@ struct NewCommand: ParsableCommand {
     discussion: """
         eddy new broadcast
         eddy new 3a --language go my-broadcast
+        eddy new 4 --language swift
         eddy new raft
         eddy new compose
 
-      Starter nodes in Python exist for every workload, and for the Raft lab. Other languages have only echo \
-      and broadcast.
+      A starter node has handlers to fill in. Only the one for echo is complete. Python, Go, Rust, Ruby and \
+      JavaScript have a starter for each workload, Swift for challenges 1 to 6, and the other languages for echo and \
+      broadcast. The starter of the Raft lab is in Python.
 
       'eddy new compose' writes test commands for the Compose file in the working directory.
       """)
@@ -51,16 +53,17 @@ struct NewCommand: ParsableCommand {
         "unknown workload \(workload). Workloads: \(WorkloadRegistry.names.joined(separator: ", ")). "
           + "For the Raft lab, use 'eddy new raft'")
     }
-    guard let template = NodeTemplate(workload, in: language) else {
+    guard let template = NodeTemplate(self.workload, in: language) else {
       throw ValidationError(
-        """
-        there is no \(language.title) template for \(workload). \(language.title) has templates only for \
-        echo and broadcast. Use --language python for other workloads
-        """
-      )
+        "there is no \(language.title) template for \(workload). Use --language python, go or rust")
     }
     let folder = folder ?? workload
     try create(template.files, in: folder, for: workload)
+    if language == .swift, SwiftStarter.library == nil {
+      Console().report(
+        "The package needs Eddy's source, which was not found. Set EDDY_SOURCE to a clone of Eddy.")
+    }
+    if let file = template.fileToEdit { Console().report("Fill in the handlers in \(folder)/\(file).") }
     Console().report("Next: cd \(folder.shellQuoted) && ./test.sh")
   }
 
@@ -121,6 +124,7 @@ struct NewCommand: ParsableCommand {
     guard try FileSystem.entries(of: folder).isEmpty else { throw .fileExists }
     for file in files {
       let path = "\(folder)/\(file.name)"
+      try FileSystem.makeDirectories(folder + file.name.parentPath)
       try FileSystem.open(path, for: .replace).writeAll(file.text)
       if file.isExecutable { try FileSystem.makeExecutable(path) }
     }

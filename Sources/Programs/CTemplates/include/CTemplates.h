@@ -4,8 +4,7 @@
 
 #pragma clang assume_nonnull begin
 
-/// The text of a file of `Examples/Nodes`, such as `Go/node.go`, or of `Examples`, such as `Raft/node.py`;
-/// null if it is not embedded.
+/// The text of a file of `Examples`, such as `Raft/node.py`; null if it is not embedded.
 const unsigned char *_Nullable eddy_template(const char *path);
 
 #pragma clang assume_nonnull end

@@ -1,6 +1,6 @@
 import CEddyTemplates
 
-/// A node to start from: a program of `Examples/Nodes` with a test and a README.
+/// A node to start from: handlers to fill in, a script that runs the challenge, and a README.
 struct NodeTemplate {
   struct File {
     var name: String
@@ -8,24 +8,25 @@ struct NodeTemplate {
     var isExecutable: Bool
   }
 
-  private let workload: String
+  private let challenge: Challenge
   private let language: TemplateLanguage
-  private let sources: [(name: String, path: String)]
+  private let sources: [File]
 
-  /// Nil if the language has no node for the workload.
-  init?(_ workload: String, in language: TemplateLanguage) {
-    guard let sources = language.sources(for: workload) else { return nil }
-    (self.workload, self.language, self.sources) = (workload, language, sources)
+  /// Takes a challenge, or a workload for its first challenge. Nil if the language has no node for it.
+  init?(_ name: String, in language: TemplateLanguage) {
+    let first = Challenge.all.first { $0.workload == name.lowercased() }
+    guard let challenge = Challenge.named(name).first ?? first,
+      let sources = language.sources(for: challenge.workload)
+    else { return nil }
+    (self.challenge, self.language, self.sources) = (challenge, language, sources)
   }
+
+  /// The file with the handlers to fill in; nil for echo, which is complete.
+  var fileToEdit: String? { challenge.workload == "echo" ? nil : sources[0].name }
 
   /// The files, without those that the test makes.
   var files: [File] {
-    let programs = sources.map { name, path in
-      // In Examples/Nodes all languages build into one folder.
-      let text = Self.text(of: path).replacing("/../build/java", with: "/classes")
-      return File(name: name, text: text, isExecutable: name == language.program)
-    }
-    return programs + [
+    sources + [
       File(name: "test.sh", text: test, isExecutable: true),
       File(name: "README.md", text: readme, isExecutable: false),
     ]
@@ -38,80 +39,49 @@ struct NodeTemplate {
     }
   }
 
-  private static func text(of path: String) -> String {
+  /// The text of an embedded file of `Examples`.
+  static func text(of path: String) -> String {
     guard let text = eddy_template(path) else { preconditionFailure("\(path) is not embedded") }
     return String(cString: text)
   }
 
-  /// The command for runs in virtual time under all faults.
-  private func simulation(_ seeds: String) -> String {
-    "eddy simulate \(flags) \(Self.faults) \(seeds)\(arguments)"
-  }
-
   private var test: String {
-    let seeds = "--seeds \"${1:-1..10}\""
-    let availability =
-      ["unique-ids", "txn-rw-register"].contains(workload)
-      ? """
-      # During a network partition, every request must succeed.
-      eddy simulate \(flags) --nemesis partition --nemesis-interval 3 --availability total \(seeds)
-
-      """ : ""
-    let directory =
-      arguments.isEmpty ? "" : "# {dir} is each node's private data directory. It survives a restart.\n"
+    let build: String = language.build.map { "\($0)\n" } ?? ""
     return """
       #!/bin/sh
-      # Tests the node in virtual time with fault injection, once per seed.
-      # Exits with code 0 if all runs are valid. Usage: ./test.sh [FIRST..LAST]
+      # Runs a challenge in virtual time, and exits with code 0 if the node solves it.
+      # Usage: ./test.sh [FIRST..LAST [CHALLENGE]]
       set -e
       cd "$(dirname "$0")"
-      \(language.build.map { "\($0)\n" } ?? "")\(availability)\(directory)exec \(simulation(seeds))
+      \(build)exec eddy challenge "${2:-\(challenge.word)}" --bin ./\(language.program) --simulate --seeds "${1:-1..10}"
 
       """
   }
 
   private var readme: String {
-    let challenge = Challenge.all.first { $0.workload == workload && $0.number != "-" }
-    let trial =
-      challenge.map { "eddy challenge \($0.word) --bin ./\(language.program)" }
-      ?? "eddy test \(flags) \(Self.faults)\(arguments)"
+    let task: String =
+      fileToEdit.map {
+        "Fill in the handlers in `\($0)`. Until you do, they reply with error 10 and the test fails."
+      }
+      ?? "This node is complete. Its handler is in `\(sources[0].name)`."
     return """
-      # A \(language.title) node for the \(workload) workload
+      # A \(language.title) node for the \(challenge.workload) workload
+
+      \(task)
 
       ```sh
-      # \(language.build == nil ? "Run" : "Build the node, then run") 10 seeds in virtual time. For 100 \
-      seeds, use ./test.sh 1..100.
+      # \(language.build == nil ? "Run" : "Build the node, then run") the challenge in virtual time.
       ./test.sh
-      # Run one seed and open its HTML report.
-      \(simulation("--seed 1")) && eddy open
-      # Run in real time.
-      \(trial)
+      # Choose the seeds and the challenge.
+      ./test.sh 1..100 \(challenge.word)
+      # Run in real time, and open the HTML report.
+      eddy challenge \(challenge.word) --bin ./\(language.program)
+      eddy open
       ```
 
       When a run fails, Eddy prints a command that replays it. Add `--shrink` to that command to minimize \
       the failing run.
-
+      \(language == .swift ? SwiftStarter.instructions : "")
       """
-  }
-
-  private static let faults = "--nemesis partition,pause,kill,loss,duplicate --nemesis-interval 2"
-
-  /// The arguments of a node that keeps its data itself, and needs a directory to survive a kill.
-  private var arguments: String {
-    ["broadcast", "g-set", "txn-rw-register"].contains(workload) ? " -- '{dir}'" : ""
-  }
-
-  /// The workload, the program, and a load that it bears.
-  private var flags: String {
-    let load =
-      switch workload {
-      case "echo", "unique-ids": "--node-count 3 --concurrency 2n --rate 20 --time-limit 10"
-      case "broadcast", "g-set": "--node-count 5 --concurrency 2n --rate 10 --time-limit 10 --latency 50"
-      case "txn-rw-register":
-        "--node-count 2 --concurrency 4n --rate 20 --time-limit 20 --latency 10 --consistency-models read-committed"
-      default:
-        "--node-count 3 --concurrency 4n --rate 10 --time-limit 20 --latency 10 --latency-dist exponential"
-      }
-    return "-w \(workload) --bin ./\(language.program) \(load)"
   }
 }

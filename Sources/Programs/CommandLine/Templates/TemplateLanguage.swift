@@ -39,12 +39,12 @@ enum TemplateLanguage: String, CaseIterable, ExpressibleByArgument {
     }
   }
 
-  /// The command that makes the program from its sources; nil for a script.
+  /// The commands that make the program from its sources; nil for a script.
   var build: String? {
     switch self {
     case .go: "go build -o node node.go"
     case .rust: "rustc --edition 2021 -O -o node node.rs"
-    case .swift: "swiftc -O -o node node.swift"
+    case .swift: "swift build --product Starter\nln -sf .build/debug/Starter node"
     case .java: "javac -d classes Node.java"
     case .c: "cc -std=gnu11 -O2 -o node node.c"
     case .python, .ruby, .javascript, .shell: nil
@@ -57,23 +57,6 @@ enum TemplateLanguage: String, CaseIterable, ExpressibleByArgument {
     case .go, .rust, .swift, .c: "node"
     case .java: "node.sh"
     case .python, .ruby, .javascript, .shell: "node.\(suffix)"
-    }
-  }
-
-  /// The files of a node by their names, each with its place in `Examples/Nodes`; nil if there is no node for the
-  /// workload.
-  func sources(for workload: String) -> [(name: String, path: String)]? {
-    if self == .python {
-      if workload == "broadcast" { return [("node.py", "Python/threads.py")] }
-      let node = workload == "pn-counter" ? "g-counter" : workload
-      return [("node.py", "Python/\(node).py"), ("maelstrom.py", "Python/maelstrom.py")]
-    }
-    guard ["echo", "broadcast"].contains(workload) else { return nil }
-    return switch self {
-    case .java: [("Node.java", "Java/Node.java"), ("node.sh", "Java/node.sh")]
-    case .c: [("node.c", "C/epoll.c"), ("message.h", "C/message.h")]
-    case .python, .ruby, .javascript, .go, .rust, .swift, .shell:
-      [("node.\(suffix)", "\(title)/node.\(suffix)")]
     }
   }
 }
