@@ -9,7 +9,8 @@ sources=$directory/1/Sources/Starter tests=$directory/1/Tests/StarterTests
 for challenge in 2 3a 4 5a 6a; do
   "$eddy" new "$challenge" -l swift "$directory/$challenge" >/dev/null
   cp "$directory/$challenge"/Sources/Starter/*Node.swift "$sources"
-  sed 's/^@Test func [A-Za-z]*/private func starterTest/' "$directory/$challenge"/Tests/*/* - >"$tests/Fails$challenge.swift" <<END
+  sed 's/^@Test func [A-Za-z]*/private func starterTest/' "$directory/$challenge"/Tests/*/* >"$tests/Fails$challenge.swift"
+  cat >>"$tests/Fails$challenge.swift" <<END
 @Test func starter${challenge}FailsWithADiagram() {
   let failure = #expect(throws: DrawnFailure.self) { try starterTest() }
   #expect(failure?.diagram != nil)
