@@ -160,7 +160,9 @@ import Testing
     #expect(try grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
     let messages = try result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
     try #require(messages.count == 2)
-    #expect(messages[0].hasPrefix("node n0 ") && messages[1].contains("there is no program"), "\(messages)")
+    #expect(
+      messages[0].hasPrefix("did not start: node n0 ") && messages[1].contains("there is no program"),
+      "\(messages)")
   }
 
   /// The node writes 5 MB in small files, and then computes until it is stopped.
@@ -372,6 +374,62 @@ import Testing
     #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
   }
 
+  @Test(arguments: [
+    (#""runs": 1"#, #""limits": {"median-latency": 400}"#, #""median-latency" is measured only"#),
+    (#""runs": 1"#, #""limits": {"ok-fraction": 95}"#, #""ok-fraction" must be from 0 to 1"#),
+    (#""runs": 1"#, #""limits": {"messages-per-operation": 0}"#, "must be greater than 0"),
+    (#""runs": 1"#, #""challenge": "1""#, #""challenges.0.challenge" appears twice"#),
+    (#""runs": 1"#, #""flags": ["--seeds=1..3"]"#, "must not contain --seeds"),
+    (#""runs": 1"#, #""flags": ["-w", "echo"]"#, "must not change"),
+    (#""runs": 1"#, #""flags": ["--rate", "0"]"#, "no operations"),
+    (#""pass": 60"#, #""runs": 1"#, "total of 5"),
+    (#""processes": 2"#, #""runs": 1"#, #""processes" must be at least 3"#),
+    (#""memory": 2"#, #""runs": 1"#, #""memory" is in MB"#),
+    (#""time": 30"#, #""runs": 1"#, "takes in real time"),
+  ])
+  func aPlanThatNobodyCanPassIsRejected(outer: String, inner: String, reason: String) {
+    let text = #"{\#(outer), "challenges": [{"challenge": "2", "points": 5, \#(inner)}]}"#
+    let error = #expect(throws: GradePlan.Problem.self) { try GradePlan(text, isRealTime: true) }
+    #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
+  }
+
+  @Test(.needsPtrace) func theTablesTellWhatDidNotBuildOrStart() throws {
+    let sources = [
+      ("bom", "\u{FEFF}#!/bin/sh\n"), ("crlf", "#!/usr/bin/env sh\r\n"), ("exits", "#!/bin/sh\nexit 3\n"),
+    ]
+    for (name, text) in sources { _ = try write("\(name)/source", Data(text.utf8)) }
+    _ = try write("empty/other", Data())
+    let text = Self.quickPlan.replacing("\"time\"", with: #""build": "install source node", "time""#)
+    let paths = ["bom", "crlf", "exits", "empty"].map { "\(directory.path)/\($0)" }
+    _ = try grade(
+      write("plan.json", Data(text.utf8)), "--bin", "{submission}/node", paths[0], paths[1], paths[2],
+      paths[3])
+    for (file, part) in [
+      ("grades.csv", "crlf,0,3,0,did not start"), ("grades.csv", "exits,0,3,0,did not start"),
+      ("grades.csv", "empty,0,3,0,did not build"), ("index.html", "did not start"),
+      ("summary.md", "did not build"),
+      ("bom/results.json", "(BOM)"), ("crlf/results.json", "(CRLF)"), ("empty/results.json", "install: "),
+    ] {
+      #expect(try result(file).contains(part), "\(file): \(part)")
+    }
+  }
+
+  @Test(.long, .needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {
+    let program = Self.echo.replacing(#"reply["echo"] = body["echo"]"#, with: "while True: pass")
+    let plan =
+      #"{"runs": 1, "time": 2.5, "challenges": [{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}]}"#
+    let graded = try grade(
+      write("plan.json", Data(plan.utf8)), "--bin", submission("spins", program) + "/node.py")
+    #expect(graded.text.contains("node was n0") && graded.text.contains(#""type":"echo""#), "\(graded.text)")
+    #expect(try result("grades.csv").contains("timed out"))
+  }
+
+  @Test(.needsPtrace) func aKilledGraderLeavesResults() throws {
+    let text = Self.quickPlan.replacing("\"time\"", with: #""build": "kill -9 $PPID", "time""#)
+    _ = try grade(write("plan.json", Data(text.utf8)), "--bin", "/bin/false")
+    #expect(try result("submission/results.json").contains("one: not graded"))
+  }
+
   /// The plan of docs/guides/grade-a-course.md is one, and the commands of its workflows can be given so.
   @Test func theManualIsRight() throws {
     let root = TestPath.root
@@ -379,12 +437,15 @@ import Testing
       contentsOf: root.appending(path: "docs/guides/grade-a-course.md"), encoding: .utf8)
     let plan = try #require(manual.firstMatch(of: /```json\n([^`]*)```/))
     #expect(try GradePlan(String(plan.1)).tasks.map(\.name) == ["3b", "3d", "a node is killed"])
-    let commands = manual.matches(of: /(?:^|- run: |- )eddy (grade [^\n#]*)/.anchorsMatchLineEndings())
+    let last = try #require(manual.matches(of: /```json\n([^`]*)```/).last)
+    #expect(try GradePlan(String(last.1)).bounds.memory < 768_000_000)
+    let commands = manual.matches(
+      of: /(?:^|- run: |- |timeout 540 )eddy (grade [^\n#]*)/.anchorsMatchLineEndings())
     #expect(commands.count == 7)
     for command in commands {
       let words = command.1.replacing("'", with: "").split(separator: " ").map(String.init)
       // All flags are there, and only the file is not.
-      let refused = try eddy(words).text
+      let refused = try eddy(words + ["--output", directory.path]).text
       #expect(refused.contains("error: \(words[1]): "), "\(refused)")
     }
   }

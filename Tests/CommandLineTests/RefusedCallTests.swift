@@ -30,12 +30,42 @@ import Testing
       (["challenge", "--all", "--simulate"], "without --simulate"),
       (["grade", "plan.json"], "with --real-time"),
     ] {
-      let (code, text) = try inContainer(forbidding: ",438", arguments)
+      let (code, text) = try inContainer(forbidding: ",101", arguments)
       #expect(code == 255 && text.split(separator: "\n").count == 1, "\(text)")
-      #expect(text.contains("requires pidfd_getfd") && text.contains("--cap-add SYS_PTRACE"), "\(text)")
+      #expect(text.contains("requires ptrace") && text.contains("--cap-add SYS_PTRACE"), "\(text)")
       #expect(text.lowercased().contains(way), "\(text)")
     }
-    #expect(try FileManager.default.contentsOfDirectory(atPath: directory.path) == ["plan.json"])
+    #expect(
+      try FileManager.default.contentsOfDirectory(atPath: directory.path).sorted() == ["grades", "plan.json"])
+    let results = try String(
+      contentsOf: directory.appending(path: "grades/submission/results.json"), encoding: .utf8)
+    #expect(results.contains("requires ptrace"))
+  }
+
+  /// The daemon uses epoll, a timerfd and a signalfd, none of which can be opened through /proc.
+  @Test(arguments: ["438", "135,165,272,308,312,438"])
+  func aRunIsTheSameWithoutPidfdGetfd(_ calls: String) throws {
+    let flags = "simulate -w broadcast --node-count 2 --time-limit 1 --rate 20 --seed 1 --bin"
+    let words: [String] = flags.split(separator: " ").map(String.init) + [Files.executable("eddy-node")]
+    let free = try output(of: Files.executable("eddy"), words, in: directory).text
+    let digest = try #require(free.split(separator: "\n").first { $0.hasPrefix("digest:") })
+    let (code, text) = try output(
+      of: Files.node("forbid"), [calls, Files.executable("eddy")] + words, in: directory)
+    #expect(code == 0 && text.contains(digest) && !text.contains("bug in Eddy"), "\(text)")
+  }
+
+  @Test func theDoctorAnswersForProgramsAndForComposeTests() throws {
+    func doctor(_ calls: String, _ flags: String...) throws -> (code: Int32, text: String) {
+      // No container engine is on this PATH.
+      let words: [String] = [
+        calls, "/usr/bin/env", "PATH=\(directory.path)", Files.executable("eddy"), "doctor",
+      ]
+      return try output(of: Files.node("forbid"), words + flags, in: directory)
+    }
+    let (code, text) = try doctor("272,438")
+    #expect(code == 1 && text.contains("can run programs") && text.contains("cannot run Compose"), "\(text)")
+    #expect(try doctor("272,438", "--bin").code == 0)
+    #expect(try doctor("101", "--bin").code == 1)
   }
 
   @Test func aProgramRunsWithRandomAddressesWhereNoOthersArePermitted() throws {

@@ -62,6 +62,19 @@ struct ChallengeCommand: ParsableCommand {
     transform: SimulationFlags.range)
   var seeds: ClosedRange<UInt64>?
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The number of seeds to test in parallel. (default: the number of CPUs)", valueName: "number"),
+    transform: FlagValue.positive)
+  var jobs: Int?
+
+  @Option(
+    help: ArgumentHelp(
+      "Set an environment variable for the program. A name alone copies your value. Can be repeated.",
+      valueName: "name=value"))
+  var env: [String] = []
+
   @Option(help: ArgumentHelp("Run only this schedule of a Raft step.", valueName: "name"))
   var schedule: String?
 
@@ -94,6 +107,14 @@ struct ChallengeCommand: ParsableCommand {
   private var raftSteps: [RaftStep] { number.map(RaftStep.named) ?? [] }
 
   var storeFlags: [String] { store == "store" ? [] : ["--store", store] }
+  var jobFlags: [String] { jobs.map { ["--jobs", "\($0)"] } ?? [] }
+
+  var environmentFlags: [String] {
+    // In real time, the program inherits all variables, and `eddy test` rejects a name alone.
+    let isVirtual = simulate || !raftSteps.isEmpty
+    let entries: [String] = env.filter { isVirtual || $0.contains("=") }
+    return entries.flatMap { ["--env", $0] }
+  }
 
   func validate() throws {
     if let number, Challenge.named(number).isEmpty, raftSteps.isEmpty {
@@ -102,6 +123,9 @@ struct ChallengeCommand: ParsableCommand {
     }
     if all, number != nil { throw ValidationError("specify either a challenge or --all, not both") }
     try validateRaftFlags()
+    try ProgramFlags.checkEnvironment(env)
+    if !env.isEmpty, bin == nil { throw ValidationError("--env requires --bin") }
+    if jobs != nil, !simulate, raftSteps.isEmpty { throw ValidationError("--jobs requires --simulate") }
     if !all, number == nil, bin != nil {
       throw ValidationError("no challenge specified. Example: eddy challenge 1 --bin \(bin!.shellQuoted)")
     }
@@ -178,8 +202,8 @@ struct ChallengeCommand: ParsableCommand {
   /// The command that takes a challenge as this one has taken another, with a program that serves its workload.
   private func proposal(of challenge: Challenge, after solved: Challenge) -> String {
     func command(_ program: String, _ arguments: [String]) -> String {
-      let flags =
-        ["--bin", program] + (simulate ? ["--simulate"] : []) + storeFlags
+      let kept: [String] = environmentFlags + jobFlags + storeFlags
+      let flags = ["--bin", program] + (simulate ? ["--simulate"] : []) + kept
       let words =
         ["eddy", "challenge", challenge.word] + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
       return words.map(\.shellQuoted).joined(separator: " ")
@@ -202,7 +226,7 @@ extension ChallengeCommand {
     var exit: ChildProcess.Exit
     if simulate {
       let seeds = seeds ?? 1...10
-      let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
+      let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"] + jobFlags
       exit = try run("simulate", challenge, faulty + Challenge.searchFlags + sweep, console)
       // A sweep keeps the files of a run that fails only. The figures are those of the page's own conditions.
       if exit == .code(0) {
@@ -237,9 +261,10 @@ extension ChallengeCommand {
     _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console
   ) throws -> ChildProcess.Exit {
     func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
+    let kept: [String] = environmentFlags + storeFlags
     let words =
       [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
-      + storeFlags
+      + kept
       + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
     console.report("Challenge \(challenge.word): eddy \(words.map(\.shellQuoted).joined(separator: " "))")
     return try ChildProcess.runThisProgram(words)

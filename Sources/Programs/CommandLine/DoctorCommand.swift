@@ -13,12 +13,26 @@ struct DoctorCommand: ParsableCommand {
     abstract: "Check whether this machine can run programs and Compose tests.",
     discussion: """
       Lists the requirements, with a remedy for each that is not met. The exit code is 0 if Compose tests \
-      can run, and 1 if they cannot.
+      can run, and 1 if they cannot. With --bin, it answers for programs instead.
 
         eddy doctor
       """)
 
+  @Flag(help: "Check only whether programs (--bin) can run in virtual time, as 'eddy grade' requires.")
+  var bin = false
+
   func run() throws {
+    let console = Console()
+    let obstacleToPrograms: String? =
+      ProgramLaunch.isSupported ? ProgramLaunch.findObstacle()?.description : "the CPU is not x86-64"
+    let answer: String =
+      obstacleToPrograms.map { "This machine cannot run programs (--bin) in virtual time: \($0)." }
+      ?? "This machine can run programs (--bin) in virtual time."
+    if bin {
+      console.report(answer)
+      if obstacleToPrograms != nil { throw ExitCode(1) }
+      return
+    }
     var checks = MachineCheck.all(of: .ofThisMachine)
     if !checks.contains(where: { $0.status == .failed }) {
       let obstacle = Runner.obstacleToServices()
@@ -31,8 +45,8 @@ struct DoctorCommand: ParsableCommand {
     } catch {
       checks.append(MachineCheck("image engine", .warning, "\(error). Only 'eddy image sync' needs one."))
     }
-    let console = Console()
     for check in checks { console.report(check.line) }
+    console.report(answer)
     let failures = checks.count { $0.status == .failed }
     guard failures > 0 else { return console.report("This machine can run Compose tests.") }
     console.report("This machine cannot run Compose tests: \(failures.counted("check")) failed.")

@@ -56,13 +56,19 @@ struct GradeCommand: ParsableCommand {
   @Flag(help: "Run in real time, one run at a time.")
   var realTime = false
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The number of runs at a time. (default: the number of CPUs)", valueName: "number"),
+    transform: FlagValue.positive)
+  var jobs: Int?
+
   /// The program's arguments. The parser allows only one list of positional arguments.
   private var arguments: [String] { Array(ThisProgram.arguments.drop { $0 != "--" }.dropFirst()) }
   private var submissions: [String] { positionals.dropLast(arguments.count) }
 
   private var namesSubmission: Bool { (bin + arguments).contains { $0.contains(Self.submissionWord) } }
 
-  func validate() throws {
+  private func checkSubmissions() throws {
     if namesSubmission, submissions.isEmpty {
       throw ValidationError(
         "{submission} is used, but no submissions were specified. List their paths after the plan")
@@ -85,18 +91,30 @@ struct GradeCommand: ParsableCommand {
 
   func run() throws {
     let console = Console()
-    let plan = try readPlan()
-    if !realTime { try Runner.checkMachine(alternative: "with --real-time, this command") }
     let folder = GradeFolder(path: output)
-    for entry in plan.entries { try checkArguments(of: entry) }
-    let earlier = try folder.read().map { Submission(name: $0.submission, path: $0.path ?? "") }
+    let stored = Result { try folder.read() }
+    let known: [Grade] = (try? stored.get()) ?? []
+    let earlier = known.map { Submission(name: $0.submission, path: $0.path ?? "") }
     let submissions = Submission.named(
-      submissions.isEmpty ? [""] : submissions, after: earlier.filter { !$0.path.isEmpty },
+      self.submissions.isEmpty ? [""] : self.submissions, after: earlier.filter { !$0.path.isEmpty },
       reserved: GradeFolder.files)
-    try folder.checkWritable(for: submissions)
+    let plan: GradePlan
+    do {
+      plan = try checkedPlan()
+      _ = try stored.get()
+      try folder.checkWritable(for: submissions)
+    } catch {
+      let text = "Not graded, because of an error in the grader's setup: \(error)"
+      for submission in submissions {
+        folder.writeUnfinished(Grade(submission: submission.name, runs: []), title: "", error: text)
+      }
+      throw error
+    }
     for warning in warnings(on: plan) { console.print(warning) }
-    let results = try GradingQueue(plan: plan, jobCount: jobCount, console: console)
-      .run(submissions.map { ($0.name, setup(of: $0, within: plan.bounds)) })
+    let queue = GradingQueue(
+      plan: plan, jobCount: jobCount, console: console,
+      progressed: { folder.writeUnfinished($0, title: plan.name) })
+    let results = try queue.run(submissions.map { ($0.name, $0.path, setup(of: $0, within: plan.bounds)) })
     let digest = plan.digest
     let grades = zip(submissions, results).map { submission, runs in
       Grade(
@@ -117,7 +135,16 @@ struct GradeCommand: ParsableCommand {
     if !grades.allSatisfy({ $0.points >= plan.pass ?? $0.possible }) { throw ExitCode(1) }
   }
 
-  private var jobCount: Int { realTime ? 1 : System.processorCount }
+  private func checkedPlan() throws -> GradePlan {
+    try checkSubmissions()
+    if realTime, jobs != nil { throw ValidationError("specify either --jobs or --real-time, not both") }
+    let plan = try readPlan()
+    if !realTime { try Runner.checkMachine(alternative: "with --real-time, this command") }
+    for entry in plan.entries { try checkArguments(of: entry) }
+    return plan
+  }
+
+  private var jobCount: Int { realTime ? 1 : jobs ?? System.processorCount }
 
   private func setup(of submission: Submission, within bounds: Job.Bounds) -> GradingSetup {
     var bounds = bounds
@@ -189,7 +216,8 @@ struct GradeCommand: ParsableCommand {
 
   private func readPlan() throws -> GradePlan {
     do {
-      return try GradePlan(String(decoding: FileSystem.contents(of: plan, limit: 1 << 20), as: UTF8.self))
+      return try GradePlan(
+        String(decoding: FileSystem.contents(of: plan, limit: 1 << 20), as: UTF8.self), isRealTime: realTime)
     } catch {
       throw FileProblem("\(plan): \(error)")
     }

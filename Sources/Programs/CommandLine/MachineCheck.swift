@@ -66,7 +66,8 @@ struct MachineCheck {
       ? MachineCheck("container", .ok, "not in a container")
       : isBlocked
         ? MachineCheck(
-          "container", .warning, "Eddy runs in a container with too few privileges. \(privileged)")
+          "container", .warning,
+          "Eddy runs in a container with too few privileges for Compose tests. \(privileged)")
         : MachineCheck("container", .ok, "in a container with enough privileges")
     let processor =
       machine.isX86

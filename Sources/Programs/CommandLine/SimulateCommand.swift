@@ -115,7 +115,7 @@ struct SimulateCommand: ParsableCommand {
 
   func run() throws {
     let console = Console()
-    if logs.batchFiles { JobFiles.startReporting(to: console.send) }
+    if logs.batchFiles { console.startReportingOnNodes() }
     do {
       let session = try prepare(console)
       if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }

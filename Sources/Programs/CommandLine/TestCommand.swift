@@ -163,6 +163,7 @@ struct TestCommand: ParsableCommand {
       writesEDN: flags.edn, records: .streamed(directory.makeMessageWriter()),
       history: directory.makeHistoryWriter(), reports: reports, isQuiet: logs.quiet)
     defer {
+      if run.hasFailedAtStart { logs.pass(.notStarted) }
       if logs.batch { console.send(.stored(directory: directory.path, command: conclusion.command)) }
     }
     return try carryOut(run, program, conclusion)

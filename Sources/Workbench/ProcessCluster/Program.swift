@@ -23,7 +23,11 @@ public struct Program: Hashable, Sendable {
     } catch {
       throw Unusable(path: path, reason: error)
     }
-    if let interpreter = Self.interpreter(of: self.path) {
+    let line = Self.firstLine(of: self.path)
+    if let flaw = Self.flaw(inFirstLine: line) {
+      throw Unusable(path: path, reason: .executableFormat, flaw: flaw)
+    }
+    if let interpreter = Self.interpreterWords(in: line).first {
       do throws(Errno) {
         try FileSystem.checkExecutable(interpreter)
       } catch {
@@ -48,17 +52,42 @@ public struct Program: Hashable, Sendable {
     return (try? FileSystem.realPath(argument)) ?? argument
   }
 
-  /// The interpreter that the file's first line names after `#!`; nil if there is none.
-  private static func interpreter(of path: String) -> String? {
+  /// Empty if the file cannot be read.
+  private static func firstLine(of path: String) -> [UInt8] {
     // The kernel reads as much of the line.
     var line = [UInt8](repeating: 0, count: 256)
     guard let file = try? FileSystem.open(path, for: .read),
-      let count = try? line.withUnsafeMutableBytes({ (room) throws(Errno) in try file.read(into: room) }),
-      line.starts(with: "#!".utf8)
-    else { return nil }
-    let words = line[..<count].prefix { $0 != UInt8(ascii: "\n") }.dropFirst(2)
-      .split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
-    return words.first.map { String(decoding: $0, as: UTF8.self) }
+      let count = try? line.withUnsafeMutableBytes({ (room) throws(Errno) in try file.read(into: room) })
+    else { return [] }
+    return Array(line[..<count].prefix { $0 != UInt8(ascii: "\n") })
+  }
+
+  /// The interpreter and its arguments after `#!`; empty if there is none.
+  private static func interpreterWords(in line: [UInt8]) -> [String] {
+    guard line.starts(with: "#!".utf8) else { return [] }
+    let words = line.dropFirst(2).split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+    return words.map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// Why Linux cannot execute a file that comes from another system; nil if its first line shows no reason.
+  private static func flaw(inFirstLine line: [UInt8]) -> String? {
+    func begins(_ bytes: UInt8...) -> Bool { line.starts(with: bytes) }
+    if begins(0xEF, 0xBB, 0xBF) {
+      return "begins with a byte order mark (BOM). Save it as UTF-8 without a BOM"
+    }
+    if begins(0xFF, 0xFE) || begins(0xFE, 0xFF) {
+      return "is encoded in UTF-16. Save it as UTF-8 without a BOM"
+    }
+    if begins(0xCF, 0xFA, 0xED, 0xFE) { return "is a program for macOS. Build it for Linux" }
+    let words = interpreterWords(in: line)
+    guard let interpreter = words.first, line.last == UInt8(ascii: "\r") else { return nil }
+    // These ignore a carriage return after their options.
+    let name: Substring = interpreter.split(separator: "/").last ?? ""
+    if words.count > 1 {
+      if name.hasPrefix("perl") || name.hasPrefix("ruby") { return nil }
+      if name == "env", words[1].hasPrefix("-") { return nil }
+    }
+    return "has Windows line endings (CRLF), which break its #! line. Save it with LF line endings"
   }
 
   /// The word that stands for a node's own directory in ``arguments``.
@@ -128,8 +157,11 @@ public struct Program: Hashable, Sendable {
     let reason: Errno
     /// The file's interpreter, if that is what cannot be executed.
     var interpreter: String?
+    /// What is wrong with the file's content, as the rest of a sentence.
+    var flaw: String?
 
     public var description: String {
+      if let flaw { return "\(path) \(flaw)" }
       if let interpreter {
         let problem = reason == .noSuchFile ? "does not exist" : "cannot be executed: \(reason)"
         return "\(path) is a script for \(interpreter), which \(problem)"

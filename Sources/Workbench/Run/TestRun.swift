@@ -29,6 +29,8 @@ public final class TestRun {
 
   /// The current phase.
   @exclusivity(unchecked) public internal(set) var phase = Phase.initializing
+  /// Whether the run has failed because a node exited or stayed silent instead of answering its first `init`.
+  package private(set) var hasFailedAtStart = false
   @exclusivity(unchecked) var context: RunContext
   let driver: any LoadDriver
   /// The same object if the load comes from Eddy's clients, whose replies and timers skip the protocol.
@@ -265,6 +267,10 @@ extension TestRun {
     var failure = failure
     failure.traffic = traffic(of: failure.cause)
     failure.isService = hasServices
+    switch failure.cause {
+    case .notStarted, .crashed, .ended, .closed, .noAnswer: hasFailedAtStart = phase == .initializing
+    default: break
+    }
     phase = .failed(failure)
   }
 }

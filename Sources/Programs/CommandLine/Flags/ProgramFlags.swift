@@ -102,6 +102,13 @@ struct ProgramFlags: ParsableArguments {
         "--exec \(wrong): must have the form TIME:NODE:COMMAND with a time of at least 0, as in '1.5:db:ls /data'"
       )
     }
+    try Self.checkEnvironment(env)
+    if let date, !(0...Self.latestDate).contains(date) {
+      throw ValidationError("--date must be from 0 to \(Self.latestDate)")
+    }
+  }
+
+  static func checkEnvironment(_ env: [String]) throws {
     for entry in env {
       if entry.isEmpty || entry.hasPrefix("=") {
         throw ValidationError("--env \(entry): must have the form NAME or NAME=VALUE")
@@ -110,9 +117,6 @@ struct ProgramFlags: ParsableArguments {
         throw ValidationError(
           "--env \(entry): this environment variable is not set. Use --env \(entry)=VALUE.")
       }
-    }
-    if let date, !(0...Self.latestDate).contains(date) {
-      throw ValidationError("--date must be from 0 to \(Self.latestDate)")
     }
   }
 

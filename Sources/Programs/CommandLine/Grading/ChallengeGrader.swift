@@ -43,7 +43,7 @@ final class ChallengeGrader: TaskGrader {
         Grade.Run(
           challenge: task.name, seed: task.seeds[index], points: task.pointsPerRun,
           problem: "Not run, because \(Self.timeoutLimit) runs in a row exceeded the time limit.",
-          command: ThisProgram.command(arguments(at: index)), seconds: 0)
+          command: ThisProgram.command(arguments(at: index)), seconds: 0, obstacle: .timedOut)
       }
   }
 
@@ -55,7 +55,7 @@ final class ChallengeGrader: TaskGrader {
   private func result(of run: GradedRun, at index: Int) -> Grade.Run {
     var result = Grade.Run(
       challenge: task.name, seed: task.seeds[index], points: task.pointsPerRun, problem: run.problem,
-      command: run.command, seconds: run.end.duration.gradedSeconds)
+      command: run.command, seconds: run.end.duration.gradedSeconds, obstacle: run.end.obstacle)
     let figures = run.results.map { RunFigures(results: $0) }
     for figure in Challenge.Figure.allCases {
       guard let limit = task.limits[figure], let figures else { continue }

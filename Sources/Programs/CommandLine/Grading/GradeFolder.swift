@@ -86,6 +86,15 @@ struct GradeFolder {
     return kept
   }
 
+  /// Writes the points so far, so that a submission has a `results.json` however this process ends.
+  ///
+  /// Ignores a file that it cannot or must not write: ``checkWritable(for:)`` and ``add(_:title:)`` report that.
+  func writeUnfinished(_ grade: Grade, title: String, error: String? = nil) {
+    let directory = "\(path)/\(grade.submission)"
+    guard OutputFormat.gradescope.mayReplace("\(directory)/results.json") else { return }
+    try? write(grade.gradescope(title: title, error: error), to: "results.json", in: directory)
+  }
+
   private func write(_ text: String, to name: String, in folder: String) throws {
     do throws(Errno) {
       try FileSystem.makeDirectories(folder)

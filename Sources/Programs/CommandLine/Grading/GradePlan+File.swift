@@ -7,7 +7,8 @@ import EddySweeps
 extension GradePlan {
   struct File: Decodable {
     enum CodingKeys: String, CodingKey, CaseIterable {
-      case name, challenges, seeds, secret, runs, time, memory, processes, disk, pass
+      case name, challenges, seeds, secret, runs, time, memory, processes, disk, pass, build
+      case buildTime = "build-time"
       case electionTimeout = "election-timeout"
     }
 
@@ -23,6 +24,8 @@ extension GradePlan {
     var disk: Double?
     var electionTimeout: Int?
     var pass: Double?
+    var build: String?
+    var buildTime: Double?
 
     /// The seeds of a task: the first of those given, or drawn from the secret and the task's name, so that nobody without the secret
     /// knows them before.
@@ -60,6 +63,10 @@ extension GradePlan {
       for (key, value) in [("points", points), ("limit-points", limitPoints ?? 0)]
       where !(0..<1e6).contains(value) {
         throw Problem("\(place): \"\(key)\" must be from 0 to 1000000")
+      }
+      for flag in ["--seed", "--seeds", "--store", "--"]
+      where GradePlan.value(of: [flag], in: flags ?? []) != nil {
+        throw Problem("\(place): \"flags\" must not contain \(flag), which 'eddy grade' sets")
       }
       let runs = runs ?? file.runs ?? file.seeds?.count
       if let runs, !(1...1000).contains(runs) { throw Problem("\(place): \"runs\" must be from 1 to 1000") }
@@ -151,7 +158,7 @@ extension GradePlan {
     }
 
     private static func workload(_ flags: [String]) -> String? {
-      flags.firstIndex { $0 == "-w" || $0 == "--workload" }.flatMap { flags.dropFirst($0 + 1).first }
+      GradePlan.value(of: ["-w", "--workload"], in: flags)
     }
   }
 }

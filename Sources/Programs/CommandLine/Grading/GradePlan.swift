@@ -60,6 +60,7 @@ struct GradePlan {
   var bounds = Job.Bounds()
   /// The points that a submission needs; nil for all.
   var pass: Double?
+  var build: BuildCommand?
 
   /// The error of a plan, with its place.
   struct Problem: Error, CustomStringConvertible {
@@ -67,11 +68,13 @@ struct GradePlan {
     init(_ description: String) { self.description = description }
   }
 
-  /// - Parameter text: The file.
-  init(_ text: String) throws(Problem) {
+  /// Reads the text of a file. Rejects a plan that no submission can pass.
+  init(_ text: String, isRealTime: Bool = false) throws(Problem) {
     let file: File
     do {
       let json = try JSONValue(parsing: text)
+      var reader = JSONReader(Array(text.utf8))
+      try Self.rejectDuplicateFields(&reader, at: "")
       try Self.refuseUnknown(json, File.keys, "the plan")
       for (index, task) in (json["challenges"]?.elements ?? []).enumerated() {
         try Self.refuseUnknown(task, Item.keys, "challenge \(index + 1)")
@@ -99,7 +102,7 @@ struct GradePlan {
     }
     for (key, value, limit) in [
       ("time", file.time, 86_400), ("memory", file.memory, 1e6), ("processes", file.processes, 1e5),
-      ("disk", file.disk, 1e6),
+      ("disk", file.disk, 1e6), ("build-time", file.buildTime, 86_400),
     ] {
       guard let value else { continue }
       guard value > 0, value <= limit else {
@@ -110,6 +113,13 @@ struct GradePlan {
     if let memory = file.memory { bounds.memory = Int(memory * 1e6) }
     if let processes = file.processes { bounds.processes = Int(processes) }
     if let disk = file.disk { bounds.disk = Int(disk * 1e6) }
+    if let command = file.build {
+      if command.allSatisfy(\.isWhitespace) { throw Problem("\"build\" must not be empty") }
+      build = BuildCommand(command, time: file.buildTime ?? Job.Bounds().time)
+    } else if file.buildTime != nil {
+      throw Problem("\"build-time\" requires \"build\"")
+    }
+    try checkPassable(isRealTime: isRealTime)
   }
 
   /// Tells it from plans with other runs, points, limits or bounds.
@@ -123,8 +133,29 @@ struct GradePlan {
     words.append("\(bounds.time) \(bounds.memory) \(bounds.processes)")
     // Plans from before this bound keep their digests.
     if bounds.disk != Job.Bounds().disk { words.append("\(bounds.disk)") }
+    if let build { words.append("\(build.time) \(build.text)") }
     let hash = SHA256(Array(words.joined(separator: "\n").utf8)).bytes
     return String(hash.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)
+  }
+
+  private static func rejectDuplicateFields(_ reader: inout JSONReader, at path: String) throws {
+    if reader.peek() == .object {
+      var keys: Set<String> = []
+      try reader.beginObject()
+      while let key = try reader.nextKey() {
+        guard keys.insert(key).inserted else { throw Problem("the field \"\(path)\(key)\" appears twice") }
+        try rejectDuplicateFields(&reader, at: "\(path)\(key).")
+      }
+    } else if reader.peek() == .array {
+      var index = 0
+      try reader.beginArray()
+      while try reader.nextElement() {
+        try rejectDuplicateFields(&reader, at: "\(path)\(index).")
+        index += 1
+      }
+    } else {
+      try reader.skip()
+    }
   }
 
   private static func refuseUnknown(_ json: JSONValue, _ known: [String], _ place: String) throws(Problem) {

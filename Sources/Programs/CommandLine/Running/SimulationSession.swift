@@ -149,6 +149,7 @@ struct SimulationSession {
       return concludeWithoutFiles(outcome, error)
     }
     defer {
+      if outcome.run.hasFailedAtStart { logs.pass(.notStarted) }
       if logs.batch {
         console.send(.stored(directory: directory.path, command: outcome.plan.command))
       }

@@ -10,6 +10,7 @@ extension SeedRanges {
   /// Reads the value of `--seeds`: a comma-separated list of seeds, ranges and files.
   static func argument(_ text: String) throws -> SeedRanges {
     let isOneFile = text.contains(",") && FileSystem.info(of: text) != nil
+    if FileSystem.info(of: text) == nil { try rejectThousands(in: text[...], at: "") }
     let items =
       isOneFile ? [text] : text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     let seeds = try SeedRanges(
@@ -24,6 +25,23 @@ extension SeedRanges {
     return seeds
   }
 
+  /// Rejects `1,000` and `1 042`, which would be two seeds each. Only a leading zero tells them from a list.
+  private static func rejectThousands(in text: Substring, at place: String) throws {
+    var words: [String] = []
+    var mistake: Int?
+    var mayContinue = false
+    for word in text.split(whereSeparator: { $0.isWhitespace || $0 == "," }) {
+      let isGroup = mayContinue && word.prefix(while: \.isNumber).count == 3
+      if isGroup { words[words.count - 1] += word } else { words.append(String(word)) }
+      if isGroup, word.first == "0", mistake == nil { mistake = words.count - 1 }
+      let end: Substring = word.split(separator: ".").last ?? ""
+      mayContinue = UInt64(end) != nil && end.count <= 3 && (isGroup || end.first != "0")
+    }
+    guard let mistake else { return }
+    throw ValidationError(
+      "\(place)write seeds without thousands separators, as in \(words[mistake].excerpt(limit: 50))")
+  }
+
   /// A file has seeds and ranges, separated by white space or commas, and comments that start with `#`.
   private static func ranges(inFile path: String) throws -> [ClosedRange<UInt64>] {
     let text: String
@@ -36,8 +54,9 @@ extension SeedRanges {
         "must be a range such as 1..1000, a seed, or a file of seeds. Cannot read \(path): \(cause)")
     }
     let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    return try lines.enumerated().flatMap { index, line in
-      try line.prefix { $0 != "#" }.split { $0.isWhitespace || $0 == "," }.map { word in
+    return try lines.enumerated().flatMap { index, line -> [ClosedRange<UInt64>] in
+      try rejectThousands(in: line.prefix { $0 != "#" }, at: "\(path):\(index + 1): ")
+      return try line.prefix { $0 != "#" }.split { $0.isWhitespace || $0 == "," }.map { word in
         guard let range = try? SimulationFlags.range(String(word)) else {
           throw ValidationError(
             "\(path):\(index + 1): '\(String(word).excerpt(limit: 40))' is not a seed or a range. Start comments with #"

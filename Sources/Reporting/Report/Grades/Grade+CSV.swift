@@ -7,7 +7,8 @@ extension [Grade] {
     let head = ["submission", "points", "possible"] + names.map(Self.cell) + ["note"]
     let rows = map { grade -> [String] in
       let points = names.map(grade.part).map { $0.runs.isEmpty ? "" : $0.points.shortest }
-      let note = grade.isOfOtherPlan ? "graded with a different plan" : ""
+      let notes: [String] = grade.obstacles + (grade.isOfOtherPlan ? ["graded with a different plan"] : [])
+      let note = notes.joined(separator: " / ")
       return [Self.cell(grade.submission), grade.points.shortest, grade.possible.shortest] + points + [note]
     }
     return ([head] + rows).map { $0.joined(separator: ",") + "\r\n" }.joined()

@@ -5,13 +5,16 @@ extension Grade {
   /// The `results.json` of a Gradescope autograder, with a test for each challenge. All formats are `text`, so that
   /// Gradescope interprets nothing that a student's program has printed.
   ///
-  /// - Parameter title: The plan's name.
-  package func gradescope(title: String) -> String {
+  /// - Parameters:
+  ///   - title: The plan's name.
+  ///   - error: Why grading could not begin.
+  package func gradescope(title: String, error: String? = nil) -> String {
     let seconds = runs.reduce(0) { $0 + $1.seconds }
+    let output: String = error ?? "\(title): \(score) points"
     let json: JSONValue = [
       "extra_data": ["generator": "eddy grade"], "score": JSONValue(points),
       "execution_time": .integer(Int(seconds.rounded(.up))),
-      "output": .string("\(title): \(score) points".visible), "output_format": "text",
+      "output": .string(output.visible), "output_format": "text",
       "test_output_format": "text", "test_name_format": "text",
       "tests": .array([self].challenges.map(gradescopeTest)),
     ]

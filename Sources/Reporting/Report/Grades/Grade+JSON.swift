@@ -32,6 +32,7 @@ extension Grade.Run {
       "points": JSONValue(problem == nil ? points : 0), "possible": JSONValue(points),
       "figures": JSONValue(strings: figures), "seconds": JSONValue(seconds), "command": .string(command),
     ]
+    object["status"] = .string(status)
     object["problem"] = problem.map { .string($0) }
     object["page"] = page.map { .string($0) }
     return object
@@ -47,6 +48,7 @@ extension Grade.Run {
       challenge: challenge, seed: seed, points: points, problem: json["problem"]?.text, command: command,
       seconds: seconds)
     figures = json["figures"]?.strings ?? []
+    obstacle = json["status"]?.text.flatMap { Grade.Obstacle(rawValue: $0) }
     page = json["page"]?.text
   }
 }

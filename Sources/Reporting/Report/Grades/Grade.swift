@@ -2,14 +2,23 @@ import EddyHistory
 
 /// What a submission has got for each run of a plan.
 package struct Grade {
+  /// Why a run does not show whether the submission is right. A teacher reviews these by hand.
+  package enum Obstacle: String, CaseIterable, Sendable {
+    case didNotBuild = "did not build"
+    case didNotStart = "did not start"
+    case timedOut = "timed out"
+    case notGraded = "not graded"
+  }
+
   /// A run: a challenge, and a seed. Or all seeds of a Raft step, which earn their points together.
   package struct Run {
     package var challenge: String
-    /// Nil for a Raft step.
+    /// Nil for a Raft step, and for a challenge that has not run.
     package var seed: UInt64?
     package var points: Double
     /// What keeps it from its points, in a sentence or more; nil if nothing does.
     package var problem: String?
+    package var obstacle: Obstacle?
     /// The figures of the run that have a limit, each with its limit; the schedules of a step; and notes.
     package var figures: [String] = []
     /// The page of the run, relative to that of the submission; nil if there is none.
@@ -20,16 +29,17 @@ package struct Grade {
     package var seconds: Double
 
     package init(
-      challenge: String, seed: UInt64?, points: Double, problem: String?, command: String, seconds: Double
+      challenge: String, seed: UInt64?, points: Double, problem: String?, command: String, seconds: Double,
+      obstacle: Obstacle? = nil
     ) {
       (self.challenge, self.seed, self.points, self.problem) = (challenge, seed, points, problem)
-      (self.command, self.seconds) = (command, seconds)
+      (self.command, self.seconds, self.obstacle) = (command, seconds, obstacle)
     }
 
     /// Such as `3b, seed 7`.
     package var title: String { challenge + (seed.map { ", seed \($0)" } ?? "") }
 
-    package var status: String { problem == nil ? "passed" : "failed" }
+    package var status: String { problem == nil ? "passed" : obstacle?.rawValue ?? "failed" }
   }
 
   package let submission: String
@@ -66,6 +76,11 @@ package struct Grade {
     "\(points.shortest) of \(possible.shortest)\(isOfOtherPlan ? ", graded with a different plan" : "")"
   }
 
+  /// Each obstacle of its runs once, in words.
+  var obstacles: [String] {
+    Obstacle.allCases.filter { obstacle in runs.contains { $0.obstacle == obstacle } }.map(\.rawValue)
+  }
+
   /// The grade for one challenge alone.
   func part(for challenge: String) -> Grade {
     Grade(submission: submission, runs: runs.filter { $0.challenge == challenge })
@@ -76,7 +91,8 @@ package struct Grade {
     let own = part(for: challenge).runs
     let passed = own.count { $0.problem == nil }
     if own.count == 1, own[0].seed == nil { return (own[0].status, passed == 1) }
-    return own.isEmpty ? ("not run", false) : ("\(passed) of \(own.count) runs", passed == own.count)
+    let words: [String] = ["\(passed) of \(own.count) runs"] + part(for: challenge).obstacles
+    return own.isEmpty ? ("not run", false) : (words.joined(separator: ", "), passed == own.count)
   }
 }
 
@@ -93,10 +109,11 @@ extension [Grade] {
   /// each run.
   package var junit: String {
     let suites = map { grade in
-      let cases = grade.runs.map { run in
-        JUnitFile.Case(
+      let cases = grade.runs.map { run -> JUnitFile.Case in
+        let label = run.obstacle == nil ? "" : "\(run.status): "
+        return JUnitFile.Case(
           name: run.title, className: grade.submission, seconds: run.seconds,
-          problem: run.problem.map { (.failure, "\($0)\n\(run.command)") })
+          problem: run.problem.map { (.failure, "\(label)\($0)\n\(run.command)") })
       }
       return (grade.submission, cases)
     }

@@ -38,7 +38,7 @@ package struct GradePage {
         if let run = run.page {
           page.element("p") { $0.element("a", ["href": run], text: "report for this run") }
         }
-        if run.seed == nil {
+        if run.seed == nil, !run.figures.isEmpty {
           page.element("pre", ["class": "quote"], text: run.figures.joined(separator: "\n"))
         } else {
           for text in run.figures { page.paragraphs(text) }

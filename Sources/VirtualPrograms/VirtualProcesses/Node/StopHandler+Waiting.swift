@@ -15,13 +15,14 @@ extension StopHandler {
 
   /// Nil if the thread was preempted or interrupted instead.
   func waitForStop(of thread: VirtualThread) -> Ptrace.Stop? {
+    countRealTime(BusyWatch.stopTime)
     var ticks = 0
     var firstCPUTime: Int64?
     while true {
       switch Ptrace.wait(for: thread.id) {
       case .stopped(let stop): return stop
       case .gone: return waitForExec(by: thread)
-      case .tick: break
+      case .tick: countRealTime(BusyWatch.tickTime)
       }
       if output.drain() { ticks = 0 }
       if output.isLoggingTooMuch { return preempt(thread) }
@@ -63,6 +64,11 @@ extension StopHandler {
       default: continue
       }
     }
+  }
+
+  private func countRealTime(_ microseconds: Int) {
+    guard busyWatch.add(microseconds), let observer = BusyWatch.observer else { return }
+    observer(node.name, output.streams?.lastLineRead())
   }
 
   /// A thread whose ID has disappeared has called exec and now has the leader's ID, or it was killed.

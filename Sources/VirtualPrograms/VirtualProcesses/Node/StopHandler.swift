@@ -24,6 +24,7 @@ final class StopHandler: SyscallHandler {
   private let disk: ProgramDisk?
   private let fileTimes: FileTimes
   private var freeCallCount = 0
+  var busyWatch = BusyWatch()
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false

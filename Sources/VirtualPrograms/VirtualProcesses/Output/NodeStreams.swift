@@ -21,6 +21,9 @@ final class NodeStreams {
   private var errorLines = LineSplitter(maximumLength: maximumLineLength)
   /// Input that the program's pipe has no room for yet.
   private var unwritten: [UInt8] = []
+  /// The last line that the program is known to have read, and all later lines. Kept only for ``BusyWatch``.
+  private var recentLines: [[UInt8]] = []
+  private var recentLineLimit = 0
   private(set) var isInputClosed = false
   private(set) var isOutputClosed = false
 
@@ -80,6 +83,25 @@ final class NodeStreams {
     unwritten += line
     unwritten.append(UInt8(ascii: "\n"))
     flush()
+    guard BusyWatch.observer != nil else { return }
+    recentLines.append(line)
+    if recentLines.count > recentLineLimit {
+      _ = lastLineRead()
+      recentLineLimit = 2 * recentLines.count + 16
+    }
+  }
+
+  /// The start of the last line that the program has read in full; nil if there is none. Forgets earlier lines.
+  func lastLineRead() -> String? {
+    var unread = unwritten.count + max(0, Int(eddy_socket_unread(input.number)))
+    var index = recentLines.count - 1
+    while index >= 0, unread > 0 {
+      unread -= recentLines[index].count + 1
+      index -= 1
+    }
+    guard index >= 0 else { return nil }
+    recentLines.removeFirst(index)
+    return String(decoding: recentLines[0].prefix(1_000), as: UTF8.self)
   }
 
   func flush() {

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
+package import EddyReport
 import EddyRun
 import EddyStore
 import EddyTiming
@@ -68,7 +69,7 @@ package struct GradedRun {
 
   /// What keeps a run from its points, but for limits; nil if nothing does. Its first line stands for it in JUnit's file.
   private static func problem(of run: Job.End, _ summary: RunSummary?) -> String? {
-    if let excess = run.excess?.sentence {
+    if let excess = run.excessExplanation {
       guard let finding = run.finding else { return excess }
       return
         """
@@ -92,6 +93,15 @@ package struct GradedRun {
   static func complaint(in lines: [String]) -> String {
     let said = lines.prefix { !$0.hasPrefix("Usage:") }.filter { !ReplayLabel.begins($0) }
     return said.isEmpty ? "The run printed no output." : said.joined(separator: "\n")
+  }
+}
+
+extension Job.End {
+  /// Why the job of a graded run has no verdict on its submission; nil if it has one.
+  package var obstacle: Grade.Obstacle? {
+    if isTimedOut, finding == nil { return .timedOut }
+    // The flags were checked before the first run, so a usage error concerns the submission's program.
+    return excess == nil && (hasFailedAtStart || exit == .code(254)) ? .didNotStart : nil
   }
 }
 

@@ -87,6 +87,8 @@ package final class StepGrader: TaskGrader {
     let replay = replays[cause.schedule.name] ?? nil
     result.problem = explanation(of: cause, in: part, replay)
     result.command = cause.problem.map { ThisProgram.command(cause.command(for: $0.finding.seed)) } ?? ""
+    result.obstacle = cause.problem?.end.obstacle
+    if replay?.end.obstacle == .didNotStart { result.obstacle = .didNotStart }
     result.page = replay?.page
     result.figures += (replay?.notes ?? []) + ["Read: \(step.lab.chapter)"]
     return result
@@ -98,7 +100,7 @@ package final class StepGrader: TaskGrader {
     }
     guard let problem = cause.problem else { return "Not run, because an earlier schedule failed." }
     guard let replay else {
-      return problem.end.excess?.sentence ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
+      return problem.end.excessExplanation ?? cause.abortReason ?? GradedRun.complaint(in: problem.end.lines)
     }
     if let anomaly = replay.summary?.anomalies.first, let explanation = anomaly.explanation {
       let causes = (replay.summary?.likelyCauses ?? []).map { "Likely cause: \($0)" }

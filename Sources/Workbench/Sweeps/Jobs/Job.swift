@@ -53,6 +53,21 @@ package struct Job {
     /// What it printed for people.
     package var lines: [String] = []
     package var duration = Duration.zero
+    /// See ``RunStage/notStarted``.
+    var hasFailedAtStart = false
+    /// The nodes that took the last slices of real time.
+    var busyNodes: [RunStage.BusyNode] = []
+
+    /// The bound that it has exceeded, and the node that has caused a timeout.
+    var excessExplanation: String? {
+      guard let sentence = excess?.sentence else { return nil }
+      func share(_ node: RunStage.BusyNode) -> Int { busyNodes.count(where: { $0.name == node.name }) }
+      let largest: Int? = busyNodes.map(share).max()
+      guard isTimedOut, let node = busyNodes.last(where: { share($0) == largest }) else { return sentence }
+      let start = "\(sentence) The busiest node was \(node.name)"
+      guard let message = node.lastMessage else { return "\(start), which had read no message." }
+      return "\(start). The last message that it read: \(message.shortened(to: 300))"
+    }
 
     /// Whether it was stopped for a reason that says nothing about its nodes.
     package var wasCanceled: Bool { wasStopped && excess == nil }
@@ -62,6 +77,8 @@ package struct Job {
 
   /// The command and its flags.
   var arguments: [String]
+  /// Whether ``arguments`` begin with the path of another program, whose output is only text.
+  var isOtherProgram = false
   /// With bounds, standard error is kept in ``End/lines`` instead of shown.
   var bounds: Bounds?
   /// Asked whenever another job ends. A job that is no longer needed is stopped.
@@ -92,6 +109,8 @@ final class RunningJob {
   private static let ownMemoryLimit = 2_000_000_000
   /// The most lines in ``Job/End/lines``.
   private static let lineLimit = 1_000
+  /// The most entries in ``Job/End/busyNodes``.
+  private static let busyLimit = 15
 
   private unowned let loop: EventLoop
   private let job: Job
@@ -117,8 +136,12 @@ final class RunningJob {
     // Not its path, where another version may be by now. It prints commands that begin with its name.
     let flags = job.bounds == nil ? ["--batch"] : ["--batch", "--batch-files"]
     let words = [job.arguments[0]] + flags + job.arguments.dropFirst()
+    let launch =
+      job.isOtherProgram
+      ? Launch(job.arguments[0], Array(job.arguments.dropFirst()))
+      : Launch("/proc/self/exe", words, name: ThisProgram.name)
     child = try ChildProcess(
-      Launch("/proc/self/exe", words, name: ThisProgram.name), standardInput: input,
+      launch, standardInput: input,
       standardOutput: pipe.writeEnd, standardError: errors)
     output = try LineInput(pipe.readEnd, on: loop) { self.take($0) }
     try child.onExit(on: loop) { _ in
@@ -142,7 +165,9 @@ final class RunningJob {
     switch event {
     case .line(let bytes):
       // What it quotes of a node is indented.
-      if bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) { return take(fields) }
+      if !job.isOtherProgram, bytes.first == UInt8(ascii: "{"), let fields = JSONFields(bytes) {
+        return take(fields)
+      }
       if job.bounds != nil, end.lines.count < Self.lineLimit {
         end.lines.append(String(decoding: bytes, as: UTF8.self))
       }
@@ -161,6 +186,10 @@ final class RunningJob {
     case .stage(.nodesStarted): nodesStart = System.monotonicNow
     case .stage(.nodesEnded): nodesStart = nil
     case .stage(.repeating(let finding)): end.finding = finding
+    case .stage(.notStarted): end.hasFailedAtStart = true
+    case .stage(.busy(let node)):
+      end.busyNodes.append(node)
+      if end.busyNodes.count > Self.busyLimit { end.busyNodes.removeFirst() }
     default: job.reported(message)
     }
   }

@@ -57,6 +57,11 @@ package enum JobMessage {
     case .aborted(let reason): writer.field("aborted", reason)
     case .stage(.nodesStarted): writer.field("stage", "started")
     case .stage(.nodesEnded): writer.field("stage", "ended")
+    case .stage(.notStarted): writer.field("stage", "not-started")
+    case .stage(.busy(let node)):
+      writer.field("stage", "busy")
+      writer.field("node", node.name)
+      if let message = node.lastMessage { writer.field("message", message) }
     case .stage(.repeating(let finding)):
       writer.field("stage", "repeating")
       writer.field("explanation", finding.explanation)
@@ -114,6 +119,10 @@ package enum JobMessage {
       switch fields.text("stage") {
       case "started": self = .stage(.nodesStarted)
       case "ended": self = .stage(.nodesEnded)
+      case "not-started": self = .stage(.notStarted)
+      case "busy":
+        guard let name = fields.text("node") else { return nil }
+        self = .stage(.busy(RunStage.BusyNode(name: name, lastMessage: fields.text("message"))))
       case "repeating":
         guard let explanation = fields.text("explanation") else { return nil }
         self = .stage(.repeating(RunStage.Finding(explanation: explanation, command: command)))

@@ -4,6 +4,21 @@ package enum RunStage {
   case nodesEnded
   /// The run is not valid, and is repeated with changes to find its causes.
   case repeating(Finding)
+  /// A node has not come far enough to answer its first `init`.
+  case notStarted
+  /// A node has taken another slice of real time.
+  case busy(BusyNode)
+
+  package struct BusyNode: Sendable {
+    var name: String
+    /// Nil if the node has read no message.
+    var lastMessage: String?
+
+    package init(name: String, lastMessage: String?) {
+      self.name = name
+      self.lastMessage = lastMessage
+    }
+  }
 
   /// What is known of a run before it is repeated.
   package struct Finding: Sendable {

@@ -83,7 +83,7 @@ struct RaftChallenge {
           arguments: arguments(of: $0, in: step))
       })
     sweep.finished = { if !$0.isSkipped, $0.abortReason == nil { console.report($0.line) } }
-    let queue = try JobQueue(atOnce: System.processorCount) { slot in
+    let queue = try JobQueue(atOnce: command.jobs ?? System.processorCount) { slot in
       if let current = sweep.current { console.show("running  \(current.schedule.name)") }
       return sweep.nextJob(in: slot)
     }
@@ -172,7 +172,7 @@ struct RaftChallenge {
       NodeCommand(bins: [$0], arguments: step.nodeArguments(command.arguments))
     }
     return schedule.arguments(electionTimeout: command.electionTimeout ?? RaftStep.standardElectionTimeout)
-      + (program?.replacing("{workload}", with: schedule.workload).words ?? [])
+      + command.environmentFlags + (program?.replacing("{workload}", with: schedule.workload).words ?? [])
   }
 
   /// The command that runs a whole step with this command's program.
@@ -180,7 +180,8 @@ struct RaftChallenge {
     let timeout = command.electionTimeout.map { ["--election-timeout", "\($0)"] } ?? []
     let seeds = seeds.map { ["--seeds", "\($0.lowerBound)..\($0.upperBound)"] } ?? []
     let program = NodeCommand(bins: [command.bin].compactMap(\.self), arguments: command.arguments)
-    let flags = timeout + seeds + command.storeFlags
+    let kept: [String] = command.environmentFlags + command.jobFlags + command.storeFlags
+    let flags = timeout + seeds + kept
     return ThisProgram.command(["challenge", step.name] + flags + program.words)
   }
 }

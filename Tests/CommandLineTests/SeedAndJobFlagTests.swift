@@ -1,0 +1,27 @@
+import ArgumentParser
+import EddySweeps
+import Skipping
+import Testing
+
+@testable import EddyCommandLine
+
+@Suite struct SeedAndJobFlagTests {
+  @Test(arguments: [("1..1,000", "1..1000"), ("7, 1 042", "1042"), ("1,000..2,500,000", "1000..2500000")])
+  func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
+    let error = #expect(throws: ValidationError.self) { try SeedRanges.argument(text) }
+    #expect(error?.message.hasSuffix("as in \(suggestion)") == true)
+  }
+
+  @Test(arguments: ["1,0", "7,500", "001,002"])
+  func aListIsNoNumberWithThousands(text: String) throws {
+    #expect(try SeedRanges.argument(text).count == 2)
+  }
+
+  @Test(.needsPtrace) func aChallengePassesOnItsEnvironmentAndJobs() throws {
+    let flags = ["--bin", "/no/such/node", "--env", "A=b", "--jobs", "1"]
+    let text = try eddy(["challenge", "1", "--simulate"] + flags).text
+    #expect(text.contains("--until-failure --jobs 1") && text.contains("A=b"), "\(text)")
+    #expect(try eddy(["challenge", "raft-1", "--list"] + flags).text.contains("A=b"))
+    #expect(try eddy(["challenge", "1"] + flags).text.contains("--jobs requires --simulate"))
+  }
+}
