@@ -54,6 +54,21 @@ import Testing
     #expect(code == 0 && text.contains(digest) && !text.contains("bug in Eddy"), "\(text)")
   }
 
+  @Test func nodesWithoutNamespacesListenOnTheSamePort() throws {
+    let script = """
+      import os, socket, sys
+      server = socket.create_server(("127.0.0.1", 7000))
+      server.set_inheritable(True)
+      os.execv(sys.argv[1], sys.argv[1:])
+      """
+    let flags = "simulate -w echo --node-count 2 --time-limit 1 --seed 1 --bin python3 -- -c"
+    var words: [String] = ["272,438", Files.executable("eddy")]
+    words += flags.split(separator: " ").map(String.init)
+    words += [script, Files.executable("eddy-node"), "echo"]
+    let (code, text) = try output(of: Files.node("forbid"), words, in: directory)
+    #expect(code == 0, "\(text)")
+  }
+
   @Test func theDoctorAnswersForProgramsAndForComposeTests() throws {
     func doctor(_ calls: String, _ flags: String...) throws -> (code: Int32, text: String) {
       // No container engine is on this PATH.

@@ -32,7 +32,7 @@ static step failed_step;
 
 const char *eddy_trace_failed_step(void) {
   static const char *const names[] = {
-      "exec", "directory", "user", "ptrace", "seccomp", "prctl", "pidfd_getfd", "process_vm_readv"};
+      "exec", "directory", "user", "ptrace", "seccomp", "prctl", "pidfd_open", "process_vm_readv"};
   return names[failed_step];
 }
 
@@ -120,17 +120,15 @@ static void discard(pid_t pid) {
 /// is none.
 static int32_t check_access(pid_t pid) {
   int32_t process = eddy_process_descriptor(pid);
-  int32_t descriptor = process < 0 ? process : eddy_descriptor_take(process, STDERR_FILENO);
   if (process >= 0) eddy_close(process);
-  if (descriptor >= 0) eddy_close(descriptor);
   eddy_registers registers;
   int64_t word, result = eddy_trace_get_registers(pid, &registers);
   if (result >= 0) result = eddy_memory_read(pid, registers.rsp, &word, sizeof word);
   if (result >= 0) result = eddy_memory_write(pid, registers.rsp, &word, sizeof word);
-  if (descriptor >= 0 && result >= 0) return 0;
-  failed_step = descriptor < 0 ? STEP_DESCRIPTORS : STEP_MEMORY;
+  if (process >= 0 && result >= 0) return 0;
+  failed_step = process < 0 ? STEP_DESCRIPTORS : STEP_MEMORY;
   discard(pid);
-  return descriptor < 0 ? descriptor : (int32_t)result;
+  return process < 0 ? process : (int32_t)result;
 }
 
 bool eddy_trace_is_supported(void) { return EDDY_VIRTUAL_TIME; }

@@ -19,10 +19,6 @@ int32_t eddy_process_descriptor(int32_t process) {
   return (int32_t)eddy_result_of(syscall(SYS_pidfd_open, process, 0));
 }
 
-int32_t eddy_descriptor_take(int32_t process_descriptor, int32_t descriptor) {
-  return (int32_t)eddy_result_of(syscall(SYS_pidfd_getfd, process_descriptor, descriptor, 0));
-}
-
 /// The path of the open file; empty if it has none.
 static void path_of(int32_t descriptor, char *path, size_t capacity) {
   char link[64];

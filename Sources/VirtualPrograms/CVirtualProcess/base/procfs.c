@@ -150,14 +150,12 @@ uint64_t eddy_descriptor_signals(int32_t process_descriptor, int32_t descriptor)
   char text[8192];
   if (read_description(descriptor, text, sizeof text) < 0) return 0;
   uint64_t signals = signals_in(text, "\nsigmask:");
+  int32_t process = 0;
   for (const char *member = text; (member = field(member, "\ntfd:")) != NULL;) {
-    int32_t duplicate = eddy_descriptor_take(process_descriptor, atoi(member));
-    if (duplicate < 0) continue;
-    char description[512];
-    if (read_description(duplicate, description, sizeof description) == 0) {
-      signals |= signals_in(description, "\nsigmask:");
-    }
-    close(duplicate);
+    if (process == 0) process = eddy_descriptor_process(process_descriptor);
+    char path[64], description[512];
+    snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", process, atoi(member));
+    if (eddy_read_text(path, description, sizeof description) == 0) signals |= signals_in(description, "\nsigmask:");
   }
   return signals;
 }

@@ -17,11 +17,15 @@ typedef struct {
   uint8_t user_arguments[64];
   /// The kernel's `struct sigaction` for SIGSEGV.
   uint8_t fault_action[32];
-  /// A seccomp filter. The kernel copies a filter when it installs it, so all filters use the same space.
-  struct {
-    struct sock_fprog program;
-    struct sock_filter instructions[368];
-  } filter;
+  union {
+    /// A seccomp filter. The kernel copies a filter when it installs it, so all filters use the same space.
+    struct {
+      struct sock_fprog program;
+      struct sock_filter instructions[368];
+    } filter;
+    /// The code and data that send a descriptor to the tracer.
+    uint8_t sender[512];
+  };
 } eddy_scratch_page;
 
 /// The address of a field in a traced process, and the field's size.

@@ -13,11 +13,15 @@
 /// See `eddy_trace_take_error`.
 static _Thread_local int32_t first_error;
 
+void eddy_note_error(int32_t error) {
+  // ESRCH is expected: a thread can be killed at any time.
+  if (first_error == 0 && error != ESRCH) first_error = error;
+}
+
 int32_t eddy_ptrace(enum __ptrace_request request, int32_t thread, uintptr_t address, void *data) {
   long result = ptrace(request, thread, (void *)address, data);
   if (result >= 0) return (int32_t)result;
-  // ESRCH is expected: a thread can be killed at any time.
-  if (first_error == 0 && errno != ESRCH && request != PTRACE_SEIZE) first_error = errno;
+  if (request != PTRACE_SEIZE) eddy_note_error(errno);
   return -errno;
 }
 

@@ -40,6 +40,8 @@ typedef struct {
   /// Answers a call that ptrace has stopped a thread at, and returns true; or returns false to leave it to the caller. May be null.
   bool (*answer_call)(struct eddy_tracee *tracee);
   eddy_notified_calls notified;
+  /// The socket to which its threads send descriptors where pidfd_getfd is forbidden; negative if there is none.
+  int32_t receiver;
 } eddy_family;
 
 /// The users or the groups that a thread is told it has, and the one that its user namespace has.
@@ -107,6 +109,9 @@ void eddy_tracee_remove(int32_t thread);
 /// Makes a ptrace request. Returns its result or a negated errno, and records a failure for `eddy_trace_take_error`. Not for
 /// the PEEK requests, whose results may be negative.
 int32_t eddy_ptrace(enum __ptrace_request request, int32_t thread, uintptr_t address, void *data);
+
+/// Records an errno for `eddy_trace_take_error`.
+void eddy_note_error(int32_t error);
 
 /// Sets one register.
 __attribute__((unused)) static inline int32_t set_register(int32_t thread, size_t offset, uint64_t value) {

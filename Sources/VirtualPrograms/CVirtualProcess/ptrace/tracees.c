@@ -2,6 +2,7 @@
 #include "tracee.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { CHAINS = 64 };
 
@@ -33,6 +34,7 @@ void eddy_tracee_add(int32_t thread, const eddy_tracee *parent) {
   *tracee = (eddy_tracee){.id = thread, .family = family};
   if (parent != NULL) tracee->listener = parent->listener, tracee->refuses_cpuid = parent->refuses_cpuid;
   if (parent != NULL) tracee->users = parent->users, tracee->groups = parent->groups;
+  if (parent == NULL) family->receiver = -1;
   family->references++;
   if (tracee->listener != NULL) tracee->listener->references++;
   *link_to(thread) = tracee;
@@ -44,6 +46,7 @@ void eddy_tracee_remove(int32_t thread) {
   *link = tracee->next;
   if (tracee->listener != NULL) tracee->listener->release(tracee->listener);
   if (--tracee->family->references == 0) {
+    if (tracee->family->receiver >= 0) close(tracee->family->receiver);
     free(tracee->family->notified.rules);
     free(tracee->family);
   }

@@ -197,6 +197,7 @@ static int32_t install_filter(eddy_tracee *tracee, int32_t process, int32_t hand
 }
 
 bool eddy_listener_install(eddy_tracee *tracee) {
+  if (!eddy_has_pidfd_getfd()) return false;
   int32_t process = eddy_process_of(tracee->id);
   int32_t handle = process < 0 ? process : eddy_process_descriptor(process);
   if (handle < 0) return false;

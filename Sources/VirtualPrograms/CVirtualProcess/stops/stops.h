@@ -30,6 +30,11 @@ int32_t eddy_listener_answer(eddy_tracee *tracee);
 /// Whether a thread that runs has sent a notification which is not received yet.
 bool eddy_listener_has_call(int32_t thread);
 
+// MARK: descriptors.c
+
+/// Whether pidfd_getfd is allowed. Otherwise `eddy_descriptor_take` needs a prepared process whose threads ptrace has stopped.
+bool eddy_has_pidfd_getfd(void);
+
 // MARK: exposure.c
 
 /// Installs a filter that stops at the calls which expose a family. Returns -1 with errno set if that is not possible.

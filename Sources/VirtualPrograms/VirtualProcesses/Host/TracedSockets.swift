@@ -35,7 +35,7 @@ final class TracedSockets: HostSockets {
     self.node = node
     self.host = host
     self.namespaces = namespaces
-    prefix = "eddy-\(System.processID)-\(namespaces?.number ?? 0)-"
+    prefix = "eddy-\(System.processID)-\(node)-"
   }
 
   deinit {
