@@ -14,9 +14,8 @@ struct ChallengeCommand: ParsableCommand {
     abstract:
       "Run a Gossip Glomers challenge or a step of the Raft lab.",
     discussion: """
-      Runs one of Fly.io's Gossip Glomers challenges with its official flags, and compares the run's \
-      statistics with the challenge's limits. Without arguments, 'eddy challenge' shows which challenges you \
-      have solved.
+      Uses the official flags and limits of Fly.io's challenges. Without arguments, shows which challenges \
+      you have solved.
 
         eddy challenge
         eddy challenge 3d --bin ./node.py
@@ -30,16 +29,12 @@ struct ChallengeCommand: ParsableCommand {
         eddy challenge raft-3 --bin ./node.py
         eddy challenge raft-3 --bin ./node.py --schedule churn --seeds 1..100
 
-      Exits with code 0 if the challenge is solved, and with code 1 if it is not. Exit codes other than 0 \
-      and 1 mean the same as for 'eddy test'.
+      Exits with 0 if the challenge is solved and 1 if it is not. Other codes are those of 'eddy test'.
       """)
 
   @Argument(
     help: ArgumentHelp(
-      """
-      The challenge to run, such as 3d, broadcast-3d or raft-1. Without a challenge number, Eddy shows the status of \
-      all challenges.
-      """,
+      "The challenge to run, such as 3d, broadcast-3d or raft-1.",
       valueName: "number"))
   var number: String?
 
@@ -55,8 +50,7 @@ struct ChallengeCommand: ParsableCommand {
   @Flag(
     help:
       """
-      Run in virtual time. With --simulate, Eddy first tests several seeds for bugs, then checks one run \
-      against the challenge's performance limits.
+      Run in virtual time. Tests several seeds for bugs, then checks one run against the performance limits.
       """
   )
   var simulate = false
@@ -67,6 +61,19 @@ struct ChallengeCommand: ParsableCommand {
       valueName: "range"),
     transform: SimulationFlags.range)
   var seeds: ClosedRange<UInt64>?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The number of seeds to test in parallel. (default: the number of CPUs)", valueName: "number"),
+    transform: FlagValue.positive)
+  var jobs: Int?
+
+  @Option(
+    help: ArgumentHelp(
+      "Set an environment variable for the program. A name alone copies your value. Can be repeated.",
+      valueName: "name=value"))
+  var env: [String] = []
 
   @Option(help: ArgumentHelp("Run only this schedule of a Raft step.", valueName: "name"))
   var schedule: String?
@@ -100,6 +107,14 @@ struct ChallengeCommand: ParsableCommand {
   private var raftSteps: [RaftStep] { number.map(RaftStep.named) ?? [] }
 
   var storeFlags: [String] { store == "store" ? [] : ["--store", store] }
+  var jobFlags: [String] { jobs.map { ["--jobs", "\($0)"] } ?? [] }
+
+  var environmentFlags: [String] {
+    // In real time, the program inherits all variables, and `eddy test` rejects a name alone.
+    let isVirtual = simulate || !raftSteps.isEmpty
+    let entries: [String] = env.filter { isVirtual || $0.contains("=") }
+    return entries.flatMap { ["--env", $0] }
+  }
 
   func validate() throws {
     if let number, Challenge.named(number).isEmpty, raftSteps.isEmpty {
@@ -108,6 +123,9 @@ struct ChallengeCommand: ParsableCommand {
     }
     if all, number != nil { throw ValidationError("specify either a challenge or --all, not both") }
     try validateRaftFlags()
+    try ProgramFlags.checkEnvironment(env)
+    if !env.isEmpty, bin == nil { throw ValidationError("--env requires --bin") }
+    if jobs != nil, !simulate, raftSteps.isEmpty { throw ValidationError("--jobs requires --simulate") }
     if !all, number == nil, bin != nil {
       throw ValidationError("no challenge specified. Example: eddy challenge 1 --bin \(bin!.shellQuoted)")
     }
@@ -184,8 +202,8 @@ struct ChallengeCommand: ParsableCommand {
   /// The command that takes a challenge as this one has taken another, with a program that serves its workload.
   private func proposal(of challenge: Challenge, after solved: Challenge) -> String {
     func command(_ program: String, _ arguments: [String]) -> String {
-      let flags =
-        ["--bin", program] + (simulate ? ["--simulate"] : []) + storeFlags
+      let kept: [String] = environmentFlags + jobFlags + storeFlags
+      let flags = ["--bin", program] + (simulate ? ["--simulate"] : []) + kept
       let words =
         ["eddy", "challenge", challenge.word] + flags + (arguments.isEmpty ? [] : ["--"] + arguments)
       return words.map(\.shellQuoted).joined(separator: " ")
@@ -204,17 +222,21 @@ extension ChallengeCommand {
   private func take(_ challenge: Challenge, _ console: Console) throws -> ChallengeTable.Row {
     let latest = "\(store)/latest"
     let former = try? FileSystem.realPath(latest)
+    let faulty = challenge.flags + challenge.faultFlags
     var exit: ChildProcess.Exit
     if simulate {
       let seeds = seeds ?? 1...10
-      let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
-      exit = try run("simulate", challenge, challenge.flags + Challenge.searchFlags + sweep, console)
+      let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"] + jobFlags
+      exit = try run("simulate", challenge, faulty + Challenge.searchFlags + sweep, console)
       // A sweep keeps the files of a run that fails only. The figures are those of the page's own conditions.
       if exit == .code(0) {
         exit = try run("simulate", challenge, challenge.flags + ["--seed", "\(seeds.lowerBound)"], console)
       }
     } else {
-      exit = try run("test", challenge, challenge.flags, console)
+      exit = try run("test", challenge, faulty, console)
+      if exit == .code(0), !challenge.faultFlags.isEmpty {
+        exit = try run("test", challenge, challenge.flags, console)
+      }
     }
     switch exit {
     case .code(0...2): break
@@ -239,9 +261,10 @@ extension ChallengeCommand {
     _ command: String, _ challenge: Challenge, _ flags: [String], _ console: Console
   ) throws -> ChildProcess.Exit {
     func filled(_ text: String) -> String { text.replacing("{workload}", with: challenge.workload) }
+    let kept: [String] = environmentFlags + storeFlags
     let words =
       [command] + flags + challenge.restrictions + ["--bin", filled(bin!)]
-      + storeFlags
+      + kept
       + (arguments.isEmpty ? [] : ["--"] + arguments.map(filled))
     console.report("Challenge \(challenge.word): eddy \(words.map(\.shellQuoted).joined(separator: " "))")
     return try ChildProcess.runThisProgram(words)

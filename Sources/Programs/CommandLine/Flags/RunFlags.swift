@@ -49,6 +49,7 @@ struct RunFlags: ParsableArguments {
 
   @Flag(help: ArgumentHelp(PlanOption.uniqueValues.help)) var uniqueValues = false
   @Flag(help: ArgumentHelp(PlanOption.finalReads.help)) var finalReads = false
+  @Flag(help: ArgumentHelp(PlanOption.challengeRules.help)) var challengeRules = false
 
   @Option(.raft) var raft: PlanArgument?
   @Option(.electionTimeout, without: "300 with --raft") var electionTimeout: PlanArgument?
@@ -229,8 +230,8 @@ struct RepetitionFlags: ParsableArguments {
     parsing: .unconditional,
     help: ArgumentHelp(
       """
-      Run the test this many times with consecutive seeds. --test-count stops after the first run whose \
-      verdict is not Valid. (default: 1)
+      Run the test this many times with consecutive seeds. Stops at the first run that is not Valid. \
+      (default: 1)
       """,
       valueName: "number"), transform: FlagValue.positive)
   var testCount = 1

@@ -24,6 +24,7 @@ final class StopHandler: SyscallHandler {
   private let disk: ProgramDisk?
   private let fileTimes: FileTimes
   private var freeCallCount = 0
+  var busyWatch = BusyWatch()
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
@@ -108,11 +109,11 @@ final class StopHandler: SyscallHandler {
     guard let delay = scheduler.charge(call.number, to: thread) else { return nil }
     if scheduler.slowdown > 1, !hasWarnedOfSlowdown {
       hasWarnedOfSlowdown = true
-      kernel.didWarn(
+      kernel.warn(
         """
         \(node.name) made system calls such as \(call.number) for 2 s without a pause. Eddy slowed it down, by up to \
         \(CPUBudget.maximumSlowdown) times, so that the run can finish
-        """)
+        """, about: "slowdown \(node.name)")
     }
     return scheduler.sleep(thread, .restart, for: delay)
   }

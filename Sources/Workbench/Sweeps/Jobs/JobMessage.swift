@@ -40,6 +40,7 @@ package enum JobMessage {
       if !finding.command.isEmpty { writer.field("command", finding.command) }
       if case .anomalies(let names)? = finding.symptom { writer.field("anomalies", names.sorted()) }
       if case .failure(let kind)? = finding.symptom { writer.field("failure", kind) }
+      if let cause = finding.cause { writer.field("cause", cause) }
     case .checks(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
       if run.planSeed != run.seed { writer.field("plan") { $0.encoded("\(run.planSeed)") } }
@@ -56,6 +57,11 @@ package enum JobMessage {
     case .aborted(let reason): writer.field("aborted", reason)
     case .stage(.nodesStarted): writer.field("stage", "started")
     case .stage(.nodesEnded): writer.field("stage", "ended")
+    case .stage(.notStarted): writer.field("stage", "not-started")
+    case .stage(.busy(let node)):
+      writer.field("stage", "busy")
+      writer.field("node", node.name)
+      if let message = node.lastMessage { writer.field("message", message) }
     case .stage(.repeating(let finding)):
       writer.field("stage", "repeating")
       writer.field("explanation", finding.explanation)
@@ -83,6 +89,7 @@ package enum JobMessage {
       var finding = SweepFinding(seed: seed, kind: kind, text: text, command: command)
       if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
       if let failure = fields.text("failure") { finding.symptom = .failure(kind: failure) }
+      finding.cause = fields.text("cause")
       self = .finding(finding)
     case .checks:
       guard let seed = fields.number("seed"), case .array(let rows)? = fields.value("checks") else {
@@ -112,6 +119,10 @@ package enum JobMessage {
       switch fields.text("stage") {
       case "started": self = .stage(.nodesStarted)
       case "ended": self = .stage(.nodesEnded)
+      case "not-started": self = .stage(.notStarted)
+      case "busy":
+        guard let name = fields.text("node") else { return nil }
+        self = .stage(.busy(RunStage.BusyNode(name: name, lastMessage: fields.text("message"))))
       case "repeating":
         guard let explanation = fields.text("explanation") else { return nil }
         self = .stage(.repeating(RunStage.Finding(explanation: explanation, command: command)))
