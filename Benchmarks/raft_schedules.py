@@ -1,5 +1,6 @@
 """Runs the schedules of the Raft lab on the reference node or `eddy-node`, with the programs on PATH."""
 
+import compileall
 import functools
 import json
 import shlex
@@ -24,9 +25,13 @@ class Schedule(NamedTuple):
 
     def run(self, switches: list[str], first_seed: int, count: int) -> list[str | None]:
         """Runs the reference node."""
-        directory = ["{dir}"] if self.step >= FIRST_STEP_WITH_DIRECTORY else []
         # `python3` may be a version manager's shim, which takes longer to start than the node.
-        return self.run_program(sys.executable, [str(REFERENCE), *switches, *directory], first_seed, count)
+        return self.run_program(sys.executable, self.reference_arguments(switches), first_seed, count)
+
+    def reference_arguments(self, switches: list[str]) -> list[str]:
+        compile_reference()
+        directory = ["{dir}"] if self.step >= FIRST_STEP_WITH_DIRECTORY else []
+        return ["-S", str(REFERENCE), *switches, *directory]
 
     def run_eddy_node(self, first_seed: int, count: int) -> list[str | None]:
         workload = self.command[self.command.index("-w") + 1]
@@ -43,6 +48,12 @@ class Schedule(NamedTuple):
             raise RuntimeError(f"Not all seeds ran: {shlex.join(command)}\n{result.stderr}")
         findings = {line["seed"]: describe(line["kind"], line["text"]) for line in lines if "kind" in line}
         return [findings.get(seed) for seed in seeds]
+
+
+@functools.cache
+def compile_reference() -> None:
+    """With PYTHONDONTWRITEBYTECODE, each of the many processes would compile the node again."""
+    compileall.compile_dir(REFERENCE.with_name("raft"), quiet=2)
 
 
 def describe(kind: str, text: str) -> str:

@@ -66,6 +66,11 @@ page-figures: build
 raft-lab-figures: build
 	$(with_programs) python3 Benchmarks/raft_lab.py
 
+## raft-lab-variants: runs correct Raft nodes on 100 seeds of each schedule; ARGS='--step 3 --seeds 5' selects a part
+.PHONY: raft-lab-variants
+raft-lab-variants: build
+	$(with_programs) python3 Benchmarks/raft_variants.py $(ARGS)
+
 ## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
 .PHONY: build-times
 build-times:

@@ -38,6 +38,17 @@ import Testing
     }
   }
 
+  @Test func eachNodeHasOneFinalReader() throws {
+    let plan = try SimulationPlan([
+      "workload": "txn-list-append", "node-count": "3", "concurrency": "30", "time-limit": "2", "rate": "10",
+      "key-count": "2", "final-reads": "yes", "raft": "replication",
+    ])
+    let outcome = try #require(plan.run { _ in TxnListAppend() })
+    let reads = outcome.run.history.filter { $0.isFinal && $0.kind == .invoke }
+    let nodes: [String] = reads.compactMap { $0.node }
+    #expect(nodes.sorted() == ["n0", "n1", "n2"])
+  }
+
   @Test func aRetriedAppendTakesEffectOnce() throws {
     // n1 forwards its requests, but does not learn that they are committed.
     let plan = try SimulationPlan([

@@ -5,24 +5,36 @@ Uses the `eddy` on PATH. If a change to Eddy or to a schedule hides a bug from i
 with `make raft-lab-figures` before you choose another seed in bugs.py.
 """
 
+import argparse
 import itertools
+import re
+import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "Benchmarks"))
 
-from bugs import BUGS
+from bugs import BUGS, UNDETECTED, Bug
+from raft.switches import MISTAKES
 from raft_schedules import STEPS, schedules
+from raft_variants import VARIANTS, must_pass
 
 
 def cases():
     for bug in BUGS:
         yield schedules(bug.step)[bug.schedule], [bug.switch], bug.seed, bug.anomaly
+    variants = itertools.cycle([[], *(variant.split("+") for variant in VARIANTS)])
     for step in STEPS:
-        nodes = [[], ["pre-vote"], [f"step-{step}" if 2 <= step <= 6 else "heartbeat-only"]]
-        for schedule, switches in zip(schedules(step).values(), itertools.cycle(nodes)):
-            yield schedule, switches, 1, None
+        for index, schedule in enumerate(schedules(step).values()):
+            if schedule.name == "long-repair":
+                # The slowest node that chapter 3 allows.
+                yield schedule, ["batch-10", "reads-in-log"], 1, None
+            elif index % 3 == 2 and 2 <= step <= 6:
+                yield schedule, [f"step-{step}"], 1, None
+            else:
+                yield schedule, next(switches for switches in variants if must_pass(schedule, switches)), 1, None
 
 
 def check(case):
@@ -38,7 +50,36 @@ def check(case):
     return found == expected
 
 
+def first_sentence(bug: Bug) -> str | None:
+    """The start of the explanation that a learner sees; None if the run does not fail."""
+    schedule = schedules(bug.step)[bug.schedule]
+    with tempfile.TemporaryDirectory() as store:
+        flags = ["--seed", str(bug.seed), "--store", store, "--bin", sys.executable]
+        command = [*schedule.command, *flags, "--", *schedule.reference_arguments([bug.switch])]
+        output = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+    match = re.search(r"^(?:FAILED|error:) +(.*?(?:\.(?= )|$))", output, re.MULTILINE)
+    return match[1] if match else None
+
+
+def print_table() -> int:
+    print("| mistake | step | first sentence |\n| --- | --- | --- |")
+    with ThreadPoolExecutor(2) as pool:
+        sentences = list(pool.map(first_sentence, BUGS))
+    for bug, sentence in zip(BUGS, sentences, strict=True):
+        text = (sentence or "NOT FOUND").replace("|", "\\|")
+        print(f"| `{bug.switch}`: {bug.description} | {bug.step} (`{bug.schedule}`) | {text} |")
+    for switch, reason in UNDETECTED.items():
+        print(f"| `{switch}` | none | Not found. {reason} |")
+    return 0 if all(sentences) else 1
+
+
 def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--table", action="store_true", help="print each mistake with its step and Eddy's first sentence")
+    if parser.parse_args().table:
+        return print_table()
+    if unlisted := MISTAKES.keys() - {bug.switch for bug in BUGS} - UNDETECTED.keys():
+        sys.exit(f"Add these mistakes to bugs.py: {', '.join(sorted(unlisted))}")
     with ThreadPoolExecutor(2) as pool:
         results = list(pool.map(check, cases()))
     print(f"Raft lab: {sum(results)} of {len(results)} runs gave the expected result.")

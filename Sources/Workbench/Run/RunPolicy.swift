@@ -23,6 +23,8 @@ package struct RunPolicy: Sendable {
   let livenessBound: Duration?
   /// Whether the final reads of transactions go to every node.
   let readsEverywhere: Bool
+  /// Whether only one client of each node does final operations. Hundreds at once would be a test of throughput.
+  let hasOneFinalClientPerNode: Bool
 
   /// Whether the nodes must log Raft states. These are then part of the run's outcome, and its history may be empty.
   package let requiresRaftStates: Bool
@@ -48,6 +50,7 @@ package struct RunPolicy: Sendable {
       livenessBound = nil
     }
     readsEverywhere = options.keepsFaults || isLab
+    hasOneFinalClientPerNode = isLab
     requiresRaftStates = isLab
     // A smaller Raft cluster tolerates no fault, and would miss the requirements for other reasons.
     smallestCluster = isLab ? 3 : 1

@@ -36,9 +36,12 @@ class Node(Requests):
         self.answer_reads()
 
     def answer_reads(self):
-        while self.reads and self.log.term_at(self.commit) == self.term and self.has_led_after(self.reads[0][0]):
+        while self.reads and self.knows_commit() and self.has_led_after(self.reads[0][0]):
             _, request, caller = self.reads.pop(0)
             self.answer(caller, self.machine.execute(request))
+
+    def knows_commit(self):
+        return self.log.term_at(self.commit) == self.term
 
     def has_led_after(self, serial):
         return 1 + sum(follower.answered > serial for follower in self.followers.values()) >= self.majority

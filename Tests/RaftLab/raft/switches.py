@@ -1,45 +1,30 @@
 """The switches of reference.py, and the classes that each switch adds to the node."""
 
-from . import mistakes, variants
+from . import disk_mistakes, mistakes, variants
 from .node import Node
 
 SWITCHES = {
     "pre-vote": [variants.PreVote, variants.CheckQuorum, variants.EmptyEntry],
     "empty-entry": [variants.EmptyEntry],
     "heartbeat-only": [variants.HeartbeatOnly],
-    "fixed-timeout": [mistakes.FixedTimeout],
-    "votes-twice": [mistakes.VotesTwice],
-    "vote-counted-twice": [mistakes.VoteCountedTwice],
-    "old-vote-counted": [mistakes.OldVoteCounted],
-    "match-is-log-end": [mistakes.MatchIsLogEnd],
-    "cas-on-arrival": [mistakes.CasOnArrival],
-    "answer-dropped": [mistakes.AnswerDropped],
-    "zero-is-missing": [mistakes.ZeroIsMissing],
-    "wrong-follower-credited": [mistakes.WrongFollowerCredited],
-    "no-log-check": [mistakes.NoLogCheck],
-    "longer-log-wins": [mistakes.LongerLogWins],
-    "no-term-check": [mistakes.NoTermCheck],
-    "heartbeat-unchecked": [mistakes.HeartbeatUnchecked],
-    "commit-beyond-match": [mistakes.CommitBeyondMatch],
-    "match-not-reset": [mistakes.MatchNotReset],
-    "commits-old-term": [mistakes.CommitsOldTerm],
-    "reply-by-index": [mistakes.ReplyByIndex],
-    "slow-backtracking": [mistakes.SlowBacktracking],
-    "always-truncates": [mistakes.AlwaysTruncates],
-    "old-reply-counted": [mistakes.OldReplyCounted],
-    "old-rejection-counted": [mistakes.OldRejectionCounted],
-    "duplicate-executed": [mistakes.DuplicateExecuted],
-    "vote-not-saved": [mistakes.VoteNotSaved],
-    "term-not-saved": [mistakes.TermNotSaved],
-    "no-sync": [mistakes.NoSync],
-    "no-compaction": [mistakes.NoCompaction],
-    "old-snapshot-installed": [mistakes.OldSnapshotInstalled],
-    "snapshot-drops-log": [mistakes.SnapshotDropsLog],
-    "snapshot-has-current-term": [mistakes.SnapshotHasCurrentTerm],
-    "local-read": [mistakes.LocalRead],
-    "reads-in-log": [mistakes.ReadsInLog],
-    "no-batches": [mistakes.NoBatches],
+    "batch-1": [variants.BatchOf1],
+    "batch-10": [variants.BatchOf10],
+    "batch-unlimited": [variants.UnlimitedBatch],
+    "txn-in-log": [variants.TransactionsInLog],
+    "few-sessions": [variants.SessionsOnlyForRetries],
+    "eager-sync": [variants.EagerSync],
+    "pipelining": [variants.Pipelining],
+    "noisy-logs": [variants.NoisyLogs],
 }
+
+# A bug's switch is named after its class: `fixed-timeout` for FixedTimeout.
+MISTAKES = {
+    "".join("-" + letter.lower() if letter.isupper() else letter for letter in name)[1:]: [value]
+    for module in (mistakes, disk_mistakes)
+    for name, value in vars(module).items()
+    if name[0].isupper() and getattr(value, "__module__", None) == module.__name__
+}
+SWITCHES.update(MISTAKES)
 
 # A student's node after each step. It still has the bugs that later steps deal with.
 SWITCHES["step-6"] = [mistakes.ReadsInLog, mistakes.NoBatches]

@@ -20,6 +20,10 @@ extension RaftStep {
   private static let retries = "\(lists) --client-retries"
   /// No message overtakes another on its link, because a node learns to handle late entries only in step 4.
   private static let inOrder = "--latency-dist constant --link-spread 80"
+  private static let busy = "--concurrency 15n --rate 12/T --time-limit 14T"
+  private static let busyDisks = "\(busy) --disk-latency 0.03Tms"
+  /// A node that does not answer still has clients that are free to read.
+  private static let readers = "\(registers) --key-count 1 --concurrency 30n --rate 25/T"
 
   // MARK: Faults
 
@@ -28,11 +32,18 @@ extension RaftStep {
   /// Slow messages make elections overlap.
   private static let ballot =
     "on leader after 0..1T: partition it|others for 1.3T..2.7T; late 100% 0..0.5T; late 10% 0.3T..5T; duplicate 30% 0.."
+  /// A rival's request for a vote arrives after the winner's heartbeat.
+  private static let lateRivals =
+    "on leader after 0.4T: partition it|others for 2T; late 100% 0.15T..0.25T; late 40% 0.6T..1.2T; duplicate 100% 0.."
   private static let churn =
     "on leader 50%: partition it|others for 3T..5T; on commit: partition it|others for 3T..5T"
   private static let churn5 =
     "on leader 25%: partition it,follower|others for 3T..5T; on leader 33%: partition it|others for 3T..5T; "
     + "on commit 50%: partition it,follower|others for 3T..5T; on commit: partition it|others for 3T..5T"
+  /// A leader copies entries but gets no replies. The next leader commits the entries while their clients still wait.
+  private static let lostReplies =
+    "on leader after 0.5T: partition others>it for 1T; on leader after 1.3T: pause it for 2T"
+  private static let blackouts = "on leader after 0.7T..1.2T: power-loss n0,n1,n2 for 0.1T"
   /// Each partition ends before any node times out.
   private static let shortCuts =
     "partition leader,follower|others 7T..7.3T; partition leader,follower|others 8.5T..8.8T; "
@@ -46,6 +57,11 @@ extension RaftStep {
   private static let crossingSnapshots =
     "pause n1,n2 0..4T; partition n0>n1 6T..6.35T; partition n0>n2 6.35T..7T; partition n0>n1 8.1T..8.45T; "
     + "partition n0>n2 8.45T..9.1T; partition n0>n1 10.2T..10.55T; partition n0>n2 10.55T..11.2T; loss 25% 12T.."
+  /// No message arrives for 27T. Then the requests of all those elections arrive, several per timeout.
+  private static let oldRequests = "late 100% 27.5T..28T 0..14T; late 100% 14T..14.5T 14T..29.5T"
+  /// Each new leader has restarted, so it knows no commit index. Its only follower is behind, and rejects its heartbeats.
+  private static let restartedLeaders =
+    "kill n2 0..6T; kill n1 6T..6.1T; kill n0 6T..12T; kill n2 12T..12.1T; kill n1 12T..; on leader: hold it for 0.75T"
 
   // MARK: Steps
 
@@ -62,6 +78,9 @@ extension RaftStep {
     RaftSchedule(
       "old-votes", "\(noClients) --raft elections",
       faults: "on candidate 70%: hold it until candidate for 3T; \(isolate)"),
+    RaftSchedule(
+      "old-requests", seeds: 3, nodes: 5, "\(noClients) --raft elections", faults: oldRequests),
+    RaftSchedule("late-rivals", seeds: 3, nodes: 5, "\(noClients) --raft elections", faults: lateRivals),
   ]
 
   /// No fault here lets a follower time out, because a node cannot change leaders safely before step 3.
@@ -86,6 +105,8 @@ extension RaftStep {
 
   private static let leaderChanges = [
     RaftSchedule(
+      "transactions", seeds: 1, "\(lists) \(inOrder) --max-txn-length 4 --time-limit 12T --raft replication"),
+    RaftSchedule(
       "isolate", seeds: 6, "\(lists) \(inOrder) --raft replication,leader-change", faults: isolate),
     RaftSchedule(
       "figure-7", seeds: 4, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation",
@@ -93,10 +114,26 @@ extension RaftStep {
     RaftSchedule(
       "figure-8", seeds: 6, "\(lists) \(inOrder) --time-limit 20T --raft replication,leader-change",
       faults: "on leader#1..2: partition it|others; on commit#1: partition it|others for 6T"),
+    // A node with a long log of an old term must vote for a node with a short log of a newer term.
+    RaftSchedule(
+      "bare-majority", seeds: 3,
+      "\(lists) \(inOrder) --concurrency 20n --rate 30/T --operations 150 --time-limit 18T --raft replication",
+      faults: "on leader#1: partition it|others; on commit#1: partition it|others"),
+    // n2 deposes the leader but cannot win, so the deposed leader must start an election.
+    RaftSchedule(
+      "stale-candidate", seeds: 2, "\(lists) \(inOrder) --operations 50 --time-limit 18T --raft replication",
+      faults: "partition n2|others 0..6T; partition leader,n2|others 6T.."),
+    // A follower misses the last entries of a term, and is the first to time out.
+    RaftSchedule(
+      "short-log", seeds: 3, "\(lists) \(inOrder) \(busy) --raft replication",
+      faults: "on leader after 1T: partition it>follower for 2T; on leader after 1.7T: pause it for 2T"),
+    RaftSchedule(
+      "lost-replies", seeds: 2, "\(lists) \(inOrder) \(busy) --raft replication", faults: lostReplies),
     // Figure 8 for a node that starts its term with an empty entry: the old entries may not fit into one message.
+    // The network is fast, so that even a node with one entry per message catches up in time.
     RaftSchedule(
       "backlog", seeds: 2,
-      "\(lists) \(inOrder) --concurrency 200n --rate 250/T --operations 1000 --time-limit 14T --raft replication",
+      "\(lists) \(inOrder) --latency 0.002Tms --concurrency 200n --rate 250/T --operations 1000 --time-limit 14T --raft replication",
       faults: "partition n2|others 0..; on leader#1: partition it|others for 4T"),
     RaftSchedule(
       "reelection", seeds: 4, nodes: 5,
@@ -129,6 +166,16 @@ extension RaftStep {
     RaftSchedule(
       "one-way", seeds: 5,
       "\(retries) --raft replication --nemesis partition,pause --partitions one-way --nemesis-interval 4T"),
+    // One copy of a forwarded request reaches the leader, and the other arrives after the leader has stepped down.
+    RaftSchedule(
+      "old-forwards", seeds: 3,
+      "\(retries) --concurrency 10n --rate 12/T --time-limit 20T --raft replication",
+      faults: "duplicate 100% 0..; late 50% 1.5T..2.8T; on leader after 1.5T: partition it>others for 2T"),
+    RaftSchedule(
+      "no-retries", seeds: 2, "\(lists) --time-limit 15T --raft replication",
+      faults: "late 20% 0.3T..2T; \(isolate)"),
+    RaftSchedule(
+      "lost-replies", seeds: 2, "\(retries) \(busy) --raft replication,retry", faults: lostReplies),
   ]
 
   private static let persistence = [
@@ -138,6 +185,12 @@ extension RaftStep {
     RaftSchedule(
       "bounce", "\(noClients) --raft replication,recovery",
       faults: "\(ballot); on vote 70%: kill it for 0.003T"),
+    // A node learns the term from a heartbeat, votes later, restarts, and gets another candidate's request.
+    RaftSchedule(
+      "late-rivals", seeds: 4, nodes: 5, "\(noClients) --time-limit 16T --raft replication,recovery",
+      faults:
+        "on leader after 0.6T: partition it|others for 2T; late 100% 0.15T..0.25T; late 60% 0.6T..1.2T; "
+        + "duplicate 100% 0..; on vote: kill it for 0.003T"),
     RaftSchedule(
       "churn", seeds: 4, "\(retries) --raft replication,recovery",
       faults: "on leader 50%: kill it for 1T..4T; on commit 20%: kill it for 1T..4T"),
@@ -147,6 +200,10 @@ extension RaftStep {
     RaftSchedule(
       "torn-writes", seeds: 5,
       "\(retries) --raft replication,recovery --nemesis power-loss --nemesis-interval 3T --disk-faults tear"),
+    // The disks are slow and busy, so the power fails in the middle of a write.
+    RaftSchedule(
+      "mid-write", seeds: 4,
+      "\(retries) \(busyDisks) --disk-faults tear --raft replication,recovery", faults: blackouts),
   ]
 
   private static let snapshots = [
@@ -170,6 +227,14 @@ extension RaftStep {
     RaftSchedule(
       "power-loss", seeds: 4, "\(retries) --snapshot-entries 5 --raft snapshots,recovery",
       faults: "on snapshot 15%: power-loss it for 0.1T..2T"),
+    // A node that has installed a snapshot applies late copies of requests that are in the snapshot.
+    RaftSchedule(
+      "old-forwards", seeds: 2, "\(retries) \(busy) --time-limit 10T --snapshot-entries 2 --raft snapshots",
+      faults: "duplicate 100% 0..; late 30% 1T..2.5T; on commit 20%: partition follower|others for 0.7T"),
+    // The event `snapshot` comes only after a node has stored its snapshot, so these power losses do not wait for it.
+    RaftSchedule(
+      "mid-snapshot", seeds: 4,
+      "\(retries) \(busyDisks) --snapshot-entries 2 --raft snapshots,recovery", faults: blackouts),
   ]
 
   private static let reads = [
@@ -177,6 +242,29 @@ extension RaftStep {
     RaftSchedule(
       "paused-leader", "\(registers) --raft replication,leader-change --clock-drift 4000",
       faults: "on leader after 1T..3T: pause it for 3T..5T"),
+    RaftSchedule(
+      "minority-leader", seeds: 3, nodes: 5, "\(readers) --time-limit 8T --raft replication,leader-change",
+      faults: "on leader#1 after 1T: partition it,follower|others"),
+    // Replies from before a leader was cut off reach it after the next leader has committed writes.
+    RaftSchedule(
+      "held-replies", seeds: 3, "\(readers) --time-limit 12T --raft replication,leader-change",
+      faults: "on leader#1 after 1T: hold it for 4.5T; on leader#1 after 1.4T: partition it>others for 4.2T"),
+    // The same for a leader that cannot notice the silence, and sends nothing in between.
+    RaftSchedule(
+      "paused-replies", seeds: 3, "\(readers) --time-limit 12T --raft replication,leader-change",
+      faults: "on leader#1 after 1T: hold it for 4.45T; on leader#1 after 1.4T: pause it for 4T"),
+    // The keys must outlive a leader, and lin-kv abandons a key that 20 processes have used.
+    RaftSchedule(
+      "restarts", seeds: 3,
+      "\(readers) --key-count 8 --concurrency 16n --time-limit 17T --raft replication,recovery",
+      faults: restartedLeaders),
+    RaftSchedule(
+      "late", seeds: 2,
+      "\(registers) --client-retries --time-limit 15T --snapshot-entries 5 --raft snapshots", faults: late),
+    // Message 70 is a heartbeat or its reply. `--drop` is not a fault, so the leader must stay.
+    RaftSchedule(
+      "lost-heartbeat", seeds: 1,
+      "\(noClients) --time-limit 12T --latency-dist constant --drop 70 --raft elections,quiet", isLimit: true),
     RaftSchedule(
       "speed", seeds: 2,
       "\(registers) --concurrency 10n --rate 100/T --time-limit 12T --latency 0.04Tms --latency-dist constant --raft replication,answers,log-free-reads,efficient",

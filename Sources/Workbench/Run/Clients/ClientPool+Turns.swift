@@ -107,8 +107,12 @@ extension ClientPool {
     for node in nodes?.sorted() ?? [] where !workers.contains(where: { $0.node == node }) {
       openWorker(on: node, in: &context)
     }
+    var assignedNodes: Set<Int> = []
     // Assign all workers first: the first one may complete at once.
     for worker in workers.indices where nodes?.contains(workers[worker].node) ?? true {
+      if context.policy.hasOneFinalClientPerNode, !assignedNodes.insert(workers[worker].node).inserted {
+        continue
+      }
       workers[worker].assignment = finalOperations(of: worker).map { .finalOperations($0) } ?? .operations
     }
     for worker in workers.indices { invokeNextFinal(on: worker, in: &context) }
