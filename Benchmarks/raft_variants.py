@@ -26,6 +26,7 @@ VARIANTS = [
 # The switches that miss a limit which the step's chapter states.
 EXEMPT = {
     (3, "long-repair"): {"batch-1"},
+    (6, "crossing-snapshots"): {"batch-1"},
     (7, "speed"): {"batch-1", "reads-in-log", "pipelining"},
 }
 

@@ -63,11 +63,11 @@ def first_sentence(bug: Bug) -> str | None:
 
 def print_table() -> int:
     print("| mistake | step | first sentence |\n| --- | --- | --- |")
-    with ThreadPoolExecutor(2) as pool:
-        sentences = list(pool.map(first_sentence, BUGS))
-    for bug, sentence in zip(BUGS, sentences, strict=True):
-        text = (sentence or "NOT FOUND").replace("|", "\\|")
-        print(f"| `{bug.switch}`: {bug.description} | {bug.step} (`{bug.schedule}`) | {text} |")
+    sentences = []
+    for bug in BUGS:
+        sentences.append(first_sentence(bug))
+        text = (sentences[-1] or "NOT FOUND").replace("|", "\\|")
+        print(f"| `{bug.switch}`: {bug.description} | {bug.step} (`{bug.schedule}`) | {text} |", flush=True)
     for switch, reason in UNDETECTED.items():
         print(f"| `{switch}` | none | Not found. {reason} |")
     return 0 if all(sentences) else 1

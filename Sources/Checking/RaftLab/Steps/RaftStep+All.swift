@@ -187,7 +187,7 @@ extension RaftStep {
       faults: "\(ballot); on vote 70%: kill it for 0.003T"),
     // A node learns the term from a heartbeat, votes later, restarts, and gets another candidate's request.
     RaftSchedule(
-      "late-rivals", seeds: 4, nodes: 5, "\(noClients) --time-limit 16T --raft replication,recovery",
+      "late-rivals", seeds: 5, nodes: 5, "\(noClients) --time-limit 16T --raft replication,recovery",
       faults:
         "on leader after 0.6T: partition it|others for 2T; late 100% 0.15T..0.25T; late 60% 0.6T..1.2T; "
         + "duplicate 100% 0..; on vote: kill it for 0.003T"),
@@ -247,7 +247,7 @@ extension RaftStep {
       faults: "on leader#1 after 1T: partition it,follower|others"),
     // Replies from before a leader was cut off reach it after the next leader has committed writes.
     RaftSchedule(
-      "held-replies", seeds: 3, "\(readers) --time-limit 12T --raft replication,leader-change",
+      "held-replies", seeds: 4, "\(readers) --time-limit 9T --raft replication,leader-change",
       faults: "on leader#1 after 1T: hold it for 4.5T; on leader#1 after 1.4T: partition it>others for 4.2T"),
     // The same for a leader that cannot notice the silence, and sends nothing in between.
     RaftSchedule(
