@@ -24,6 +24,8 @@ public struct Anomaly: Sendable {
     public var concernsWholeRun = false
     /// Sentences about relevant faults and messages; see `Results.explained(by:)` of EddyDiagnosis.
     public var circumstances: [String] = []
+    /// What brought it about; nil if that is not known, or if the run has nothing to blame.
+    package var cause: FailureCause?
     /// The `id`s of the messages that the circumstances are about.
     public var messages: [Int] = []
     /// A picture of what happened; nil if there is none.
@@ -160,6 +162,7 @@ public struct Anomaly: Sendable {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
+    object["cause"] = example.cause?.json
     object["moment"] = example.moment?.json
     return .object(object)
   }

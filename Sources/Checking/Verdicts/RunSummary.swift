@@ -15,6 +15,8 @@ public struct RunSummary: Sendable {
     package let messages: [Int]
     /// Where and when that example broke a rule of Raft.
     package let moment: Anomaly.Moment?
+    /// What brought that example about; nil if it is not known.
+    package let cause: FailureCause?
   }
 
   /// Nil if the run was not checked.
@@ -53,7 +55,8 @@ public struct RunSummary: Sendable {
       return Finding(
         name: anomaly["name"]?.text ?? "", explanation: anomaly["explanation"]?.text,
         operations: operations.compactMap(\.integer), messages: messages.compactMap(\.integer),
-        moment: anomaly["examples"]?[0]?["moment"].flatMap(Anomaly.Moment.init))
+        moment: anomaly["examples"]?[0]?["moment"].flatMap(Anomaly.Moment.init),
+        cause: FailureCause(json: anomaly["examples"]?[0]?["cause"]))
     }
     (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
     messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number
