@@ -79,7 +79,7 @@ struct ProgramRunner {
     let nodes = TracedNodes(
       launch(plan.options, directory.path), names: plan.options.nodes,
       seed: SimulatedRun.seed(of: plan.options),
-      order: programs.threadOrder, processor: programs.processor)
+      order: Self.queueOrder(plan.conditions.threadOrder), processor: programs.processor)
     defer { nodes.end() }
     nodes.recordsLines = programs.verifies
     nodes.date = programs.date
@@ -104,6 +104,14 @@ struct ProgramRunner {
           + "\(directory.path). Free some space there and run again.")
     }
     return outcome.map { ($0, (nodes.lines, nodes.logLines)) }
+  }
+
+  private static func queueOrder(_ order: ThreadOrder) -> RunQueue.Order {
+    switch order {
+    case .fair: .fair
+    case .random: .random
+    case .priorities: .priorities
+    }
   }
 
   /// The callback for each instant of a slow run. It prints the progress now and then.

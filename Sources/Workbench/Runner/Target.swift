@@ -1,7 +1,6 @@
 package import EddyNode
 package import EddyProcessCluster
 package import EddyRun
-package import EddyVirtualKernel
 package import EddyVirtualProcesses
 
 /// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.
@@ -49,7 +48,6 @@ package struct ProgramSettings {
   /// The wall clocks at the start, in seconds since 1970; nil for the default.
   package var date: Int?
   package var execs: [ScheduledCommand] = []
-  package var threadOrder = RunQueue.Order.fair
   /// Whether each plan runs twice, and the output of both runs is compared.
   package var verifies = false
   /// The CPU that this process and the programs share; nil for the one that this process runs on.

@@ -3,7 +3,6 @@ import EddyEventLoop
 import EddyProcess
 import EddyRunner
 import EddyTiming
-import EddyVirtualKernel
 import EddyVirtualProcesses
 
 /// The flags of runs of any program in virtual time.
@@ -33,19 +32,6 @@ struct ProgramFlags: ParsableArguments {
   var date: Int?
 
   @Flag(
-    help: "Schedule threads at random, to find race conditions. By default, threads take turns."
-  )
-  var randomSchedule = false
-
-  @Flag(
-    help: """
-      Schedule threads by random priorities. This finds more kinds of race conditions than \
-      --random-schedule.
-      """
-  )
-  var threadPriorities = false
-
-  @Flag(
     help: """
       Run the seed twice to detect nondeterminism, and show the first line that differs. Data on sockets is \
       not compared.
@@ -68,7 +54,6 @@ struct ProgramFlags: ParsableArguments {
     var settings = ProgramSettings()
     settings.environment = env
     settings.date = date
-    settings.threadOrder = threadPriorities ? .priorities : randomSchedule ? .random : .fair
     settings.verifies = verify
     settings.processor = processor
     settings.execs = exec.compactMap(Self.scheduledCommand)
@@ -88,15 +73,11 @@ struct ProgramFlags: ParsableArguments {
   /// The given flags that only programs can follow.
   var givenFlags: [String] {
     [
-      ("--env", !env.isEmpty), ("--date", date != nil), ("--random-schedule", randomSchedule),
-      ("--thread-priorities", threadPriorities), ("--verify", verify), ("--exec", !exec.isEmpty),
+      ("--env", !env.isEmpty), ("--date", date != nil), ("--verify", verify), ("--exec", !exec.isEmpty),
     ].filter(\.1).map(\.0)
   }
 
   func validate() throws {
-    if randomSchedule, threadPriorities {
-      throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
-    }
     if let wrong = exec.first(where: { Self.scheduledCommand($0) == nil }) {
       throw ValidationError(
         "--exec \(wrong): must have the form TIME:NODE:COMMAND with a time of at least 0, as in '1.5:db:ls /data'"
@@ -129,8 +110,6 @@ struct ProgramFlags: ParsableArguments {
     for entry in env { words += ["--env", entry] }
     for command in exec { words += ["--exec", command] }
     if let date { words += ["--date", "\(date)"] }
-    if randomSchedule { words.append("--random-schedule") }
-    if threadPriorities { words.append("--thread-priorities") }
     return words
   }
 }

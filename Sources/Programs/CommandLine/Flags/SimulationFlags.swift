@@ -82,6 +82,10 @@ struct SimulationFlags: ParsableArguments {
   @Option(.longestStall) var stalls: PlanArgument?
   @Option(.linkSpread) var linkSpread: PlanArgument?
 
+  @Flag(help: ArgumentHelp(PlanOption.randomSchedule.help)) var randomSchedule = false
+  @Flag(help: ArgumentHelp(PlanOption.threadPriorities.help)) var threadPriorities = false
+  @Flag(help: ArgumentHelp(PlanOption.switchAtLocks.help)) var switchAtLocks = false
+
   @Flag(help: ArgumentHelp(PlanOption.disk.help)) var disk = false
   @Flag(help: ArgumentHelp(PlanOption.noDisk.help)) var noDisk = false
   @Option(.diskLatency) var diskLatency: PlanArgument?
@@ -94,6 +98,9 @@ struct SimulationFlags: ParsableArguments {
   var transcript = false
 
   func validate() throws {
+    if randomSchedule, threadPriorities {
+      throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
+    }
     if drawTiming, isDrawn {
       throw ValidationError(
         "--\(swarm ? "swarm" : "search") already includes --draw-timing. Use only one of the two flags.")

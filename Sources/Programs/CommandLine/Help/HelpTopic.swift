@@ -55,7 +55,7 @@ struct HelpTopic {
       others: """
         --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
         --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump --slow-nodes
-        --processing-delay --stalls --random-schedule --thread-priorities
+        --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(
       "Checks", common: "--check",

@@ -77,8 +77,7 @@ struct Replay {
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {
-      if options.contains(word), rest.popFirst()?.hasPrefix("-") == false { continue }
-      guard word == "--random-schedule" || word == "--thread-priorities" else { return word }
+      guard options.contains(word), rest.popFirst()?.hasPrefix("-") == false else { return word }
     }
     return nil
   }

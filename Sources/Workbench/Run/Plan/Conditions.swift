@@ -24,6 +24,11 @@ public struct Conditions: Sendable, Equatable {
   /// The largest deviation of a link's latency from the mean, in per cent.
   public var linkSpread = 0
 
+  /// The order in which the threads of a node's programs run.
+  package var threadOrder = ThreadOrder.fair
+  /// Whether threads also switch, and can stall, before they take a lock of the C library.
+  package var switchesAtLocks = false
+
   /// The nodes' disks; nil if they have none.
   public var disks: DiskConditions?
 
@@ -40,6 +45,16 @@ public struct Conditions: Sendable, Equatable {
     if options.has(.powerLoss) { disks.areKillsHarmless = true }
     return disks
   }
+}
+
+/// How the next thread of a node is chosen.
+package enum ThreadOrder: CaseIterable, Sendable {
+  /// Threads take turns.
+  case fair
+  /// `--random-schedule`
+  case random
+  /// `--thread-priorities`
+  case priorities
 }
 
 /// The disks of a simulated run: each node has one, which survives the node's kills.

@@ -39,6 +39,10 @@ package struct OptionScope: Sendable {
     targets: [.program, .selfDrivenProgram, .compose],
     purpose: "requires --bin or a Compose file, because built-in nodes do not read the wall clock",
     isStrict: true)
+  static let threads = OptionScope(
+    targets: [.program, .selfDrivenProgram, .compose],
+    purpose: "applies only to programs, because built-in nodes have no threads. Add --bin or a Compose file",
+    isStrict: true)
   static let builtInFlags = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)

@@ -16,7 +16,7 @@ extension PlanOption {
       longestStall,
       linkSpread, disk, noDisk, diskLatency,
       diskFaults,
-    ] + ofRaft + ofCheckers + [seed]
+    ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
   private static let workloadsWithReads =

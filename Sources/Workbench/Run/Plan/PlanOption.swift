@@ -195,8 +195,14 @@ extension SimulationPlan {
         throw OptionError("\(option.name) \(error)")
       }
     }
+    var words: [String] = json["program"]?.strings ?? []
+    // Earlier versions stored the thread order among the program's flags.
+    for option in [PlanOption.randomSchedule, .threadPriorities] where words.last == "--\(option.name)" {
+      words.removeLast()
+      texts[option.name] = option.choices[0]
+    }
     try self.init(texts)
-    programFlags = json["program"]?.strings ?? []
+    programFlags = words
     composePath = programFlags.first.flatMap { $0.hasPrefix("-") ? nil : $0 }
     nodeArguments = json["arguments"]?.strings ?? []
   }
