@@ -10,7 +10,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
-  package static let random: [Fault] = allWithDisks + [.stop, .wipe]
+  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .reset, .split]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
@@ -43,12 +43,20 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
   package static let stop = Fault(
     "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
-    ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .needsWorkload, .endsGracefully])
+    ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .endsGracefully])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",
     help: "restart with an empty data directory", traits: [.hitsOneNode, .needsWorkload, .erasesDisk],
     storage: "the data directory")
+  /// TCP connections between nodes are reset while both ends live, as by a firewall or a load balancer.
+  package static let reset = Fault(
+    "reset", .messages(.reset), entries: ("start-reset", "stop-reset"), ending: "stop",
+    help: "of TCP connections", traits: [.needsSimulation, .needsTCP])
+  /// TCP writes that are longer than an Ethernet frame arrive in pieces.
+  package static let split = Fault(
+    "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
+    help: "TCP writes arrive in pieces", traits: [.needsSimulation, .needsTCP])
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -86,6 +94,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case needsWorkload
     /// A run in real time cannot have the fault.
     case needsSimulation
+    /// The fault acts on the TCP connections of programs.
+    case needsTCP
   }
 
   /// The name, such as `partition`.
@@ -207,4 +217,6 @@ package enum MessageFate: String, CaseIterable, Sendable {
   case lost
   case duplicated = "delivered twice"
   case late = "delayed"
+  case reset = "lost to connection resets"
+  case split = "delivered in pieces"
 }
