@@ -82,6 +82,8 @@ public struct TestOptions: Sendable, Equatable {
   public var skippedFaults: Set<Int> = []
   /// Changes to the delivery of single messages.
   public var messageChanges = MessageChanges()
+  /// The chance that a random fault starts at the first visit of a system call; 0 if faults start at random times.
+  package var callFaultChance = 0.0
   /// The nodes that random faults never hit. No flag names them: a Compose file does.
   package var spared = SparedNodes()
   /// The judge of the operations that programs write themselves.

@@ -10,7 +10,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
-  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .reset, .split]
+  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
@@ -57,6 +57,10 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let split = Fault(
     "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
     help: "TCP writes arrive in pieces", traits: [.needsSimulation, .needsTCP])
+  /// One thread of a node waits before a system call or a lock, while its other threads run.
+  package static let stall = Fault(
+    "stall", .nodes(.stalled, "stalled in one thread"), entries: ("start-stall", "stop-stall"),
+    ending: "resume", help: "of one thread", traits: [.hitsOneNode, .needsSimulation])
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -172,6 +176,8 @@ package enum NodeCondition: CaseIterable, Sendable {
   case ended
   /// It runs, but the network keeps the messages of other nodes to it.
   case held
+  /// It runs, except for one thread.
+  case stalled
 
   /// The order that ends the node, if any; the words after "n0 was"; and the tint of the node's lane.
   var definition: (ending: NodeOrder?, words: String, tint: FaultTint) {
@@ -182,6 +188,7 @@ package enum NodeCondition: CaseIterable, Sendable {
     case .terminated: (.terminate, "down", .down)
     case .paused: (nil, "paused", .paused)
     case .ended: (nil, "down", .down)
+    case .stalled: (nil, "stalled in one thread", .paused)
     case .held: (nil, "cut off", .deaf)
     }
   }

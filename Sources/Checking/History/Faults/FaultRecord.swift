@@ -12,6 +12,8 @@ package struct FaultRecord: Equatable, Sendable {
   package private(set) var share: Double?
   /// The additional latency of a late message.
   package var delay: ClosedRange<Duration>?
+  /// The system call that started it, such as `unlink /data/journal`. A stall comes before its call, any other fault after it.
+  package var call: String?
 
   package init(_ fault: Fault, links: CutLinks = CutLinks(), victims: [String] = [], share: Double? = nil) {
     (self.fault, self.links, self.victims, self.share) = (fault, links, victims, share)

@@ -73,6 +73,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(repeated: .drop) var drop: [PlanArgument] = []
   @Option(repeated: .deliver) var deliver: [PlanArgument] = []
   @Option(repeated: .delay) var delay: [PlanArgument] = []
+  @Option(.atCalls) var atCalls: PlanArgument?
   @Option(.clockSkew) var clockSkew: PlanArgument?
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?

@@ -43,6 +43,9 @@ package struct OptionScope: Sendable {
     targets: [.program, .selfDrivenProgram, .compose],
     purpose: "applies only to programs, because built-in nodes have no threads. Add --bin or a Compose file",
     isStrict: true)
+  static let systemCalls = OptionScope(
+    targets: [.program, .selfDrivenProgram, .compose],
+    purpose: "requires --bin or a Compose file, because built-in nodes make no system calls", isStrict: true)
   static let builtInFlags = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)

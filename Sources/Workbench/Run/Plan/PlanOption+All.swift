@@ -15,7 +15,7 @@ extension PlanOption {
       withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
       longestStall,
       linkSpread, disk, noDisk, diskLatency,
-      diskFaults,
+      diskFaults, atCalls,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
@@ -147,6 +147,11 @@ extension PlanOption {
   public static let nemesisInterval = PlanOption(
     "nemesis-interval", \.options.nemesisInterval, .seconds(atLeast: TestOptions.shortestNemesisInterval),
     help: "The mean time between fault starts and stops, in seconds.")
+
+  package static let atCalls = PlanOption(
+    "at-calls", \.options.callFaultChance, .number("chance", atMost: 1), onlySimulated: true,
+    help: "Start the faults of --nemesis at system calls. Try a chance of 0.15."
+  ).limited(to: .systemCalls)
 
   public static let partitions = PlanOption(
     "partitions", \.options.partitions, .list(of: .choice),
