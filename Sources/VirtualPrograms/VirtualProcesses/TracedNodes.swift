@@ -164,8 +164,8 @@ extension TracedNodes {
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
-  package func setClockJumps(upTo largest: Duration) {
-    for node in nodes.indices { tell(node, .clockJumps(largest)) }
+  package func setClockJumps(upTo largest: Duration, of targets: [Int]) {
+    for node in targets { tell(node, .clockJumps(largest)) }
   }
 
   private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {

@@ -80,6 +80,8 @@ public struct TestOptions: Sendable, Equatable {
   public var script: [ScriptedFault] = []
   /// Faults that do not happen, by their numbers from 0 in the order of their starts.
   public var skippedFaults: Set<Int> = []
+  /// The time for which all services are paused once the other faults have ended; nil if they are not.
+  package var longPause: Duration?
   /// Changes to the delivery of single messages.
   public var messageChanges = MessageChanges()
   /// The chance that a random fault starts at the first visit of a system call; 0 if faults start at random times.

@@ -47,8 +47,8 @@ package protocol VirtualNodes: AnyObject {
   func setProcessingDelay(_ delay: Duration, of node: Int)
   /// Makes each node stall from time to time, for at most `longest`, as on a busy machine.
   func setStalls(upTo longest: Duration, seed: UInt64)
-  /// Makes the nodes' wall clocks jump from time to time, by at most `largest`.
-  func setClockJumps(upTo largest: Duration)
+  /// Makes the wall clocks of some nodes jump from time to time, by at most `largest`. Zero ends the jumps.
+  func setClockJumps(upTo largest: Duration, of targets: [Int])
 
   /// Tells where the disks' events go, and the nodes that end by themselves after an error of their disk.
   func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
@@ -82,7 +82,7 @@ extension VirtualNodes {
     set {}
   }
   /// Objects of the simulator have no wall clock.
-  package func setClockJumps(upTo largest: Duration) {}
+  package func setClockJumps(upTo largest: Duration, of targets: [Int]) {}
   package func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (Int) -> Void) {}
   package func diskActivity(of node: Int) -> DiskActivity { DiskActivity() }
   package var largestDirectorySize: Int? { nil }
@@ -100,7 +100,9 @@ extension Conditions {
       nodes.setClock(
         SkewedClock(offset: skew, drift: random.below(2 * clockDrift + 1) - clockDrift), of: node)
     }
-    if clockJump > 0 { nodes.setClockJumps(upTo: .milliseconds(clockJump)) }
+    if clockJump > 0, clockJumpTarget == .all {
+      nodes.setClockJumps(upTo: .milliseconds(clockJump), of: Array(0..<count))
+    }
     for node in random.shuffle(Array(0..<count)).prefix(slowNodes) {
       nodes.setProcessingDelay(.milliseconds(processingDelay), of: node)
     }

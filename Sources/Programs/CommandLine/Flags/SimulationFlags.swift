@@ -77,6 +77,8 @@ struct SimulationFlags: ParsableArguments {
   @Option(.clockSkew) var clockSkew: PlanArgument?
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?
+  @Option(.clockJumpTarget) var clockJumpTarget: PlanArgument?
+  @Option(.longPause) var longPause: PlanArgument?
   @Option(.slowNodes) var slowNodes: PlanArgument?
   @Option(.processingDelay) var processingDelay: PlanArgument?
   @Option(formerly: .processingDelay) var sluggishness: PlanArgument?

@@ -55,7 +55,8 @@ struct HelpTopic {
       others: """
         --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
         --at-calls
-        --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump --slow-nodes
+        --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump
+        --clock-jump-target --long-pause --slow-nodes
         --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(

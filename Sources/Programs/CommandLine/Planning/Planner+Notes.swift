@@ -36,7 +36,7 @@ extension Planner {
     case .compose(let project, _):
       let hasFaults =
         !plan.options.faults.isEmpty || !plan.options.script.isEmpty
-        || plan.disks?.faultNames.isEmpty == false
+        || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil
       // --shrink may have removed all faults that the flags request.
       let areRequested =
         flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil

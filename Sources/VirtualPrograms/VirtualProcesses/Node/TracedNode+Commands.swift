@@ -60,6 +60,7 @@ extension TracedNode {
     case .segment(let bytes): receive(segment: bytes)
     case .clockJump:
       let largest = largestClockJump.nanoseconds
+      guard largest > 0 else { return }
       kernel.moveWallClock(by: random.below(2 * largest + 1) - largest, of: table.processes)
       scheduleClockJump()
     }

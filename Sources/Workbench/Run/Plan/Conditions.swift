@@ -12,6 +12,7 @@ public struct Conditions: Sendable, Equatable {
   /// The largest jump of a node's wall clock, in milliseconds; 0 for none. For programs only: Eddy's own nodes read no
   /// wall clock.
   public var clockJump = 0
+  package var clockJumpTarget = ClockJumpTarget.all
   /// The number of slow nodes. Each delays a message by up to ``processingDelay``.
   public var slowNodes = 0
   /// The largest processing delay of slow nodes, in milliseconds.
@@ -45,6 +46,14 @@ public struct Conditions: Sendable, Equatable {
     if options.has(.powerLoss) { disks.areKillsHarmless = true }
     return disks
   }
+}
+
+/// Whose wall clocks jump, and when.
+package enum ClockJumpTarget: String, CaseIterable, Sendable {
+  /// Those of all nodes, during the whole run.
+  case all
+  /// Those of ``TestOptions/servers``, during the faults. The test's own deadlines and timestamps stay reliable.
+  case servers
 }
 
 /// How the next thread of a node is chosen.

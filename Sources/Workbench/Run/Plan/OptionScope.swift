@@ -46,6 +46,8 @@ package struct OptionScope: Sendable {
   static let systemCalls = OptionScope(
     targets: [.program, .selfDrivenProgram, .compose],
     purpose: "requires --bin or a Compose file, because built-in nodes make no system calls", isStrict: true)
+  static let composeTests = OptionScope(
+    targets: [.compose], purpose: "applies only to Compose tests", isStrict: true)
   static let builtInFlags = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)
@@ -82,6 +84,7 @@ extension PlanOption {
     switch name {
     case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
     case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"
+    case Self.clockJumpTarget.name: plan.conditions.clockJump > 0 ? nil : "--clock-jump"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil
     }

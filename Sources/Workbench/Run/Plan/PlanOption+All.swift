@@ -12,7 +12,8 @@ extension PlanOption {
       idle, readOnlyNodes, kafkaStart, challengeRules,
       keyCount, valueSize, maxLine,
       uniqueValues, maxTxnLength, maxWritesPerKey, finalReads, consistencyModels, operations, without, faults,
-      withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, slowNodes, processingDelay,
+      withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, clockJumpTarget, longPause,
+      slowNodes, processingDelay,
       longestStall,
       linkSpread, disk, noDisk, diskLatency,
       diskFaults, atCalls,
@@ -315,6 +316,16 @@ extension PlanOption {
     help:
       "The maximum jump of a node's wall clock, in milliseconds."
   ).limited(to: .wallClocks)
+
+  package static let clockJumpTarget = PlanOption(
+    "clock-jump-target", \.conditions.clockJumpTarget, .choice, onlySimulated: true,
+    help: "Whose clocks jump. With servers, clients are spared, and so are the setup and the final checks."
+  ).limited(to: .composeTests)
+
+  package static let longPause = PlanOption(
+    "long-pause", \.options.longPause, .optional(.seconds), onlySimulated: true,
+    help: "After the other faults, pause all services for this many seconds. The test then continues."
+  ).limited(to: .composeTests)
 
   public static let slowNodes = PlanOption(
     "slow-nodes", \.conditions.slowNodes, .integer(0...100_000), onlySimulated: true,

@@ -20,6 +20,7 @@ extension SimulationPlan {
     plan.conditions.disks?.faultNames = []
     plan.options.faults = []
     plan.options.script = []
+    plan.options.longPause = nil
     return plan
   }
 

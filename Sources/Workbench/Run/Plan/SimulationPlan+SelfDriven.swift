@@ -9,6 +9,11 @@ extension TestOptions {
 
   /// Whether the programs generate the load, as in a Compose test, instead of Eddy's clients.
   package var isSelfDriven: Bool { workload == Self.selfDriven }
+
+  /// The numbers of the nodes that are neither clients nor exempt from pauses.
+  package var servers: [Int] {
+    spared.targets(of: .pause, among: nodes).filter { !spared.byMostPartitions.contains(nodes[$0]) }
+  }
 }
 
 extension SimulationPlan {

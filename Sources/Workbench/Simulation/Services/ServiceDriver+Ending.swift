@@ -21,8 +21,12 @@ extension ServiceDriver {
       for command in schedule?.take(at: now, nextFault: nextFault, running: kinds) ?? [] { start(command) }
       return false
     }
-    if now >= deadline { warnOfTimeLimit() }
-    run.endFaults()
+    // After a long pause, the drivers run without faults.
+    if run.phase == .running {
+      if now >= deadline { warnOfTimeLimit() }
+      run.endFaults()
+      endClockJumps()
+    }
     return enter(.finishingSingleton, for: Self.singletonOvertime)
   }
 
@@ -90,6 +94,7 @@ extension ServiceDriver {
       abandon(running, after: patience, raise: "--liveness")
       return false
     }
+    if let length = pendingPause { return beginLongPause(for: length, at: now) }
     guard let last = chooseLastCommand() else { return beginHealthChecks() }
     for service in services.indices where restarted.contains(service) || starts[service] == nil {
       if !startup.hasCompleted(service) { startup.noteStart(of: service, at: now) }

@@ -112,6 +112,7 @@ extension ServiceDriver {
   func addEvidence() {
     warnOfRestarts()
     warnOfUnhealthyStarts()
+    if pendingPause != nil { addLongPauseEvidence(count: 0) }
     if let until = test.until, restarted.contains(until) {
       run.evidence.warnings.append(
         .warning(

@@ -57,6 +57,7 @@ extension ServiceDriver {
     case .driving: drive(at: now)
     case .finishingSingleton: awaitSingleton(at: now)
     case .settling: settle(at: now)
+    case .paused(let victims): endLongPause(of: victims, at: now)
     case .recovering(let command): recover(before: command, at: now)
     case .last: running.isEmpty ? beginHealthChecks() : killOverdue(at: now)
     case .checkingHealth: checkHealth(at: now)
@@ -206,6 +207,7 @@ extension ServiceDriver {
     guard running.isEmpty else { return killOverdue(at: now) }
     guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return end() }
     run.beginFaults()
+    beginClockJumps()
     let nextFault = run.nextFault
     schedule?.begin(at: now, nextFault: nextFault)
     if let singleton = schedule?.singleton { start(singleton) }

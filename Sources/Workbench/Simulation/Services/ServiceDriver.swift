@@ -21,6 +21,8 @@ final class ServiceDriver {
     case finishingSingleton
     /// Commands and the service of `--until` may end by themselves.
     case settling
+    /// These services are paused for `--long-pause`. Then the drivers run again.
+    case paused([String])
     /// Services that were killed become healthy. Then this command runs.
     case recovering(TestTemplate.Command)
     case last
@@ -39,6 +41,10 @@ final class ServiceDriver {
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
+  /// The largest jump of a server's wall clock during the faults.
+  var largestClockJump = Duration.zero
+  /// The length of the long pause, until its turn comes.
+  var pendingPause: Duration?
   /// Nil if the services are the whole test.
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.
@@ -71,6 +77,7 @@ final class ServiceDriver {
     startup = ServiceStartup(test.composition.services)
     restarts = ServiceRestarts(test.composition.services.map(\.restart))
     schedule = test.schedule(options)
+    pendingPause = options.longPause
     starts = test.composition.services.map { _ in nil }
     deadline = Instant.zero + max(Self.longestWait, options.initTimeout)
   }

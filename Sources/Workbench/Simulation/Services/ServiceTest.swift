@@ -98,6 +98,9 @@ extension SimulationPlan {
   /// Runs a self-driven test on hosts that have not been started.
   package func run(_ test: ServiceTest, on hosts: any ServiceHosts) -> SimulationOutcome {
     let driver = ServiceDriver(test, options, hosts)
+    if conditions.clockJumpTarget == .servers {
+      driver.largestClockJump = .milliseconds(conditions.clockJump)
+    }
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()

@@ -1,0 +1,51 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+
+// Faults of time: wall clocks that jump, and a pause after which tokens and sessions have expired.
+
+extension ServiceDriver {
+  func beginClockJumps() {
+    guard largestClockJump > .zero else { return }
+    hosts.setClockJumps(upTo: largestClockJump, of: options.servers)
+    run.evidence.add(
+      Evidence.Item(
+        option: PlanOption.clockJump.name, count: options.servers.count, need: .run,
+        ifNever:
+          "--clock-jump had no effect: every service is a client or exempt from pauses. Remove --clock-jump-target."
+      ))
+  }
+
+  func endClockJumps() {
+    if largestClockJump > .zero { hosts.setClockJumps(upTo: .zero, of: options.servers) }
+  }
+
+  /// Pauses the services, so that their timers cost no CPU time. No test command is running, so none can time out.
+  func beginLongPause(for length: Duration, at now: Instant) -> Bool {
+    // A pause would use up the grace period of a stop.
+    let isRestarting = isAnyStarting || services.indices.contains { run.isTerminating($0) }
+    guard now >= deadline || !isRestarting else { return false }
+    pendingPause = nil
+    let live: [String] = services.indices.filter { starts[$0] != nil }.map { services[$0].name }
+    let victims = live.filter { !options.spared.byPauses.contains($0) }
+    if victims.isEmpty { addLongPauseEvidence(count: 0) }
+    guard !victims.isEmpty, run.beginLongPause(of: victims) else { return true }
+    addLongPauseEvidence(count: 1)
+    return enter(.paused(victims), for: length)
+  }
+
+  func endLongPause(of victims: [String], at now: Instant) -> Bool {
+    guard now >= deadline else { return false }
+    run.endLongPause(of: victims)
+    schedule?.begin(at: now, nextFault: nil)
+    return enter(.driving, for: options.timeLimit / 4)
+  }
+
+  func addLongPauseEvidence(count: Int) {
+    run.evidence.add(
+      Evidence.Item(
+        option: PlanOption.longPause.name, count: count, need: .run,
+        ifNever: "--long-pause had no effect: every service had exited or is exempt from pauses."))
+  }
+}
