@@ -41,6 +41,8 @@ import Testing
         """, commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
     #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
+    #expect(text.contains("before the first write of db") == (expected == 2), "\(text)")
+    #expect(!text.contains("Keep the data in"), "\(text)")
   }
 
   @Test(arguments: sample(["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"]))

@@ -96,6 +96,16 @@ extension TestRun {
       }
       let times = running.flatMap { lossesWithConnections[$0] ?? [] }
       if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
+      let laterWriters = running.filter { disksUnusedUntil[$0] != now }
+      if interval.fault == .powerLoss, !laterWriters.isEmpty {
+        return Reason(
+          cause: "before-first-write",
+          text:
+            """
+            it affected no files, because the power failed before the first write of \
+            \(laterWriters.enumerated(limit: 4)). Use --fault with a later time, or make the test longer
+            """)
+      }
       return Reason(
         cause: "no-files",
         text:
@@ -128,8 +138,7 @@ extension TestRun {
 
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
   private var diskAdvice: String {
-    let place =
-      options.isSelfDriven ? "a volume that only one service writes to, or in {dir} with --bin" : "{dir}"
+    let place = hasServices ? "a volume that only one service writes to" : "{dir}"
     return "Keep the data in \(place). If the program stores no data, use the fault kill instead"
   }
 
