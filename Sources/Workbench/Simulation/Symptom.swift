@@ -1,4 +1,4 @@
-import EddyCheckers
+package import EddyCheckers
 import EddyHistory
 package import EddyRun
 
@@ -19,6 +19,16 @@ public enum Symptom: Hashable, Sendable {
     switch self {
     case .failure(let kind): kind == name
     case .anomalies(let names): names.contains(name)
+    }
+  }
+}
+
+extension Symptom {
+  /// The kind of failure, or the sorted names of the anomalies.
+  package var names: [String] {
+    switch self {
+    case .failure(let kind): [kind]
+    case .anomalies(let names): names.sorted()
     }
   }
 }
@@ -51,6 +61,11 @@ extension SimulationOutcome {
     guard results.validity == .invalid else { return nil }
     let names = results.anomalies.map(\.name)
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))
+  }
+
+  /// Everything that failed. Unlike ``symptom``, it includes what failed besides an abort or a broken Raft rule.
+  package func failures(known: [String]) -> FailureNames {
+    FailureNames(of: results, abort: failure?.cause.kind, listed: known)
   }
 
   /// The failure that ended the run, unless a broken Raft rule came first and gives the run its verdict.

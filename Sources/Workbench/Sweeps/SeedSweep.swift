@@ -1,6 +1,6 @@
 package import EddyEventLoop
 import EddyProcess
-import EddyReport
+package import EddyReport
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -46,6 +46,8 @@ package final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   package var endsAtFailure = false
+  /// The names of the known failures. The batches match them, and the sweep points out those that never occur.
+  package var knownFailures: [String] = []
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
   package var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
   /// Called when the sweep has progressed, or may have findings to take.
@@ -100,13 +102,23 @@ package final class SeedSweep {
       tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
-        requiresSeen: requiresSeen))
+        requiresSeen: requiresSeen, knownFailures: knownFailures))
     conclusion.table.summary = summary
     return conclusion
   }
 
   /// The seed to look at first; nil if there is none.
   package var first: UInt64? { tally.firstSeed }
+
+  /// The seeds of each failure, with the causes that were added.
+  package var failures: [FailureGroup] { tally.failures }
+
+  /// Records the cause of a failure in a seed, also for `eddy summary`.
+  package func add(cause: String, of failure: String, in seed: UInt64) {
+    let message = JobMessage.explained(seed: seed, failure: failure, cause: cause)
+    tally.add(message)
+    recorder?.append(message)
+  }
 
   /// The plans that a seed may take; see ``SweepGuide``.
   package func plans(for seed: UInt64) -> [UInt64] { guide?.plans(for: seed) ?? [] }
@@ -192,7 +204,7 @@ package final class SeedSweep {
     case .aborted:
       waiting = SeedRanges()
       rests = []
-    case .ran, .done, .stage, .stored, .created: break
+    case .explained, .ran, .done, .stage, .stored, .created: break
     }
     changed(self)
   }

@@ -14,6 +14,7 @@ package struct SweepConclusion {
     /// Whether each seed has a plan of its own.
     var areDrawn: Bool
     var requiresSeen: Bool
+    var knownFailures: [String] = []
   }
 
   /// The number of warnings and of notes that the console shows.
@@ -25,7 +26,8 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
-  private var isRequirementUnused = false
+  /// The warnings on flags and known failures that had no effect.
+  private var unused: [Diagnostic] = []
 
   init(_ tally: SweepTally, _ scope: Scope) {
     let missing = tally.evidence.gaps(
@@ -46,8 +48,25 @@ package struct SweepConclusion {
     if scope.requiresSeen,
       !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
     {
-      isRequirementUnused = true
-      table.warnings.append(Self.unusedRequirement.line)
+      unused.append(Self.unusedRequirement)
+    }
+    // Seeds that have not run may still have the failure.
+    if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, scope) }
+    table.warnings += unused.map(\.line)
+  }
+
+  /// A warning for each known failure that no seed has.
+  private static func absences(in table: CheckTable, _ scope: Scope) -> [Diagnostic] {
+    let found: [String] = table.failures.map(\.name)
+    let others: [String] = found.filter { !scope.knownFailures.contains($0) }
+    let advice =
+      others.isEmpty
+      ? "If the bug is fixed, remove the entry."
+      : "If the bug is not fixed, compare the entry with the failures that occurred: \(others.enumerated(limit: 4))."
+    let seeds = scope.seedCount.counted("seed")
+    return scope.knownFailures.filter { !found.contains($0) }.map { name in
+      Diagnostic.warning(
+        .knownFailureAbsent, "the known failure \(name) did not occur in \(seeds). \(advice)", about: name)
     }
   }
 
@@ -63,7 +82,7 @@ package struct SweepConclusion {
   /// The warnings for the console, each once.
   package var warnings: [String] {
     shown(lines.filter(\.isWarning), limit: Self.lineLimit.warnings, noun: "more warning")
-      + (isRequirementUnused ? [Self.unusedRequirement.line] : [])
+      + unused.map(\.line)
   }
 
   /// The notes for the console, each once.

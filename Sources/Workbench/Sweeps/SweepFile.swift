@@ -31,6 +31,7 @@ package struct SweepFile {
     var part: SeedRanges
     /// What was tested; nil in a file of an earlier version.
     package var inputs: Fingerprint?
+    package var knownFailures: [String] = []
   }
 
   /// Why a file is not that of a sweep.
@@ -46,6 +47,8 @@ package struct SweepFile {
   /// The runs that have assertions, commands or services. A seed may be there twice.
   private(set) var runs: [SeedChecks] = []
   private(set) var evidence: [SeedEvidence] = []
+  /// The messages with the causes of failures.
+  private(set) var causes: [JobMessage] = []
 
   /// Reads a file.
   package init(path: String) throws(Problem) {
@@ -70,6 +73,8 @@ package struct SweepFile {
       case .finding(let finding)?: findings.append(finding)
       case .checks(let run)?: runs.append(run)
       case .evidence(let run)?: evidence.append(run)
+      case .explained(let seed, let failure, let cause)?:
+        causes.append(.explained(seed: seed, failure: failure, cause: cause))
       default:
         throw Problem(
           description: "\(path), line \(number + 1): the line is not a finding or a range of finished seeds")
@@ -120,6 +125,7 @@ extension SweepFile.Title {
     if case .bool(let stored)? = fields.value("swarm") { areDrawn = stored }
     self.init(
       command: command, arguments: arguments, areDrawn: areDrawn, version: version, seeds: seeds, part: part)
+    knownFailures = fields.value("known-failures")?.strings ?? []
     guard case .object(let digests)? = fields.value("inputs") else { return }
     inputs = Fingerprint(Dictionary(digests.map { ($0.key, $0.value.text ?? "") }) { _, last in last })
   }
@@ -130,6 +136,9 @@ extension SweepFile.Title {
     if version != other.version { return "from eddy \(version). Use another file." }
     if seeds != other.seeds || part != other.part {
       return "for other seeds (\(part.bounds.lowerBound)..\(part.bounds.upperBound)). Use another file."
+    }
+    if knownFailures != other.knownFailures {
+      return "from before the known failures changed. Remove the file, or use another file."
     }
     guard let inputs, let changed = other.inputs?.differences(from: inputs), !changed.isEmpty else {
       return nil
@@ -142,9 +151,10 @@ extension SweepFile.Title {
     let digests = JSONObject(
       (inputs?.digests ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
     let words = JSONValue.array(arguments.map { JSONValue.string($0) })
+    let known = knownFailures.isEmpty ? "" : ",\"known-failures\":\(JSONValue(strings: knownFailures))"
     return """
       {"sweep":\(command),"version":"\(version)","seeds":\(seeds.json),\
-      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)}
+      "part":\(part.json),"inputs":\(JSONValue.object(digests)),"arguments":\(words),"swarm":\(areDrawn)\(known)}
       """
   }
 }

@@ -6,6 +6,8 @@ package struct SweepFinding: Hashable, Sendable {
   package enum Kind: String, Sendable {
     /// The run fails.
     case failing
+    /// The run fails, but only in ways that the user has listed as known failures.
+    case known
     /// The verdict is unknown, such as that on nodes that had stopped answering. `silent` in files of version 0.2.
     case undecided
     /// The verdict is unknown only because the run lacks evidence that other seeds may have. Warnings say which.
@@ -28,9 +30,20 @@ package struct SweepFinding: Hashable, Sendable {
   var symptom: Symptom?
   /// What sets a checker's reason for an unknown verdict apart from others. Nil for other findings, and in old files.
   package var cause: String?
+  /// The known failures that the run has.
+  package var known: [String] = []
+  /// The failures that are neither known nor part of the symptom, such as an assertion that failed before a crash.
+  package var further: [String] = []
+
+  /// The names of the failures that are not known.
+  var unexpected: [String] {
+    guard kind == .failing || kind == .ended else { return [] }
+    let names: [String] = symptom?.names ?? [kind == .ended ? "a process exited early" : text]
+    return names.filter { !known.contains($0) } + further
+  }
 
   package init(seed: UInt64, kind: Kind, text: String, command: String = "", symptom: Symptom? = nil) {
-    assert(symptom == nil || kind == .failing, "only a failing run has a symptom")
+    assert(symptom == nil || kind == .failing || kind == .known, "only a failing run has a symptom")
     self.seed = seed
     self.kind = kind
     self.text = text
@@ -43,6 +56,7 @@ package struct SweepFinding: Hashable, Sendable {
     let text = text.onOneLine
     return switch kind {
     case .failing: "seed \(seed): \(text): \(command)"
+    case .known: "known failure in seed \(seed): \(text): \(command)"
     case .undecided, .incomplete:
       "unknown seed \(seed): \(text)" + (command.isEmpty ? "" : " Replay: \(command)")
     case .doubtful: "not reproducible: seed \(seed): \(text)"
@@ -60,6 +74,7 @@ extension [SweepFinding] {
       var key = finding
       key.symptom = nil
       key.cause = nil
+      key.further = []
       return (finding.kind != .ended || !done.contains(finding.seed)) && known.insert(key).inserted
     }
     return kept.sorted { $0.seed < $1.seed }

@@ -7,6 +7,7 @@ package struct SweepSummary {
   private let done: SeedRanges
   private let all: SeedRanges
   private let first: SweepFile
+  private let knownFailures: [String]
   private var tally = SweepTally()
   /// Warnings if the parts have not tested the same files, or do not record what they have tested.
   package let warningsOnFiles: [String]
@@ -27,6 +28,7 @@ package struct SweepSummary {
 
   private init(_ files: [SweepFile]) {
     first = files[0]
+    knownFailures = files.flatMap(\.title.knownFailures).uniqued()
     done = SeedRanges(files.flatMap(\.done.ranges))
     all = SeedRanges(files.flatMap(\.title.seeds.ranges))
     let inputs = files.compactMap(\.title.inputs)
@@ -43,6 +45,7 @@ package struct SweepSummary {
     let ages: [Diagnostic] = files.filter { !$0.runs.isEmpty }.compactMap(\.warningOnAge)
     warningsOnFiles = (mismatch + ages).map(\.line)
     for finding in files.flatMap(\.findings).merged(done: done) { tally.add(.finding(finding)) }
+    for message in files.flatMap(\.causes) { tally.add(message) }
     for run in files.flatMap(\.runs) { tally.add(.checks(run)) }
     for run in files.flatMap(\.evidence) where done.contains(run.seed) { tally.add(.evidence(run)) }
   }
@@ -52,7 +55,7 @@ package struct SweepSummary {
       tally,
       .init(
         seedCount: done.count, isComplete: isComplete, isWhole: true, areDrawn: first.title.areDrawn,
-        requiresSeen: requiresSeen))
+        requiresSeen: requiresSeen, knownFailures: knownFailures))
     conclusion.table.title = "\(first.title.command) (eddy \(first.title.version))"
     conclusion.table.arguments = first.title.arguments
     conclusion.table.fallbackFile = first.path
@@ -74,9 +77,13 @@ package struct SweepSummary {
       lines.append("not run: \(named)\(missing.count > 8 ? ", …" : "")")
     }
     let groups = Dictionary(grouping: tally.findings.filter { $0.kind != .incomplete }) {
-      "\($0.kind.rawValue): \($0.kind == .failing ? $0.text : "")"
+      (finding: SweepFinding) -> [String] in
+      [finding.kind.rawValue] + (finding.kind == .known ? finding.known : finding.unexpected)
     }
-    let ordered = groups.sorted { (-$0.value.count, $0.value[0].seed) < (-$1.value.count, $1.value[0].seed) }
+    func rank(_ group: [SweepFinding]) -> (Int, UInt64, String) {
+      (-group.count, group[0].seed, group[0].kind.rawValue)
+    }
+    let ordered = groups.sorted { rank($0.value) < rank($1.value) }
     return lines + ordered.map { "\($0.value.count.grouped) × \($0.value[0].line)" }
   }
 }

@@ -10,6 +10,8 @@ struct SweepTally {
   /// Why no seed can run on this machine; nil if seeds can run.
   private(set) var abortReason: String?
   private var counts: [SweepFinding.Kind: Int] = [:]
+  /// By seed, and then by the name of the failure.
+  private var causes: [UInt64: [String: String]] = [:]
   private var checks = CheckTable()
   private var seedsWithChecks: Set<UInt64> = []
   private var seedsWithEvidence: Set<UInt64> = []
@@ -26,6 +28,7 @@ struct SweepTally {
     case .evidence(let run):
       guard seedsWithEvidence.insert(run.seed).inserted else { return }
       evidence.add(run.evidence, notes: run.notes, seed: run.seed)
+    case .explained(let seed, let failure, let cause): causes[seed, default: [:]][failure] = cause
     case .aborted(let reason): abortReason = abortReason ?? reason
     case .ran, .done, .stage, .stored, .created: break
     }
@@ -35,6 +38,28 @@ struct SweepTally {
   var firstSeed: UInt64? {
     func first(_ kind: SweepFinding.Kind) -> UInt64? { findings.filter { $0.kind == kind }.map(\.seed).min() }
     return first(.failing) ?? first(.undecided) ?? first(.incomplete)
+  }
+
+  /// The seeds of each failure, in the order of their first seeds. Known failures come last.
+  var failures: [FailureGroup] {
+    let sorted = findings.sorted { $0.seed < $1.seed }
+    var groups: [FailureGroup] = []
+    for isKnown in [false, true] {
+      var indices: [String: Int] = [:]
+      for finding in sorted {
+        for name in isKnown ? finding.known : finding.unexpected {
+          if let index = indices[name] {
+            groups[index].seeds.append(finding.seed)
+            continue
+          }
+          var group = FailureGroup(name: name, isKnown: isKnown, seed: finding.seed, command: finding.command)
+          group.cause = causes[finding.seed]?[name]
+          indices[name] = groups.count
+          groups.append(group)
+        }
+      }
+    }
+    return groups
   }
 
   var isReproducible: Bool { counts[.doubtful] == nil }
@@ -51,7 +76,10 @@ struct SweepTally {
 
   /// Such as `2 failing, 3 unknown, 1 not reproducible`.
   var summary: String {
-    let others = [(undecided, "unknown"), (counts[.doubtful, default: 0], "not reproducible")]
+    let others: [(Int, String)] = [
+      (counts[.known, default: 0], "with known failures"), (undecided, "unknown"),
+      (counts[.doubtful, default: 0], "not reproducible"),
+    ]
     return (["\(failing.grouped) failing"] + others.filter { $0.0 > 0 }.map { "\($0.0.grouped) \($0.1)" })
       .joined(separator: ", ")
   }
@@ -63,12 +91,14 @@ struct SweepTally {
   ///   - isComplete: Whether these are all that were asked for.
   func table(of count: Int, verdict: Validity, isComplete: Bool) -> CheckTable {
     var table = checks
+    table.failures = failures
     var seeds = seedsWithChecks
     let findings = findings.filter { $0.kind != .doubtful }.sorted {
       ($0.seed, $0.kind.rawValue) < ($1.seed, $1.kind.rawValue)
     }
     for finding in findings where seeds.insert(finding.seed).inserted {
-      let judge = CheckTally(judging: finding.kind.isUnknown ? .unknown : .invalid, because: finding.text)
+      var judge = CheckTally(judging: finding.kind.isUnknown ? .unknown : .invalid, because: finding.text)
+      judge.isKnown = finding.kind == .known
       table.add([judge], seed: finding.seed, command: finding.command)
     }
     if count > seeds.count || seeds.isEmpty {

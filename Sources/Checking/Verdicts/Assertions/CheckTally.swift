@@ -49,6 +49,8 @@ package struct CheckTally: Sendable, Equatable {
   /// The first failure in words, and the details that the program gave with it.
   package var failure = ""
   package var details: RawJSON?
+  /// Whether it has failed, and the user has listed that as a known failure.
+  package var isKnown = false
   /// The furthest that a guided number has come.
   package var record: Double?
 
@@ -60,6 +62,12 @@ package struct CheckTally: Sendable, Equatable {
 
   package var outcome: Outcome {
     failures > 0 ? .failed : passes > 0 || kind.passesUnseen ? .passed : .neverSeen
+  }
+
+  /// The name of the anomaly if it fails; nil for the checkers, whose anomalies have their own names.
+  package var failureName: String? {
+    if kind.isAssertion { return "assertion " + Assertion.title(message: name, id: id) }
+    return kind == .command || kind == .service ? "\(kind.rawValue) \(name)" : nil
   }
 
   /// An outcome in a table. A command that was not seen to end has either never run, or was killed each time.
@@ -98,6 +106,7 @@ extension CheckTally {
       object[key] = JSONValue(number)
     }
     if !failure.isEmpty { object["failure"] = .string(failure) }
+    if isKnown { object["known"] = .bool(true) }
     object["details"] = details?.decoded()
     object["record"] = record.map { JSONValue($0) }
     return .object(object)
@@ -111,6 +120,7 @@ extension CheckTally {
     (line, count, passes, failures) = (number("line"), number("count"), number("passes"), number("failures"))
     (file, failure) = (json["file"]?.text ?? "", json["failure"]?.text ?? "")
     restarts = number("restarts")
+    isKnown = json["known"] == JSONValue.bool(true)
     record = json["record"]?.number
   }
 }

@@ -88,7 +88,11 @@ extension TestRecord {
 
 extension Assertion {
   /// The message in quotes, with the `id` if that is another.
-  var title: String { "\"\(message)\"\(id == message ? "" : " (\(id))")".onOneLine }
+  var title: String { Self.title(message: message, id: id) }
+
+  static func title(message: String, id: String) -> String {
+    "\"\(message)\"\(id == message ? "" : " (\(id))")".onOneLine
+  }
 
   /// What a failure of it is.
   var verdict: String {

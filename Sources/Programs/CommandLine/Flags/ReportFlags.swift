@@ -107,25 +107,28 @@ struct ReportFlags: ParsableArguments {
   /// - Parameter failure: Why the run was aborted, and the node to blame; nil if it was not aborted.
   func write(
     _ results: Results?, failure: (reason: String, node: String?)? = nil, notes: [String] = [], seed: UInt64,
-    command: String, arguments: [String], _ console: Console
+    command: String, arguments: [String], names: FailureNames? = nil, _ console: Console
   ) {
     guard !paths.isEmpty else { return }
     var table = CheckTable()
-    table.add(CheckTally.all(of: results, failure: failure), seed: seed, command: command)
+    let rows = CheckTally.all(of: results, failure: failure)
+    table.add(names?.marking(rows) ?? rows, seed: seed, command: command)
     table.title = command
     table.arguments = arguments
     table.doubt = failure == nil ? results?.reason : nil
+    if let names, names.areAllKnown { table.doubt = names.rest.reason }
     let diagnostics: [Diagnostic] = (results?.warnings ?? []) + notes.map { Diagnostic.note(.remark, $0) }
     table.warnings = diagnostics.map(\.line)
     write([table], console)
   }
 
-  func write(_ outcome: SimulationOutcome, notes: [String], _ console: Console) {
+  func write(_ outcome: SimulationOutcome, notes: [String], names: FailureNames, _ console: Console) {
     guard !paths.isEmpty else { return }
     write(
       outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) }, notes: notes,
       seed: outcome.plan.options.seed,
-      command: outcome.plan.command, arguments: ["simulate"] + outcome.plan.neededArguments, console)
+      command: outcome.plan.command, arguments: ["simulate"] + outcome.plan.neededArguments, names: names,
+      console)
   }
 }
 

@@ -17,11 +17,12 @@ extension SimulationSession {
     while true {
       // The fork may end before it has begun a run.
       TrapGuard.shared.seed = next
+      var fails = true
       switch try runner.inFork({ try sweep(next...seeds.upperBound).rawValue }) {
       case nil: return try sweep(next...seeds.upperBound) == .success ? code : ExitCode(1)
       case .exited(let status): return status == 0 ? code : ExitCode(status)
       case .trapped(let trap):
-        _ = try report(on: run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
+        fails = try report(on: run(planner.plan(seed: TrapGuard.shared.seed), RunSettings(trap: trap)))
       case .crashed(_, let reason):
         let replay = try planner.plan(seed: TrapGuard.shared.seed).command
         let finding = SweepFinding(
@@ -29,8 +30,8 @@ extension SimulationSession {
         console.send(.finding(finding))
       }
       console.send(.ran(TrapGuard.shared.seed))
-      code = ExitCode(1)
-      if TrapGuard.shared.seed == seeds.upperBound || flags.simulation.untilFailure { return code }
+      if fails { code = ExitCode(1) }
+      if TrapGuard.shared.seed == seeds.upperBound || fails && flags.simulation.untilFailure { return code }
       next = TrapGuard.shared.seed + 1
     }
   }
@@ -75,28 +76,29 @@ extension SimulationSession {
       seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)
   }
 
-  /// Prints the findings of a seed's run. Returns whether it fails.
+  /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
-    func pass(_ kind: SweepFinding.Kind, _ text: String, _ command: String = "", symptom: Symptom? = nil) {
-      console.send(
-        .finding(
-          SweepFinding(
-            seed: outcome.plan.options.seed, kind: kind, text: text, command: command, symptom: symptom)))
-    }
+    let failures = outcome.failures(known: knownFailures)
     let seed = outcome.plan.options.seed
     if !outcome.results.checks.isEmpty {
       let checks = CheckTally.all(
         of: outcome.results, failure: outcome.decisiveFailure.map { ("\($0)", $0.node) })
       let planSeed = SweepGuide.planSeed(of: seed, among: command.keptPlan)
       console.send(
-        .checks(SeedChecks(seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: checks)))
+        .checks(
+          SeedChecks(
+            seed: seed, planSeed: planSeed, command: outcome.plan.command, checks: failures.marking(checks))))
     }
     if case let evidence = evidence(of: outcome), !evidence.isEmpty { console.send(.evidence(evidence)) }
-    if let doubts = outcome.reproducibility?.doubts { pass(.doubtful, doubts.replacing("\n", with: " ")) }
-    if let doubt = outcome.doubt {
-      let kind: SweepFinding.Kind = outcome.results.isIncomplete ? .incomplete : .undecided
+    if let doubts = outcome.reproducibility?.doubts {
+      console.send(
+        .finding(SweepFinding(seed: seed, kind: .doubtful, text: doubts.replacing("\n", with: " "))))
+    }
+    let results = failures.areAllKnown ? failures.rest : outcome.results
+    if let doubt = failures.areAllKnown ? results.reason : outcome.doubt {
+      let kind: SweepFinding.Kind = results.isIncomplete ? .incomplete : .undecided
       var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.plan.command)
-      finding.cause = outcome.results.causeOfReason
+      finding.cause = results.causeOfReason
       console.send(.finding(finding))
     }
     guard let symptom = outcome.symptom else { return false }
@@ -107,9 +109,15 @@ extension SimulationSession {
       outcome.failure == nil
       ? outcome.results.briefCause(in: run.disks.since(run.origin), run.history, nodes: run.options.nodes)
       : nil
-    pass(
-      .failing, (["\(symptom)"] + [disk].compactMap(\.self) + notes).joined(separator: "; "),
-      outcome.plan.command, symptom: symptom)
-    return true
+    let isMixed = !failures.known.isEmpty && !failures.areAllKnown
+    let title = isMixed ? failures.unexpected.joined(separator: ", ") : "\(symptom)"
+    let parts: [String] = [title] + [disk].compactMap(\.self) + notes
+    var finding = SweepFinding(
+      seed: seed, kind: failures.areAllKnown ? .known : .failing, text: parts.joined(separator: "; "),
+      command: outcome.plan.command, symptom: symptom)
+    finding.known = failures.known
+    finding.further = failures.unexpected.filter { !symptom.contains($0) }
+    console.send(.finding(finding))
+    return !failures.areAllKnown
   }
 }

@@ -71,6 +71,7 @@ extension SimulationSession {
       arguments, seeds: seeds, jobs: flags.simulation.jobs ?? System.processorCount, isPinned: hasPrograms,
       isGuided: flags.simulation.search && hasPrograms, recorder: recorder)
     sweep.endsAtFailure = flags.simulation.untilFailure
+    sweep.knownFailures = knownFailures
     sweep.command = { try? plan(of: $0, among: $1).command }
     var progress = ProgressLine(console, isQuiet: logs.quiet)
     sweep.changed = { sweep in
@@ -198,9 +199,10 @@ extension SimulationSession {
     guard let path = flags.simulation.findings else { return (nil, []) }
     let arguments = Self.withoutSweep(ThisProgram.arguments, or: ["--store"])
     let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
-    let title = SweepFile.Title(
+    var title = SweepFile.Title(
       arguments: arguments, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
       inputs: Fingerprint(of: runner.target, ignoring: outputs))
+    title.knownFailures = knownFailures
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")

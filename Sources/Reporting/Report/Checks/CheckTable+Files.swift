@@ -6,11 +6,13 @@ import EddyVerdicts
 extension CheckTable {
   /// What is to be said of a row; nil if it has passed.
   func problem(of row: Row) -> (kind: JUnitFile.Case.Problem, text: String)? {
+    if row.tally.kind == .judge, !fails(row), let doubt { return (.error, doubt) }
     if row.outcome == .failed {
       let count = row.failed + row.passed > 1 ? "\nFailed in \(row.failed.counted("seed"))." : ""
-      return (.failure, "\(row.account)\(count)\nreplay: \(row.command)")
+      let why: String = cause(of: row).map { "\n" + $0 } ?? ""
+      let text = "\(row.account)\(why)\(count)\nreplay: \(row.command)"
+      return row.tally.isKnown ? (.skipped, "Known failure. " + text) : (.failure, text)
     }
-    if row.tally.kind == .judge, let doubt { return (.error, doubt) }
     return row.outcome == .passed ? nil : (fails(row) ? .failure : .skipped, "Never seen. \(row.account)")
   }
 }

@@ -6,7 +6,8 @@ package import EddyVerdicts
 /// It does not depend on the order in which runs are added.
 package struct CheckTable {
   package struct Row {
-    /// That of the run to look at: the first that failed or set the record, or else the first.
+    /// That of the run to look at: the first that failed or set the record, or else the first. It is a known
+    /// failure only if all failures of the row are.
     package fileprivate(set) var tally: CheckTally
     /// The seed of that run, and the command that repeats it.
     package fileprivate(set) var seed: UInt64
@@ -27,7 +28,10 @@ package struct CheckTable {
     /// Whether another run is a better one to look at.
     fileprivate func yields(to other: CheckTally, of seed: UInt64) -> Bool {
       if let record = other.record, record != tally.record { return tally.isExceeded(by: record) }
-      func rank(_ tally: CheckTally) -> Int { tally.failures > 0 ? 0 : tally.count > 0 ? 1 : 2 }
+      func rank(_ tally: CheckTally) -> Int {
+        if tally.failures > 0 { return tally.isKnown ? 1 : 0 }
+        return tally.count > 0 ? 2 : 3
+      }
       return (rank(other), seed) < (rank(tally), self.seed)
     }
 
@@ -54,9 +58,8 @@ package struct CheckTable {
     var cells: [String] {
       let kind = tally.kind.label
       guard let record = tally.record else {
-        return [
-          tally.word(for: outcome), kind, passed.grouped, failed.grouped, tally.name(restarts: restarts),
-        ]
+        let word = tally.isKnown ? "known failure" : tally.word(for: outcome)
+        return [word, kind, passed.grouped, failed.grouped, tally.name(restarts: restarts)]
       }
       return ["best \(record.shortest)", kind, "", "", "\(tally.name) (seed \(seed))"]
     }
@@ -78,6 +81,8 @@ package struct CheckTable {
   package var fallbackFile: String?
   /// The relative addresses of the reports of stored runs, by seed.
   package var reports: [UInt64: String] = [:]
+  /// The failing seeds of a sweep, grouped by failure.
+  package var failures: [FailureGroup] = []
   private var byKey: [CheckTally.Key: Row] = [:]
 
   package init() {}
@@ -112,7 +117,35 @@ package struct CheckTable {
   /// Whether it fails because of assertions that were never seen.
   package var missesRequired: Bool { requiresSeen && rows.contains(where: \.isMissed) }
 
-  func fails(_ row: Row) -> Bool { row.outcome == .failed || requiresSeen && row.isMissed }
+  func fails(_ row: Row) -> Bool {
+    row.outcome == .failed ? !row.tally.isKnown : requiresSeen && row.isMissed
+  }
+
+  /// The failures that a row stands for. The checkers' row has those that no other row has.
+  private func failureGroups(of row: Row) -> [FailureGroup] {
+    if let name = row.tally.failureName { return failures.filter { $0.name == name } }
+    let others: [String] = rows.compactMap(\.tally.failureName)
+    return failures.filter { !others.contains($0.name) }
+  }
+
+  /// The cause of the failure that a row shows; nil if its seed was not explained.
+  func cause(of row: Row) -> String? {
+    failureGroups(of: row).first { $0.seeds[0] == row.seed && $0.cause != nil }?.cause
+  }
+
+  /// The first seed, the replay command and the cause of each failure of a row.
+  private func replayLines(of row: Row) -> [String] {
+    func describe(_ name: String, _ seed: UInt64, _ command: String, _ cause: String?) -> [String] {
+      let line = "\(name.onOneLine.shortened(to: 200)): first failed in seed \(seed): \(command)"
+      guard let cause else { return [line] }
+      return [line, "  " + cause.onOneLine]
+    }
+    let found = failureGroups(of: row)
+    guard row.tally.kind == .judge, !found.isEmpty else {
+      return describe(row.tally.name, row.seed, row.command, cause(of: row))
+    }
+    return found.flatMap { describe($0.name, $0.seeds[0], $0.command, $0.cause) }
+  }
 
   static let headings = ["outcome", "kind", "passed in", "failed in", "name"]
 
@@ -144,9 +177,7 @@ package struct CheckTable {
   /// - Parameter rest: Where the rows are for which the console has no room.
   package func lines(rest: String) -> [String] {
     let groups = groups
-    let replays = groups[0].map {
-      "\($0.tally.name.onOneLine.shortened(to: 200)): first failed in seed \($0.seed): \($0.command)"
-    }
+    let replays: [String] = groups[0].flatMap { replayLines(of: $0) }
     return CheckTally.table(Self.headings, groups.map { $0.map(\.cells) }, rest: rest) + replays
       + [remarkOnUnseen].compactMap(\.self)
   }
@@ -160,6 +191,8 @@ extension CheckTable {
       page.element("h1", text: summary)
       page.element("p") { $0.element("code", text: title) }
       if let doubt { page.paragraphs(doubt, label: "Unknown: ") }
+      for group in failures { group.write(to: &page, report: reports[group.seeds[0]]) }
+      if !failures.isEmpty { page.element("h2", text: "All checks") }
       for note in warnings + [remarkOnUnseen].compactMap(\.self) {
         page.paragraphs(note, ["class": "note"])
       }
@@ -178,10 +211,7 @@ extension CheckTable {
       for text in [row.tally.place, row.account] where !text.isEmpty {
         page.paragraphs(text, ["class": "note"])
       }
-      if row.outcome == .failed, let report = reports[row.seed] {
-        page.element("p") { $0.element("a", ["href": report], text: "Report of seed \(row.seed)") }
-      }
-      if row.outcome == .failed || row.tally.record != nil { page.element("code", text: row.command) }
+      if row.tally.record != nil { page.element("code", text: row.command) }
     }
   }
 }

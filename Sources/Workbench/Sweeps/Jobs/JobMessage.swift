@@ -8,6 +8,8 @@ package enum JobMessage {
   case finding(SweepFinding)
   case checks(SeedChecks)
   case evidence(SeedEvidence)
+  /// The sweep has found the cause of a failure in a seed.
+  case explained(seed: UInt64, failure: String, cause: String)
   /// The job has run this seed, and sent all of its messages.
   case ran(UInt64)
   /// The findings file has all messages of these seeds.
@@ -22,7 +24,7 @@ package enum JobMessage {
 
   /// The fields that identify the cases. Each line has exactly one of them.
   private enum Tag: String, CaseIterable {
-    case done, kind, checks, evidence, ran, aborted, stage, directory, created
+    case done, kind, checks, evidence, explained, ran, aborted, stage, directory, created
   }
 
   package var json: String {
@@ -41,6 +43,12 @@ package enum JobMessage {
       if case .anomalies(let names)? = finding.symptom { writer.field("anomalies", names.sorted()) }
       if case .failure(let kind)? = finding.symptom { writer.field("failure", kind) }
       if let cause = finding.cause { writer.field("cause", cause) }
+      if !finding.known.isEmpty { writer.field("known", finding.known) }
+      if !finding.further.isEmpty { writer.field("further", finding.further) }
+    case .explained(let seed, let failure, let cause):
+      writer.field("seed") { $0.encoded("\(seed)") }
+      writer.field("explained", failure)
+      writer.field("text", cause)
     case .checks(let run):
       writer.field("seed") { $0.encoded("\(run.seed)") }
       if run.planSeed != run.seed { writer.field("plan") { $0.encoded("\(run.planSeed)") } }
@@ -90,7 +98,14 @@ package enum JobMessage {
       if let names = fields.value("anomalies")?.strings { finding.symptom = .anomalies(Set(names)) }
       if let failure = fields.text("failure") { finding.symptom = .failure(kind: failure) }
       finding.cause = fields.text("cause")
+      finding.known = fields.value("known")?.strings ?? []
+      finding.further = fields.value("further")?.strings ?? []
       self = .finding(finding)
+    case .explained:
+      guard let seed = fields.number("seed"), let failure = fields.text("explained"),
+        let cause = fields.text("text")
+      else { return nil }
+      self = .explained(seed: seed, failure: failure, cause: cause)
     case .checks:
       guard let seed = fields.number("seed"), case .array(let rows)? = fields.value("checks") else {
         return nil
