@@ -14,6 +14,8 @@ package struct Composition: Sendable, Equatable {
   package var warnings: [String] = []
   /// The paths of the Compose files that were merged, without included files.
   package var files: [String] = []
+  /// The names of the failures that `x-eddy` lists as known.
+  package var knownFailures: [String] = []
   /// Where each service is defined, by its name.
   package var places: [String: SourcePlace] = [:]
 

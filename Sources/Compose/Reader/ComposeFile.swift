@@ -69,6 +69,7 @@ package struct ComposeFile {
       (composition.notes, composition.warnings) = (notes.sentences, notes.warnings)
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
       (composition.files, composition.places) = (project.files, cluster.places)
+      composition.knownFailures = project.knownFailures
       return composition
     }
   }

@@ -63,6 +63,14 @@ struct SimulateCommand: ParsableCommand {
 
   @OptionGroup var coverage: CoverageFlags
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      Report this failure, such as the anomaly 'lost', without failing the command. Can be repeated. A Compose \
+      project lists its known failures under x-eddy.
+      """, valueName: "name"))
+  var knownFailure: [String] = []
+
   /// The seeds whose plans the seeds of a batch may take; see ``SweepGuide``.
   @Option(help: .hidden) var keptPlan: [UInt64] = []
 
@@ -96,6 +104,12 @@ struct SimulateCommand: ParsableCommand {
   /// Resolves the target, and rejects flags that do not fit it.
   private func resolve() throws -> Planner {
     let planner = try Planner(flags)
+    // A known failure of a test command lets the run continue, so a replay must find it in the project.
+    if planner.target.kind == .compose, !knownFailure.isEmpty {
+      throw ValidationError(
+        "--known-failure does not apply to a Compose project. Add 'x-eddy: {known_failures: [NAME]}' at the top level of its file."
+      )
+    }
     let nodes = try planner.plan().options.nodes
     // A swarm chooses the nodes, and a shrunk run has fewer than were named.
     if let program = planner.target.program, !flags.simulation.isDrawn,

@@ -38,6 +38,8 @@ extension Diagnostic {
     case inferredLogs = "inferred-logs"
     case inferredTotal = "inferred-total"
     case jobNotStarted = "job-not-started"
+    case knownFailure = "known-failure"
+    case knownFailureAbsent = "known-failure-absent"
     case lastingFaults = "lasting-faults"
     case lateSetup = "late-setup"
     case littleSpace = "little-space"

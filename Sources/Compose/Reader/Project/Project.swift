@@ -24,6 +24,7 @@ struct Project {
   /// Those of the first file.
   private(set) var variables: Variables
   private(set) var services: [Service] = []
+  private(set) var knownFailures: [String] = []
   /// The entries of the ``sections``, by section and name.
   private var declarations: [String: [String: Value]] = [:]
   /// The files that `extends` names, by their paths. The variables of one file that includes differ from another's.
@@ -51,6 +52,18 @@ struct Project {
         declarations[section, default: [:]][entry.key] = entry
       }
     }
+    knownFailures = try Self.readKnownFailures(in: root, variables.notes)
+  }
+
+  private static func readKnownFailures(in root: Value, _ notes: Notes) throws -> [String] {
+    guard let settings = root["x-eddy"], settings.isMap else { return [] }
+    let names: [String]? = try notes.problems.attempt { () throws -> [String] in
+      // The map may also be a YAML anchor for the `x-eddy` of services.
+      try settings.allow(["known_failures", "image"])
+      let entries: [Value] = try settings["known_failures"]?.items() ?? []
+      return try entries.map { try $0.text() }
+    }
+    return names ?? []
   }
 
   /// The services that no profile disables.

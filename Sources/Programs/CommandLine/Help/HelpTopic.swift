@@ -61,7 +61,8 @@ struct HelpTopic {
         """),
     HelpTopic(
       "Checks", common: "--check",
-      others: "--consistency-models --availability --liveness --require-seen \(checkerParameters)"),
+      others:
+        "--consistency-models --availability --liveness --require-seen --known-failure \(checkerParameters)"),
     HelpTopic(
       "Replay", common: "--shrink",
       others: "--verify --exec --without-faults --faults --without --operations --drop --deliver --delay"),

@@ -39,6 +39,10 @@ struct SimulationSession {
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
+  /// The names of the failures that do not count for the exit code.
+  var knownFailures: [String] {
+    (runner.target.project?.test.composition.knownFailures ?? command.knownFailure).uniqued().sorted()
+  }
 
   /// Does as many runs as were requested, up to the first that is not valid.
   func runInTurn() throws {
@@ -124,6 +128,10 @@ struct SimulationSession {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     var outcome = try logs.timing { try runForReport(plan, trap: trap) }
+    // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
+    let listed: [String] = flags.simulation.seeds == nil && replay == nil ? knownFailures : []
+    let failures = outcome.failures(known: listed)
+    let remarks = failures.notes(on: listed)
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
@@ -133,9 +141,19 @@ struct SimulationSession {
     }
     logs.show(outcome, on: console)
     if flags.simulation.seeds == nil {
-      command.reports.write(outcome, notes: allNotes(on: outcome).map(\.text), console)
+      let all: [Diagnostic] = allNotes(on: outcome) + remarks
+      command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
     }
     printTranscriptAndExecs(of: outcome)
+    let code = storeAndExplain(outcome, of: plan)
+    for remark in remarks { console.report(remark) }
+    guard failures.areAllKnown else { return code }
+    if failures.rest.validity == .unknown { console.report(failures.rest.conclusion) }
+    return ExitCode(failures.rest.validity)
+  }
+
+  /// Prints the verdict of a run and writes its files. Returns the exit code of that verdict.
+  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan) -> ExitCode {
     let directory: RunDirectory
     do throws(StoreError) {
       let (name, time) = (name(of: plan), System.wallClockNow)

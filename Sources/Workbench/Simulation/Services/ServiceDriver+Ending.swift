@@ -183,7 +183,11 @@ extension ServiceDriver {
   }
 
   func beginHealthChecks() -> Bool {
-    guard run.testRecord.commands.allSatisfy({ $0.failure == nil }) else { return end() }
+    // A known failure must not hide an unhealthy service.
+    for command in run.testRecord.commands where command.failure != nil {
+      let name = CheckTally(.command, id: command.title(among: options.nodes)).failureName
+      guard let name, test.composition.knownFailures.contains(name) else { return end() }
+    }
     for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
 
     return enter(.checkingHealth, for: max(patience, Self.startTime))
