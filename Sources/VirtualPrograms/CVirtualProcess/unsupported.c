@@ -1,4 +1,5 @@
 /// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
+#include "eddy_locks.h"
 #include "eddy_waits.h"
 #include "sandbox/sandbox.h"
 
@@ -72,6 +73,16 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
 }
 
 void eddy_answer_cpuid(eddy_registers *registers) { (void)registers; }
+
+int32_t eddy_locks_reserve(int32_t process) {
+  (void)process;
+  return -ENOSYS;
+}
+
+int32_t eddy_locks_hook(int32_t process, uint64_t seed) {
+  (void)process, (void)seed;
+  return -ENOSYS;
+}
 
 int32_t eddy_trace_refuse_cpuid(int32_t thread) {
   (void)thread;

@@ -114,6 +114,12 @@ extension TracedNodes {
     set { setup.callsBeforeNotifications = newValue }
   }
 
+  /// Whether threads stop at the lock functions of the C library.
+  package var switchesAtLocks: Bool {
+    get { setup.switchesAtLocks }
+    set { setup.switchesAtLocks = newValue }
+  }
+
   /// Whether the invariants of the models are checked after every step.
   package var checksInvariants: Bool {
     get { setup.checksInvariants }

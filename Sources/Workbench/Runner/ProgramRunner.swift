@@ -82,6 +82,7 @@ struct ProgramRunner {
       order: Self.queueOrder(plan.conditions.threadOrder), processor: programs.processor)
     defer { nodes.end() }
     nodes.recordsLines = programs.verifies
+    nodes.switchesAtLocks = plan.conditions.switchesAtLocks
     nodes.date = programs.date
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)

@@ -6,6 +6,10 @@
 #include "../stops/stops.h"
 #include "scratch.h"
 
+/// The value of a macro as a string literal.
+#define TEXT_OF(macro) QUOTED(macro)
+#define QUOTED(text) #text
+
 // MARK: inject.c
 
 /// Continues by `request` to the thread's next stop that is not the one before a traced call.
@@ -20,6 +24,9 @@ int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, con
 /// Makes a system call in a thread that is stopped outside of a call. The model does not decide it. The
 /// thread's clock page must be mapped. Returns the call's result.
 int64_t eddy_call_unseen(int32_t thread, int64_t number, const uint64_t arguments[6]);
+
+/// An entry of a process's auxiliary vector; 0 if it has none of this kind.
+uint64_t eddy_auxiliary_value(int32_t process, uint64_t kind);
 
 /// The first half of `eddy_trace_prepare`: finishes the exec, replaces the random bytes, and maps the clock page and the code.
 /// Returns an `eddy_clock_kind`, and stores the address of the process's vDSO, or 0 if it has none.

@@ -26,10 +26,6 @@
 /// Address of the code: the page after the clock's.
 static const uint64_t CODE = EDDY_SCRATCH_ADDRESS(code);
 
-/// The value of a macro as a string literal.
-#define TEXT_OF(macro) QUOTED(macro)
-#define QUOTED(text) #text
-
 // The functions that replace those of the vDSO. Registers as in the C calling convention: rdi and rsi have the
 // arguments, rax, rcx, rdx, rsi, rdi and r8 to r11 may be changed. Threads of a process run one at a time, so the clock needs
 // no atomic instruction.
@@ -225,6 +221,11 @@ static uint64_t value_of(const auxiliary_vector *vector, uint64_t kind) {
     if (vector->pairs[2 * i] == kind) return vector->pairs[2 * i + 1];
   }
   return 0;
+}
+
+uint64_t eddy_auxiliary_value(int32_t process, uint64_t kind) {
+  auxiliary_vector vector;
+  return read_auxiliary_vector(process, &vector) < 0 ? 0 : value_of(&vector, kind);
 }
 
 /// Writes to memory that the process itself may not write.

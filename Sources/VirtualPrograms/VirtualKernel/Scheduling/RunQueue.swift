@@ -69,6 +69,12 @@ package struct RunQueue {
     order == .random ? 1 + random.below(1 << random.below(7)) : Self.defaultQuantum
   }
 
+  /// Draws whether other threads run before the running thread takes a lock. With priorities, those alone decide.
+  package mutating func switchesAtLock() -> Bool {
+    guard order != .priorities, !isEmpty else { return false }
+    return random.below(2) == 0
+  }
+
   /// Counts a stop of the running thread. Returns whether a thread with a higher priority is runnable.
   package mutating func isOutranked(atStopOf thread: VirtualThread) -> Bool {
     guard priorities != nil, !isEmpty else { return false }

@@ -134,6 +134,8 @@ extension ProcessTable {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
+    // A failure is reported when the process starts a thread.
+    if setup.switchesAtLocks, process.hasClockPage { _ = eddy_locks_reserve(process.id) }
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
       report(NodeEvent(.executed(length: FileStatus(executable, followsLink: true)?.size ?? 0), path))

@@ -147,6 +147,9 @@ final class Scheduler {
     return true
   }
 
+  /// Returns whether the running thread's turn ends at a lock, before its time slice does.
+  func switchesAtLock() -> Bool { queue.switchesAtLock() }
+
   /// Exempts a directory listing from the time slice.
   func exemptListing() { freeFileAccesses += 1 }
 

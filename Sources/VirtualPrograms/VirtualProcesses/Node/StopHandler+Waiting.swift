@@ -17,7 +17,8 @@ extension StopHandler {
   func waitForStop(of thread: VirtualThread) -> Ptrace.Stop? {
     countRealTime(BusyWatch.stopTime)
     var ticks = 0
-    var firstCPUTime: Int64?
+    if computingProcess != thread.process.id { firstCPUTime = nil }
+    computingProcess = nil
     while true {
       switch Ptrace.wait(for: thread.id) {
       case .stopped(let stop): return stop

@@ -25,6 +25,10 @@ final class StopHandler: SyscallHandler {
   private let fileTimes: FileTimes
   private var freeCallCount = 0
   var busyWatch = BusyWatch()
+  /// The CPU time of the running process when it was first seen computing, in nanoseconds.
+  var firstCPUTime: Int64?
+  /// The process whose computation continues, because the last stop was only at one of its locks.
+  var computingProcess: Int32?
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
@@ -123,12 +127,14 @@ final class StopHandler: SyscallHandler {
     case .call:
       guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
       thread.hostSleepCount = 0
+      if let lock = LockCall(call) { return reached(lock, by: thread, isPreempted: isPreempted) }
       if let step = delayIfBusy(call, thread) { return step }
       let decision = kernel.decide(call, by: thread)
       if isPreempted, kernel.postpone(decision, of: thread) { return scheduler.requeue(thread, .decide) }
       isBlockedInPoll = decision == .block && [.poll, .epoll_wait, .epoll_pwait].contains(call.number)
       return apply(decision, to: thread, isPreempted: isPreempted)
     case .cloned(let id) where kernel.isCreatingThread(thread):
+      hookLocks(of: thread.process)
       table.addThread(id: id, createdBy: thread)
       return run(thread)
     case .cloned(let id): return forked(id, by: thread, isVFork: false)
@@ -164,7 +170,7 @@ extension StopHandler {
     return .runs
   }
 
-  private func emulate(_ result: Int, _ thread: VirtualThread) -> Step {
+  func emulate(_ result: Int, _ thread: VirtualThread) -> Step {
     _ = eddy_trace_skip_call(thread.id, Int64(result))
     return run(thread)
   }

@@ -27,6 +27,8 @@ struct NodeSetup {
   var hosts: Hosts
   /// The order in which threads run.
   let order: RunQueue.Order
+  /// Whether threads stop at the lock functions of the C library.
+  var switchesAtLocks = false
   /// The wall clocks at the start, in seconds since 1970; nil for the usual date.
   var date: Int?
   var limits = ResourceLimits()
