@@ -12,6 +12,7 @@ extension Image {
     (entrypoint, command) = (words("Entrypoint"), words("Cmd"))
     environment = words("Env").filter { $0.contains("=") }
     (workingDirectory, user) = (text("WorkingDir"), text("User"))
+    stopSignal = text("StopSignal")
     if case .object(let folders)? = configuration["Volumes"] {
       let paths = folders.keys.compactMap(\.bytes.namesBelowRoot).map { $0.map { "/" + $0.text }.joined() }
       volumes = Set(paths).filter { !$0.isEmpty }.sorted()

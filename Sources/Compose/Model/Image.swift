@@ -13,6 +13,8 @@ package struct Image: Sendable, Equatable {
   /// The folders that get a volume unless something else is mounted there, sorted.
   package var volumes: [String] = []
   package var healthCheck: HealthCheck?
+  /// The name or number in `STOPSIGNAL`.
+  package var stopSignal: String?
 
   package init(root: String) { self.root = root }
 }

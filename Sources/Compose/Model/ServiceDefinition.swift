@@ -9,6 +9,7 @@ package struct ServiceDefinition: Sendable, Equatable {
   /// What it waits for before its first start.
   package var dependencies: [Dependency] = []
   package var restart = RestartPolicy.no
+  package var stop = StopPolicy()
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
@@ -39,10 +40,11 @@ package struct ServiceDefinition: Sendable, Equatable {
 
     /// Partitions, and messages that are lost or doubled.
     package static let network = Self(rawValue: 1)
-    /// Kills and losses of power.
+    /// Kills, power losses, and stops, which can end in a kill.
     package static let kill = Self(rawValue: 2)
     package static let pause = Self(rawValue: 4)
-    package static let all: Self = [.network, .kill, .pause]
+    package static let stop = Self(rawValue: 8)
+    package static let all: Self = [.network, .kill, .pause, .stop]
   }
 }
 

@@ -79,6 +79,9 @@ struct TestCommand: ParsableCommand {
   func validate() throws {
     let plan = try flags.plan()
     try RunFlags.check(plan)
+    if let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
+      throw ValidationError("the fault \(fault) requires simulated TCP. Use 'eddy simulate'.")
+    }
     if let fault = Fault.all(with: .needsSimulation).first(where: plan.options.has) {
       throw ValidationError(
         "\(fault) is not supported in real time, where the kernel keeps everything that a killed node has written. "

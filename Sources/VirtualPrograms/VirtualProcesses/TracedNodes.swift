@@ -174,6 +174,10 @@ extension TracedNodes {
     for node in targets { tell(node, .clockJumps(largest)) }
   }
 
+  package func setTCPFault(_ fate: MessageFate, share: Double) {
+    for node in nodes.indices { tell(node, .tcpFault(fate, share: share, seed: seeds[node] ^ 0x7C9)) }
+  }
+
   private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {
     nodes[node].commands.append(NodeCommand(kind: kind, bytes: bytes))
   }
@@ -353,6 +357,8 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       diskObserver?.events(message.takeDiskEvent())
     case .terminated: terminated(node)
+    case .ignoredStop: hostReported(.ignoredStop, node)
+    case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text

@@ -8,6 +8,8 @@ extension TestRun {
     case order(NodeOrder, node: Int)
     /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/diskProbe``.
     case setDiskFaults(Bool)
+    /// Reset or split this share of the TCP writes. Only for programs in virtual time.
+    case setTCPFault(MessageFate, share: Double)
     /// Start or kill a test command or a health check. Only in a self-driven test.
     case startSide(SideProgram, node: Int)
     case killSide(SideProgram.Purpose, node: Int)
@@ -37,7 +39,7 @@ extension TestRun {
       case .order(.resume, let node): .resume(node: node)
       // After SIGTERM, the kill follows at the end of the grace period.
       case .order(let order, let node): order.endsAtOnce ? Action.kill(node: node) : nil
-      case .setDiskFaults, .startSide, .killSide: nil
+      case .setDiskFaults, .setTCPFault, .startSide, .killSide: nil
       }
     }
   }

@@ -30,6 +30,7 @@ extension TestRun {
   package func suspendFaults(for duration: Duration) {
     guard phase == .running else { return }
     apply(nemesis?.suspend(at: now, until: now + duration) ?? [])
+    endIgnoredStops()
   }
 
   package func finish() { if !isFinished { phase = .finished } }

@@ -38,7 +38,11 @@ public final class TestRun {
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
-  var terminating: [Int: (timer: TimerID, restarts: Bool)] = [:]
+  var terminating: [Int: (timer: TimerID, restarts: Bool, isIgnored: Bool)] = [:]
+  /// The `stop_grace_period` of each service; empty if the nodes are not services.
+  package var gracePeriods: [Duration] = []
+  /// When connections were reset and writes were split, on the clock of the history.
+  var tcpFaultTimes: [MessageFate: [Instant]] = [:]
   /// The history entries for the ends of those faults.
   var pendingRestarts: [Operation] = []
   /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
@@ -182,6 +186,7 @@ extension TestRun {
     guard !isFinished else { return }
     move(to: now)
     context.network.transmit(transmission, at: now)
+    if nemesis?.notePacket(from: transmission.source, at: now) == true { scheduleNemesis() }
     pump()
     checkLoad(by: transmission.source)
   }
@@ -214,6 +219,8 @@ extension TestRun {
   /// Takes the start or the end of a program.
   package func take(_ event: HostEvent, from node: Int, at now: Instant) {
     move(to: now)
+    if case .ignoredStop = event { terminating[node]?.isIgnored = true }
+    if case .tcpFault(let fate) = event { tcpFaultTimes[fate, default: []].append(context.relativeNow) }
     driver.take(event, from: node, self)
   }
 

@@ -172,6 +172,7 @@ public final class SimulatedRun {
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
         case .setDiskFaults(true): nodes.beginDiskFaults()
         case .setDiskFaults(false): nodes.endDiskFaults()
+        case .setTCPFault(let fate, let share): nodes.setTCPFault(fate, share: share)
         case .startSide(let program, let node): serviceHosts?.start(program, on: node)
         case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)
         }

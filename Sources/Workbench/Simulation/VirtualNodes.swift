@@ -49,6 +49,8 @@ package protocol VirtualNodes: AnyObject {
   func setStalls(upTo longest: Duration, seed: UInt64)
   /// Makes the wall clocks of some nodes jump from time to time, by at most `largest`. Zero ends the jumps.
   func setClockJumps(upTo largest: Duration, of targets: [Int])
+  /// Sets the share of the TCP writes that are reset or split.
+  func setTCPFault(_ fate: MessageFate, share: Double)
 
   /// Tells where the disks' events go, and the nodes that end by themselves after an error of their disk.
   func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
@@ -76,6 +78,7 @@ extension VirtualNodes {
     set {}
   }
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {}
+  package func setTCPFault(_ fate: MessageFate, share: Double) {}
   /// Objects of the simulator have no file of events.
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void {
     get { { _, _ in } }

@@ -69,6 +69,25 @@ extension Project.Service {
     }
   }
 
+  /// `stop_signal` overrides the image's `STOPSIGNAL`.
+  func stopPolicy(image: Image?) throws -> StopPolicy {
+    var policy = StopPolicy()
+    if let written = given("stop_signal") {
+      guard let number = StopPolicy.signalNumber(try written.text()) else {
+        throw written.mismatch("a signal, such as SIGINT")
+      }
+      policy.signal = number
+    } else if let text = image?.stopSignal {
+      guard let number = StopPolicy.signalNumber(text) else {
+        throw value.keyPlace.problem("the image has the unknown STOPSIGNAL \(text.quoted). Set stop_signal")
+      }
+      policy.signal = number
+    }
+    if let time = try given("stop_grace_period")?.duration() { policy.gracePeriod = time }
+    policy.hasInit = try given("init")?.flag() ?? false
+    return policy
+  }
+
   /// An entry, unless it is an empty text, as from a variable that is not set.
   func given(_ key: String) -> Value? { value[key].flatMap { $0.scalar == "" ? nil : $0 } }
 
@@ -143,9 +162,8 @@ extension Project.Service {
   }
 
   private static let faultLabels = ["com.antithesis.exclude_from_faults", "com.antithesis.exclude.faults"]
-  /// No fault of Eddy stops a service in good order.
   private static let faults: KeyValuePairs<String, ServiceDefinition.FaultKinds> = [
-    "all": .all, "network": .network, "kill": .kill, "pause": .pause, "stop": [],
+    "all": .all, "network": .network, "kill": .kill, "pause": .pause, "stop": .stop,
   ]
 
   func sparedFrom() throws -> ServiceDefinition.FaultKinds {

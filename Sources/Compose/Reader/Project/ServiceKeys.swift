@@ -7,7 +7,7 @@ enum ServiceKeys {
     "labels",
     "links", "networks", "profiles", "pull_policy", "restart", "scale", "secrets", "stdin_open", "tmpfs",
     "tty", "user",
-    "volumes", "volumes_from", "working_dir",
+    "volumes", "volumes_from", "working_dir", "init", "stop_grace_period", "stop_signal",
   ]
 
   /// Settings of the container engine, resource limits, and settings for a network outside of the project.
@@ -15,10 +15,10 @@ enum ServiceKeys {
     "attach", "blkio_config", "cgroup", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period",
     "cpu_quota",
     "cpu_rt_period", "cpu_rt_runtime", "cpu_shares", "cpus", "cpuset", "deploy", "develop", "dns", "dns_opt",
-    "dns_search", "expose", "external_links", "init", "isolation", "logging", "mac_address", "mem_limit",
+    "dns_search", "expose", "external_links", "isolation", "logging", "mac_address", "mem_limit",
     "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable", "oom_score_adj", "pids_limit",
     "platform",
-    "ports", "pull_refresh_after", "shm_size", "stop_grace_period", "stop_signal", "storage_opt", "sysctls",
+    "ports", "pull_refresh_after", "shm_size", "storage_opt", "sysctls",
     "ulimits",
     "userns_mode",
   ]

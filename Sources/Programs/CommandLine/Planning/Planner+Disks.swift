@@ -29,6 +29,9 @@ extension Planner {
     if plan.options.isSelfDriven, let fault = Fault.all(with: .needsWorkload).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) requires a Maelstrom workload. Use kill instead")
     }
+    if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
+      throw OptionError("the fault \(fault) acts on TCP, which built-in nodes do not use. Use loss instead")
+    }
     if let fault = Fault.needingDisks.first(where: plan.options.has) {
       let refusal = "\(fault) would be the same as kill: "
       if flags.simulation.noDisk {

@@ -44,9 +44,17 @@ extension Kernel {
     return timeout == 0 ? .passThrough : block(call, thread, on: .signal(mask: ~wanted), timeout: timeout)
   }
 
-  /// Sends SIGTERM from outside the node.
-  package func terminate(_ process: VirtualProcess) {
-    host.send(TimerSignal(number: SIGTERM), to: process)
+  /// Whether a process would get a signal if it were PID 1: it has a handler, or blocks the signal in order to wait for it.
+  package func handles(_ signal: Int32, in process: VirtualProcess) -> Bool {
+    guard let thread = process.threads.first else { return false }
+    let signals = host.signals(of: thread)
+    let handled: UInt64 = signals.caught | signals.blocked
+    return handled & SignalSets.bit(signal) != 0
+  }
+
+  /// Sends a stop signal from outside the node; SIGTERM if it is nil.
+  package func terminate(_ process: VirtualProcess, with signal: Int32?) {
+    host.send(TimerSignal(number: signal ?? SIGTERM), to: process)
     didSignal()
     deliverSignals(to: process)
   }

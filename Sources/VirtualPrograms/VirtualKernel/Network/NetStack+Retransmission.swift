@@ -27,6 +27,9 @@ extension NetStack {
     case .retransmitTimeout(let connection): if !connection.isFinished { abort(connection, with: .ETIMEDOUT) }
     case .keepAlive(let connection): expireKeepAlive(of: connection)
     case .zeroWindow(let connection): expireZeroWindow(of: connection)
+    case .reset(let connection): resetBothEnds(of: connection)
+    case .piece(let segment, let connection):
+      if !connection.isReset { transmit(segment, to: connection.node) }
     }
   }
 

@@ -5,6 +5,7 @@ import EddyTiming
 extension NetStack {
   /// Sends the next segment of a connection.
   func send(_ content: Segment.Content, on connection: TCPConnection) {
+    guard !connection.isCut else { return }
     let segment = Segment(
       from: connection.local, to: connection.remote, number: connection.nextNumber, content: content)
     transmit(segment, to: connection.node)
@@ -235,7 +236,7 @@ extension NetStack {
 
   private func send(data: [UInt8], on connection: TCPConnection) {
     connection.sendWindow -= data.count
-    send(.data(data), on: connection)
+    if !injectFault(into: data, on: connection) { send(.data(data), on: connection) }
     if connection.sendWindow == 0 { resetZeroWindowTimer(of: connection) }
   }
 

@@ -27,6 +27,8 @@ package final class NetStack {
   /// Called with a message for another node. If the message is lost and is not lossy, ``receive(_:)`` gets it back.
   package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
+  package var faults = TCPFaults()
+
   /// The number of power losses so far, and whether the host has power.
   private(set) var bootCount = 0
   package private(set) var hasPower = true

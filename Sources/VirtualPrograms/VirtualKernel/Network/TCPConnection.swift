@@ -23,6 +23,8 @@ final class TCPConnection {
   /// Whether the connection has left the socket table, and whether an error ended it.
   var isFinished = false
   var isReset = false
+  /// Whether the fault `reset` has hit the connection, so that nothing more reaches the peer.
+  var isCut = false
   var timers = Timers()
   /// The ``Segment/bootCount`` of the SYN that opened the connection.
   var peerBootCount = 0
@@ -103,6 +105,10 @@ enum TCPTimer {
   case keepAlive(TCPConnection)
   /// The send window has been zero for `TCP_USER_TIMEOUT`.
   case zeroWindow(TCPConnection)
+  /// The RST of the fault `reset` arrives.
+  case reset(TCPConnection)
+  /// A later piece of a split write leaves.
+  case piece(Segment, TCPConnection)
 }
 
 /// Puts the segments of a connection in order, and drops duplicates.

@@ -29,6 +29,10 @@ struct NodeEvent {
     case gaveUp
     /// The node has exited after SIGTERM.
     case terminated
+    /// A service has no handler for its stop signal, and runs on.
+    case ignoredStop
+    /// A TCP write has had this fate.
+    case tcpFault(MessageFate)
     /// The bytes are lines with assertions, operations or other events.
     case wrote(EventWriter)
     /// In a self-driven test: the node's program has started.

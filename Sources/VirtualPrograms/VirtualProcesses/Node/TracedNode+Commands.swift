@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualDisk
@@ -36,6 +37,7 @@ extension TracedNode {
       scheduleClockJump()
     case .processingDelay(let delay): processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+    case .tcpFault(let fate, let share, let seed): setTCPFault(fate, share: share, seed: seed)
     case .startSide(let purpose):
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
@@ -76,6 +78,22 @@ extension TracedNode {
     guard scheduler.isPaused else { return }
     if wasPausedAfterDiskError { disk?.lastError = now }
     scheduler.unpause()
+  }
+
+  private func setTCPFault(_ fate: MessageFate, share: Double, seed: UInt64) {
+    let net = kernel.net
+    let services: [ServiceDefinition] = setup.services?.all ?? []
+    net.faults.spared = Set(services.indices.filter { services[$0].sparedFrom.contains(.network) })
+    // A fault makes the same choices in a rerun that omits earlier faults.
+    net.faults.reseed(seed ^ UInt64(truncatingIfNeeded: now.nanoseconds))
+    let notify: () -> Void = { [report] in report(NodeEvent(.tcpFault(fate))) }
+    if fate == .reset {
+      net.faults.resetChance = share
+      net.faults.didReset = notify
+    } else {
+      net.faults.splitChance = share
+      net.faults.didSplit = notify
+    }
   }
 
   /// On average, the wall clock jumps every four seconds.

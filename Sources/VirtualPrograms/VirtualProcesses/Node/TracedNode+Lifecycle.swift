@@ -84,11 +84,23 @@ extension TracedNode {
 // MARK: - Stopping programs
 
 extension TracedNode {
-  /// Sends SIGTERM to the main program.
+  private static let sigkill: Int32 = 9
+
+  /// Nil if the node is not a service.
+  private var stopPolicy: StopPolicy? { setup.services?.all[number].stop }
+
+  /// Sends the stop signal to the main program alone. That of a service is treated as PID 1, as in Docker.
   func terminate() {
     guard let main = table.main else { return report(NodeEvent(.terminated)) }
+    if stopPolicy?.signal == Self.sigkill {
+      stop(losingPower: false)
+      return report(NodeEvent(.terminated))
+    }
+    if let policy = stopPolicy, !policy.hasInit, !kernel.handles(policy.signal, in: main) {
+      return report(NodeEvent(.ignoredStop))
+    }
     isTerminating = true
-    kernel.terminate(main)
+    kernel.terminate(main, with: stopPolicy?.signal)
   }
 
   /// Kills all processes. After a power loss, the disk also loses what is not durable.
@@ -156,8 +168,9 @@ extension TracedNode: NodeLifecycle {
   func halt() { if mayRun { state = .failed } }
 
   func mainProgramExited(_ exit: ChildProcess.Exit?) {
-    if isTerminating, mayRun, exit?.isCrash != true {
-      if let exit, let warning = exit.warningAfterSIGTERM(to: name) {
+    let isByStopSignal = isDeathByStopSignal(exit)
+    if isTerminating, mayRun, isByStopSignal || exit?.isCrash != true {
+      if let exit, !isByStopSignal, let warning = shutdownWarning(after: exit) {
         kernel.warn(warning, about: "shutdown \(name) \(exit)")
       }
       state = .exiting(.terminated)
@@ -169,6 +182,18 @@ extension TracedNode: NodeLifecycle {
     if mayRun {
       state = .exiting(isReactionToDiskError(exit) ? .diskError : .exited(CommandRun.Ending(exit)))
     }
+  }
+
+  private func isDeathByStopSignal(_ exit: ChildProcess.Exit?) -> Bool {
+    guard let expected = stopPolicy?.signal else { return false }
+    if case .signal(let signal) = exit { return signal.rawValue == expected }
+    if case .code(let code) = exit { return Int32(code) - 128 == expected }
+    return false
+  }
+
+  private func shutdownWarning(after exit: ChildProcess.Exit) -> String? {
+    guard stopPolicy != nil else { return exit.warningAfterSIGTERM(to: name) }
+    return exit == .code(0) ? nil : "\(name) failed while it shut down after its stop signal (\(exit))."
   }
 
   func checkHostSpace() {

@@ -31,6 +31,8 @@ struct NodeCommand {
     case processingDelay(Duration)
     /// Its disk may have faults from now on, or works.
     case diskFaults(Bool)
+    /// The share of its TCP writes that have this fate from now on.
+    case tcpFault(MessageFate, share: Double, seed: UInt64)
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)

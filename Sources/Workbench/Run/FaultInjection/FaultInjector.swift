@@ -42,6 +42,8 @@ struct FaultInjector {
     var started: StartedFault?
     /// The series from which its faults come, and the one that is next or in force; nil if they are drawn here.
     var planned: (series: PowerLossSeries, draw: PowerLossSeries.Draw)?
+    /// A stop that has been drawn, and starts when its victim has sent some more packets.
+    var waiting: (record: FaultRecord, packets: Int, end: Instant)?
 
     init(_ fault: Fault, _ options: TestOptions, start: Instant) {
       (self.fault, next) = (fault, start)
@@ -164,6 +166,10 @@ struct FaultInjector {
     for index in schedules.indices where schedules[index].next <= now {
       if let draw = schedules[index].planned?.draw {
         directives += follow(draw, of: index, at: now)
+        continue
+      }
+      if isAimedStop(index) {
+        directives += aimStop(of: index, at: now)
         continue
       }
       if schedules[index].started != nil {
@@ -370,7 +376,7 @@ extension FaultInjector {
     switch draw.subject {
     case .partition(let partition): record = partition
     case .loss(let aim):
-      let latest = latestStart(of: draw, index)
+      let latest = latestStart(from: draw.start, to: draw.end, index)
       if let look = aim.nextLook(
         at: now, since: draw.start, latest: latest, disks, target: cluster.aim(of: .powerLoss))
       {
@@ -384,13 +390,56 @@ extension FaultInjector {
     return start(record, of: index, at: now)
   }
 
-  /// The time until which a loss may wait: half of its length, and not until anything else happens. So faults start in
+  /// The time until which a fault may wait: half of its length, and not until anything else happens. So faults start in
   /// the same order whatever the disks do, and their numbers mean the same when some are left out.
-  private func latestStart(of draw: PowerLossSeries.Draw, _ index: Int) -> Instant {
+  private func latestStart(from start: Instant, to finish: Instant, _ index: Int) -> Instant {
     let others =
       schedules.indices.filter { $0 != index }.map { schedules[$0].next } + script.compactMap(\.next)
     let next = others.reduce(end, min)
-    return min(draw.start + (draw.end - draw.start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
+    return min(start + (finish - start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
+  }
+}
+
+// MARK: - Stops of services
+
+// An idle service has nothing to drain, so a random stop waits for work.
+extension FaultInjector {
+  /// The most packets that a stop waits for. A request on a new connection takes three.
+  private static let mostPacketsBeforeStop = 16
+
+  private func isAimedStop(_ index: Int) -> Bool {
+    cluster.profile.aimsStops && schedules[index].fault.has(.endsGracefully)
+      && schedules[index].started == nil && remaining > 0
+  }
+
+  /// Draws a stop and lets it wait, or starts the stop that has waited.
+  private mutating func aimStop(of index: Int, at now: Instant) -> [FaultDirective] {
+    if let waiting = schedules[index].waiting.take() {
+      schedules[index].next = waiting.end
+      return start(waiting.record, of: index, at: now)
+    }
+    let record = cluster.draw(schedules[index].fault, &random)
+    let packets = 1 + random.below(Self.mostPacketsBeforeStop)
+    // It may wait for half of this time, and still lasts as long as another fault.
+    let length: Duration = drawInterval() * 2
+    let latest = latestStart(from: now, to: now + length, index)
+    schedules[index].waiting = (record, packets, now + length)
+    schedules[index].next = max(now, latest)
+    return []
+  }
+
+  /// Counts a packet that a node has sent. Returns whether that makes a stop due.
+  mutating func notePacket(from node: Int, at now: Instant) -> Bool {
+    var isDue = false
+    for index in schedules.indices {
+      guard let waiting = schedules[index].waiting, waiting.record.victims.contains(cluster.nodes[node])
+      else { continue }
+      schedules[index].waiting?.packets = waiting.packets - 1
+      guard waiting.packets == 1 else { continue }
+      schedules[index].next = now
+      isDue = true
+    }
+    return isDue
   }
 }
 

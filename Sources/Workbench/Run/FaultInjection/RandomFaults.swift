@@ -56,6 +56,8 @@ package struct RandomFaults {
       if fault.has(.hitsOneNode) { count = 1 }
       if profile.prefersSingleVictims, random.chance(0.5) { count = 1 }
       return FaultRecord(fault, victims: (aim.map { [$0] } ?? order.prefix(count).sorted()).map { names[$0] })
+    // A split delays little and loses nothing, so the test makes progress even if it hits all writes.
+    case .messages(.split): return FaultRecord(fault, share: 1)
     case .messages: return FaultRecord(fault, share: 0.05 + 0.25 * random.unit())
     }
   }

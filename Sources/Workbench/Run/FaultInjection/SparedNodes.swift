@@ -6,6 +6,8 @@ package struct SparedNodes: Sendable, Equatable {
   package var byNetwork: Set<String> = []
   /// They are not killed, and keep their power.
   package var byKills: Set<String> = []
+  /// They are not stopped. Neither are those of ``byKills``.
+  package var byStops: Set<String> = []
   package var byPauses: Set<String> = []
   /// Two of three partitions leave them out, so that they see both sides: they are the clients.
   package var byMostPartitions: Set<String> = []
@@ -15,6 +17,7 @@ package struct SparedNodes: Sendable, Equatable {
   /// The numbers of the nodes that a fault may hit.
   func targets(of fault: Fault, among nodes: [String]) -> [Int] {
     let spared = fault.endsNodes ? byKills : fault == .pause ? byPauses : byNetwork
-    return nodes.indices.filter { !spared.contains(nodes[$0]) }
+    let exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
+    return nodes.indices.filter { !exempt.contains(nodes[$0]) }
   }
 }

@@ -69,7 +69,14 @@ extension TestRun {
         case .lost: network.randomlyLostCount
         case .late: network.lateCount
         case .duplicated: network.duplicatedCount
+        case .reset, .split: tcpFaultCount(fate, during: interval)
         }
+      if count == 0, fate == .split {
+        return Reason(cause: "no-traffic", text: "it met no TCP write of more than 1,448 bytes")
+      }
+      if count == 0, fate == .reset {
+        return Reason(cause: "no-traffic", text: "little or no data was sent over TCP while it was active")
+      }
       return count > 0
         ? nil
         : Reason(
@@ -116,6 +123,12 @@ extension TestRun {
     }
   }
 
+  private func tcpFaultCount(_ fate: MessageFate, during interval: FaultInterval) -> Int {
+    let end: Instant = interval.end ?? Instant(nanoseconds: .max)
+    let times: [Instant] = tcpFaultTimes[fate] ?? []
+    return times.count { $0 >= interval.start && $0 <= end }
+  }
+
   private func wasKilled(_ node: String, before stop: FaultInterval) -> Bool {
     history.faults.contains { other in
       other.fault.endsNodes && !other.fault.has(.endsGracefully) && other.record.victims.contains(node)
@@ -131,7 +144,7 @@ extension TestRun {
   /// Packet loss and duplication are a matter of chance, and some workloads send no messages between nodes.
   private func need(of fault: Fault) -> Evidence.Need {
     guard case .messages = fault.effect, options.canHit(fault) else { return .run }
-    return options.isSelfDriven ? .sweep : .optional
+    return options.isSelfDriven || fault.has(.needsTCP) ? .sweep : .optional
   }
 
   private static let tooFewServices = "it requires two services that are not exempt from network faults"
@@ -182,7 +195,8 @@ extension TestRun {
       let gap = scriptGap(index)
       var need = Evidence.Need.run
       if case .started(let position) = scriptOutcome(index), history.faults.indices.contains(position) {
-        need = self.need(of: history.faults[position].fault)
+        let fault = history.faults[position].fault
+        if !fault.has(.needsTCP) { need = self.need(of: fault) }
       }
       return Evidence.Item(
         option: "fault", value: "\(options.script[index])", count: gap == nil ? 1 : 0, need: need,

@@ -18,6 +18,8 @@ extension TestRun {
     case .setPartition(let partition): context.network.partition = partition
     case .setShare(.lost, let share): context.network.loss = share
     case .setShare(.duplicated, let share): context.network.duplication = share
+    case .setShare(.reset, let share): context.perform(.setTCPFault(.reset, share: share))
+    case .setShare(.split, let share): context.perform(.setTCPFault(.split, share: share))
     case .setShare(.late, _): preconditionFailure("late messages have a delay too")
     case .setLateness(let faults): context.network.lateness = faults
     case .setHeld(let nodes): context.network.heldNodes = nodes
@@ -61,7 +63,8 @@ extension TestRun {
     if order.endsAtOnce { noteEnd(of: node) }
     switch order {
     case .terminate:
-      terminating[node] = (context.schedule(.endOfGrace(node: node), at: now + Fault.gracePeriod), false)
+      let end = now + gracePeriod(of: node)
+      terminating[node] = (context.schedule(.endOfGrace(node: node), at: end), false, false)
     case .cutPower: context.network.cutPower(of: node)
     case .start:
       context.network.start(node)
@@ -92,11 +95,27 @@ extension TestRun {
     workloadDriver?.enterNextPhase(self)
   }
 
+  private func gracePeriod(of node: Int) -> Duration {
+    gracePeriods.isEmpty ? Fault.gracePeriod : gracePeriods[node]
+  }
+
+  /// Kills the services that have ignored their stop signal now, so that the kill does not fall into a quiet period.
+  func endIgnoredStops() {
+    for node in options.nodes.indices where terminating[node]?.isIgnored == true { endGracePeriod(of: node) }
+  }
+
   func endGracePeriod(of node: Int) {
-    let warning = Diagnostic.warning(
-      .slowShutdown,
-      "\(options.nodes[node]) did not exit within \(Fault.gracePeriod.components.seconds) s of SIGTERM, so Eddy killed it.",
-      about: options.nodes[node])
+    let name = options.nodes[node]
+    let seconds = (gracePeriod(of: node).milliseconds / 1000).shortest
+    let signal = gracePeriods.isEmpty ? "SIGTERM" : "its stop signal"
+    var text = "\(name) did not exit within \(seconds) s of \(signal), so Eddy killed it."
+    if terminating[node]?.isIgnored == true {
+      text = """
+        \(name) ignored its stop signal, so Eddy killed it. In a container, the main process gets only the signals \
+        that it handles. Add a handler or init: true. If a script starts the program, use exec.
+        """
+    }
+    let warning = Diagnostic.warning(.slowShutdown, text, about: name)
     if nemesis?.isPaused(node) != true, !evidence.warnings.contains(warning) {
       evidence.warnings.append(warning)
     }

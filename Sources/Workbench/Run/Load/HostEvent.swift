@@ -21,10 +21,14 @@ package struct SideProgram: Sendable {
   }
 }
 
-/// The start or the end of a program in a self-driven test.
+/// The start or the end of a program in a self-driven test, or the effect of a fault on a program.
 package enum HostEvent {
   /// The node's own program has started.
   case started
+  /// The node's own program has no handler for its stop signal, and runs on.
+  case ignoredStop
+  /// A TCP write of the node has had this fate.
+  case tcpFault(MessageFate)
   /// A program has ended: the node's own if there is no purpose. The others of the node have ended before that one.
   case ended(SideProgram.Purpose?, CommandRun.Ending, output: [String])
 }

@@ -37,12 +37,14 @@ package struct FaultProfile: Sendable, Equatable {
   var prefersSingleVictims = false
   /// Whether a kind of partition that needs more nodes than there are is replaced by one that isolates a node.
   var avoidsEmptyPartitions = false
+  /// Whether a stop waits for its victim to be at work.
+  var aimsStops = false
 
   /// For a cluster of identical nodes, as in Jepsen.
   package static let replicas = FaultProfile()
   /// For a few different services. A service shows its bugs while it runs and its dependencies fail.
   package static let services = FaultProfile(
-    delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true)
+    delaysFirstFault: true, prefersSingleVictims: true, avoidsEmptyPartitions: true, aimsStops: true)
 }
 
 /// A line with an assertion, an operation or another event. It is valid only during the call that receives it.

@@ -38,6 +38,11 @@ extension ServiceDriver {
         raise: "--time-limit")
       return false
     }
+    // A stop outlasts the other faults by up to its grace period, and must not hit the final checks.
+    if !stopping.isEmpty || services.indices.contains(where: { run.isTerminating($0) }) {
+      deadline = now + Self.singletonOvertime
+      return false
+    }
     // Before an `eventually_` the other commands are killed. A slow command may hang, and gets time to show that.
     if lastCommand?.kind == .eventually { kill(running.filter { !isUnusuallySlow($0.index) }) }
     return enter(.settling, for: patience)

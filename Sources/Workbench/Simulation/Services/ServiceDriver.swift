@@ -53,6 +53,8 @@ final class ServiceDriver {
   private(set) var starts: [Instant?]
   /// The services that have started again.
   private(set) var restarted: [Int] = []
+  /// The services that have got their stop signal, and whose exit has not been reported.
+  private(set) var stopping: Set<Int> = []
   /// The result of each service's last health check.
   private(set) var lastChecks: [Int: HealthCheckResult] = [:]
   /// The services whose health check has passed at any time.
@@ -149,7 +151,7 @@ extension ServiceDriver {
       run.testRecord.commands[index].end = run.now
       run.testRecord.commands[index].output = output
       run.abandonOperations { $0.command == index }
-    case .ended(.exec?, _, _): break
+    case .ended(.exec?, _, _), .ignoredStop, .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
       lastChecks[node] = HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))
       if ending == .exited(code: 0) { onceHealthy.insert(node) }
@@ -176,6 +178,7 @@ extension ServiceDriver {
 
   private func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
     defer { starts[node] = nil }
+    stopping.remove(node)
     run.abandonOperations { $0.node == node }
     guard ending != .killed, !run.isFinished else { return }
     guard !scheduleRestart(of: node, after: ending), !excuseOptional(node, ending) else { return }
@@ -243,6 +246,7 @@ extension ServiceDriver: LoadDriver {
   func begin(_ run: TestRun) {
     self.run = run
     run.hasServices = !test.usesMessages
+    if !test.usesMessages { run.gracePeriods = services.map(\.stop.gracePeriod) }
     run.beginSetup()
     run.evidence = test.evidence
     run.testRecord.observations = test.declarations
@@ -254,6 +258,7 @@ extension ServiceDriver: LoadDriver {
   func advance(_ run: TestRun) {
     if lastInstant != run.now { instantCount += 1 }
     lastInstant = run.now
+    for node in starts.indices where starts[node] != nil && run.isTerminating(node) { stopping.insert(node) }
     while !run.isFinished, advanceStage(at: run.now) {}
   }
 

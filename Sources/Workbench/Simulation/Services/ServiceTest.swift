@@ -88,6 +88,7 @@ package struct ServiceTest {
     var spared = SparedNodes()
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
+    spared.byStops = names(.stop)
     let clients = composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self)
     spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
     return spared

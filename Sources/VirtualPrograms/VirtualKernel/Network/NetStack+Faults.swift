@@ -1,0 +1,71 @@
+import EddyTiming
+import EddyWire
+
+/// The faults `reset` and `split` on one host. They act on the data that it sends to other hosts.
+package struct TCPFaults {
+  /// The probability that a connection is reset instead of carrying a write.
+  package var resetChance = 0.0
+  /// The probability that a write of more than one Ethernet frame arrives in pieces.
+  package var splitChance = 0.0
+  /// The nodes whose connections have neither fault.
+  package var spared: Set<Int> = []
+  package var didReset: () -> Void = {}
+  package var didSplit: () -> Void = {}
+  fileprivate var random = SeededGenerator(seed: 0)
+
+  init() {}
+
+  package mutating func reseed(_ seed: UInt64) { random = SeededGenerator(seed: seed) }
+}
+
+extension NetStack {
+  /// The data in a segment on Ethernet, with TCP timestamps.
+  private static let ethernetPayload = 1448
+  /// The most cuts in one write. A few are enough to expose a short read, and each costs a message.
+  private static let maximumCuts = 3
+  /// About the time that one frame takes at 100 Mbit/s.
+  private static let frameTime = Duration.microseconds(120)
+
+  /// Resets the connection, or sends the data in pieces. Returns false, and sends nothing, if no fault hits the data.
+  func injectFault(into data: [UInt8], on connection: TCPConnection) -> Bool {
+    guard faults.resetChance > 0 || faults.splitChance > 0, !connection.isCut, connection.node != table.node,
+      !faults.spared.contains(table.node), !faults.spared.contains(connection.node)
+    else { return false }
+    if faults.random.unit() < faults.resetChance {
+      connection.isCut = true
+      _ = kernel.schedule(.reset(connection), at: now + Self.frameTime)
+      faults.didReset()
+      return true
+    }
+    guard data.count > Self.ethernetPayload, faults.random.unit() < faults.splitChance else { return false }
+    sendInPieces(data, on: connection)
+    faults.didSplit()
+    return true
+  }
+
+  /// The pieces leave at different times, because a program reads together what arrives together.
+  private func sendInPieces(_ data: [UInt8], on connection: TCPConnection) {
+    let boundaries = Array(stride(from: Self.ethernetPayload, to: data.count, by: Self.ethernetPayload))
+    let count = 1 + faults.random.below(Self.maximumCuts)
+    let cuts: [Int] = faults.random.shuffle(boundaries).prefix(count).sorted()
+    let ends: [Int] = cuts + [data.count]
+    send(.data(Array(data[..<ends[0]])), on: connection)
+    var time = now
+    for (start, end) in zip(ends, ends.dropFirst()) {
+      let frames = 1 + faults.random.below(16)
+      let gap: Duration = Self.frameTime * frames
+      time = time + gap
+      let piece = Segment(
+        from: connection.local, to: connection.remote, number: connection.nextNumber,
+        content: .data(Array(data[start..<end])))
+      connection.nextNumber += 1
+      _ = kernel.schedule(.piece(piece, connection), at: time)
+    }
+  }
+
+  /// Gives both ends of a cut connection their RST. That of the peer is retransmitted if it is lost.
+  func resetBothEnds(of connection: TCPConnection) {
+    if !connection.isFinished { abort(connection, with: .ECONNRESET) }
+    transmit(connection.unorderedSegment(.rst), to: connection.node)
+  }
+}
