@@ -182,6 +182,7 @@ import Testing
       (["--verify"], "--verify applies only to programs. Specify a program with --bin"),
       (["--env", "A=1"], "--env applies only to programs"),
       (["--random-schedule"], "--random-schedule applies only to programs"),
+      (["--switch-at-locks"], "--switch-at-locks applies only to programs"),
       (["--thread-priorities"], "--thread-priorities applies only to programs"),
       (
         ["--bin", "/bin/cat", "--random-schedule", "--thread-priorities"],

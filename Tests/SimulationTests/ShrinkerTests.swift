@@ -48,6 +48,16 @@ import Testing
     #expect(shrinker.shrink(plan).conditions == Conditions())
   }
 
+  @Test func theThreadOrderAndLockSwitchesAreRemovedSeparately() {
+    var plan = Self.large
+    plan.conditions.threadOrder = .random
+    plan.conditions.switchesAtLocks = true
+    var shrinker = Shrinker { $0.conditions.switchesAtLocks }
+    #expect(shrinker.shrink(plan).conditions.threadOrder == .fair)
+    shrinker = Shrinker { $0.conditions.threadOrder == .random }
+    #expect(shrinker.shrink(plan).conditions.switchesAtLocks == false)
+  }
+
   @Test func whatMattersToNoneOfItsWorkloadsIsLeftAlone() {
     var plan = Self.large
     plan.options.workload = "echo"

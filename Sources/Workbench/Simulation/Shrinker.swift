@@ -232,6 +232,8 @@ extension Shrinker {
   private mutating func shrinkConditions(_ plan: inout SimulationPlan) {
     if plan.conditions != Conditions() { _ = attempt(&plan) { $0.conditions = Conditions() } }
     shrinkDisks(&plan)
+    _ = attempt(&plan) { $0.conditions.switchesAtLocks = false }
+    _ = attempt(&plan) { $0.conditions.threadOrder = .fair }
     _ = attempt(&plan) { $0.options.longPause = nil }
     if plan.options.isSelfDriven {
       _ = attempt(&plan) { $0.conditions.clockJump = 0 }

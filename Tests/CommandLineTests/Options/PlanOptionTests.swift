@@ -48,6 +48,22 @@ import Testing
           TestOptions(workload: WorkloadRegistry.standard, nodes: ["n1", "n2", "n3", "n4", "n5"])))
   }
 
+  @Test(arguments: ["random-schedule", "thread-priorities", "switch-at-locks"])
+  func optionsOfThreadsAreStoredAndReplayed(_ name: String) throws {
+    var plan = try SimulationPlan([name: "yes"])
+    plan.programFlags = ["--bin", "node"]
+    #expect(plan.neededArguments.contains("--" + name))
+    #expect(try SimulationPlan(json: plan.json) == plan)
+  }
+
+  @Test func theThreadOrderOfAnEarlierVersionIsRead() throws {
+    var earlier = try SimulationPlan(["seed": "1"])
+    earlier.programFlags = ["--bin", "node", "--thread-priorities"]
+    let plan = try SimulationPlan(json: earlier.json)
+    #expect(plan.conditions.threadOrder == .priorities)
+    #expect(plan.programFlags == ["--bin", "node"])
+  }
+
   @Test func everyOptionHasANameOfItsOwnAndAHelp() {
     #expect(Set(PlanOption.all.map(\.name)).count == PlanOption.all.count)
     for option in PlanOption.all {

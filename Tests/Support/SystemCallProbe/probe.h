@@ -79,6 +79,9 @@ void flood_output(void);
 /// Prints the order in which threads run and get signals in a scene, and ends. See turns.c.
 void show_turns(const char *scene);
 
+/// Prints what two threads have counted in a scene, and ends. See locks.c.
+void show_locks(const char *scene);
+
 /// Runs a program of several threads that a seed has made. See campaign.c.
 void run_campaign(uint64_t seed);
 

@@ -1,0 +1,34 @@
+import EddyVirtualKernel
+import EddyVirtualProcesses
+import Skipping
+import Testing
+
+extension ProgramTests {
+  /// `--switch-at-locks`, with the scenes of the probe's locks.c.
+  @Suite(.needsNamespaces) struct LockSwitchTests {
+    private func count(_ scene: String, switches: Bool = true, notifiesAfter: Int32 = 256) throws -> Int {
+      let run = ProgramRun(ConformanceTests.path, ["locks", scene], seed: 1)
+      run.host.switchesAtLocks = switches
+      run.host.callsBeforeNotifications = notifiesAfter
+      run.runToEnd()
+      let number: Int? = run.lines.last.flatMap { Int($0) }
+      return try #require(number)
+    }
+
+    @Test func oppositeLockOrdersDeadlock() throws {
+      #expect(try count("invert", switches: false) == 0)
+      #expect(try count("invert") > 0)
+    }
+
+    @Test func aHotLockSwitchesRarelyAndReproducibly() throws {
+      #expect(try count("alternate", switches: false) == 1)
+      let switches = try count("alternate")
+      #expect((100...2_500).contains(switches))
+      #expect(try count("alternate", notifiesAfter: 0) == switches)
+    }
+
+    @Test(.long, .timeLimit(.minutes(1))) func aLoopThatOnlyTakesLocksIsPreempted() throws {
+      #expect(try count("poll") == 1)
+    }
+  }
+}
