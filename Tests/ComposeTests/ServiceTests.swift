@@ -108,10 +108,26 @@ import Testing
     #expect(try ProjectFolder(service: keys).service().sparedFrom == kinds)
   }
 
+  static let signals: [(String, Int32)] = [
+    ("", 3), ("stop_signal: int", 2), ("stop_signal: '10'", 10), ("stop_signal: SIGRTMIN+3", 37),
+  ]
+
+  @Test(arguments: signals) func `stop_signal overrides the image`(keys: String, signal: Int32) throws {
+    let project = try withImage(keys)
+    project.images["db"]?.stopSignal = "SIGQUIT"
+    #expect(try project.service().stop.signal == signal)
+  }
+
+  @Test(arguments: ["stop_signal: SIGNOPE", "stop_signal: '65'", "stop_grace_period: soon"])
+  func `an invalid stop setting is rejected`(keys: String) throws {
+    let project = try withImage(keys)
+    #expect(throws: ComposeFile.Problem.self) { try project.read() }
+  }
+
   @Test func keysThatArePassedOverGiveOneNote() throws {
     let project = try withImage(
-      "ports: ['1:1'], build: ., init: true, privileged: false, user: root, group_add: [g], x-own: 1")
-    #expect(try project.notes() == ["compose.yaml: ignored keys: init, ports"])
+      "ports: ['1:1'], build: ., expose: [1], privileged: false, user: root, group_add: [g], x-own: 1")
+    #expect(try project.notes() == ["compose.yaml: ignored keys: expose, ports"])
   }
 
   @Test func `keys that only restrict a service are ignored with a warning`() throws {

@@ -14,7 +14,9 @@ package struct StopPolicy: Sendable, Equatable {
     "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ", "VTALRM", "PROF",
     "WINCH", "IO", "PWR", "SYS",
   ]
-  private static let otherNames: [String: Int32] = ["IOT": 6, "CLD": 17, "POLL": 29, "RTMIN": 34, "RTMAX": 64]
+  private static let otherNames: [String: Int32] = [
+    "IOT": 6, "CLD": 17, "POLL": 29, "RTMIN": 34, "RTMAX": 64,
+  ]
 
   /// The number of a signal such as `SIGINT`, `quit`, `SIGRTMIN+3` or `15`; nil if there is no such signal.
   package static func signalNumber(_ text: String) -> Int32? {

@@ -1,0 +1,69 @@
+import Skipping
+import Testing
+
+/// The faults `stop`, `reset` and `split` in Compose tests.
+@Suite(.needsNamespaces) struct EverydayFaultTests {
+  @Test func `services are stopped as by docker stop`() throws {
+    let project = try ProjectFolder(
+      services: """
+        handler: {command: /p/handler, volumes: ['.:/p:ro'], stop_signal: SIGUSR1}
+        bare: {command: sleep infinity, stop_grace_period: 7s}
+        wrapped: {command: sleep infinity, init: true}
+        client: {command: sleep 3}
+        """)
+    try project.writeScript("handler", "trap 'echo drained; exit 0' USR1; sleep infinity & wait")
+    let (code, text) = try project.eddy(
+      "simulate . --until client --fault 'stop handler 1..2; stop bare 1..2; stop wrapped 1..2'")
+    #expect(code == 0, "\(text)")
+    #expect(text.contains("bare ignored its stop signal"), "\(text)")
+    #expect(!text.contains("shut down"), "\(text)")
+    let log = try project.text(of: "store/latest/node-logs/handler.log")
+    #expect(log.contains("drained"))
+    // The test waits for the end of the grace period, although the client has exited.
+    let restarts = try project.lines("history.jsonl").filter { $0.contains("start-terminated") }
+    for (service, second) in [("handler", 2), ("wrapped", 2), ("bare", 8)] {
+      let line: String = restarts.first { $0.contains(service) } ?? ""
+      #expect(line.contains("\"time\":\(second)000000000"), "\(restarts)")
+    }
+  }
+
+  /// The client takes one read for the whole reply.
+  private func download(of count: Int, fault: String) throws -> String {
+    let project = try ProjectFolder(
+      services: """
+        server: {command: python3 -S /p/server.py, volumes: ['.:/p:ro']}
+        client: {command: /p/client, volumes: ['.:/p:ro']}
+        """)
+    try project.write(
+      "server.py",
+      """
+      import _socket, os
+      listener = _socket.socket()
+      listener.bind(("", 9000))
+      listener.listen()
+      while True:
+          os.write(listener._accept()[0], b"x" * \(count))
+      """)
+    try project.writeScript(
+      "client", "sleep 2; test $(dd bs=64k count=1 </dev/tcp/server/9000 | wc -c) = \(count)")
+    return try project.eddy("simulate . --until client --seed 1 --latency 50 --fault '\(fault) 100% 0..'")
+      .text
+  }
+
+  @Test(.long, arguments: ["split", "reset"]) func `a TCP fault breaks a careless client`(fault: String)
+    throws
+  {
+    let text = try download(of: 4000, fault: fault)
+    #expect(text.contains("Invalid"), "\(text)")
+  }
+
+  @Test func `a split without a long write has no effect`() throws {
+    let text = try download(of: 100, fault: "split")
+    #expect(text.contains("Unknown") && text.contains("1,448"), "\(text)")
+  }
+
+  @Test(arguments: ["simulate", "test"]) func `a reset requires simulated TCP`(command: String) throws {
+    let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w echo --nemesis reset")
+    #expect(code == 254 && text.contains("the fault reset"), "\(text)")
+  }
+}

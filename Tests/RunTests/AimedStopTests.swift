@@ -1,0 +1,25 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+import Testing
+
+@testable import EddyRun
+
+@Suite struct AimedStopTests {
+  @Test(arguments: [true, false])
+  func `a random stop waits for packets of its service, but not forever`(isBusy: Bool) throws {
+    var options = SimulationPlan.selfDrivenDefaults.options
+    options.nodes = ["spared", "worker"]
+    options.faults = [.stop]
+    options.spared.byStops = ["spared"]
+    var injector = FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero)
+    let drawn = try #require(injector.nextDeadline)
+    _ = injector.act(at: drawn)
+    #expect(injector.activeFaults.isEmpty)
+    for _ in 0..<16 { _ = injector.notePacket(from: isBusy ? 1 : 0, at: drawn) }
+    let due = try #require(injector.nextDeadline)
+    #expect((due == drawn) == isBusy)
+    _ = injector.act(at: due)
+    #expect(injector.holds(1) && !injector.holds(0))
+  }
+}
