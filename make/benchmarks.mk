@@ -51,6 +51,11 @@ search-figures: test-long-build
 	python3 Benchmarks/races.py
 	python3 Benchmarks/servers.py
 
+## bugs: measures which bugs of Benchmarks/Bugs a swarm finds; ARGS='lock-order --seeds 101..200' selects a part
+.PHONY: bugs
+bugs: build
+	python3 Benchmarks/bugs.py --eddy $(EDDY) $(ARGS)
+
 ## disk-figures: tests real servers under power loss and disk faults, into Examples/Servers/README.md; COLUMN=verify selects a column
 .PHONY: disk-figures
 disk-figures: build

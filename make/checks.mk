@@ -52,6 +52,11 @@ image-tests: build
 raft-lab-tests: build
 	$(with_programs) python3 Tests/RaftLab/run.py
 
+## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs
+.PHONY: bug-tests
+bug-tests: build
+	python3 Benchmarks/bugs.py --eddy $(EDDY) --known-runs
+
 ## transcripts: regenerates the golden files; read the diff before you commit it
 .PHONY: transcripts
 transcripts: test-build
