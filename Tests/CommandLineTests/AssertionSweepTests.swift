@@ -82,7 +82,8 @@ import Testing
     let page = try #require(whole.text.firstMatch(of: /Sweep report: (.*)/))
     #expect(try text(String(page.1)).contains("never ␁&lt;so&gt;"))
     // The last batch was run, but is not marked as done.
-    let cut = try text("all").split(separator: "\n").dropLast().joined(separator: "\n")
+    let results = try text("all").split(separator: "\n").filter { !$0.contains(#""explained""#) }
+    let cut = results.dropLast().joined(separator: "\n")
     try Data(cut.utf8).write(to: directory.appending(path: "all"))
     #expect(table(try run("\(sweep) --jobs 1 --findings all 6").text) == table(whole.text))
     for part in 1...2 { _ = try run("\(sweep) --jobs 1 --part \(part)/2 --findings \(part) 6") }

@@ -1,0 +1,56 @@
+import Foundation
+import Skipping
+import Testing
+
+@Suite struct KnownFailureTests {
+  private func makeProject(_ script: String, known: String, others: String = "") throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}\n" + others, commands: ["singleton_driver_a": script])
+    let file = try project.text(of: "compose.yaml")
+    try project.write("compose.yaml", file + "x-eddy: {known_failures: [\(known)]}\n")
+    return project
+  }
+
+  @Test(.needsNamespaces) func shardsAndTheirSummaryPass() throws {
+    let project = try makeProject("always old false", known: #"assertion "old", service gone"#)
+    // The second run of a shard resumes it.
+    for part in [1, 2, 2] {
+      let shard = try project.simulate(
+        "--seeds 1..3 --until-failure --jobs 1 --part \(part)/2 --findings \(part).jsonl")
+      #expect(shard.code == 0 && !shard.text.contains("did not occur"), "\(shard.text)")
+    }
+    let (code, text) = try project.eddy("summary 1.jsonl 2.jsonl")
+    #expect(code == 0 && text.contains("3 seeds, 0 failing, 3 with known failures"), "\(text)")
+    #expect(text.contains("service gone did not occur in 3 seeds"), "\(text)")
+  }
+
+  @Test(.needsNamespaces, arguments: ["--seed 1", "--seeds 1"])
+  func anotherFailureInTheSameSeedCounts(seeds: String) throws {
+    let project = try makeProject("always old false; always new false", known: #"assertion "old""#)
+    #expect(try project.simulate("\(seeds) --junit out.xml").code == 1)
+    let report = try project.text(of: "out.xml")
+    #expect(report.contains(#"failures="1""#) && report.contains("Known failure."), "\(report)")
+  }
+
+  @Test(.needsNamespaces) func healthIsCheckedAfterAKnownFailureOfACommand() throws {
+    let project = try makeProject(
+      "sleep 9; exit 1", known: "command singleton_driver_a in client",
+      others: "db: {command: [sh, -c, 'sleep 7; touch /t/ill; sleep infinity'], tmpfs: /t, "
+        + "healthcheck: {test: '! test -e /t/ill', interval: 1s}}")
+    let (code, text) = try project.simulate("--seed 1 --liveness 2")
+    #expect(code == 2 && text.contains("Unknown: db was unhealthy"), "\(text)")
+  }
+
+  @Test(arguments: ["--seed 2", "--seeds 2"]) func theFlagNamesAnAnomaly(seeds: String) throws {
+    let project = try ProjectFolder(services: "")
+    let lossy = "simulate -w broadcast --time-limit 3 --node-count 1 --fault 'kill n0 2..2.5' \(seeds)"
+    #expect(try project.eddy("\(lossy) --known-failure lost").code == 0)
+    let (code, text) = try project.eddy("\(lossy) --known-failure los")
+    #expect(code == 1 && text.contains("los did not occur"), "\(text)")
+  }
+
+  @Test func anEntryMustBeAString() throws {
+    let (code, text) = try makeProject("true", known: "{assertion: old}").simulate()
+    #expect(code == 254 && text.contains("an entry of known_failures must be a string"), "\(text)")
+  }
+}
