@@ -14,7 +14,27 @@ extension DiskHost {
     case .mkdir(let name): path = self.path(name, of: process)
     default: path = nil
     }
-    guard let path else { return false }
+    return path.map { holdsState($0) } ?? false
+  }
+
+  /// The file or directory that a call changes or syncs, as the program sees it. Nil if it holds no state, or has no name.
+  package func stateFile(of call: FileCall, in process: VirtualProcess) -> String? {
+    let path: String?
+    switch call {
+    case .write(let write): path = regularFile(write.fd, of: process)
+    case .ftruncate(let fd, _), .fallocate(let fd, _, _): path = regularFile(fd, of: process)
+    case .sync(let fd?, _):
+      let target = try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(fd)")
+      path = target?.hasPrefix("/") == true ? target : nil
+    case .open(let name, _), .mkdir(let name), .truncate(let name, _): path = self.path(name, of: process)
+    case .changeEntries(let names, _): path = names.first.flatMap { self.path($0, of: process) }
+    default: path = nil
+    }
+    guard let path, holdsState(path), !path.hasSuffix(" (deleted)") else { return nil }
+    return path
+  }
+
+  private func holdsState(_ path: String) -> Bool {
     let stateless = ["/dev/", "/proc/", "/memfd:", "/tmp/eddy-output/"]
     return !stateless.contains(where: path.hasPrefix) && !path.contains("__pycache__")
   }

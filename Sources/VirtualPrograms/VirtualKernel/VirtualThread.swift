@@ -30,6 +30,12 @@ package final class VirtualThread {
   var counterReadCount = 0
   /// The number of calls since the scheduler last compared the node's CPU budget with the clock.
   package var unbilledCallCount = 0
+  /// A hash of the thread's last call at which a fault could start.
+  package var lastFaultPoint: UInt64 = 0
+  /// Whether the thread's next call is one that a delay has made it repeat.
+  package var repeatsCall = false
+  /// The time before which the thread gets no turn.
+  package var stallEnd: Instant?
   /// The call that was decided last.
   package internal(set) var currentCall: SyscallNumber?
   package internal(set) var recentCalls = RecentCalls()

@@ -60,6 +60,8 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var logLines: [PrintedLine] = []
   /// The calls before the next of these lines.
   private var calls: [SyscallNumber] = []
+  private var callObserver: ((TrappedCall, Instant) -> Instant?)?
+  private var callTraps: [CallTrap] = []
   private var execs = ExecSchedule()
   private var debugSession: DebugSession?
 
@@ -202,6 +204,27 @@ extension TracedNodes {
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
 
+// MARK: - Faults at system calls
+
+extension TracedNodes {
+  package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {
+    callObserver = observer
+    setup.trapsCalls = true
+  }
+
+  package func setCallTraps(_ traps: [CallTrap]) {
+    guard traps != callTraps else { return }
+    for node in nodes.indices {
+      let own = traps.filter { $0.node == node }
+      guard own != callTraps.filter({ $0.node == node }) else { continue }
+      var message = IPCMessage()
+      message.put(list: own) { $0.put($1) }
+      tell(node, .callTraps, message.bytes)
+    }
+    callTraps = traps
+  }
+}
+
 // MARK: - Debugging
 
 extension TracedNodes {
@@ -340,6 +363,9 @@ extension TracedNodes {
     case .printed: pass(linesOf: report) { printed($0, node) }
     case .wrote(let writer): pass(linesOf: report) { wrote($0, writer) }
     case .started: hostReported(.started, node)
+    case .trapped(let owner, let thread):
+      let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
+      if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:

@@ -6,7 +6,7 @@ import EddyWire
 
 extension TestRun {
   /// When a fault next begins or ends; nil if none does.
-  package var nextFault: Instant? { phase == .running ? nemesis?.nextDeadline : nil }
+  package var nextFault: Instant? { phase == .running ? nemesis?.nextTimedFault : nil }
 
   package func beginSetup() { phase = .setup }
 

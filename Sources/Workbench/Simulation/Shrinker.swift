@@ -94,6 +94,7 @@ extension Shrinker {
   private mutating func shrinkFaults(_ plan: inout SimulationPlan) {
     for fault in plan.options.faults { _ = attempt(&plan) { $0.options.faults.removeAll { $0 == fault } } }
     for fault in plan.options.script { _ = attempt(&plan) { $0.options.script.removeAll { $0 == fault } } }
+    _ = attempt(&plan) { $0.options.callFaultChance = 0 }
     if plan.options.has(.powerLoss) { _ = attempt(&plan) { $0.replacePowerLossWithKills() } }
     if !plan.options.faults.isEmpty || plan.options.script.contains(where: \.isTriggered) {
       minimize(&plan, from: 0, to: min(plan.options.faultLimit, 64)) { $0.options.faultLimit = $1 }

@@ -19,6 +19,7 @@ public final class SimulatedRun {
   private let serviceHosts: (any ServiceHosts)?
   /// The nodes' disks; nil if they have none.
   private let disks: DiskConditions?
+  private let hasFaultsAtCalls: Bool
   private var hasTestStarted = false
 
   /// - Parameters:
@@ -65,6 +66,7 @@ public final class SimulatedRun {
     self.run = run
     self.nodes = nodes
     serviceHosts = nodes as? any ServiceHosts
+    hasFaultsAtCalls = run.options.hasFaultsAtCalls
     disks = conditions.disks(with: run.options)
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
@@ -102,6 +104,7 @@ public final class SimulatedRun {
   public func runToEnd() {
     let cluster = VirtualTime(nodes, carrier: self)
     observeDisks(in: cluster)
+    if hasFaultsAtCalls { serviceHosts?.observeCalls { [run] in run.startFault(at: $0, time: $1) } }
     nodes.logged = { [run, weak cluster] in run.noteLogLine($0, of: $1, at: cluster?.now ?? run.now) }
     nodes.terminated = { [run, weak cluster] in run.noteTermination(of: $0, at: cluster?.now ?? run.now) }
     let watch = host?.watch
@@ -179,6 +182,7 @@ public final class SimulatedRun {
       }
       commands = run.takeCommands()
     }
+    if hasFaultsAtCalls { serviceHosts?.setCallTraps(run.callTraps) }
     for segment in run.takeSegments() { nodes.deliver(segment: segment.line, to: segment.node, at: now) }
   }
 }

@@ -163,7 +163,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   }
 
   /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
-  package var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
+  package var canLast: Bool { if case .messages = effect { false } else { self != .hold && self != .stall } }
 
   public var description: String { rawValue }
 }

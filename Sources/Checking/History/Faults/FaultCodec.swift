@@ -30,6 +30,19 @@ package struct FaultCodec: Sendable {
     return entry(record.fault.entries.stop, value, at: time)
   }
 
+  /// The entry that precedes the start of a fault at a system call.
+  package static func trigger(call: String, in node: String, at time: Instant) -> Operation {
+    let value: JSONValue = ["call": .string(call), "node": .string(node)]
+    return entry("trigger", value, at: time)
+  }
+
+  /// The system call of such an entry; nil for other entries.
+  static func call(of entry: Operation) -> String? {
+    guard entry.function == "trigger", let raw = entry.value else { return nil }
+    let value: JSONValue = raw.decoded()
+    return value["call"]?.text
+  }
+
   private static func entry(_ function: String, _ value: JSONValue?, at time: Instant) -> Operation {
     Operation(
       time: time, process: .nemesis, kind: .info, function: function,

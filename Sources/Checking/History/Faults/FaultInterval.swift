@@ -22,6 +22,7 @@ extension History {
   package func faults(_ codec: FaultCodec) -> [FaultInterval] {
     var intervals: [FaultInterval] = []
     var open: [Fault: [Int]] = [:]
+    var calls: [Int: String] = [:]
     for entry in entries(where: { !$0.isClient }) {
       switch codec.decode(entry) {
       case .start(let record):
@@ -42,9 +43,10 @@ extension History {
         let ended = named.isEmpty ? ending : named
         for index in ended { intervals[index].end = entry.time }
         open[fault]?.removeAll { ended.contains($0) }
-      case nil: break
+      case nil: if let call = FaultCodec.call(of: entry) { calls[intervals.count] = call }
       }
     }
+    for index in intervals.indices { intervals[index].record.call = calls[index] }
     return intervals
   }
 }

@@ -53,6 +53,13 @@ package final class NetStack {
     return socket
   }
 
+  /// Nil unless a descriptor is an internet socket. Its `peer` is the node that it is connected to, if any.
+  package func endpoint(_ fd: Int32, of process: VirtualProcess) -> (peer: Int?, isLocal: Bool)? {
+    guard !table.isEmpty, let id = unix.socket(fd, of: process), let socket = table[id] else { return nil }
+    let peer: Int? = socket.connection?.node ?? socket.remote.flatMap { table.node(at: $0.host) }
+    return (peer, peer == table.node)
+  }
+
   /// socket(2). For TCP and UDP, Linux creates a Unix socket instead.
   func socket(_ call: Syscall) -> Decision {
     let arguments = SocketArguments(call)

@@ -24,6 +24,7 @@ final class StopHandler: SyscallHandler {
   private let disk: ProgramDisk?
   private let fileTimes: FileTimes
   private var freeCallCount = 0
+  var points = FaultPoints()
   var busyWatch = BusyWatch()
   /// The CPU time of the running process when it was first seen computing, in nanoseconds.
   var firstCPUTime: Int64?
@@ -58,6 +59,9 @@ final class StopHandler: SyscallHandler {
   var mayRun: Bool { node.mayRun }
 
   func beginTurn(of thread: VirtualThread) -> Step {
+    if let end = thread.stallEnd.take(), end > scheduler.now {
+      return scheduler.sleep(thread, thread.resumption, for: end - scheduler.now)
+    }
     freeCallCount = 0
     kernel.updateClock(of: thread.process)
     switch thread.resumption.take() {
@@ -81,6 +85,7 @@ final class StopHandler: SyscallHandler {
     while true {
       wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
+      if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
       guard case .call = stop, freeCallCount < Self.freeCallLimit, let call = Ptrace.call(of: thread.id),
         let step = handleFreeCall(call, of: thread)
       else { return stop }
@@ -119,6 +124,7 @@ final class StopHandler: SyscallHandler {
         \(CPUBudget.maximumSlowdown) times, so that the run can finish
         """, about: "slowdown \(node.name)")
     }
+    thread.repeatsCall = true
     return scheduler.sleep(thread, .restart, for: delay)
   }
 

@@ -42,6 +42,11 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
+    case .callTraps:
+      var message = IPCMessage(command.bytes)
+      handler.points.setTraps(message.takeList { $0.take(CallTrap.self) })
+    case .stall(let id, let end):
+      for thread in table.processes.flatMap(\.threads) where thread.id == id { thread.stallEnd = end }
     case .inspect: inspect(after: nil)
     }
   }

@@ -95,6 +95,7 @@ final class TracedNode {
     disk = Self.makeDisk(of: number, setup, seed: seed ^ 0xD15C, table, report: report)
     handler = StopHandler(setup, kernel, host, scheduler, table, output, wakeUps, disk, shared.fileTimes)
     handler.node = self
+    handler.points.report = report
     output.node = self
     // A Maelstrom node has started once it has answered `init`.
     output.willReportMessages = { [disk] in disk?.programIsReady() }

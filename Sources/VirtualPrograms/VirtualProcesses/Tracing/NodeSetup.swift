@@ -45,12 +45,14 @@ struct NodeSetup {
   var dataDirectory: String?
   /// Whether the invariants of the models are checked after every step, which is slow.
   var checksInvariants = false
+  /// Whether faults may start at system calls, which include log lines.
+  var trapsCalls = false
   var breakpoint: Breakpoint?
   var stdout = StandardOutput.messages
   var onExit = ExitPolicy.fail
 
   /// Whether output into the standard streams stops from the start.
-  var stopsAtOutput: Bool { order != .fair || disks != nil }
+  var stopsAtOutput: Bool { order != .fair || disks != nil || trapsCalls }
 
   /// What a node runs at each start.
   func program(of node: Int) throws(ProgramLaunch.CannotStart) -> ServiceProgram {

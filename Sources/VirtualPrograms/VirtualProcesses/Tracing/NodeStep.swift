@@ -36,6 +36,10 @@ struct NodeCommand {
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)
+    /// The bytes are a message with all traps of the node.
+    case callTraps
+    /// A thread that a trap has stopped stays stopped.
+    case stall(thread: Int32, until: Instant)
     /// The run has come to the time of its breakpoint.
     case inspect
   }

@@ -18,16 +18,20 @@ struct EventFaults {
 
   /// A fault that is pending or active.
   struct Planned {
-    let rule: Int
+    /// Nil for a random fault at a system call.
+    let rule: Int?
     /// The node that logged the event.
     let node: Int
     let start: Instant
     let end: Instant?
     var started: FaultInjector.StartedFault?
+    /// The event in words, if it is a system call.
+    var call: String?
 
     var next: Instant? { started == nil ? start : end }
   }
 
+  private let nodes: [String]
   var rules: [Rule]
   var planned: [Planned] = []
   /// The events that the injector has not handled yet.
@@ -36,6 +40,7 @@ struct EventFaults {
   var releases: [Int: RaftTrigger] = [:]
 
   init(_ options: TestOptions) {
+    nodes = options.nodes
     rules = options.script.compactMap { fault in
       fault.trigger.map { Rule(fault: fault, trigger: $0, random: fault.generator(seed: options.seed)) }
     }
@@ -43,21 +48,32 @@ struct EventFaults {
 
   var nextDeadline: Instant? { .earliest(events.first?.time, planned.lazy.compactMap(\.next).min()) }
 
+  var nextDeadlineOfRules: Instant? {
+    let times: [Instant] = planned.compactMap { $0.rule == nil ? nil : $0.next }
+    return .earliest(events.first?.time, times.min())
+  }
+
   /// Plans the faults that follow an event.
-  mutating func plan(after event: RaftTrigger, of node: Int, at now: Instant) {
+  mutating func plan(after event: FaultTrigger.Event, of node: Int, at now: Instant) {
     for index in rules.indices where rules[index].trigger.event == event {
-      rules[index].eventCount += 1
-      let (trigger, kind) = (rules[index].trigger, rules[index].fault.fault)
-      guard trigger.ordinals?.contains(rules[index].eventCount) ?? true,
-        !planned.contains(where: { $0.node == node && rules[$0.rule].fault.fault == kind }),
-        rules[index].random.below(100) < trigger.percent
-      else { continue }
-      let start = now + trigger.delay.randomValue(&rules[index].random)
-      let duration = trigger.duration?.randomValue(&rules[index].random)
-      planned.append(
-        Planned(rule: index, node: node, start: start, end: duration.map { start + max($0, .nanoseconds(1)) })
-      )
+      plan(rule: index, of: node, call: nil, at: now)
     }
+  }
+
+  /// Counts an event of a rule, and plans the rule's fault if the event is selected.
+  mutating func plan(rule index: Int, of node: Int, call: String?, at now: Instant) {
+    let (trigger, kind) = (rules[index].trigger, rules[index].fault.fault)
+    guard trigger.applies(to: nodes[node]) else { return }
+    rules[index].eventCount += 1
+    let busyRules: [Int] = planned.compactMap { $0.node == node ? $0.rule : nil }
+    guard trigger.ordinals?.contains(rules[index].eventCount) ?? true,
+      !busyRules.contains(where: { rules[$0].fault.fault == kind }),
+      rules[index].random.below(100) < trigger.percent
+    else { return }
+    let start = now + trigger.delay.randomValue(&rules[index].random)
+    let duration = trigger.duration?.randomValue(&rules[index].random)
+    let end: Instant? = duration.map { start + max($0, .nanoseconds(1)) }
+    planned.append(Planned(rule: index, node: node, start: start, end: end, call: call))
   }
 
   /// Removes and returns some of the active faults.

@@ -2,7 +2,7 @@ import EddyHistory
 import EddyTiming
 import EddyWire
 
-// Faults that follow Raft events, and held messages that wait for an event.
+// Faults that follow events, and held messages that wait for an event.
 
 extension FaultInjector {
   /// Handles the queued events, and starts and stops the faults that are due.
@@ -12,7 +12,7 @@ extension FaultInjector {
     }
     for (event, node, _) in eventFaults.events {
       if eventFaults.releases[node] == event { directives += release(node, at: now) }
-      eventFaults.plan(after: event, of: node, at: now)
+      eventFaults.plan(after: .raft(event), of: node, at: now)
     }
     eventFaults.events = []
     while let index = eventFaults.planned.firstIndex(where: { $0.started == nil && $0.start <= now }) {
@@ -52,16 +52,17 @@ extension FaultInjector {
   }
 
   private mutating func start(_ planned: EventFaults.Planned, at now: Instant) -> [FaultDirective] {
-    let rule = eventFaults.rules[planned.rule]
+    guard let index = planned.rule else { return [] }
+    let rule = eventFaults.rules[index]
     let name = cluster.nodes[planned.node]
     guard now >= quietEnd,
       let record = rule.fault.record(
         among: cluster.nodes, leader: cluster.leader.map { cluster.nodes[$0] }, subject: name,
-        random: &eventFaults.rules[planned.rule].random),
+        random: &eventFaults.rules[index].random),
       !isExcludedByScript(record)
     else { return [] }
     guard remaining > 0 else {
-      eventFaults.rules[planned.rule].isThinned = true
+      eventFaults.rules[index].isThinned = true
       return []
     }
     let isPartition = record.fault == .partition
@@ -75,12 +76,16 @@ extension FaultInjector {
     eventFaults.planned.append(planned)
     awaitRelease(of: started, rule.fault)
     guard started.isInForce else {
-      eventFaults.rules[planned.rule].isThinned = true
+      eventFaults.rules[index].isThinned = true
       return directives
     }
-    eventFaults.rules[planned.rule].positions.append(numbers.count - 1)
+    eventFaults.rules[index].positions.append(numbers.count - 1)
+    if let call = planned.call, record.victims == [name] || isPartition {
+      directives.append(.record(FaultCodec.trigger(call: call, in: name, at: time(now))))
+      return directives + beginning
+    }
     let cause: JSONValue = [
-      "event": .string(rule.trigger.event.rawValue), "node": .string(name), "rule": .string("\(rule.fault)"),
+      "event": .string(rule.trigger.event.name), "node": .string(name), "rule": .string("\(rule.fault)"),
     ]
     directives.append(
       .record(

@@ -65,12 +65,12 @@ struct FaultInjector {
     var next: Instant? { start ?? (started == nil ? nil : end) }
   }
 
-  private(set) var cluster: RandomFaults
+  var cluster: RandomFaults
   private let interval: Duration
   /// The zero of the history's times.
   private let origin: Instant
   /// The instant at which operations end.
-  private let end: Instant
+  let end: Instant
   /// Whether the last fault of each kind stays in force; see ``keepLastingFaults(at:allowsProgress:)``.
   private let keepsFaults: Bool
   private let disks: DiskProbe?
@@ -78,13 +78,14 @@ struct FaultInjector {
   private var schedules: [Schedule]
   private var script: [ScriptedSchedule]
   var eventFaults: EventFaults
+  var callFaults: CallFaults
   private let seed: UInt64
   /// The number of faults that the nemesis may still start.
   var remaining: Int
   /// The numbers of the faults that the options skip.
-  private let skipped: Set<Int>
-  /// The number of faults that have started, including skipped ones.
-  private(set) var startedCount = 0
+  let skipped: Set<Int>
+  /// The number of faults that have started, including skipped ones and those that were drawn to wait for a call.
+  var startedCount = 0
   /// The number of each fault that has an entry in the history, in the same order. A node that exited after a disk error has
   /// an entry and no number.
   private(set) var numbers: [Int?] = []
@@ -118,9 +119,11 @@ struct FaultInjector {
     self.random = random
     seed = options.seed
     eventFaults = EventFaults(options)
+    callFaults = CallFaults(options, start: start)
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
-    schedules = faults.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
+    let timed = faults.filter { !options.startsAtCalls($0) }
+    schedules = timed.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
       Schedule($0, options, start: start)
     }
     scriptOutcomes = options.script.map { _ in .notStarted }
@@ -137,9 +140,15 @@ struct FaultInjector {
 
   /// When ``act(at:)`` is next due; nil if never.
   var nextDeadline: Instant? {
+    Instant.earliest(nextTimedFault, Instant.earliest(eventFaults.nextDeadline, callFaults.nextDeadline))
+  }
+
+  /// The same without the random faults at system calls. Test commands aim at this time, and must not move when such a fault
+  /// is left out.
+  var nextTimedFault: Instant? {
     .earliest(
       .earliest(schedules.lazy.map(\.next).min(), script.lazy.compactMap(\.next).min()),
-      eventFaults.nextDeadline)
+      eventFaults.nextDeadlineOfRules)
   }
 
   /// The kinds of the faults in force now.
@@ -163,6 +172,7 @@ struct FaultInjector {
   mutating func act(at now: Instant, leader: Int? = nil) -> [FaultDirective] {
     cluster.leader = leader
     var directives = followScript(at: now) + followEvents(at: now)
+    directives += followCalls(at: now)
     for index in schedules.indices where schedules[index].next <= now {
       if let draw = schedules[index].planned?.draw {
         directives += follow(draw, of: index, at: now)
@@ -233,6 +243,7 @@ struct FaultInjector {
 
   /// Stops every fault in force, for good.
   mutating func stopAll(at now: Instant) -> [FaultDirective] {
+    callFaults.stop()
     let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started) + ended.map(\.fault)
     (schedules, script, ended) = ([], [], [])
     return allStarted.flatMap { stop($0, at: now) } + stopEventFaults(at: now)
@@ -323,7 +334,7 @@ struct FaultInjector {
     return enforce(fault, number: startedCount, at: now)
   }
 
-  private mutating func enforce(_ fault: FaultRecord, number: Int?, at now: Instant) -> (
+  mutating func enforce(_ fault: FaultRecord, number: Int?, at now: Instant) -> (
     StartedFault, [FaultDirective]
   ) {
     numbers.append(number)
@@ -395,7 +406,7 @@ extension FaultInjector {
   private func latestStart(from start: Instant, to finish: Instant, _ index: Int) -> Instant {
     let others =
       schedules.indices.filter { $0 != index }.map { schedules[$0].next } + script.compactMap(\.next)
-    let next = others.reduce(end, min)
+    let next = others.reduce(min(end, callFaults.nextWindow ?? end), min)
     return min(start + (finish - start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
   }
 }

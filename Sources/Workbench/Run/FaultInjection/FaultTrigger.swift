@@ -2,9 +2,40 @@ import EddyHistory
 import EddyTiming
 import EddyWire
 
-/// When a fault follows a Raft event: the parts of `on leader#2 after 0.3..1 50%: FAULT for 0.8..1.5` around the fault.
+/// When a fault follows an event: the parts of `on leader#2 after 0.3..1 50%: FAULT for 0.8..1.5` around the fault.
 struct FaultTrigger: Hashable, Sendable {
-  var event: RaftTrigger
+  enum Event: Hashable, Sendable {
+    case raft(RaftTrigger)
+    /// The end of a fault has started a node again.
+    case restart
+    case systemCall(CallKind)
+
+    init(parsing word: String) throws(ScriptedFault.Refusal) {
+      var all: [Event] = RaftTrigger.allCases.map { Event.raft($0) }
+      all.append(.restart)
+      all += CallKind.allCases.map { Event.systemCall($0) }
+      guard let event = all.first(where: { $0.name == word }) else {
+        let names = all.map(\.name).enumerated(limit: .max, conjunction: "or")
+        throw .init("\"\(word)\" is not an event. Use one of \(names)")
+      }
+      self = event
+    }
+
+    var name: String {
+      switch self {
+      case .raft(let event): event.rawValue
+      case .restart: "restart"
+      case .systemCall(let kind): kind.rawValue
+      }
+    }
+
+    var isOfRaft: Bool { if case .raft = self { true } else { false } }
+    var call: CallKind? { if case .systemCall(let kind) = self { kind } else { nil } }
+  }
+
+  var event: Event
+  /// The node whose events count; nil for all.
+  var node: String?
   /// The events that count, numbered from 1 within the run; nil for all.
   var ordinals: ClosedRange<Int>?
   var delay = Duration.zero ... .zero
@@ -15,9 +46,13 @@ struct FaultTrigger: Hashable, Sendable {
   /// - Parameter words: The words between `on` and the colon.
   init(parsing words: [String]) throws(ScriptedFault.Refusal) {
     let name = (words.first ?? "").split(separator: "#", maxSplits: 1, omittingEmptySubsequences: false)
-    event = try RaftTrigger(parsing: String(name[0]))
+    event = try Event(parsing: String(name[0]))
     if name.count > 1 { ordinals = try Self.ordinals(name[1]) }
     var rest = words.dropFirst()
+    if rest.first == "in", rest.count > 1 {
+      node = rest.dropFirst().first
+      rest = rest.dropFirst(2)
+    }
     if rest.first == "after" {
       delay = try ClosedRange(parsingSeconds: rest.dropFirst().first ?? "")
       rest = rest.dropFirst(2)
@@ -25,7 +60,7 @@ struct FaultTrigger: Hashable, Sendable {
     guard !rest.isEmpty else { return }
     guard rest.joined().hasSuffix("%") else {
       throw .init(
-        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [after A..B] [P%]: FAULT [for A..B]")
+        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [in NODE] [after A..B] [P%]: FAULT [for A..B]")
     }
     percent = try ScriptedFault.percentage(rest.joined())
   }
@@ -38,12 +73,15 @@ struct FaultTrigger: Hashable, Sendable {
     return first...last
   }
 
+  func applies(to name: String) -> Bool { node == nil || node == name }
+
   /// The whole rule, given the text of its fault.
   func text(around fault: String) -> String {
     let numbers = ordinals.map {
       "#\($0.lowerBound)" + ($0.lowerBound == $0.upperBound ? "" : "..\($0.upperBound)")
     }
-    return "on \(event.rawValue)\(numbers ?? "")"
+    let place: String = node.map { " in \($0)" } ?? ""
+    return "on \(event.name)\(numbers ?? "")\(place)"
       + (delay.upperBound > .zero ? " after \(delay.secondsText)" : "")
       + (percent < 100 ? " \(percent)%" : "") + ": \(fault)"
       + (duration.map { " for \($0.secondsText)" } ?? "")

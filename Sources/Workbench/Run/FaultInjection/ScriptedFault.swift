@@ -71,8 +71,8 @@ public struct ScriptedFault: Sendable, Hashable {
   /// Whether an event starts the fault.
   package var isTriggered: Bool { trigger != nil }
 
-  /// Whether an event starts or ends the fault.
-  var followsEvents: Bool { trigger != nil || release != nil }
+  /// Whether a Raft event starts or ends the fault.
+  var followsEvents: Bool { trigger?.event.isOfRaft == true || release != nil }
 
   /// The effect, which lasts from ``start`` to ``end``. For `late` and `hold` it is the nearest effect; ``fault`` tells them apart.
   public var effect: Effect {
@@ -189,6 +189,12 @@ extension TestOptions {
       if fault.lacksSubject(among: nodes) {
         return "\"\(fault)\": \"it\" requires an event, as in \"on leader: kill it for 1\""
       }
+      if let node = fault.trigger?.node, !nodes.contains(node) {
+        return "\"\(fault)\": there is no node or service \(node). Choose from \(nodes.enumerated(limit: 10))"
+      }
+      if fault.fault == .stall, !fault.hitsCallingThread {
+        return "\"\(fault)\": a stall holds the thread that makes a call, as in \"on log: stall it for 0.1\""
+      }
       if let stranger = fault.nodes.first(where: { !ScriptedFault.isName($0, among: nodes) }) {
         return
           "\"\(fault)\": there is no node or service \(stranger). Choose from \(nodes.enumerated(limit: 10))"
@@ -210,6 +216,11 @@ extension TestOptions {
 }
 
 extension ScriptedFault {
+  fileprivate var hitsCallingThread: Bool {
+    guard let trigger, trigger.event.call != nil, trigger.delay.upperBound == .zero else { return false }
+    return nodes == [Self.subject] || (nodes.count == 1 && nodes.first == trigger.node)
+  }
+
   fileprivate func collides(with other: ScriptedFault) -> Bool {
     guard fault == other.fault else { return false }
     guard trigger == nil, other.trigger == nil else { return self == other }

@@ -16,7 +16,7 @@ package struct SparedNodes: Sendable, Equatable {
 
   /// The numbers of the nodes that a fault may hit.
   func targets(of fault: Fault, among nodes: [String]) -> [Int] {
-    let spared = fault.endsNodes ? byKills : fault == .pause ? byPauses : byNetwork
+    let spared = fault.endsNodes ? byKills : [Fault.pause, .stall].contains(fault) ? byPauses : byNetwork
     let exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
     return nodes.indices.filter { !exempt.contains(nodes[$0]) }
   }

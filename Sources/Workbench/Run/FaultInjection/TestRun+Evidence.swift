@@ -209,13 +209,13 @@ extension TestRun {
     let faults = history.faults
     return (nemesis?.eventFaults ?? EventFaults(options)).rules.filter { !$0.isThinned }.map { rule in
       let reasons = rule.positions.filter(faults.indices.contains).map { reasonForNoEffect(of: faults[$0]) }
-      let event = rule.trigger.event.rawValue
+      let event = rule.trigger.event.name
       let reason: Reason =
         if let reason = reasons.first.flatMap(\.self) {
           reason
-        } else if !hasRaftStates {
+        } else if rule.trigger.event.isOfRaft, !hasRaftStates {
           Reason(cause: "no-states", text: "no node logged a Raft state line, such as role=leader term=1")
-        } else if rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
+        } else if rule.trigger.event.isOfRaft, rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
           Reason(
             cause: "not-logged",
             text:
@@ -262,6 +262,9 @@ extension TestRun {
   }
 
   private func reasonForNoStart(of kind: Fault) -> String {
+    if options.canHit(kind), options.startsAtCalls(kind) {
+      return "no system call was chosen for it. Make the test longer, or raise --at-calls"
+    }
     if options.canHit(kind) {
       return
         """

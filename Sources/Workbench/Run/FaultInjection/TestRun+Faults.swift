@@ -71,8 +71,29 @@ extension TestRun {
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       resumeReading(node)
       driver.nodeRestarted(node, self)
+      planFaults(afterRestartOf: node)
     case .kill, .wipe, .pause, .resume: break
     }
+  }
+
+  private func planFaults(afterRestartOf node: Int) {
+    guard phase == .running, options.script.contains(where: { $0.trigger?.event == .restart }) else { return }
+    nemesis?.eventFaults.plan(after: .restart, of: node, at: now)
+    scheduleNemesis()
+  }
+
+  /// The system calls that the nodes must report.
+  package var callTraps: [CallTrap] { phase == .running ? nemesis?.callTraps ?? [] : [] }
+
+  /// Starts the fault that has waited for a call. Returns the time until which the call's thread must stall, if it must.
+  package func startFault(at call: TrappedCall, time: Instant) -> Instant? {
+    guard phase == .running else { return nil }
+    move(to: time)
+    let earlier = nemesis?.endOfStall(of: call.node)
+    apply(nemesis?.take(call, leader: context.raft.leader, at: now) ?? [])
+    scheduleNemesis()
+    let end = nemesis?.endOfStall(of: call.node)
+    return end == earlier ? nil : end
   }
 
   private func noteEnd(of node: Int) {

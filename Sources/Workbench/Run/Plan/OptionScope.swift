@@ -85,6 +85,9 @@ extension PlanOption {
     case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
     case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"
     case Self.clockJumpTarget.name: plan.conditions.clockJump > 0 ? nil : "--clock-jump"
+    case Self.atCalls.name:
+      plan.options.faults.contains(where: { TestOptions.faultsAtCalls.contains($0) })
+        ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil
     }

@@ -14,8 +14,16 @@ package protocol ServiceHosts: VirtualNodes {
   func nextDeadline(of node: Int) -> Instant?
   /// The setup is over. `origin` is time 0 of the test.
   func testDidStart(origin: Instant)
+  /// Tells where trapped calls go. To be called before the first node starts.
+  ///
+  /// - Parameter observer: Returns the time until which the call's thread stalls, if it does.
+  func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?)
+  /// Replaces the traps of all nodes.
+  func setCallTraps(_ traps: [CallTrap])
 }
 
 extension ServiceHosts {
   package func testDidStart(origin: Instant) {}
+  package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {}
+  package func setCallTraps(_ traps: [CallTrap]) {}
 }

@@ -1,0 +1,133 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+/// Draws the random faults that wait for a system call. ``FaultInjector`` starts and stops them.
+///
+/// Time is divided into windows of `--nemesis-interval`. At the start of each, faults get their numbers, nodes and lengths,
+/// and each may start once within the window. Nothing that programs do changes these draws, so a number means the same fault
+/// when other faults are left out. The number of a fault that meets no call stays unused.
+struct CallFaults {
+  struct Draw {
+    let number: Int
+    let fault: Fault
+    let node: Int
+    let duration: Duration
+    let selection: CallTrap.Selection
+    /// Crashes that depend on this fault. If it has ended their node they wait for the recovery, and otherwise they come
+    /// shortly before its end, when a peer has the most work to retry.
+    var followUps: [Draw] = []
+
+    func trap(during period: Range<Instant>) -> CallTrap {
+      CallTrap(.fault(number), node: node, period: period, selection, isForStall: fault == .stall)
+    }
+  }
+
+  /// The chance for stalls without `--at-calls`.
+  private static let defaultChance = 0.25
+  /// The chance of each of the two kinds of follow-up.
+  private static let followUpChance = 0.5
+  private static let stallsPerSecond = 4.0
+  /// The time after a restart in which a follow-up can start.
+  static let recoveryTime = Duration.seconds(5)
+
+  private let kinds: [Fault]
+  /// The kinds that a follow-up can have.
+  private let crashes: [Fault]
+  private let interval: Duration
+  private let chance: Double
+  private var random: SeededGenerator
+  /// Nil if no more faults are drawn.
+  var nextWindow: Instant?
+  var waiting: [(draw: Draw, period: Range<Instant>)] = []
+  /// The follow-ups that start at a time.
+  var timed: [(draw: Draw, start: Instant)] = []
+
+  init(_ options: TestOptions, start: Instant) {
+    let kinds: [Fault] = options.faults.uniqued().filter { options.startsAtCalls($0) && options.canHit($0) }
+    self.kinds = kinds
+    crashes = kinds.filter { $0.endsNodes && !$0.has(.endsGracefully) }
+    interval = options.nemesisInterval
+    chance = options.callFaultChance > 0 ? options.callFaultChance : Self.defaultChance
+    random = SeededGenerator(seed: options.seed ^ 0xCA11_FA17)
+    nextWindow = kinds.isEmpty ? nil : start
+  }
+
+  var nextDeadline: Instant? { Instant.earliest(nextWindow, timed.map { $0.start }.min()) }
+
+  mutating func stop() {
+    nextWindow = nil
+    waiting = []
+    timed = []
+  }
+
+  /// Draws the faults of the window that begins now.
+  ///
+  /// - Parameter number: The next unused number of a fault.
+  mutating func openWindow(at now: Instant, in cluster: RandomFaults, number: inout Int) {
+    let end = now + interval
+    nextWindow = end
+    waiting.removeAll { $0.period.upperBound <= now }
+    let stallCount = min(64, max(1, Int(interval.milliseconds / 1000 * Self.stallsPerSecond)))
+    for kind in kinds {
+      for _ in 0..<(kind == .stall ? stallCount : 1) {
+        guard let node = random.pick(Self.targets(of: kind, in: cluster)) else { continue }
+        var first = draw(kind, on: cluster.aim(of: kind) ?? node, number: &number)
+        if kind != .stall { first.followUps = drawFollowUps(of: first, in: cluster, number: &number) }
+        waiting.append((first, now..<end))
+      }
+    }
+  }
+
+  private static func targets(of kind: Fault, in cluster: RandomFaults) -> [Int] {
+    let all = cluster.spared.targets(of: kind, among: cluster.nodes)
+    let servers = all.filter { !cluster.spared.byMostPartitions.contains(cluster.nodes[$0]) }
+    return kind == .partition && !servers.isEmpty ? servers : all
+  }
+
+  private mutating func drawFollowUps(of first: Draw, in cluster: RandomFaults, number: inout Int) -> [Draw] {
+    guard let crash = random.pick(crashes) else { return [] }
+    var followUps: [Draw] = []
+    if first.fault.endsNodes, random.chance(Self.followUpChance) {
+      followUps.append(draw(crash, on: first.node, number: &number))
+    }
+    // An isolated node sees errors too.
+    let peers = Self.targets(of: crash, in: cluster).filter { $0 != first.node || first.fault == .partition }
+    if random.chance(Self.followUpChance), let peer = random.pick(peers) {
+      let followUp = draw(crash, on: peer, number: &number)
+      if cluster.aim(of: crash) == nil { followUps.append(followUp) }
+    }
+    return followUps
+  }
+
+  private mutating func draw(_ kind: Fault, on node: Int, number: inout Int) -> Draw {
+    defer { number += 1 }
+    let duration = drawDuration(of: kind)
+    // With a high chance, no fault would get to the late calls of a long path.
+    let divisor: Double = random.chance(0.25) ? 4 : 1
+    let selection = CallTrap.Selection.random(chance: chance / divisor, seed: random.next())
+    return Draw(number: number, fault: kind, node: node, duration: duration, selection: selection)
+  }
+
+  private mutating func drawDuration(of kind: Fault) -> Duration {
+    if kind == .stall { return .milliseconds(Int(1) << random.below(8)) }
+    // A crash does its harm at once, but a pause or a partition has to outlast a timeout.
+    let longest: Int = interval.nanoseconds * (kind.endsNodes ? 1 : 2)
+    return .nanoseconds(1_000_000 + random.below(longest))
+  }
+}
+
+extension TestOptions {
+  /// The faults that `--at-calls` applies to.
+  package static let faultsAtCalls: [Fault] = [.kill, .powerLoss, .stop, .pause, .partition, .stall]
+
+  /// Whether the random faults of a kind wait for system calls.
+  package func startsAtCalls(_ fault: Fault) -> Bool {
+    fault == .stall || (callFaultChance > 0 && Self.faultsAtCalls.contains(fault))
+  }
+
+  /// Whether any fault waits for a system call.
+  package var hasFaultsAtCalls: Bool {
+    faults.contains { startsAtCalls($0) } || script.contains { $0.trigger?.event.call != nil }
+  }
+}

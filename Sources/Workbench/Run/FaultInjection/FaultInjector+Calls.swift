@@ -1,0 +1,98 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+
+// Faults that start at system calls.
+
+extension FaultInjector {
+  /// The calls that faults wait for. A skipped fault has no trap, so it does not disturb any thread.
+  var callTraps: [CallTrap] {
+    var traps: [CallTrap] = []
+    for (draw, period) in callFaults.waiting where remaining > 0 && !skipped.contains(draw.number) {
+      traps.append(draw.trap(during: period))
+    }
+    for (index, rule) in eventFaults.rules.enumerated() {
+      let last = rule.trigger.ordinals?.upperBound ?? Int.max
+      guard let kind = rule.trigger.event.call, rule.eventCount < last else { continue }
+      for node in cluster.nodes.indices where rule.trigger.applies(to: cluster.nodes[node]) {
+        traps.append(
+          CallTrap(
+            .rule(index), node: node, period: Instant.zero..<end, .every(kind),
+            isForStall: rule.fault.fault == .stall))
+      }
+    }
+    return traps
+  }
+
+  /// Opens a window and starts follow-ups, if they are due.
+  mutating func followCalls(at now: Instant) -> [FaultDirective] {
+    if let window = callFaults.nextWindow, window <= now {
+      callFaults.openWindow(at: now, in: cluster, number: &startedCount)
+    }
+    var directives: [FaultDirective] = []
+    while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
+      let draw = callFaults.timed.remove(at: index).draw
+      directives += startDrawn(draw, call: nil, at: now)
+    }
+    return directives
+  }
+
+  /// Starts the fault that has waited for a call. If another fault excludes it, it keeps waiting.
+  mutating func take(_ call: TrappedCall, leader: Int?, at now: Instant) -> [FaultDirective] {
+    cluster.leader = leader
+    switch call.owner {
+    case .rule(let index):
+      eventFaults.plan(rule: index, of: call.node, call: call.text, at: now)
+      return followEvents(at: now)
+    case .fault(let number):
+      guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return [] }
+      return startDrawn(draw, call: call.text, at: now)
+    }
+  }
+
+  /// When the active stall of a node ends; nil if it has none.
+  func endOfStall(of node: Int) -> Instant? {
+    for planned in eventFaults.planned where planned.node == node {
+      guard let started = planned.started, started.isInForce, started.fault.fault == .stall else { continue }
+      return min(planned.end ?? end, end)
+    }
+    return nil
+  }
+
+  private mutating func startDrawn(_ draw: CallFaults.Draw, call: String?, at now: Instant)
+    -> [FaultDirective]
+  {
+    let record = makeRecord(of: draw)
+    guard now >= quietEnd, remaining > 0, !skipped.contains(draw.number), !isExcludedByScript(record),
+      !isExcludedByEvent(record)
+    else { return [] }
+    remaining -= 1
+    callFaults.waiting.removeAll { $0.draw.number == draw.number }
+    let (started, directives) = enforce(record, number: draw.number, at: now)
+    let last: Instant = now + draw.duration
+    eventFaults.planned.append(
+      EventFaults.Planned(rule: nil, node: draw.node, start: now, end: last, started: started))
+    for followUp in draw.followUps {
+      if followUp.node == draw.node, draw.fault.endsNodes {
+        callFaults.waiting.append((followUp, last..<(last + CallFaults.recoveryTime)))
+      } else {
+        let delay: Duration = draw.duration * 9 / 10
+        callFaults.timed.append((followUp, now + delay))
+      }
+    }
+    guard let call else { return directives }
+    let entry = FaultCodec.trigger(call: call, in: cluster.nodes[draw.node], at: time(now))
+    return [FaultDirective.record(entry)] + directives
+  }
+
+  private func makeRecord(of draw: CallFaults.Draw) -> FaultRecord {
+    let nodes = cluster.nodes
+    guard draw.fault == .partition else { return FaultRecord(draw.fault, victims: [nodes[draw.node]]) }
+    var partition = Partition(nodes: nodes.count)
+    for other in cluster.spared.targets(of: .partition, among: nodes) where other != draw.node {
+      partition.drop(from: other, to: draw.node)
+      partition.drop(from: draw.node, to: other)
+    }
+    return FaultRecord(.partition, links: CutLinks(Partition.Kind.one.rawValue, partition, of: nodes))
+  }
+}
