@@ -40,7 +40,7 @@ struct SweepTally {
     return first(.failing) ?? first(.undecided) ?? first(.incomplete)
   }
 
-  /// The seeds of each failure, in the order of their first seeds. Known failures come last.
+  /// The seeds of each failure, sorted by its name. Known failures come last.
   var failures: [FailureGroup] {
     let sorted = findings.sorted { $0.seed < $1.seed }
     var groups: [FailureGroup] = []
@@ -59,7 +59,7 @@ struct SweepTally {
         }
       }
     }
-    return groups
+    return groups.sorted { $0.isKnown == $1.isKnown ? $0.name < $1.name : $1.isKnown }
   }
 
   var isReproducible: Bool { counts[.doubtful] == nil }

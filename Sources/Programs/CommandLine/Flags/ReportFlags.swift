@@ -29,6 +29,10 @@ struct ReportFlags: ParsableArguments {
 
   private var paths: [String] { [junit, sarif].compactMap(\.self) }
 
+  var areRegularFiles: Bool {
+    paths.allSatisfy { FileSystem.info(of: $0, followsLink: false)?.isRegular == true }
+  }
+
   /// Empties the files before runs that may take hours: one that cannot be written is refused, and none of an earlier
   /// day is taken for today's.
   ///

@@ -25,6 +25,8 @@ struct SimulationSession {
   var replay: Replay?
   /// Called with the directory of each run that is stored.
   var didStore: (RunDirectory) -> Void = { _ in }
+  /// Called with the explained results of each run that is stored and was not aborted.
+  var didExplain: (Results) -> Void = { _ in }
   /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
   var showsTable = true
   private let keptData = KeptData()
@@ -180,14 +182,16 @@ struct SimulationSession {
     return conclusion.conclude(outcome)
   }
 
-  /// Runs a plan and stores it, without output and without reruns. `latest` stays as it is.
-  func storeQuietly(_ plan: SimulationPlan) throws {
+  /// Runs a plan and stores it, without output. `latest` stays as it is.
+  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws {
     var settings = RunSettings()
     settings.keptData = keptData
     let outcome = try run(plan, settings)
     let directory = try RunDirectory(
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
-    _ = conclusion(of: outcome, in: directory, .silent).conclude(outcome)
+    var quiet = conclusion(of: outcome, in: directory, .silent)
+    if withReruns { quiet.trials = runner.reruns(of: outcome) { rerun in rerun() } }
+    _ = quiet.conclude(outcome)
   }
 
   /// The name under which a plan's runs are stored.
@@ -211,6 +215,7 @@ struct SimulationSession {
       project: runner.target.project?.test.composition.name, notes: notes(on: outcome), isQuiet: logs.quiet,
       isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
       dataDirectory: data.fileCount > 0 ? directory.nodeData : nil)
+    conclusion.didExplain = didExplain
     conclusion.nextSteps += data.lines(directory: directory.nodeData)
     return conclusion
   }

@@ -55,6 +55,8 @@ extension SimulationSession {
     }
     if conclusion.verdict != .valid, let seed = sweep.first {
       try storeFailures(of: sweep, first: seed, linkingFrom: &conclusion.table)
+      // The reports were written before the reruns, which may be interrupted. A pipe takes only one copy.
+      if command.reports.areRegularFiles { command.reports.write([conclusion.table], console) }
     } else if let note = noteOnFailingRun {
       console.report(note)
     }
@@ -88,7 +90,7 @@ extension SimulationSession {
     return sweep
   }
 
-  /// Replays the first failing seed, and stores a run for each other failure in the table.
+  /// Replays the first failing seed, and stores a run for each other failure in the table. Adds their causes.
   private func storeFailures(of sweep: SeedSweep, first seed: UInt64, linkingFrom table: inout CheckTable)
     throws
   {
@@ -98,16 +100,30 @@ extension SimulationSession {
     var session = self
     session.showsTable = !table.hasChecks
     var reports: [UInt64: String] = [:]
-    defer { table.reports = reports }
+    defer {
+      table.reports = reports
+      table.failures = sweep.failures
+    }
     console.report("\nReplaying seed \(seed):\n")
     session.didStore = { reports[seed] = Self.address(ofReportIn: $0) }
+    session.didExplain = { Self.addCauses(of: $0, in: seed, to: sweep) }
     try session.repeatRun(plan(of: seed))
-    for other in seedsToStore(for: table, besides: seed) {
-      if !logs.quiet { console.print("Storing seed \(other) for the sweep report.") }
+    for (index, other) in seedsToStore(for: table, besides: seed).enumerated() {
+      let explains = index < Self.explainedRunLimit
+      let action = explains ? "Explaining" : "Storing"
+      if !logs.quiet { console.print("\(action) seed \(other) for the sweep report.") }
       session.didStore = { reports[other] = Self.address(ofReportIn: $0) }
-      do { try session.storeQuietly(plan(of: other)) } catch {
+      session.didExplain = { Self.addCauses(of: $0, in: other, to: sweep) }
+      do { try session.storeQuietly(plan(of: other), withReruns: explains) } catch {
         console.print(.warning(.runNotStored, "seed \(other) was not stored: \(error)"))
       }
+    }
+  }
+
+  private static func addCauses(of results: Results, in seed: UInt64, to sweep: SeedSweep) {
+    for anomaly in results.anomalies {
+      guard let cause = anomaly.examples[0].cause else { continue }
+      sweep.add(cause: cause.line, of: anomaly.name, in: seed)
     }
   }
 
@@ -122,16 +138,21 @@ extension SimulationSession {
 
   /// The most runs that are stored so that the sweep's report can link to them.
   private static let storedRunLimit = 20
+  /// How many of them are explained by reruns, which cost as much as several seeds each.
+  private static let explainedRunLimit = 4
 
-  /// The first seed of each failure in a table.
+  /// The first seed of each failure in a table that is not known and can be replayed.
   private func seedsToStore(for table: CheckTable, besides first: UInt64) -> [UInt64] {
     guard table.hasChecks else { return [] }
-    let seeds = table.rows.filter { $0.outcome == .failed && $0.seed != first }.map(\.seed).uniqued()
-    if seeds.count > Self.storedRunLimit {
+    let groups = table.failures.filter { !$0.isKnown && !$0.command.isEmpty }
+    let firsts: [UInt64] = groups.map { $0.seeds[0] }
+    let seeds = firsts.uniqued().filter { $0 != first }
+    if seeds.count > Self.explainedRunLimit {
       console.print(
         .note(
           .storedRunLimit,
-          "Eddy stores only \(Self.storedRunLimit) more runs. Replay the other failures with their commands.")
+          "Eddy explains only \(Self.explainedRunLimit) more runs, and stores up to \(Self.storedRunLimit). "
+            + "Replay the other failures with their commands.")
       )
     }
     return Array(seeds.prefix(Self.storedRunLimit))
