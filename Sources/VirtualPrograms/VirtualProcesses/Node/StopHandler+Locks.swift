@@ -1,5 +1,6 @@
 import CEddyVirtualProcess
 import EddyEventLoop
+import EddyRun
 import EddyVirtualKernel
 
 // `--switch-at-locks`. The hooks of eddy_locks.h stop a thread before it calls a lock function of the C library.
@@ -34,6 +35,8 @@ extension StopHandler {
 
   /// Lets other threads run before a thread takes a lock, if the scheduler says so. The kernel model does not see the call.
   func reached(_ lock: LockCall, by thread: VirtualThread, isPreempted: Bool) -> Step {
+    let point = FaultPoint(kind: .lock, object: "(\(lock.function))", site: lock.site)
+    if holds(thread, at: point, resumption: .emulate(0)) { return .waits }
     // A loop that only takes locks must still be preempted, or virtual time would stand still.
     computingProcess = thread.process.id
     if isPreempted || scheduler.switchesAtLock() { return scheduler.requeue(thread, .emulate(0)) }
