@@ -79,6 +79,9 @@ struct TestCommand: ParsableCommand {
   func validate() throws {
     let plan = try flags.plan()
     try RunFlags.check(plan)
+    if plan.options.hasFaultsAtCalls {
+      throw ValidationError("stalls and faults at system calls require virtual time. Use 'eddy simulate'.")
+    }
     if let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
       throw ValidationError("the fault \(fault) requires simulated TCP. Use 'eddy simulate'.")
     }

@@ -29,6 +29,12 @@ extension Planner {
     if plan.options.isSelfDriven, let fault = Fault.all(with: .needsWorkload).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) requires a Maelstrom workload. Use kill instead")
     }
+    if isBuiltIn, plan.options.hasFaultsAtCalls {
+      throw OptionError("stalls and faults at system calls require --bin or a Compose file")
+    }
+    if plan.options.keepsFaults, plan.options.callFaultChance > 0 {
+      throw OptionError("--no-heal cannot keep the faults of --at-calls active. Remove one of the two flags")
+    }
     if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) acts on TCP, which built-in nodes do not use. Use loss instead")
     }

@@ -54,10 +54,14 @@ package final class NetStack {
   }
 
   /// Nil unless a descriptor is an internet socket. Its `peer` is the node that it is connected to, if any.
-  package func endpoint(_ fd: Int32, of process: VirtualProcess) -> (peer: Int?, isLocal: Bool)? {
+  package func endpoint(_ fd: Int32, of process: VirtualProcess) -> (
+    peer: Int?, isLocal: Bool, isClient: Bool
+  )? {
     guard !table.isEmpty, let id = unix.socket(fd, of: process), let socket = table[id] else { return nil }
     let peer: Int? = socket.connection?.node ?? socket.remote.flatMap { table.node(at: $0.host) }
-    return (peer, peer == table.node)
+    let local: SocketAddress? = socket.connection?.local ?? socket.local
+    let isClient: Bool = local.map { SocketTable.ephemeralPorts.contains($0.port) } ?? true
+    return (peer, peer == table.node, isClient)
   }
 
   /// socket(2). For TCP and UDP, Linux creates a Unix socket instead.

@@ -26,7 +26,7 @@ struct SocketTable {
   /// Segments between programs of this host.
   var loopbackSegments = ArraySlice<Segment>()
   /// `net.ipv4.ip_local_port_range`.
-  private static let ephemeralPorts: ClosedRange<UInt16> = 32768...60999
+  static let ephemeralPorts: ClosedRange<UInt16> = 32768...60999
   private var nextPort = Self.ephemeralPorts.lowerBound
 
   private struct Ends: Hashable {

@@ -9,6 +9,8 @@ struct FaultPoint {
   var object = ""
   /// Tells apart points with the same words. It must be the same in every run.
   var site: UInt64 = 0
+  /// Whether the call is on the client's side of a connection.
+  var isRequest = false
 
   var text: String { object.isEmpty ? kind.rawValue : "\(kind.rawValue) \(object)" }
 
@@ -48,12 +50,14 @@ struct FaultPoints {
   mutating func visit(_ point: FaultPoint, by thread: VirtualThread, at now: Instant) -> [CallTrap] {
     let identity = point.identity
     let key: UInt64 = identity ^ (thread.lastFaultPoint &* 31)
-    thread.lastFaultPoint = identity
+    if point.kind != .lock { thread.lastFaultPoint = identity }
     var selecting: [CallTrap] = []
     for trap in traps where trap.period.contains(now) {
       let count: Int = (visits[trap.owner]?[key] ?? 0) + 1
       visits[trap.owner, default: [:]][key] = count
-      if trap.selects(point.kind, point: key, visit: count) { selecting.append(trap) }
+      if trap.selects(point.kind, isRequest: point.isRequest, point: key, visit: count) {
+        selecting.append(trap)
+      }
     }
     return selecting
   }

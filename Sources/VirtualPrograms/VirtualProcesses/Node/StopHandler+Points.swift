@@ -63,7 +63,8 @@ extension StopHandler {
       guard let endpoint = kernel.net.endpoint(call.fd, of: process) else { break }
       if endpoint.isLocal { return nil }
       let peer: String = endpoint.peer.map { "to \(setup.hosts.names[$0])" } ?? ""
-      return FaultPoint(kind: call.number == .connect ? .connect : .send, object: peer)
+      let kind: CallKind = call.number == .connect ? .connect : .send
+      return FaultPoint(kind: kind, object: peer, isRequest: endpoint.isClient)
     default: break
     }
     guard call.number.traits.usesDisk, let fileCall = FileCall(call, host, process) else { return nil }

@@ -11,14 +11,15 @@ struct CallFaults {
   struct Draw {
     let number: Int
     let fault: Fault
-    let node: Int
+    /// The first of them to make a selected call is hit.
+    let nodes: [Int]
     let duration: Duration
     let selection: CallTrap.Selection
     /// Crashes that depend on this fault. If it has ended their node they wait for the recovery, and otherwise they come
     /// shortly before its end, when a peer has the most work to retry.
     var followUps: [Draw] = []
 
-    func trap(during period: Range<Instant>) -> CallTrap {
+    func trap(on node: Int, during period: Range<Instant>) -> CallTrap {
       CallTrap(.fault(number), node: node, period: period, selection, isForStall: fault == .stall)
     }
   }
@@ -28,6 +29,9 @@ struct CallFaults {
   /// The chance of each of the two kinds of follow-up.
   private static let followUpChance = 0.5
   private static let stallsPerSecond = 4.0
+  /// From this interval on, a run has room for only a few pauses. They go to whichever node is in a request to another node,
+  /// because that node may hold a lease or act on a stale reply.
+  private static let longInterval = Duration.seconds(5)
   /// The time after a restart in which a follow-up can start.
   static let recoveryTime = Duration.seconds(5)
 
@@ -71,9 +75,15 @@ struct CallFaults {
     let stallCount = min(64, max(1, Int(interval.milliseconds / 1000 * Self.stallsPerSecond)))
     for kind in kinds {
       for _ in 0..<(kind == .stall ? stallCount : 1) {
-        guard let node = random.pick(Self.targets(of: kind, in: cluster)) else { continue }
-        var first = draw(kind, on: cluster.aim(of: kind) ?? node, number: &number)
-        if kind != .stall { first.followUps = drawFollowUps(of: first, in: cluster, number: &number) }
+        let targets = Self.targets(of: kind, in: cluster)
+        guard let node = random.pick(targets) else { continue }
+        let isLongPause = kind == .pause && interval >= Self.longInterval
+        var nodes: [Int] = isLongPause ? targets : [node]
+        if let leader = cluster.aim(of: kind) { nodes = [leader] }
+        var first = draw(kind, on: nodes, number: &number)
+        if kind != .stall, !isLongPause {
+          first.followUps = drawFollowUps(of: first, in: cluster, number: &number)
+        }
         waiting.append((first, now..<end))
       }
     }
@@ -89,31 +99,34 @@ struct CallFaults {
     guard let crash = random.pick(crashes) else { return [] }
     var followUps: [Draw] = []
     if first.fault.endsNodes, random.chance(Self.followUpChance) {
-      followUps.append(draw(crash, on: first.node, number: &number))
+      followUps.append(draw(crash, on: first.nodes, number: &number))
     }
     // An isolated node sees errors too.
-    let peers = Self.targets(of: crash, in: cluster).filter { $0 != first.node || first.fault == .partition }
+    let peers = Self.targets(of: crash, in: cluster).filter {
+      !first.nodes.contains($0) || first.fault == .partition
+    }
     if random.chance(Self.followUpChance), let peer = random.pick(peers) {
-      let followUp = draw(crash, on: peer, number: &number)
+      let followUp = draw(crash, on: [peer], number: &number)
       if cluster.aim(of: crash) == nil { followUps.append(followUp) }
     }
     return followUps
   }
 
-  private mutating func draw(_ kind: Fault, on node: Int, number: inout Int) -> Draw {
+  private mutating func draw(_ kind: Fault, on nodes: [Int], number: inout Int) -> Draw {
     defer { number += 1 }
     let duration = drawDuration(of: kind)
     // With a high chance, no fault would get to the late calls of a long path.
     let divisor: Double = random.chance(0.25) ? 4 : 1
-    let selection = CallTrap.Selection.random(chance: chance / divisor, seed: random.next())
-    return Draw(number: number, fault: kind, node: node, duration: duration, selection: selection)
+    let selection = CallTrap.Selection.random(
+      chance: chance / divisor, seed: random.next(), prefersRequests: nodes.count > 1)
+    return Draw(number: number, fault: kind, nodes: nodes, duration: duration, selection: selection)
   }
 
   private mutating func drawDuration(of kind: Fault) -> Duration {
     if kind == .stall { return .milliseconds(Int(1) << random.below(8)) }
     // A crash does its harm at once, but a pause or a partition has to outlast a timeout.
-    let longest: Int = interval.nanoseconds * (kind.endsNodes ? 1 : 2)
-    return .nanoseconds(1_000_000 + random.below(longest))
+    let shortest: Duration = kind.endsNodes ? .milliseconds(1) : interval * 3 / 4
+    return shortest + Duration.nanoseconds(random.below(interval.nanoseconds))
   }
 }
 

@@ -18,7 +18,7 @@ package struct CallTrap: Equatable, Sendable {
   package enum Selection: Equatable, Sendable {
     case every(CallKind)
     /// The nth visit of a point is selected with `chance / n`, so that rare paths get about as many faults as hot ones.
-    case random(chance: Double, seed: UInt64)
+    case random(chance: Double, seed: UInt64, prefersRequests: Bool)
   }
 
   package let owner: Owner
@@ -37,14 +37,15 @@ package struct CallTrap: Equatable, Sendable {
   }
 
   /// Whether the trap selects a visit of a point, counted from 1. Visits of other points do not change the answer.
-  package func selects(_ kind: CallKind, point: UInt64, visit: Int) -> Bool {
+  package func selects(_ kind: CallKind, isRequest: Bool, point: UInt64, visit: Int) -> Bool {
     switch selection {
     case .every(let wanted): return kind == wanted
-    case .random(let chance, let seed):
+    case .random(let chance, let seed, let prefersRequests):
       // Log lines and locks change nothing that outlasts a crash, or that other nodes see.
       if !isForStall, kind == .log || kind == .lock { return false }
       var random = SeededGenerator(seed: (seed ^ point) &+ UInt64(visit))
-      return random.chance(chance / Double(visit))
+      let weight: Double = prefersRequests && !isRequest ? 0.125 : 1
+      return random.chance(weight * chance / Double(visit))
     }
   }
 }

@@ -9,7 +9,9 @@ extension FaultInjector {
   var callTraps: [CallTrap] {
     var traps: [CallTrap] = []
     for (draw, period) in callFaults.waiting where remaining > 0 && !skipped.contains(draw.number) {
-      traps.append(draw.trap(during: period))
+      // The other nodes must make progress during a long pause.
+      if draw.nodes.count > 1, draw.nodes.contains(where: { isPaused($0) }) { continue }
+      traps += draw.nodes.map { draw.trap(on: $0, during: period) }
     }
     for (index, rule) in eventFaults.rules.enumerated() {
       let last = rule.trigger.ordinals?.upperBound ?? Int.max
@@ -32,7 +34,7 @@ extension FaultInjector {
     var directives: [FaultDirective] = []
     while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
       let draw = callFaults.timed.remove(at: index).draw
-      directives += startDrawn(draw, call: nil, at: now)
+      directives += startDrawn(draw, on: draw.nodes[0], call: nil, at: now)
     }
     return directives
   }
@@ -46,7 +48,7 @@ extension FaultInjector {
       return followEvents(at: now)
     case .fault(let number):
       guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return [] }
-      return startDrawn(draw, call: call.text, at: now)
+      return startDrawn(draw, on: call.node, call: call.text, at: now)
     }
   }
 
@@ -59,10 +61,10 @@ extension FaultInjector {
     return nil
   }
 
-  private mutating func startDrawn(_ draw: CallFaults.Draw, call: String?, at now: Instant)
+  private mutating func startDrawn(_ draw: CallFaults.Draw, on node: Int, call: String?, at now: Instant)
     -> [FaultDirective]
   {
-    let record = makeRecord(of: draw)
+    let record = makeRecord(of: draw, on: node)
     guard now >= quietEnd, remaining > 0, !skipped.contains(draw.number), !isExcludedByScript(record),
       !isExcludedByEvent(record)
     else { return [] }
@@ -71,9 +73,9 @@ extension FaultInjector {
     let (started, directives) = enforce(record, number: draw.number, at: now)
     let last: Instant = now + draw.duration
     eventFaults.planned.append(
-      EventFaults.Planned(rule: nil, node: draw.node, start: now, end: last, started: started))
+      EventFaults.Planned(rule: nil, node: node, start: now, end: last, started: started))
     for followUp in draw.followUps {
-      if followUp.node == draw.node, draw.fault.endsNodes {
+      if followUp.nodes == [node], draw.fault.endsNodes {
         callFaults.waiting.append((followUp, last..<(last + CallFaults.recoveryTime)))
       } else {
         let delay: Duration = draw.duration * 9 / 10
@@ -81,17 +83,17 @@ extension FaultInjector {
       }
     }
     guard let call else { return directives }
-    let entry = FaultCodec.trigger(call: call, in: cluster.nodes[draw.node], at: time(now))
+    let entry = FaultCodec.trigger(call: call, in: cluster.nodes[node], at: time(now))
     return [FaultDirective.record(entry)] + directives
   }
 
-  private func makeRecord(of draw: CallFaults.Draw) -> FaultRecord {
+  private func makeRecord(of draw: CallFaults.Draw, on node: Int) -> FaultRecord {
     let nodes = cluster.nodes
-    guard draw.fault == .partition else { return FaultRecord(draw.fault, victims: [nodes[draw.node]]) }
+    guard draw.fault == .partition else { return FaultRecord(draw.fault, victims: [nodes[node]]) }
     var partition = Partition(nodes: nodes.count)
-    for other in cluster.spared.targets(of: .partition, among: nodes) where other != draw.node {
-      partition.drop(from: other, to: draw.node)
-      partition.drop(from: draw.node, to: other)
+    for other in cluster.spared.targets(of: .partition, among: nodes) where other != node {
+      partition.drop(from: other, to: node)
+      partition.drop(from: node, to: other)
     }
     return FaultRecord(.partition, links: CutLinks(Partition.Kind.one.rawValue, partition, of: nodes))
   }

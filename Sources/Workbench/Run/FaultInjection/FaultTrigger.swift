@@ -60,7 +60,8 @@ struct FaultTrigger: Hashable, Sendable {
     guard !rest.isEmpty else { return }
     guard rest.joined().hasSuffix("%") else {
       throw .init(
-        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [in NODE] [after A..B] [P%]: FAULT [for A..B]")
+        "unexpected \"\(rest.joined(separator: " "))\". Write on EVENT [in NODE] [after A..B] [P%]: FAULT [for A..B]"
+      )
     }
     percent = try ScriptedFault.percentage(rest.joined())
   }

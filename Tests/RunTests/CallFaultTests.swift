@@ -1,0 +1,78 @@
+import EddyHistory
+import EddyTiming
+import EddyWire
+import Testing
+
+@testable import EddyRun
+
+@Suite struct CallFaultTests {
+  private func makeOptions(_ faults: [Fault]) -> TestOptions {
+    var options = TestOptions(
+      workload: "echo", nodes: ["api", "db", "client"], faults: faults, nemesisInterval: .seconds(1), seed: 1)
+    options.callFaultChance = 0.2
+    options.spared.byKills = ["client"]
+    options.spared.byPauses = ["client"]
+    return options
+  }
+
+  /// The faults by number, if every trap selects a call twice a second.
+  private func faults(_ options: TestOptions) -> [Int: FaultInterval] {
+    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    var directives: [FaultDirective] = []
+    for step in 0..<60 {
+      let now: Instant = Instant.zero + Duration.milliseconds(500 * step)
+      while let next = injector.nextDeadline, next <= now { directives += injector.act(at: next) }
+      for trap in injector.callTraps where trap.period.contains(now) {
+        let call = TrappedCall(trap.owner, node: trap.node, thread: 1, text: "unlink /log")
+        directives += injector.take(call, leader: nil, at: now)
+      }
+    }
+    var entries: [EddyHistory.Operation] = []
+    for case .record(let entry) in directives { entries.append(entry) }
+    let faults = History(entries).faults
+    let numbers: [Int] = injector.numbers.compactMap { $0 }
+    #expect(faults.count == numbers.count)
+    return Dictionary(uniqueKeysWithValues: zip(numbers, faults))
+  }
+
+  @Test func aNumberMeansTheSameFaultWhenAllOthersAreLeftOut() throws {
+    var options = makeOptions([.kill, .pause, .stall])
+    let all = faults(options)
+    #expect(all.values.allSatisfy { $0.record.victims != ["client"] })
+    let pauses: [Int] = all.filter { $0.value.fault == .pause }.keys.sorted()
+    let kept = try #require(pauses.last)
+    options.skippedFaults = Set(0..<1000).subtracting([kept])
+    let left = faults(options)
+    #expect(Array(left.keys) == [kept])
+    #expect(left[kept]?.record == all[kept]?.record)
+  }
+
+  @Test func someCrashesAreFollowedByACrashOfAPeer() {
+    let all = Array(faults(makeOptions([.kill])).values)
+    let followUps = all.filter { $0.record.call == nil }
+    #expect(!followUps.isEmpty)
+    for followUp in followUps {
+      let active = all.filter { $0.overlaps(followUp.start...followUp.start) }
+      #expect(active.contains { $0.record.victims != followUp.record.victims })
+    }
+  }
+
+  @Test func aRuleCountsTheCallsOfItsNode() throws {
+    let text = "on unlink#2 in db: kill it for 1..2"
+    var options = makeOptions([])
+    options.script = [try ScriptedFault(parsing: text)]
+    #expect(options.script[0].description == text)
+    let all = faults(options)
+    let fault = try #require(all[0])
+    #expect(all.count == 1)
+    #expect(fault.record.victims == ["db"] && fault.record.call == "unlink /log")
+    #expect(fault.start.nanoseconds == 500_000_000)
+  }
+
+  @Test(arguments: ["stall db 1..2", "on restart: stall it", "on log: stall db", "on send in web: kill it"])
+  func aRuleThatCannotWorkIsRejected(text: String) throws {
+    var options = makeOptions([])
+    options.script = [try ScriptedFault(parsing: text)]
+    #expect(options.conflict != nil)
+  }
+}

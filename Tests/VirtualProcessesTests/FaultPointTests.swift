@@ -1,0 +1,28 @@
+import EddyRun
+import EddyTiming
+import EddyVirtualKernel
+import EddyVirtualProcesses
+import Testing
+
+extension ProgramTests {
+  @Suite struct FaultPointTests {
+    @Test(arguments: [true, false]) func aTrapHoldsAThreadBeforeOrAfterItsCall(isForStall: Bool) {
+      let run = ProgramRun("/bin/sh", ["-c", "echo one; echo two; read line"])
+      let end: Instant = Instant.zero + Duration.seconds(2)
+      var calls: [String] = []
+      run.host.observeCalls { call, _ in
+        calls.append(call.text)
+        return end
+      }
+      run.host.setCallTraps([
+        CallTrap(.rule(0), node: 0, period: Instant.zero..<end, .every(.send), isForStall: isForStall)
+      ])
+      run.wait(.seconds(1))
+      let printed: [String] = isForStall ? [] : ["one"]
+      #expect(run.lines == printed)
+      run.wait(.seconds(2))
+      #expect(run.lines == ["one", "two"])
+      #expect(calls == ["send"])
+    }
+  }
+}
