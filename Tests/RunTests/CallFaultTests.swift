@@ -67,6 +67,7 @@ import Testing
     #expect(all.count == 1)
     #expect(fault.record.victims == ["db"] && fault.record.call == "unlink /log")
     #expect(fault.start.nanoseconds == 500_000_000)
+    #expect(fault.record.effect(on: []) == "db was down (killed) after `unlink /log`")
   }
 
   @Test(arguments: ["stall db 1..2", "on restart: stall it", "on log: stall db", "on send in web: kill it"])

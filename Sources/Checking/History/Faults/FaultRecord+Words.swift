@@ -23,6 +23,12 @@ extension FaultRecord {
   /// The effect on those of these nodes that it concerned, or on the cluster if `nodes` is empty, as the
   /// end of a sentence such as "From 1 s to 2 s n0 was paused". Nil if it had no effect on them.
   package func effect(on nodes: [String]) -> String? {
+    guard let text = effectWithoutCall(on: nodes) else { return nil }
+    guard let call else { return text }
+    return "\(text) \(fault == .stall ? "before" : "after") `\(call)`"
+  }
+
+  private func effectWithoutCall(on nodes: [String]) -> String? {
     switch fault.effect {
     case .links:
       guard nodes.isEmpty else { return nodes.lazy.compactMap(links.effect).first }
