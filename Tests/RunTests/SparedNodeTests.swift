@@ -79,17 +79,6 @@ import Testing
     #expect((70...130).contains(cut))
   }
 
-  @Test func aSwarmDrawsEveryFaultAndSeldomManyAtOnce() throws {
-    let plans = try (UInt64(1)...200).map { seed in
-      var plan = try SimulationPlan(["workload": TestOptions.selfDriven, "seed": "\(seed)"])
-      plan.drawSelfDriven(kills: true, losesPower: true)
-      return Set(plan.options.faults)
-    }
-    #expect(Set(plans.joined()) == [.partition, .pause, .kill, .loss, .powerLoss])
-    #expect(plans.count { (1...2).contains($0.count) } > 150)
-    #expect(!plans.contains { $0.isSuperset(of: [.kill, .powerLoss]) })
-  }
-
   @Test func messagesOfASparedNodeAreNotLost() {
     var network = Network(nodes: 3, latency: Latency(mean: 0), random: SeededGenerator(seed: 1))
     (network.loss, network.spared) = (1, [0])

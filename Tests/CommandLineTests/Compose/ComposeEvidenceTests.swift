@@ -57,14 +57,14 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
-  @Test(arguments: sample(["--seed 3", "--seeds 1..4"])) func aSeedWithoutFaultsIsNormalInASweep(
+  @Test(arguments: sample(["--seed 9", "--seeds 8..9"])) func aSeedWithoutFaultsIsNormalInASweep(
     flags: String
   ) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
     #expect(
-      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 3"), "\(text)")
+      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 9"), "\(text)")
   }
 
   @Test(.long) func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
@@ -89,7 +89,7 @@ import Testing
   @Test(.long) func seedsMakeUpForEachOthersKilledCommands() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
-    let (code, text) = try project.simulate("--swarm --time-limit 6 --seeds 1..8")
+    let (code, text) = try project.simulate("--nemesis kill --time-limit 6 --seeds 1..8")
     #expect(
       code == 0 && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
       "\(text)")

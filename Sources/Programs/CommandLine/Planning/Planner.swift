@@ -43,32 +43,12 @@ struct Planner {
       plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
       plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
       if let project = target.project { plan.options.spared = project.test.spared }
-      if simulation.isDrawn, run.nemesis == nil, plan.options.isSelfDriven {
-        plan.options.faults = plan.options.faults.filter(plan.options.canHit)
-      }
       try checkDisks(of: plan)
     } catch {
       throw ValidationError("\(error)")
     }
     try RunFlags.check(plan)
     try flags.checker.refuseOthers(than: plan.options.check.name)
-    return plan
-  }
-
-  /// The plan of a swarm for a self-driven test.
-  private func drawSelfDriven(from asked: SimulationPlan, _ texts: [String: String]) throws(OptionError)
-    -> SimulationPlan
-  {
-    let losesPower = target.hasDataDirectories && flags.run.nemesis == nil && !flags.simulation.noDisk
-    func draw(_ seed: UInt64) -> SimulationPlan {
-      var plan = SimulationPlan(asked.options)
-      plan.options.seed = seed
-      plan.drawSelfDriven(kills: target.kind == .compose || target.hasDataDirectories, losesPower: losesPower)
-      if asked.disks?.isStrict == true, !asked.losesPower, losesPower { plan.drawPowerLoss(isCertain: true) }
-      return plan
-    }
-    var plan = flags.simulation.search ? .richest(seed: asked.options.seed, draw) : draw(asked.options.seed)
-    try plan.apply(texts)
     return plan
   }
 
@@ -89,6 +69,7 @@ struct Planner {
     var plan = flags.simulation.search ? .richest(seed: options.seed, draw) : draw(options.seed)
     let perNode = max(1, plan.options.concurrency / plan.options.nodes.count)
     drawPowerLoss(into: &plan, asked, promise)
+    if target.kind == .program { plan.drawThreadOrder() }
     var defaults = [PlanOption.concurrency.name: "\(perNode)n"]
     if options.readOnlyNodes >= plan.options.nodes.count, texts[PlanOption.nodes.name] == nil {
       defaults[PlanOption.nodeCount.name] = "\(options.readOnlyNodes + 1)"

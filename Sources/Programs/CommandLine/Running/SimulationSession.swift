@@ -90,6 +90,11 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
+    if unshrunkPlan == nil, let timed = planner.timedPlan(insteadOf: plan), outcome.failure == nil,
+      outcome.symptom == nil, outcome.run.effectiveFaultCount == 0
+    {
+      return try run(timed, settings)
+    }
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
@@ -99,7 +104,8 @@ struct SimulationSession {
 
   /// Whether the swarm of a self-driven test has injected any fault.
   private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
-    let (options, count) = (outcome.plan.options, outcome.run.effectiveFaultCount)
+    let options = outcome.plan.options
+    let count = outcome.run.effectiveFaultCount + (outcome.plan.conditions.clockJump > 0 ? 1 : 0)
     let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
     guard count == 0, options.faults.isEmpty else {
@@ -110,7 +116,7 @@ struct SimulationSession {
     let isRequired = !isPossible && flags.simulation.seeds != nil
     let reason =
       isPossible
-      ? "the seed chose no fault that can hit these services"
+      ? "the seed varies only the timing and the thread order"
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
       option: option, count: 0, need: isRequired ? .run : .sweep,

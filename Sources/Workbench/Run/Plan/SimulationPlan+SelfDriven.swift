@@ -1,7 +1,6 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
-import EddyWire
 
 extension TestOptions {
   /// The value of ``workload`` in a self-driven test. Stored runs contain it.
@@ -35,33 +34,5 @@ extension SimulationPlan {
     var plan = Self.selfDrivenDefaults
     (plan.options.nodes, plan.options.initTimeout) = (options.nodes, options.initTimeout)
     return plan
-  }
-
-  /// Draws from the plan's seed the faults and the timing of a self-driven test. Nearly every plan has a fault: a run costs
-  /// seconds.
-  ///
-  /// Each kind of fault is in force for half of the time, so most plans have one or two: with more, nothing would succeed.
-  ///
-  /// - Parameters:
-  ///   - kills: Whether the nodes are meant to survive kills.
-  ///   - losesPower: Whether they have disks. Then half of the plans with kills have losses of power in their place.
-  package mutating func drawSelfDriven(kills: Bool, losesPower: Bool) {
-    var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
-    let all: [Fault] = [.partition, .pause] + (kills ? [.kill] : [])
-    let certain = random.chance(0.95) ? random.pick(all) : nil
-    options.faults = (all + [.loss]).filter { random.chance(0.25) || $0 == certain }
-    if random.chance(0.5), losesPower, options.faults.contains(.kill) {
-      options.faults.removeAll { $0 == .kill }
-      drawPowerLoss(isCertain: true)
-    }
-    options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
-    if options.partitions.isEmpty { options.partitions = [.one] }
-    options.nemesisInterval = .milliseconds(random.pick([500, 1000, 1000, 2000, 4000])!)
-    options.latency = Latency(
-      mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
-    options.concurrency = random.pick([2, 4, 4, 8])!
-    if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
-    if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
-    options.rate = random.pick([0.75, 1, 1.5])!
   }
 }

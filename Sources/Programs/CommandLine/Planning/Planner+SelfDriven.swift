@@ -1,0 +1,78 @@
+import EddyHistory
+import EddyRun
+import EddyRunner
+import EddyServices
+import EddySimulation
+
+// The swarm of a self-driven test.
+
+extension Planner {
+  /// - Parameter asked: The plan of the flags alone.
+  func drawSelfDriven(from asked: SimulationPlan, _ texts: [String: String]) throws(OptionError)
+    -> SimulationPlan
+  {
+    var options = asked.options
+    if let project = target.project { options.spared = project.test.spared }
+    let scope = swarmScope(options)
+    let needsPowerLoss = asked.disks?.isStrict == true && !asked.losesPower
+    let hasDisks = target.hasDataDirectories && !flags.simulation.noDisk
+    func draw(_ seed: UInt64) -> SimulationPlan {
+      var plan = SimulationPlan(options)
+      plan.options.seed = seed
+      // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
+      plan.drawSelfDriven(within: scope, turn: options.seed)
+      if needsPowerLoss, hasDisks, !isGiven(.nemesis) { plan.drawPowerLoss(isCertain: true) }
+      return plan
+    }
+    var plan = flags.simulation.search ? SimulationPlan.richest(seed: options.seed, draw) : draw(options.seed)
+    if !hasDisks { plan.conditions.disks = nil }
+    try plan.apply(texts)
+    return plan
+  }
+
+  /// The plan that replaces a swarm's if its programs make no system call at which a fault could start. Its faults start at
+  /// random times. Nil if flags have asked for these faults, or have removed some.
+  func timedPlan(insteadOf plan: SimulationPlan) -> SimulationPlan? {
+    let options = plan.options
+    guard flags.simulation.isDrawn, options.isSelfDriven, options.callFaultChance > 0, !isGiven(.atCalls),
+      options.skippedFaults.isEmpty, options.faultLimit == Int.max
+    else { return nil }
+    var timed = plan
+    timed.options.callFaultChance = 0
+    if !isGiven(.nemesis) { timed.options.faults = options.faults.map { $0 == .stall ? Fault.pause : $0 } }
+    return timed
+  }
+
+  private func isGiven(_ option: PlanOption) -> Bool { texts[option.name] != nil }
+
+  private func swarmScope(_ options: TestOptions) -> SwarmScope {
+    let possible: [Fault] = SwarmScope.allFaults.filter { canTakeEffect($0, options) }
+    var scope = SwarmScope(faults: isGiven(.nemesis) ? options.faults : possible)
+    // A service of --until decides how long the test takes.
+    let isLengthFree = !isGiven(.timeLimit) && target.project?.test.until == nil
+    scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval) && !isGiven(.operations)
+    guard let test = target.project?.test, !isGiven(.nemesis), !options.servers.isEmpty else { return scope }
+    let clients = options.spared.byMostPartitions
+    // Without known clients, any service may be the one that measures the test's times.
+    scope.allowsClockJumps = !clients.isEmpty && !isGiven(.clockJump)
+    // A service that ran on would spend the hour on retries.
+    let awake = options.spared.byPauses.subtracting(clients).subtracting(test.composition.services.setupJobs)
+    scope.allowsLongPause = awake.isEmpty && !test.composition.templates.isEmpty
+    return scope
+  }
+
+  private func canTakeEffect(_ fault: Fault, _ options: TestOptions) -> Bool {
+    guard options.canHit(fault), fault != .powerLoss || !flags.simulation.noDisk else { return false }
+    guard let services = target.project?.test.composition.services else {
+      // A program of --bin has promised nothing about SIGTERM, and needs a data directory to survive a crash.
+      return fault != .stop && (!fault.endsNodes || target.hasDataDirectories)
+    }
+    guard fault == .powerLoss else { return true }
+    for service in services where !options.spared.byKills.contains(service.name) {
+      for mount in service.files.mounts where !mount.isReadOnly {
+        if case .volume = mount.source { return true }
+      }
+    }
+    return false
+  }
+}

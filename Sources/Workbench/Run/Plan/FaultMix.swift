@@ -1,0 +1,75 @@
+import EddyHistory
+
+/// The faults that one seed of a self-driven swarm concentrates on.
+///
+/// A kind of fault is active for half of the time, so with many kinds nothing would succeed. Kinds also hide each other: a
+/// restart refreshes a stale token, and ends a deadlock.
+struct FaultMix: Sendable {
+  /// Consecutive seeds take the rows in turn, and then again those with a greater weight.
+  static let table: [FaultMix] = [
+    FaultMix(weight: 2, [.kill, .partition], every: [1, 2, 4]),
+    FaultMix(weight: 2, [.powerLoss], every: [0.5, 1, 2], .anotherFault),
+    FaultMix(weight: 2, [.stall], every: [1], atCalls: [0.5, 1], .locks),
+    FaultMix(weight: 1, [.reset, .split], every: [1, 2]),
+    FaultMix(weight: 2, [.kill], every: [0.5, 1], atCalls: [0.15, 0.3]),
+    FaultMix(weight: 1, [.loss], every: [1, 2], .clockJumps),
+    FaultMix(weight: 1, [.stop], every: [0.5, 1]),
+    FaultMix(weight: 1, [], every: [1], .longPause),
+    FaultMix(weight: 3, [.pause], every: [15], atCalls: [0.6, 1], .longFaults),
+    FaultMix(weight: 2, [.partition, .kill], every: [3, 4], atCalls: [0.3, 0.6]),
+    FaultMix(weight: 1, [.pause], every: [1, 4, 4], .anotherFault),
+    FaultMix(weight: 1, [.stall, .split], every: [1], atCalls: [0.5, 1]),
+    FaultMix(weight: 1, [.stop, .kill], every: [1, 2], atCalls: [0.3]),
+    FaultMix(weight: 1, [.powerLoss], every: [1, 2], atCalls: [0.15, 0.3]),
+    FaultMix(weight: 1, [.reset], every: [1, 2], .anotherFault),
+    FaultMix(weight: 1, [.partition], every: [15, 30], .longFaults),
+    FaultMix(weight: 1, [.partition], every: [0.5, 1, 2], .anotherFault),
+    FaultMix(weight: 1, [], every: [1], .locks),
+  ]
+
+  enum Extra: Sendable {
+    /// Half of the seeds add a kind of fault at random, so that any pair can occur.
+    case anotherFault
+    /// Threads switch at free locks.
+    case locks
+    case clockJumps
+    /// An hour passes.
+    case longPause
+    /// The run is long enough for faults that outlast a lease or a session.
+    case longFaults
+  }
+
+  let weight: Int
+  let faults: [Fault]
+  /// The choices for `--nemesis-interval`, in seconds.
+  let intervals: [Double]
+  /// The choices for `--at-calls`.
+  let callChances: [Double]
+  let extra: Extra?
+
+  private init(
+    weight: Int, _ faults: [Fault], every intervals: [Double], atCalls: [Double] = [0], _ extra: Extra? = nil
+  ) {
+    self.weight = weight
+    self.faults = faults
+    self.intervals = intervals
+    callChances = atCalls
+    self.extra = extra
+  }
+
+  /// The rows that can take effect, each as often as its weight says. The last row of the table is always among them.
+  static func cycle(within scope: SwarmScope) -> [FaultMix] {
+    let rows: [FaultMix] = table.filter { $0.isPossible(within: scope) }
+    let rounds: Int = rows.map(\.weight).max() ?? 0
+    var cycle: [FaultMix] = []
+    for round in 0..<rounds { cycle += rows.filter { $0.weight > round } }
+    return cycle
+  }
+
+  private func isPossible(within scope: SwarmScope) -> Bool {
+    if extra == .clockJumps { return scope.allowsClockJumps }
+    if extra == .longPause { return scope.allowsLongPause }
+    if extra == .longFaults, !scope.allowsLongFaults { return false }
+    return faults.isEmpty || faults.contains { scope.faults.contains($0) }
+  }
+}

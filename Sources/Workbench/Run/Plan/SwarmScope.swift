@@ -1,0 +1,82 @@
+package import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyWire
+
+/// What a swarm may choose for a self-driven test: what can take effect there, and what no flag has decided.
+package struct SwarmScope {
+  /// The faults that a swarm knows.
+  package static let allFaults: [Fault] = [
+    .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split,
+  ]
+
+  package var faults: [Fault]
+  package var allowsLongFaults = false
+  package var allowsLongPause = false
+  package var allowsClockJumps = false
+
+  package init(faults: [Fault]) { self.faults = faults }
+}
+
+extension SimulationPlan {
+  /// Draws the faults and the conditions of a self-driven test from the plan's seed.
+  ///
+  /// - Parameter turn: Selects the ``FaultMix``. The first has the number 1.
+  package mutating func drawSelfDriven(within scope: SwarmScope, turn: UInt64) {
+    var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
+    drawLoadAndNetwork(&random)
+    drawThreadOrder()
+    let cycle = FaultMix.cycle(within: scope)
+    let mix = cycle[Int((turn &- 1) % UInt64(cycle.count))]
+    var faults: [Fault] = mix.faults.filter { scope.faults.contains($0) }
+    let seconds: Double = random.pick(mix.intervals)!
+    options.nemesisInterval = .milliseconds(Int(seconds * 1000))
+    options.callFaultChance = random.pick(mix.callChances)!
+    switch mix.extra {
+    case .anotherFault?:
+      // Partitions count three times, because replicated systems fail by a partition together with another fault.
+      let choices: [Fault] = scope.faults + [.partition, .partition]
+      let others: [Fault] = choices.filter { scope.faults.contains($0) && !faults.contains($0) }
+      if random.chance(0.5), let other = random.pick(others) { faults.append(other) }
+    case .locks?:
+      conditions.switchesAtLocks = true
+      // Requests that start together then arrive together, and their handlers overlap.
+      options.latency = Latency(mean: 1)
+      conditions.slowNodes = 0
+    case .clockJumps?:
+      conditions.clockJump = random.pick([2_000, 5_000, 30_000])!
+      conditions.clockJumpTarget = .servers
+    case .longPause?: options.longPause = .seconds(3_700)
+    case .longFaults?:
+      options.timeLimit = .seconds(120)
+      options.rate = 0.4
+    case nil: break
+    }
+    options.faults = faults
+    if faults.contains(.powerLoss) { drawPowerLoss(isCertain: true) }
+  }
+
+  /// Draws from the plan's seed how the threads of programs interleave.
+  package mutating func drawThreadOrder() {
+    var random = SeededGenerator(seed: options.seed ^ 0x74_8EAD)
+    let orders: [ThreadOrder] = [.fair, .random, .random, .priorities, .priorities]
+    conditions.threadOrder = random.pick(orders)!
+    conditions.switchesAtLocks = random.chance(0.15)
+  }
+
+  private mutating func drawLoadAndNetwork(_ random: inout SeededGenerator) {
+    options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
+    if options.partitions.isEmpty { options.partitions = [.one] }
+    options.latency = Latency(
+      mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
+    options.concurrency = random.pick([2, 4, 4, 8])!
+    options.rate = random.pick([0.75, 1, 1.5])!
+    if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
+    if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
+    if random.chance(0.15) { conditions.clockDrift = 1 + random.below(200) }
+    if random.chance(0.2) {
+      conditions.slowNodes = 1
+      conditions.processingDelay = 1 + random.below(30)
+    }
+  }
+}

@@ -1,0 +1,52 @@
+import EddyHistory
+import Testing
+
+@testable import EddyRun
+
+/// What the seeds of a self-driven swarm choose.
+@Suite struct FaultMixTests {
+  private func plans(_ seeds: ClosedRange<UInt64>, _ scope: SwarmScope) -> [SimulationPlan] {
+    seeds.map { (seed: UInt64) -> SimulationPlan in
+      var plan = SimulationPlan.selfDrivenDefaults
+      plan.options.seed = seed
+      plan.drawSelfDriven(within: scope, turn: seed)
+      return plan
+    }
+  }
+
+  private var everything: SwarmScope {
+    var scope = SwarmScope(faults: SwarmScope.allFaults)
+    scope.allowsLongFaults = true
+    scope.allowsLongPause = true
+    scope.allowsClockJumps = true
+    return scope
+  }
+
+  @Test(arguments: [UInt64(1)...10, UInt64(1_007)...1_031])
+  func consecutiveSeedsCoverEveryMechanism(seeds: ClosedRange<UInt64>) {
+    let drawn = plans(seeds, everything)
+    let faults = Set(drawn.flatMap(\.options.faults))
+    #expect(faults == Set(SwarmScope.allFaults))
+    let words = Set(drawn.flatMap(\.arguments))
+    for flag in ["--at-calls", "--switch-at-locks", "--clock-jump-target", "--long-pause", "--time-limit"] {
+      #expect(words.contains(flag))
+    }
+    #expect(drawn.allSatisfy { $0.options.faults.count <= 2 })
+  }
+
+  @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() {
+    let possible: [Fault] = [.kill, .stop, .pause, .stall]
+    let drawn = plans(1...40, SwarmScope(faults: possible))
+    let faults = Set(drawn.flatMap(\.options.faults))
+    let quiet = drawn.filter { $0.options.faults.isEmpty }
+    #expect(faults == Set(possible))
+    #expect(quiet.count <= 3)
+    #expect(drawn.allSatisfy { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil })
+  }
+
+  @Test func seedsVaryTheThreadOrderAndAreStoredWithIt() throws {
+    let drawn = plans(1...50, everything)
+    #expect(Set(drawn.map(\.conditions.threadOrder)).count == ThreadOrder.allCases.count)
+    for plan in drawn { #expect(try SimulationPlan(json: plan.json) == plan) }
+  }
+}
