@@ -7,13 +7,16 @@ package struct SeedEvidence {
   /// Only the items that a sweep needs, and all warnings of the run.
   var evidence: Evidence
   var notes: [Diagnostic]
+  /// The faults and conditions that the run did not have, in words. Empty if that is not known.
+  var notVaried: [String]
 
-  package var isEmpty: Bool { evidence.isEmpty && notes.isEmpty }
+  package var isEmpty: Bool { evidence.isEmpty && notes.isEmpty && notVaried.isEmpty }
 
-  package init(seed: UInt64, evidence: Evidence, notes: [Diagnostic]) {
+  package init(seed: UInt64, evidence: Evidence, notes: [Diagnostic], notVaried: [String] = []) {
     self.seed = seed
     self.evidence = evidence
     self.notes = notes
+    self.notVaried = notVaried
   }
 }
 

@@ -26,6 +26,7 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
+  private let neverVaried: [String]
   /// The warnings on flags and known failures that had no effect.
   private var unused: [Diagnostic] = []
 
@@ -40,6 +41,7 @@ package struct SweepConclusion {
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
     seedCount = scope.seedCount
+    neverVaried = tally.neverVaried ?? []
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt
     table.requiresSeen = scope.requiresSeen && scope.isComplete
@@ -95,6 +97,11 @@ package struct SweepConclusion {
     return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
   }
 
-  /// The last line, if gaps make the verdict unknown.
-  package var lastLine: String? { verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil }
+  /// The last line: the gaps that make the verdict unknown, or what a passing sweep says nothing about.
+  package var lastLine: String? {
+    if verdict == .valid, !neverVaried.isEmpty {
+      return "Never varied: \(neverVaried.joined(separator: ", "))."
+    }
+    return verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil
+  }
 }

@@ -7,6 +7,8 @@ struct SweepTally {
   /// In the order in which they were added.
   private(set) var findings: [SweepFinding] = []
   private(set) var evidence = EvidenceSum()
+  /// What no seed has varied; nil before the first seed.
+  private(set) var neverVaried: [String]?
   /// Why no seed can run on this machine; nil if seeds can run.
   private(set) var abortReason: String?
   private var counts: [SweepFinding.Kind: Int] = [:]
@@ -28,6 +30,7 @@ struct SweepTally {
     case .evidence(let run):
       guard seedsWithEvidence.insert(run.seed).inserted else { return }
       evidence.add(run.evidence, notes: run.notes, seed: run.seed)
+      neverVaried = (neverVaried ?? run.notVaried).filter { run.notVaried.contains($0) }
     case .explained(let seed, let failure, let cause): causes[seed, default: [:]][failure] = cause
     case .aborted(let reason): abortReason = abortReason ?? reason
     case .ran, .done, .stage, .stored, .created: break

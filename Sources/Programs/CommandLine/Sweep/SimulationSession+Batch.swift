@@ -73,7 +73,8 @@ extension SimulationSession {
       remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
     return SeedEvidence(
-      seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks)
+      seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks,
+      notVaried: outcome.notVaried)
   }
 
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.

@@ -37,9 +37,11 @@ extension TestRun {
     }
   }
 
-  /// The number of faults in the history that had an effect.
-  package var effectiveFaultCount: Int {
-    history.faults.count { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
+  package var effectiveFaultCount: Int { effectiveFaults.count }
+
+  /// The faults in the history that had an effect.
+  package var effectiveFaults: [FaultInterval] {
+    history.faults.filter { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
   }
 
   private struct Reason {
@@ -215,7 +217,9 @@ extension TestRun {
           reason
         } else if rule.trigger.event.isOfRaft, !hasRaftStates {
           Reason(cause: "no-states", text: "no node logged a Raft state line, such as role=leader term=1")
-        } else if rule.trigger.event.isOfRaft, rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
+        } else if rule.trigger.event.isOfRaft, rule.eventCount == 0, !hasPrograms,
+          policy.electionTimeout == nil
+        {
           Reason(
             cause: "not-logged",
             text:

@@ -60,6 +60,7 @@ package enum JobMessage {
       writer.keys("codes", of: run.evidence.warnings)
       if !run.notes.isEmpty { writer.field("notes", run.notes.map(\.text)) }
       writer.keys("note-codes", of: run.notes)
+      if !run.notVaried.isEmpty { writer.field("not-varied", run.notVaried) }
     case .ran(let seed): writer.field("ran") { $0.encoded("\(seed)") }
     case .done(let seeds): writer.field("done") { $0.encoded("[\(seeds.lowerBound),\(seeds.upperBound)]") }
     case .aborted(let reason): writer.field("aborted", reason)
@@ -120,7 +121,8 @@ package enum JobMessage {
       var notes = texts.map { Diagnostic.note(.stored, $0, about: "", $0.withoutQuantities, "note") }
       notes.readKeys(fields.value("note-codes"))
       evidence.warnings.readKeys(fields.value("codes"))
-      self = .evidence(SeedEvidence(seed: seed, evidence: evidence, notes: notes))
+      let notVaried: [String] = fields.value("not-varied")?.strings ?? []
+      self = .evidence(SeedEvidence(seed: seed, evidence: evidence, notes: notes, notVaried: notVaried))
     case .ran:
       guard let seed = fields.number("ran") else { return nil }
       self = .ran(seed)

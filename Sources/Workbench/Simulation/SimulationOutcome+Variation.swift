@@ -1,0 +1,25 @@
+import EddyHistory
+import EddyRun
+
+extension SimulationOutcome {
+  /// What could have been varied in this run of programs and was not, in words. A fault counts only if it had an effect.
+  package var notVaried: [String] {
+    guard plan.target != .builtIn else { return [] }
+    let conditions = plan.conditions
+    let faults: [FaultInterval] = run.effectiveFaults
+    let kinds: [Fault] =
+      faults.map(\.fault) + (plan.losesPower && !plan.options.has(.powerLoss) ? [.powerLoss] : [])
+    var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
+    if !faults.contains(where: { $0.record.call != nil }) { names.append("faults at system calls") }
+    if conditions.threadOrder == .fair { names.append("thread order") }
+    if !conditions.switchesAtLocks { names.append("switches at locks") }
+    if conditions.clockJump == 0 { names.append("clock jumps") }
+    if conditions.slowNodes == 0 { names.append("slow nodes") }
+    if plan.target == .compose, plan.options.longPause == nil { names.append("a long pause") }
+    let diskFaults: [String] = plan.disks?.faultNames ?? []
+    for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
+      if !diskFaults.contains(fault) { names.append(name) }
+    }
+    return names
+  }
+}

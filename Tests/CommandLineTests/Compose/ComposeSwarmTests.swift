@@ -1,0 +1,49 @@
+import Foundation
+import Skipping
+import Testing
+
+/// The faults of time, and what a swarm makes of a project and its flags.
+@Suite(.needsNamespaces) struct ComposeSwarmTests {
+  private func makeProject(db: String = "sleep infinity", check: String = "true") throws -> ProjectFolder {
+    try ProjectFolder(
+      services: """
+        db: {command: [bash, -c, '\(db)'], healthcheck: {test: 'true', interval: 1s}}
+        client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
+        """, commands: ["parallel_driver_a": check])
+  }
+
+  @Test func driversRunAgainAfterALongPause() throws {
+    let project = try makeProject(check: "[ $(date -u +%H) = 00 ]")
+    let flags = "--time-limit 4 --rate 2 --long-pause 3600"
+    let paused = try project.simulate(flags)
+    #expect(paused.code == 1 && paused.text.contains("--long-pause 3600"), "\(paused.text)")
+    let skipped = try project.simulate("\(flags) --without-faults 0")
+    #expect(skipped.code == 0, "\(skipped.text)")
+  }
+
+  @Test func clockJumpsCanSpareTheClients() throws {
+    let project = try makeProject(
+      db: "sleep 14; echo [db] $(date -u +%F.%H:%M); sleep infinity", check: "[ $(date -u +%H:%M) = 00:00 ]")
+    let (code, text) = try project.simulate(
+      "--time-limit 12 --clock-jump 100000000 --clock-jump-target servers")
+    #expect(code == 0, "\(text)")
+    let line = try #require(try project.log("db").first)
+    #expect(line.hasPrefix("[db] 202") && line != "[db] 2026-01-01.00:00")
+  }
+
+  /// Seed 3 chooses kills at system calls.
+  @Test func anIdleServiceGetsItsFaultsAtRandomTimes() throws {
+    let (code, text) = try makeProject().simulate("--swarm --time-limit 4 --seed 3")
+    #expect(code == 0 && text.contains("--nemesis kill") && !text.contains("--at-calls"), "\(text)")
+    #expect(text.contains("--time-limit 4 "), "\(text)")
+  }
+
+  @Test func aPassingSweepNamesWhatNoSeedVaried() throws {
+    let project = try makeProject()
+    let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
+    let summary = try project.eddy("summary found")
+    for text in [sweep.text, summary.text] {
+      #expect(text.contains("Never varied: partition, power-loss, stop, stall,"), "\(text)")
+    }
+  }
+}
