@@ -20,6 +20,9 @@ package final class KeptData {
 
   package init() {}
 
+  /// Forgets the files of a run that is not going to be stored.
+  package func discard() { directory = nil }
+
   /// Moves a run's files aside, so that reruns can use the same path as the run.
   func take(_ source: DataDirectory) {
     guard source.exists else { return }

@@ -57,14 +57,14 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
-  @Test(arguments: sample(["--seed 9", "--seeds 8..9"])) func aSeedWithoutFaultsIsNormalInASweep(
+  @Test(arguments: sample(["--seed 10", "--seeds 10..11"])) func aSeedWithoutFaultsIsNormalInASweep(
     flags: String
   ) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
     #expect(
-      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 9"), "\(text)")
+      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 10"), "\(text)")
   }
 
   @Test(.long) func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {

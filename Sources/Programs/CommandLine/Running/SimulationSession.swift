@@ -93,6 +93,7 @@ struct SimulationSession {
     if unshrunkPlan == nil, let timed = planner.timedPlan(insteadOf: plan), outcome.failure == nil,
       outcome.symptom == nil, outcome.run.effectiveFaultCount == 0
     {
+      settings.keptData?.discard()
       return try run(timed, settings)
     }
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips

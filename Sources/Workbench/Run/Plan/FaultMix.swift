@@ -9,17 +9,17 @@ struct FaultMix: Sendable {
   static let table: [FaultMix] = [
     FaultMix(weight: 2, [.kill, .partition], every: [1, 2, 4]),
     FaultMix(weight: 2, [.powerLoss], every: [0.5, 1, 2], .anotherFault),
-    FaultMix(weight: 2, [.stall], every: [1], atCalls: [0.5, 1], .locks),
+    FaultMix(weight: 2, [.stall], every: [1], atCalls: [0.15, 0.3], .locks),
     FaultMix(weight: 1, [.reset, .split], every: [1, 2]),
     FaultMix(weight: 2, [.kill], every: [0.5, 1], atCalls: [0.15, 0.3]),
     FaultMix(weight: 1, [.loss], every: [1, 2], .clockJumps),
     FaultMix(weight: 1, [.stop], every: [0.5, 1]),
     FaultMix(weight: 1, [], every: [1], .longPause),
-    FaultMix(weight: 3, [.pause], every: [15], atCalls: [0.6, 1], .longFaults),
-    FaultMix(weight: 2, [.partition, .kill], every: [3, 4], atCalls: [0.3, 0.6]),
+    FaultMix(weight: 3, [.pause], every: [15, 20], atCalls: [0.15], .longFaults),
+    FaultMix(weight: 2, [.partition, .kill], every: [3, 4], atCalls: [0.15, 0.3]),
     FaultMix(weight: 1, [.pause], every: [1, 4, 4], .anotherFault),
-    FaultMix(weight: 1, [.stall, .split], every: [1], atCalls: [0.5, 1]),
-    FaultMix(weight: 1, [.stop, .kill], every: [1, 2], atCalls: [0.3]),
+    FaultMix(weight: 1, [.stall, .split], every: [1], atCalls: [0.15, 0.3]),
+    FaultMix(weight: 1, [.stop, .kill], every: [1, 2], atCalls: [0.15]),
     FaultMix(weight: 1, [.powerLoss], every: [1, 2], atCalls: [0.15, 0.3]),
     FaultMix(weight: 1, [.reset], every: [1, 2], .anotherFault),
     FaultMix(weight: 1, [.partition], every: [15, 30], .longFaults),
@@ -43,7 +43,7 @@ struct FaultMix: Sendable {
   let faults: [Fault]
   /// The choices for `--nemesis-interval`, in seconds.
   let intervals: [Double]
-  /// The choices for `--at-calls`.
+  /// The choices for `--at-calls`. With a high chance, faults would start only at the first calls of a request.
   let callChances: [Double]
   let extra: Extra?
 
