@@ -54,7 +54,8 @@ import Testing
   @Test(.needsNamespaces, arguments: sample(["old new", "new old"]))
   func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws {
     let project = try ProjectFolder(services: idle, commands: ["serial_driver_a": "true"])
-    let sweep = "eddy simulate --test client:test --swarm --nemesis pause --seeds 1..2 --findings"
+    let sweep =
+      "eddy simulate --test client:test --swarm --nemesis pause --time-limit 20 --seeds 1..2 --findings"
     try project.shell("\(sweep) old; echo 'sleep infinity' >> test/serial_driver_a; \(sweep) new")
     let (code, text) = try project.eddy("summary \(files)")
     #expect(code == 2 && text.contains("2 seeds, 0 failing\n") && text.contains("2 unknown"), "\(text)")

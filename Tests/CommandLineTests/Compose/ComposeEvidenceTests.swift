@@ -98,7 +98,7 @@ import Testing
   @Test(.long) func aHangInOneSeedIsNotOutweighedByOthers() throws {
     let project = try ProjectFolder(
       services: client, commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
-    let (code, text) = try project.simulate("--swarm --nemesis pause --seeds 1..8")
+    let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
     #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
   }
 
