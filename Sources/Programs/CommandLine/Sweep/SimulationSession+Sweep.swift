@@ -121,9 +121,12 @@ extension SimulationSession {
   }
 
   private static func addCauses(of results: Results, in seed: UInt64, to sweep: SeedSweep) {
-    for anomaly in results.anomalies {
-      guard let cause = anomaly.examples[0].cause else { continue }
-      sweep.add(cause: cause.line, of: anomaly.name, in: seed)
+    // The anomalies of a Maelstrom workload have only the likely cause of the whole run.
+    let guess: String? = results.likelyCauses.first.map { "\(results.causeLabel): \($0.explanation)" }
+    for (index, anomaly) in results.anomalies.enumerated() {
+      let own: String? = anomaly.examples[0].cause?.line
+      guard let cause = own ?? (index == 0 ? guess : nil) else { continue }
+      sweep.add(cause: cause, of: anomaly.name, in: seed)
     }
   }
 
