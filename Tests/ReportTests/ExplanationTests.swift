@@ -171,10 +171,12 @@ struct ExplanationTests {
     let valid = results(History([spans[0], op("read", result: "[29]", 200...210, on: "n1")]))
     let invalid = results(recording.history)
     func results(_ isLost: Bool?) -> Results? { isLost.map { $0 ? invalid : valid } }
+    let all = Set(recording.history.faults.indices)
     let explained = invalid.explained(
       by: recording,
       trials: Trials(
-        withoutFaults: { results(lost($0)) }, delivering: { $0 == [0] ? results(whenDelivered) : nil }))
+        withoutFaults: { results(lost($0)) }, delivering: { $0 == [0] ? results(whenDelivered) : nil },
+        ofVariant: { results(lost(all.subtracting($0.faults))) }))
     return explained.anomalies.first?.examples.first?.circumstances.map { String($0.suffix(24)) } ?? []
   }
 
@@ -186,7 +188,10 @@ struct ExplanationTests {
     #expect(faultsNamed { _ in nil } == named(partition, loss), "what took the message")
     #expect(faultsNamed { !$0.contains(0) } == named(partition, loss))
     #expect(faultsNamed { !$0.contains(1) } == named(pause, loss))
-    #expect(faultsNamed { $0.count < 2 } == named(loss, "but no single fault is needed."), "each suffices")
+    #expect(
+      faultsNamed { $0.count < 2 }
+        == named(partition, loss, "but no single fault is needed.", "It still occurs with only fault 0."),
+      "each suffices")
     #expect(faultsNamed { _ in true } == named("This failure also occurs without faults."))
   }
 

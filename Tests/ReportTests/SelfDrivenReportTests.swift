@@ -61,7 +61,11 @@ import Testing
   /// The circumstances of the failure, if it occurs in those repetitions for which `fails` says so.
   private func account(fails: @escaping (Set<Int>) -> Bool?) -> [String] {
     let (failed, passed) = (judged(recording), judged(Recording(nodes: Self.nodes, [])))
-    let trials = Trials(withoutFaults: { fails($0).map { $0 ? failed : passed } }, delivering: { _ in nil })
+    var trials = Trials(withoutFaults: { _ in nil }, delivering: { _ in nil })
+    trials.ofVariant = { variant in
+      let removed = Set(0..<2).subtracting(variant.faults)
+      return fails(removed).map { $0 ? failed : passed }
+    }
     return failed.explained(by: recording, trials: trials).anomalies[0].examples[0].circumstances
   }
 
@@ -80,7 +84,7 @@ import Testing
         "Earlier test commands: serial_driver_clean 2 times, most recently from 0.300 s to 0.400 s (command 2); "
           + "first_fill from -0.900 s to -0.100 s (command 0).",
         "Test commands still running: parallel_driver_pay since 4.000 s (command 3).",
-        "The failure disappears in a rerun without fault 0.",
+        "The failure disappears in a rerun without faults.", "It still occurs with only fault 0.",
       ])
   }
 
@@ -90,7 +94,7 @@ import Testing
     #expect(!needless.contains { $0.hasPrefix("From") || $0.hasPrefix("Starting at") })
     #expect(account { _ in nil }.last == "It is unknown whether the failure depends on a fault.")
     #expect(
-      account { $0.count < 2 }.last?.hasSuffix("Removing any single fault does not prevent it.") == true)
+      account { $0.count < 2 }.last == "It still occurs with only fault 0.")
     #expect(
       account { $0.count < 2 ? nil : false }.last?.hasSuffix("It is unknown which faults it depends on.")
         == true)

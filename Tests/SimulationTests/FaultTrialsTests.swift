@@ -55,6 +55,25 @@ struct FaultTrialsTests {
     }
   }
 
+  @Test func aVariantHasOnlyItsFaultsAndConditions() throws {
+    var skewed = try plan()
+    skewed.conditions.clockSkew = 5
+    let outcome = try #require(carryOut(skewed))
+    var skews: [Int] = []
+    let trials = FaultTrials(of: outcome) { changed in
+      skews.append(changed.conditions.clockSkew)
+      return carryOut(changed)
+    }
+    #expect(trials.conditionNames == ["clock skew (--clock-skew)"])
+    #expect(trials.results(of: RunVariant(faults: [0, 2]))?.validity == .valid)
+    var variant = RunVariant(faults: [1])
+    variant.removedConditions = [0]
+    #expect(trials.results(of: variant)?.validity == .invalid)
+    #expect(skews == [5, 0])
+    let withOtherFaults = FaultTrials(of: outcome) { _ in outcome }
+    #expect(withOtherFaults.results(of: variant) == nil)
+  }
+
   @Test func aRunIsRepeatedWithMessagesThatWereLost() throws {
     let outcome = try #require(carryOut(plan()))
     let trials = FaultTrials(of: outcome, carryOut: carryOut)

@@ -18,8 +18,10 @@ extension Results {
     let isValid = validity == .valid
     let allNotes =
       (isValid ? causes : []) + notes + [remarkOnMalformedReplies, silentNodes].compactMap(\.self)
+    let cause: FailureCause? = anomalies.first?.examples[0].cause
+    let head: [[String]] = [CheckTally.lines(of: checks), cause.map { [$0.line] } ?? []]
     let paragraphs =
-      [CheckTally.lines(of: checks)] + paragraphsOfAnomalies(hasReport: hasReport) + [
+      head + paragraphsOfAnomalies(hasReport: hasReport) + [
         isValid ? [] : causes.flatMap { $0.block(after: "Likely cause: ") },
         lines(ofNotes: allNotes)
           + warnings.flatMap { $0.block },

@@ -115,6 +115,7 @@ public struct StoredRun: Sendable {
         known["operations"]?.elements.compactMap(\.integer) == anomaly.operations
       else { return anomaly }
       anomaly.examples[0].circumstances = known["circumstances"]?.strings ?? []
+      anomaly.examples[0].cause = FailureCause(json: known["cause"])
       anomaly.examples[0].messages = known["messages"]?.elements.compactMap(\.integer) ?? []
       return anomaly
     }

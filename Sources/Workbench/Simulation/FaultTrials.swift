@@ -2,6 +2,7 @@ public import EddyCheckers
 import EddyHistory
 import EddyNetwork
 import EddyRun
+import EddyTiming
 
 /// Repeats a failed run without some of its faults, or with messages that were lost, to find out which of them its
 /// anomalies need.
@@ -12,10 +13,16 @@ public final class FaultTrials {
   /// The messages of all trials of a run, unless another number is given: some seconds of processor time.
   public static let budget = 200_000
 
-  /// The number of runs that the budget of a self-driven test has room for, up to ten times the usual one.
-  private static let selfDrivenTrials = 5
+  /// The number of runs that the budget of a self-driven test has room for, up to ten times the usual one. It is enough
+  /// to find one fault among a hundred.
+  private static let selfDrivenTrials = 15
+  /// A rerun may come to more faults than the first run. This many further numbers are skipped.
+  private static let furtherFaults = 2_000
+  /// How far a fault that waits for an event may move in a rerun, and still count as the same fault.
+  private static let tolerance = Duration.milliseconds(250)
 
   private let outcome: SimulationOutcome
+  private let conditions: [RunCondition]
   private let limit: Int
   private let carryOut: (SimulationPlan) -> SimulationOutcome?
   private var spent = 0
@@ -27,6 +34,8 @@ public final class FaultTrials {
   public private(set) var isCutShort = false
   /// The number of trials so far.
   package var count: Int { known.count }
+  /// The conditions that a `RunVariant` can remove, in words.
+  package var conditionNames: [String] { conditions.map(\.name) }
 
   /// - Parameters:
   ///   - outcome: The outcome of the failed run.
@@ -37,6 +46,7 @@ public final class FaultTrials {
     carryOut: @escaping (SimulationPlan) -> SimulationOutcome?
   ) {
     self.outcome = outcome
+    conditions = RunCondition.all(in: outcome.plan)
     // Only reruns tell which faults a self-driven test needs, so a few of them may take longer.
     let few = min(
       Self.selfDrivenTrials * outcome.cost, limit.multipliedReportingOverflow(by: 10).partialValue)
@@ -50,7 +60,13 @@ public final class FaultTrials {
   ///
   /// - Parameter faults: The numbers of the faults in the history, from 0 in the order of their starts.
   public func results(without faults: Set<Int>) -> Results? {
-    let change = Change(faults: faults)
+    essentialResults(of: Change(faults: faults))
+  }
+
+  /// The results of a variant of the run; nil if they are not known, or if the rerun had a fault that the variant has not.
+  package func results(of variant: RunVariant) -> Results? { essentialResults(of: Change(variant: variant)) }
+
+  private func essentialResults(of change: Change) -> Results? {
     let results = results(of: change, within: limit)
     if known[change] == nil, isRepeatable { isCutShort = true }
     return results
@@ -68,16 +84,40 @@ public final class FaultTrials {
   private func results(of change: Change, within limit: Int) -> Results? {
     if let results = known[change] { return results }
     guard isRepeatable, spent + longest <= limit else { return nil }
-    let trial = carryOut(plan(with: change))
+    let trial = carryOut(change.variant.map { plan(of: $0) } ?? plan(with: change))
     let cost = trial?.cost ?? longest
     spent += cost
     longest = max(longest, cost)
-    let results = trial.flatMap { $0.failure == nil ? $0.results : nil }
+    var results = trial.flatMap { $0.failure == nil ? $0.results : nil }
+    if let trial, let variant = change.variant, !hasOnlyFaults(of: variant, trial) { results = nil }
     known[change] = .some(results)
     return results
   }
 
   private var isRepeatable: Bool { outcome.failure == nil && outcome.reproducibility?.isCertain ?? true }
+
+  /// Faults that wait for events can change when earlier faults are left out. Such a rerun proves nothing.
+  private func hasOnlyFaults(of variant: RunVariant, _ trial: SimulationOutcome) -> Bool {
+    let all = outcome.run.history.faults
+    let kept: [FaultInterval] = all.indices.filter { variant.faults.contains($0) }.map { all[$0] }
+    return trial.run.history.faults.allSatisfy { fault in
+      if fault.fault == .givingUp { return true }
+      let window = (fault.start - Self.tolerance)...(fault.start + Self.tolerance)
+      return kept.contains { $0.record == fault.record && window.contains($0.start) }
+    }
+  }
+
+  private func plan(of variant: RunVariant) -> SimulationPlan {
+    var plan = outcome.plan
+    let numbers = outcome.run.faultNumbers
+    let kept: [Int] = numbers.indices.filter { variant.faults.contains($0) }.compactMap { numbers[$0] }
+    let end: Int = outcome.run.startedFaultCount + Self.furtherFaults
+    plan.options.skippedFaults.formUnion(Set(0..<end).subtracting(kept))
+    for index in conditions.indices where variant.removedConditions.contains(index) {
+      conditions[index].remove(&plan.conditions)
+    }
+    return variant.keepsPower ? plan.keepingPower : plan
+  }
 
   private func plan(with change: Change) -> SimulationPlan {
     var plan = outcome.plan
@@ -100,6 +140,8 @@ public final class FaultTrials {
 private struct Change: Hashable {
   var faults: Set<Int> = []
   var deliveries: Set<Int> = []
+  /// If set, it describes the whole trial.
+  var variant: RunVariant?
 }
 
 extension SimulationOutcome {

@@ -23,17 +23,17 @@ import Testing
     return text
   }
 
-  private func blamed(in text: String) -> [Substring] { text.matches(of: /fault (\d)\)/).map(\.1) }
+  private func blamed(in text: String) -> [Substring] { text.matches(of: /From .*fault (\d)\)/).map(\.1) }
 
   @Test func `every needed fault is listed, latest first`() throws {
     let text = try explain(restartsNeeded: 2, "kill app 1..2; pause other 2..3; kill app 4..5")
     #expect(blamed(in: text) == ["2", "0"], "\(text)")
   }
 
-  @Test(.long) func `no fault is blamed that a rerun has cleared`() throws {
+  @Test(.long) func `one of two sufficient faults is blamed`() throws {
     let text = try explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
     #expect(
-      blamed(in: text).isEmpty && text.contains("Removing any single fault does not prevent it"), "\(text)")
+      blamed(in: text) == ["0"] && text.contains("Cause: app was down"), "\(text)")
   }
 
   @Test(arguments: [true, false]) func `a panic is quoted before a long stack trace`(isService: Bool) throws {

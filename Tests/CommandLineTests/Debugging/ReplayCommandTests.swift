@@ -52,6 +52,7 @@ import Testing
     #expect(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
     #expect(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
     #expect(text.contains("The failure disappears in a rerun without faults."), "\(text)")
+    #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
   }
 
   @Test(.long) func `a copy of the project is replayed where it is, and the differences are listed`() throws {

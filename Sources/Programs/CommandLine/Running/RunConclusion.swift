@@ -66,7 +66,8 @@ struct RunConclusion {
     var results = found.explained(
       by: recording,
       trials: Trials(
-        withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) }),
+        withoutFaults: { trials?.results(without: $0) }, delivering: { trials?.results(delivering: $0) },
+        ofVariant: { trials?.results(of: $0) }, conditions: trials?.conditionNames ?? []),
       mistakes: mistakes)
     results = original?.recalling(in: results) ?? results
     results.reproducibility = reproducibility?.json

@@ -16,8 +16,8 @@ struct EventCauses {
   private let numbers: [Int]
   private let marks: [RecordMark]
 
-  /// The maximum number of untested faults, and of pairs of nodes, in sentences.
-  private static let limit = (faults: 3, pairs: 2)
+  /// The maximum number of pairs of nodes in sentences.
+  private static let pairLimit = 2
 
   init(_ recording: Recording, _ trials: Trials) {
     (self.recording, self.trials, marks) = (recording, trials, recording.recordMarks)
@@ -32,9 +32,11 @@ struct EventCauses {
     let span = AnomalyScope(example, recording.history)?.span
     guard let time = prelude?.failure.time ?? span?.upperBound else { return anomaly }
     let attribution = FaultAttribution(faults: faults, trials: trials, example: example, name: anomaly.name)
-    let (named, findings) = examine(suspects(until: time), attribution)
-    let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     let output = OutputHints(failure: example.explanation, logs: recording.logs)
+    let finding = CauseSearch(recording, attribution, output, until: time).run()
+    let (named, findings) = (finding.faults, finding.sentences)
+    anomaly.examples[0].cause = finding.cause
+    let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
     let effects =
       losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)
       + (prelude?.eventSentences ?? [])
@@ -43,49 +45,6 @@ struct EventCauses {
       + effects.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? []) + findings
     anomaly.examples[0].messages = losses.flatMap(\.messages)
     return anomaly
-  }
-
-  /// The faults that had begun by a time, latest first. Leaving out an early fault changes everything after it, so that is
-  /// the weakest evidence.
-  private func suspects(until time: Instant) -> [Int] {
-    faults.indices.reversed().filter { faults[$0].start <= time && faults[$0].record.isEffective }
-  }
-
-  /// The faults to list, latest first, and sentences on what reruns have shown.
-  private func examine(_ suspects: [Int], _ attribution: FaultAttribution) -> (
-    named: [Int], findings: [String]
-  ) {
-    guard !suspects.isEmpty else {
-      return ([], faults.isEmpty ? [] : ["No fault had started before the failure."])
-    }
-    let isNeeded = attribution.needsAnyFault
-    if isNeeded == false { return ([], ["This failure also occurs without faults."]) }
-    let withoutAll = "The failure disappears in a rerun without faults."
-    if isNeeded == true, suspects.count == 1, faults[suspects[0]].fault != .givingUp {
-      return (suspects, [withoutAll])
-    }
-    let findings =
-      isNeeded == true ? attribution.examine(suspects) : FaultAttribution.Findings(untested: suspects)
-    if !findings.needed.isEmpty {
-      let reruns = findings.needed.map { "without fault \(numbers[$0])" }.joined(separator: ", and also ")
-      let untested = findings.untested.count
-      let rest =
-        "\(untested.counted("other fault")) before the failure \(untested == 1 ? "was" : "were") not tested."
-      return (
-        findings.needed, ["The failure disappears in a rerun \(reruns)."] + (untested > 0 ? [rest] : [])
-      )
-    }
-    let named = Array(findings.untested.prefix(Self.limit.faults))
-    let rest =
-      findings.untested.count > named.count
-      ? " \(suspects.count.counted("fault")) had started before the failure." : ""
-    let finding =
-      isNeeded == nil
-      ? "It is unknown whether the failure depends on a fault."
-      : withoutAll
-        + (findings.untested.isEmpty
-          ? " Removing any single fault does not prevent it." : " It is unknown which faults it depends on.")
-    return (named, [finding + rest])
   }
 
   /// What some faults have lost, and what had to wait at a paused node. O(messages).
@@ -112,8 +71,7 @@ struct EventCauses {
   /// Sentences on some messages, for the pairs of nodes that have most of them.
   private func tell(_ messages: [MessageRecord], fate: (_ count: Int) -> String) -> [Hindrance] {
     let pairs = Dictionary(grouping: messages) { [$0.source, $0.destination].sorted() }
-    return pairs.values.sorted { (-$0.count, $0[0].id) < (-$1.count, $1[0].id) }.prefix(Self.limit.pairs).map
-    {
+    return pairs.values.sorted { (-$0.count, $0[0].id) < (-$1.count, $1[0].id) }.prefix(Self.pairLimit).map {
       // A message of a known protocol says most.
       let (first, named) = ($0[0], $0.first { !$0.type.hasPrefix("tcp") } ?? $0[0])
       let count = "\($0.count.counted("message")) between \(first.source) and \(first.destination)"

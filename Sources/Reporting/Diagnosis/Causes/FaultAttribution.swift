@@ -27,6 +27,17 @@ struct FaultAttribution {
     trials.withoutFaults(faults).map { !$0.contain(example, of: name) }
   }
 
+  /// Whether the anomaly occurs in a variant of the run; nil if that is not known.
+  func occurs(in variant: RunVariant) -> Bool? { trials.ofVariant(variant)?.contain(example, of: name) }
+
+  /// The candidates that a rerun can leave out, which a node's exit after a disk error is not.
+  func removable(_ candidates: [Int]) -> [Int] { candidates.filter { faults[$0].fault != .givingUp } }
+
+  /// Finds a few candidates that are enough for the anomaly, which must need some fault.
+  func bisect(_ candidates: [Int], favorites: [Int] = []) -> Bisection {
+    Bisection(removable(candidates), favorites: favorites) { occurs(in: RunVariant(faults: $0)) }
+  }
+
   /// Reruns the seed without each candidate in turn.
   func examine(_ candidates: [Int]) -> Findings {
     var findings = Findings()

@@ -86,6 +86,12 @@ struct FaultCauses {
       if causes.isEmpty, findings.untested.isEmpty {
         account.sentences.append(
           "The failure disappears in a rerun without faults, but no single fault is needed.")
+        let found = attribution.bisect(earlier)
+        if found.undecided.isEmpty, !found.deciding.isEmpty, found.deciding.count < earlier.count {
+          causes = found.deciding
+          let names: [String] = causes.sorted().map { "fault \(numbers[$0])" }
+          account.sentences.append("It still occurs with only \(names.enumerated(limit: .max)).")
+        }
       }
     }
     if isNeeded == true { examineLosses(of: &account, example, name) }

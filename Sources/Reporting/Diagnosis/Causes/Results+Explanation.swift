@@ -86,12 +86,19 @@ package struct Trials {
   package var withoutFaults: (Set<Int>) -> Results?
   /// Returns the results with these messages delivered, which were lost.
   package var delivering: (Set<Int>) -> Results?
+  /// Returns the results with only some of the faults and conditions.
+  package var ofVariant: (RunVariant) -> Results?
+  /// The run's conditions in words, such as "clock jumps (--clock-jump)".
+  package var conditions: [String]
 
   package init(
-    withoutFaults: @escaping (Set<Int>) -> Results?, delivering: @escaping (Set<Int>) -> Results?
+    withoutFaults: @escaping (Set<Int>) -> Results?, delivering: @escaping (Set<Int>) -> Results?,
+    ofVariant: @escaping (RunVariant) -> Results? = { _ in nil }, conditions: [String] = []
   ) {
     self.withoutFaults = withoutFaults
     self.delivering = delivering
+    self.ofVariant = ofVariant
+    self.conditions = conditions
   }
 }
 

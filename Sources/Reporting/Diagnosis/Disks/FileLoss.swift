@@ -34,6 +34,19 @@ package struct FileLoss {
     return written.contains(where: \.isLogLine) && written.allSatisfy(\.bytes.isText)
   }
 
+  /// The file or directory that the program had not begun to fsync by the time of the power loss, in words. Nil if there
+  /// is none, or if the file seems to need no durability.
+  func missingSync(at time: Instant) -> String? {
+    guard !isTextLog, !isLock else { return nil }
+    // A correct program can lose power between a change and its fsync.
+    let older = changes.filter { $0.time + .milliseconds(1) <= time }
+    if older.contains(where: { $0.cause == .unsynced && !$0.isOfName }) { return file.quotedFileName }
+    // The fsync of the directory follows that of the file.
+    if changes.contains(where: { $0.cause == .syncRunning }) { return nil }
+    let hasLostName = older.contains { $0.cause == .unsynced || $0.cause == .directoryUnsynced }
+    return hasLostName ? file.quotedDirectory : nil
+  }
+
   /// Whether it grows at its end, as a log of writes does.
   var isAppendedTo: Bool {
     let ranges = changes.filter { $0.kind == .write }.map(\.range)

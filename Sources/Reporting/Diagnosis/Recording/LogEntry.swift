@@ -17,6 +17,8 @@ package struct LogEntry {
   package var isFailure = false
   /// The nodes that a fault concerns. Empty if it concerns all nodes.
   package var affected: [String] = []
+  /// The number of the fault that starts or ends.
+  package var fault: Int?
 }
 
 extension Recording {
@@ -55,7 +57,8 @@ extension Recording {
       for (time, verb) in [(fault.start, "starts"), (fault.end, "ends")] {
         guard let time else { continue }
         let text = "fault \(number) \(verb): \(label(of: fault))"
-        entries.append(LogEntry(time: time, node: nil, kind: .fault, text: text, affected: affected))
+        entries.append(
+          LogEntry(time: time, node: nil, kind: .fault, text: text, affected: affected, fault: number))
       }
     }
     for disk in NodeDisk.all(in: disks, of: nodes) {

@@ -104,6 +104,9 @@ public struct Report {
   /// The first example of the first anomaly.
   var firstExample: Anomaly.Example? { results?.anomalies.first?.examples.first }
 
+  /// The numbers of the faults that the cause of the first anomaly names.
+  var decidingFaults: [Int] { firstExample?.cause?.faults ?? [] }
+
   /// Whether the diagram can show an example.
   func hasStory(_ example: Anomaly.Example) -> Bool {
     !example.operations.isEmpty || example.moment != nil || example.sighting.map(failures.contains) == true

@@ -15,6 +15,10 @@ extension ReportPage {
     let entries = recording.mergedLog(failure: failurePoint)
     let focus = entries.firstIndex(where: \.isFailure).map { $0 + 1 } ?? entries.count
     let window = max(0, focus - Self.mergedLimit.before)..<min(entries.count, focus + Self.mergedLimit.after)
+    let deciding = report.decidingFaults
+    func isDeciding(_ entry: LogEntry) -> Bool { entry.fault.map { deciding.contains($0) } ?? false }
+    // A deciding fault may be long before the failure.
+    let shown: [LogEntry] = entries[..<window.lowerBound].filter(isDeciding) + Array(entries[window])
     section("Log", &page) { section in
       if window.count < entries.count {
         let text = """
@@ -27,15 +31,15 @@ extension ReportPage {
       section.element(
         "div", ["id": "merged-log", "tabindex": "0", "role": "region", "aria-label": "Merged log"]
       ) { log in
-        for entry in entries[window] { write(entry, &log) }
+        for entry in shown { write(entry, isDeciding: isDeciding(entry), &log) }
       }
     }
   }
 
-  private func write(_ entry: LogEntry, _ log: inout Markup) {
+  private func write(_ entry: LogEntry, isDeciding: Bool, _ log: inout Markup) {
     let style =
       entry.isFailure ? "failed" : entry.kind == .log ? "line" : entry.kind == .fault ? "fault" : "mark"
-    log.element("div", ["class": style]) { row in
+    log.element("div", ["class": isDeciding ? "fault deciding" : style]) { row in
       // The first microsecond that is not before the entry.
       let microseconds = (entry.time + .nanoseconds(999)).microseconds
       row.element("a", ["href": "#at-\(microseconds)", "tabindex": "-1"], text: entry.time.seconds)

@@ -108,10 +108,17 @@ extension ReportPage {
       header.element("p", ["class": "verdict"], text: verdict.word)
       header.element("h1", text: title)
       header.paragraphs(lead, ["class": "lead"])
+      if let cause = report.firstExample?.cause {
+        header.element("div", ["class": "cause"]) {
+          $0.paragraphs(cause.sentence, label: cause.label, hasLinks: hasMessages)
+        }
+      }
       writeFirstFailure(&header)
       writeCauses(&header)
       let operations = report.firstExample?.operations ?? []
-      Timeline(report.recording, failure: failurePoint, operations: operations)?.write(&header)
+      Timeline(
+        report.recording, failure: failurePoint, operations: operations, deciding: report.decidingFaults)?
+        .write(&header)
       writeRemarks(&header)
       writeFigures(&header)
     }

@@ -9,6 +9,8 @@ struct Timeline {
   private let failure: FailurePoint?
   /// The history entries that show the first anomaly.
   private let operations: [Int]
+  /// The numbers of the faults that the cause names.
+  private let deciding: [Int]
   private let records: [RecordMark]
   private let range: ClosedRange<Instant>
   /// By node; empty for a run without Raft states.
@@ -20,10 +22,11 @@ struct Timeline {
   private static let resolution = 500.0
 
   /// Nil for a run without faults, test commands, assertions and Raft states.
-  init?(_ recording: Recording, failure: FailurePoint?, operations: [Int]) {
+  init?(_ recording: Recording, failure: FailurePoint?, operations: [Int], deciding: [Int]) {
     let history = recording.history
     self.recording = recording
     self.failure = failure
+    self.deciding = deciding
     self.operations = operations.filter(history.indices.contains)
     records = recording.recordMarks
     let hasRoles = recording.raft.isDrawable
@@ -63,9 +66,10 @@ struct Timeline {
   }
 
   private func legend(hiddenNodes: Int) -> String {
-    let parts = [
+    let parts: [String?] = [
       failure.map { "Red line: the failure at \($0.time.seconds)." },
       recording.history.faults.isEmpty ? nil : "Orange: faults.",
+      deciding.isEmpty ? nil : "Outlined: the faults that the cause names.",
       recording.testRecord.commands.isEmpty ? nil : "Bars: test commands.",
       roles.isEmpty ? nil : "Green: leader. Purple: candidate.",
       recording.marks.isEmpty ? nil : "Ticks: log lines.",
@@ -113,16 +117,19 @@ struct Timeline {
     }
   }
 
-  /// Of many faults, the last ones before the failure get their own tracks.
+  /// Of many faults, the deciding ones and the last ones before the failure get their own tracks.
   private func writeFaults(_ page: inout Markup) {
     let faults = Array(zip(recording.history.faults, recording.faultNumbers))
     let end = failure.map { failure in faults.count { $0.0.start <= failure.time } } ?? 0
     let first = max(0, end - Self.limit.faults)
-    let shown = first..<min(faults.count, first + Self.limit.faults)
+    let recent = Array(first..<min(faults.count, first + Self.limit.faults))
+    let named: [Int] = faults.indices.filter { deciding.contains(faults[$0].1) }
+    let shown: [Int] = (named + recent).uniqued().sorted()
     func draw(_ index: Int, _ svg: inout Markup) {
       let (fault, number) = faults[index]
       let title = "fault \(number), from \(fault.start.seconds) to \(fault.end?.seconds ?? "the end")"
-      bar("fault", fault.start, fault.end, height: 12, title: title, &svg)
+      let style = deciding.isEmpty ? "fault" : deciding.contains(number) ? "fault deciding" : "fault faded"
+      bar(style, fault.start, fault.end, height: 12, title: title, &svg)
     }
     for index in shown {
       let (fault, number) = faults[index]

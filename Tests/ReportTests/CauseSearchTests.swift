@@ -1,0 +1,117 @@
+import EddyCheckers
+import EddyHistory
+import EddyNetwork
+import EddyReport
+import EddyRun
+import EddyTiming
+import EddyWire
+import HistoryScripts
+import Testing
+
+/// The cause of a test command that fails after a hundred faults.
+@Suite final class CauseSearchTests {
+  private var recording: Recording
+  private var reruns: Set<RunVariant> = []
+
+  /// Fault n starts at n seconds.
+  init() {
+    var entries: [Operation] = []
+    for number in 0..<100 {
+      entries.append(.nemesis("kill", 1000 * number, #"["db"]"#))
+      entries.append(.nemesis("start", 1000 * number + 500, #"["db"]"#))
+    }
+    var command = CommandRun(node: 1, name: "eventually_check", start: 101_000.ms)
+    (command.end, command.ending) = (101_100.ms, .exited(code: 1))
+    recording = Recording(
+      nodes: ["db", "client"], [], [message("client", "db", "GET /", 600, 601)], nemesis: entries)
+    recording.testRecord.commands = [command]
+  }
+
+  private func explain(conditions: [String] = [], fails: @escaping (RunVariant) -> Bool?) -> Results {
+    func results(_ record: TestRecord) -> Results {
+      Results(
+        selfDriven: recording.history, record: record, nodes: recording.nodes, network: nil,
+        checker: NoChecker())
+    }
+    let (failed, passed) = (results(recording.testRecord), results(TestRecord()))
+    var trials = Trials(withoutFaults: { _ in nil }, delivering: { _ in nil }, conditions: conditions)
+    trials.ofVariant = { variant in
+      self.reruns.insert(variant)
+      return fails(variant).map { $0 ? failed : passed }
+    }
+    return failed.explained(by: recording, trials: trials)
+  }
+
+  private func cause(conditions: [String] = [], fails: @escaping (RunVariant) -> Bool?) -> FailureCause? {
+    explain(conditions: conditions, fails: fails).summary.anomalies.first?.cause
+  }
+
+  private func lose(_ kind: LostChange.Kind, _ reason: LostChange.Cause) {
+    let change = LostChange(kind, reason, time: 1700.ms, file: "/data/orders")
+    recording.disks = DiskRecord()
+    recording.disks.append(DiskEvent(node: 0, time: 2000.ms, .loss([change], omitted: 0)))
+  }
+
+  @Test(arguments: [0, 37, 99]) func oneFaultTakesAtMostNineReruns(fault: Int) {
+    let found = cause { $0.faults.contains(fault) }
+    #expect(found?.faults == [fault])
+    #expect(reruns.count <= 9)
+  }
+
+  @Test func twoFaultsAreNamedOnlyIfBothAreNeeded() {
+    let either = cause { !$0.faults.isDisjoint(with: [3, 70]) }
+    #expect(either?.line == "Cause: db was down (killed) from 3.000 s to 3.500 s (fault 3).")
+    let both = cause { $0.faults.isSuperset(of: [3, 70]) }
+    #expect(both?.faults == [3, 70])
+  }
+
+  @Test func faultsThatNoRerunHasClearedAreMentioned() {
+    let found = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(40) : nil }
+    #expect(found?.sentence.hasSuffix("(fault 40), perhaps together with 40 earlier faults.") == true)
+  }
+
+  @Test func aFaultThatLostDataIsTriedFirst() {
+    lose(.write, .unsynced)
+    let file = cause { $0.faults.contains(2) && !$0.keepsPower }
+    #expect(
+      file?.line
+        == "Likely cause: db did not fsync `/data/orders` before the power loss at 2.000 s (fault 2).")
+    #expect(reruns.count == 3)
+    lose(.renaming, .directoryUnsynced)
+    let name = cause { $0.faults.contains(2) && !$0.keepsPower }
+    #expect(name?.sentence.hasPrefix("db did not fsync the directory `/data`") == true)
+  }
+
+  @Test func noFsyncIsMissingIfACrashIsEnoughOrOneWasRunning() {
+    lose(.write, .unsynced)
+    let crash = cause { $0.faults.contains(2) }
+    #expect(crash?.line.hasPrefix("Cause: db was down") == true)
+    lose(.write, .syncRunning)
+    let running = cause { $0.faults.contains(2) && !$0.keepsPower }
+    #expect(running == crash)
+  }
+
+  @Test func aConditionIsNamedIfItIsNeeded() {
+    let all = ["slow nodes", "clock jumps"]
+    let alone = cause(conditions: all) { !$0.removedConditions.contains(1) }
+    #expect(alone?.line == "Cause: The failure needs clock jumps.")
+    let both = cause(conditions: all) { !$0.removedConditions.contains(1) && $0.faults.contains(5) }
+    #expect(both?.sentence.hasSuffix("(fault 5), together with clock jumps.") == true)
+    let nothing = cause(conditions: all) { _ in true }
+    #expect(nothing?.line == "Cause: The failure needs no fault.")
+    let unknown = cause(conditions: all) { $0.removedConditions.isEmpty ? true : nil }
+    #expect(
+      unknown?.line == "Likely cause: The failure needs no fault, but may need slow nodes or clock jumps.")
+  }
+
+  @Test func theCauseComesFirstAndItsFaultStandsOut() throws {
+    let results = explain { $0.faults.contains(3) }
+    #expect(results.consoleText.contains("(fault 3).\n\nFAILED"))
+    let files = Report(recording, results: results, options: [:], command: "").files
+    let page = try #require(files.first(where: { $0.name == "index.html" })).text
+    let header = try #require(page.split(separator: "</header>").first)
+    #expect(header.contains("Cause: "))
+    #expect(header.contains("<rect class=\"fault deciding\""))
+    #expect(page.contains("<div class=\"fault deciding\""))
+  }
+}
