@@ -52,6 +52,8 @@ struct RunConclusion {
   var isQuiet = false
   /// Whether to print the table of assertions, commands and services.
   var showsTable = true
+  /// Called with the results once they have their causes.
+  var didExplain: (Results) -> Void = { _ in }
 
   /// Checks a finished run and writes its files.
   ///
@@ -70,6 +72,7 @@ struct RunConclusion {
         ofVariant: { trials?.results(of: $0) }, conditions: trials?.conditionNames ?? []),
       mistakes: mistakes)
     results = original?.recalling(in: results) ?? results
+    didExplain(results)
     results.reproducibility = reproducibility?.json
     let notes =
       notes + run.remarks.filter { !run.mistakes.contains($0) }
