@@ -60,6 +60,8 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var logLines: [PrintedLine] = []
   /// The calls before the next of these lines.
   private var calls: [SyscallNumber] = []
+  private var callObserver: ((TrappedCall, Instant) -> Instant?)?
+  private var callTraps: [CallTrap] = []
   private var execs = ExecSchedule()
   private var debugSession: DebugSession?
 
@@ -114,6 +116,12 @@ extension TracedNodes {
     set { setup.callsBeforeNotifications = newValue }
   }
 
+  /// Whether threads stop at the lock functions of the C library.
+  package var switchesAtLocks: Bool {
+    get { setup.switchesAtLocks }
+    set { setup.switchesAtLocks = newValue }
+  }
+
   /// Whether the invariants of the models are checked after every step.
   package var checksInvariants: Bool {
     get { setup.checksInvariants }
@@ -164,8 +172,12 @@ extension TracedNodes {
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
 
-  package func setClockJumps(upTo largest: Duration) {
-    for node in nodes.indices { tell(node, .clockJumps(largest)) }
+  package func setClockJumps(upTo largest: Duration, of targets: [Int]) {
+    for node in targets { tell(node, .clockJumps(largest)) }
+  }
+
+  package func setTCPFault(_ fate: MessageFate, share: Double) {
+    for node in nodes.indices { tell(node, .tcpFault(fate, share: share, seed: seeds[node] ^ 0x7C9)) }
   }
 
   private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {
@@ -190,6 +202,27 @@ extension TracedNodes {
 
   package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
+}
+
+// MARK: - Faults at system calls
+
+extension TracedNodes {
+  package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {
+    callObserver = observer
+    setup.trapsCalls = true
+  }
+
+  package func setCallTraps(_ traps: [CallTrap]) {
+    guard traps != callTraps else { return }
+    for node in nodes.indices {
+      let own = traps.filter { $0.node == node }
+      guard own != callTraps.filter({ $0.node == node }) else { continue }
+      var message = IPCMessage()
+      message.put(list: own) { $0.put($1) }
+      tell(node, .callTraps, message.bytes)
+    }
+    callTraps = traps
+  }
 }
 
 // MARK: - Debugging
@@ -330,6 +363,9 @@ extension TracedNodes {
     case .printed: pass(linesOf: report) { printed($0, node) }
     case .wrote(let writer): pass(linesOf: report) { wrote($0, writer) }
     case .started: hostReported(.started, node)
+    case .trapped(let owner, let thread):
+      let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
+      if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:
@@ -347,6 +383,8 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       diskObserver?.events(message.takeDiskEvent())
     case .terminated: terminated(node)
+    case .ignoredStop: hostReported(.ignoredStop, node)
+    case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)
     case .lostLines: lostLines[node] = lostLines[node] ?? event.text

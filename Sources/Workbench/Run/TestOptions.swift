@@ -80,8 +80,12 @@ public struct TestOptions: Sendable, Equatable {
   public var script: [ScriptedFault] = []
   /// Faults that do not happen, by their numbers from 0 in the order of their starts.
   public var skippedFaults: Set<Int> = []
+  /// The time for which all services are paused once the other faults have ended; nil if they are not.
+  package var longPause: Duration?
   /// Changes to the delivery of single messages.
   public var messageChanges = MessageChanges()
+  /// The chance that a random fault starts at the first visit of a system call; 0 if faults start at random times.
+  package var callFaultChance = 0.0
   /// The nodes that random faults never hit. No flag names them: a Compose file does.
   package var spared = SparedNodes()
   /// The judge of the operations that programs write themselves.

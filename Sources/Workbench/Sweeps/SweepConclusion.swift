@@ -14,6 +14,7 @@ package struct SweepConclusion {
     /// Whether each seed has a plan of its own.
     var areDrawn: Bool
     var requiresSeen: Bool
+    var knownFailures: [String] = []
   }
 
   /// The number of warnings and of notes that the console shows.
@@ -25,7 +26,9 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
-  private var isRequirementUnused = false
+  private let neverVaried: [String]
+  /// The warnings on flags and known failures that had no effect.
+  private var unused: [Diagnostic] = []
 
   init(_ tally: SweepTally, _ scope: Scope) {
     let missing = tally.evidence.gaps(
@@ -38,6 +41,7 @@ package struct SweepConclusion {
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
     seedCount = scope.seedCount
+    neverVaried = tally.neverVaried ?? []
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt
     table.requiresSeen = scope.requiresSeen && scope.isComplete
@@ -46,8 +50,25 @@ package struct SweepConclusion {
     if scope.requiresSeen,
       !table.rows.contains(where: { $0.tally.kind.isAssertion || $0.tally.kind == .command })
     {
-      isRequirementUnused = true
-      table.warnings.append(Self.unusedRequirement.line)
+      unused.append(Self.unusedRequirement)
+    }
+    // Seeds that have not run may still have the failure.
+    if scope.isWhole, scope.isComplete { unused += Self.absences(in: table, scope) }
+    table.warnings += unused.map(\.line)
+  }
+
+  /// A warning for each known failure that no seed has.
+  private static func absences(in table: CheckTable, _ scope: Scope) -> [Diagnostic] {
+    let found: [String] = table.failures.map(\.name)
+    let others: [String] = found.filter { !scope.knownFailures.contains($0) }
+    let advice =
+      others.isEmpty
+      ? "If the bug is fixed, remove the entry."
+      : "If the bug is not fixed, compare the entry with the failures that occurred: \(others.enumerated(limit: 4))."
+    let seeds = scope.seedCount.counted("seed")
+    return scope.knownFailures.filter { !found.contains($0) }.map { name in
+      Diagnostic.warning(
+        .knownFailureAbsent, "the known failure \(name) did not occur in \(seeds). \(advice)", about: name)
     }
   }
 
@@ -63,7 +84,7 @@ package struct SweepConclusion {
   /// The warnings for the console, each once.
   package var warnings: [String] {
     shown(lines.filter(\.isWarning), limit: Self.lineLimit.warnings, noun: "more warning")
-      + (isRequirementUnused ? [Self.unusedRequirement.line] : [])
+      + unused.map(\.line)
   }
 
   /// The notes for the console, each once.
@@ -76,6 +97,11 @@ package struct SweepConclusion {
     return lines.prefix(limit).map(text) + (lines.count > limit ? [rest] : [])
   }
 
-  /// The last line, if gaps make the verdict unknown.
-  package var lastLine: String? { verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil }
+  /// The last line: the gaps that make the verdict unknown, or what a passing sweep says nothing about.
+  package var lastLine: String? {
+    if verdict == .valid, !neverVaried.isEmpty {
+      return "Never varied: \(neverVaried.joined(separator: ", "))."
+    }
+    return verdict == .unknown ? gaps.map { "Unknown: \($0)" } : nil
+  }
 }

@@ -41,6 +41,8 @@ import Testing
         """, commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
     #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
+    #expect(text.contains("before the first write of db") == (expected == 2), "\(text)")
+    #expect(!text.contains("Keep the data in"), "\(text)")
   }
 
   @Test(arguments: sample(["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"]))
@@ -55,14 +57,14 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
-  @Test(arguments: sample(["--seed 3", "--seeds 1..4"])) func aSeedWithoutFaultsIsNormalInASweep(
+  @Test(arguments: sample(["--seed 10", "--seeds 10..11"])) func aSeedWithoutFaultsIsNormalInASweep(
     flags: String
   ) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--swarm \(flags)")
     #expect(
-      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 3"), "\(text)")
+      code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 10"), "\(text)")
   }
 
   @Test(.long) func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
@@ -87,7 +89,7 @@ import Testing
   @Test(.long) func seedsMakeUpForEachOthersKilledCommands() throws {
     let project = try ProjectFolder(
       services: client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
-    let (code, text) = try project.simulate("--swarm --time-limit 6 --seeds 1..8")
+    let (code, text) = try project.simulate("--nemesis kill --time-limit 6 --seeds 1..8")
     #expect(
       code == 0 && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
       "\(text)")
@@ -96,7 +98,7 @@ import Testing
   @Test(.long) func aHangInOneSeedIsNotOutweighedByOthers() throws {
     let project = try ProjectFolder(
       services: client, commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
-    let (code, text) = try project.simulate("--swarm --nemesis pause --seeds 1..8")
+    let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
     #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
   }
 

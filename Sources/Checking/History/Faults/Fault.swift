@@ -10,7 +10,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
-  package static let random: [Fault] = allWithDisks + [.stop, .wipe]
+  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
@@ -43,12 +43,24 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Nodes get SIGTERM, then SIGKILL after ``gracePeriod``, and later start again.
   package static let stop = Fault(
     "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
-    ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .needsWorkload, .endsGracefully])
+    ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .endsGracefully])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",
     help: "restart with an empty data directory", traits: [.hitsOneNode, .needsWorkload, .erasesDisk],
     storage: "the data directory")
+  /// TCP connections between nodes are reset while both ends live, as by a firewall or a load balancer.
+  package static let reset = Fault(
+    "reset", .messages(.reset), entries: ("start-reset", "stop-reset"), ending: "stop",
+    help: "of TCP connections", traits: [.needsSimulation, .needsTCP])
+  /// TCP writes that are longer than an Ethernet frame arrive in pieces.
+  package static let split = Fault(
+    "split", .messages(.split), entries: ("start-split", "stop-split"), ending: "stop",
+    help: "TCP writes arrive in pieces", traits: [.needsSimulation, .needsTCP])
+  /// One thread of a node waits before a system call or a lock, while its other threads run.
+  package static let stall = Fault(
+    "stall", .nodes(.stalled, "stalled in one thread"), entries: ("start-stall", "stop-stall"),
+    ending: "resume", help: "of one thread", traits: [.hitsOneNode, .needsSimulation])
   /// Some messages between nodes take longer, so that other messages overtake them.
   package static let late = Fault(
     "late", .messages(.late), entries: ("start-late", "stop-late"), ending: "stop")
@@ -86,6 +98,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case needsWorkload
     /// A run in real time cannot have the fault.
     case needsSimulation
+    /// The fault acts on the TCP connections of programs.
+    case needsTCP
   }
 
   /// The name, such as `partition`.
@@ -149,7 +163,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   }
 
   /// Whether `--no-heal` keeps it. Under lasting packet loss no time limit for progress would be certain to suffice.
-  package var canLast: Bool { if case .messages = effect { false } else { self != .hold } }
+  package var canLast: Bool { if case .messages = effect { false } else { self != .hold && self != .stall } }
 
   public var description: String { rawValue }
 }
@@ -162,6 +176,8 @@ package enum NodeCondition: CaseIterable, Sendable {
   case ended
   /// It runs, but the network keeps the messages of other nodes to it.
   case held
+  /// It runs, except for one thread.
+  case stalled
 
   /// The order that ends the node, if any; the words after "n0 was"; and the tint of the node's lane.
   var definition: (ending: NodeOrder?, words: String, tint: FaultTint) {
@@ -172,6 +188,7 @@ package enum NodeCondition: CaseIterable, Sendable {
     case .terminated: (.terminate, "down", .down)
     case .paused: (nil, "paused", .paused)
     case .ended: (nil, "down", .down)
+    case .stalled: (nil, "stalled in one thread", .paused)
     case .held: (nil, "cut off", .deaf)
     }
   }
@@ -207,4 +224,6 @@ package enum MessageFate: String, CaseIterable, Sendable {
   case lost
   case duplicated = "delivered twice"
   case late = "delayed"
+  case reset = "lost to connection resets"
+  case split = "delivered in pieces"
 }

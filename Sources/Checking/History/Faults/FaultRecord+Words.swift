@@ -23,6 +23,12 @@ extension FaultRecord {
   /// The effect on those of these nodes that it concerned, or on the cluster if `nodes` is empty, as the
   /// end of a sentence such as "From 1 s to 2 s n0 was paused". Nil if it had no effect on them.
   package func effect(on nodes: [String]) -> String? {
+    guard let text = effectWithoutCall(on: nodes) else { return nil }
+    guard let call else { return text }
+    return "\(text) \(fault == .stall ? "before" : "after") `\(call)`"
+  }
+
+  private func effectWithoutCall(on nodes: [String]) -> String? {
     switch fault.effect {
     case .links:
       guard nodes.isEmpty else { return nodes.lazy.compactMap(links.effect).first }
@@ -32,6 +38,8 @@ extension FaultRecord {
       guard !concerned.isEmpty else { return nil }
       let state = word == condition.words ? word : "\(condition.words) (\(word))"
       return "\(concerned.enumerated(limit: 4)) \(concerned.count == 1 ? "was" : "were") \(state)"
+    case .messages(.reset): return "TCP connections were reset at random (\(label))"
+    case .messages(.split): return "long TCP writes arrived in pieces (\(label))"
     case .messages(let fate): return "messages between nodes were \(fate.rawValue) at random (\(label))"
     }
   }
@@ -52,6 +60,8 @@ extension FaultRecord {
     case .links: links.legend(among: nodes)
     case .nodes(let condition, let word): [FaultLegend(tint: condition.tint, text: word)]
     case .messages(.late): [FaultLegend(tint: .bar, text: "messages delayed at random")]
+    case .messages(.reset): [FaultLegend(tint: .bar, text: "connections reset at random")]
+    case .messages(.split): [FaultLegend(tint: .bar, text: "TCP writes delivered in pieces")]
     case .messages: [FaultLegend(tint: .bar, text: "messages lost or duplicated at random")]
     }
   }

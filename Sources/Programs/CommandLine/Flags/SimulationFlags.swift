@@ -73,14 +73,21 @@ struct SimulationFlags: ParsableArguments {
   @Option(repeated: .drop) var drop: [PlanArgument] = []
   @Option(repeated: .deliver) var deliver: [PlanArgument] = []
   @Option(repeated: .delay) var delay: [PlanArgument] = []
+  @Option(.atCalls) var atCalls: PlanArgument?
   @Option(.clockSkew) var clockSkew: PlanArgument?
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?
+  @Option(.clockJumpTarget) var clockJumpTarget: PlanArgument?
+  @Option(.longPause) var longPause: PlanArgument?
   @Option(.slowNodes) var slowNodes: PlanArgument?
   @Option(.processingDelay) var processingDelay: PlanArgument?
   @Option(formerly: .processingDelay) var sluggishness: PlanArgument?
   @Option(.longestStall) var stalls: PlanArgument?
   @Option(.linkSpread) var linkSpread: PlanArgument?
+
+  @Flag(help: ArgumentHelp(PlanOption.randomSchedule.help)) var randomSchedule = false
+  @Flag(help: ArgumentHelp(PlanOption.threadPriorities.help)) var threadPriorities = false
+  @Flag(help: ArgumentHelp(PlanOption.switchAtLocks.help)) var switchAtLocks = false
 
   @Flag(help: ArgumentHelp(PlanOption.disk.help)) var disk = false
   @Flag(help: ArgumentHelp(PlanOption.noDisk.help)) var noDisk = false
@@ -94,6 +101,9 @@ struct SimulationFlags: ParsableArguments {
   var transcript = false
 
   func validate() throws {
+    if randomSchedule, threadPriorities {
+      throw ValidationError("--random-schedule and --thread-priorities cannot be used together")
+    }
     if drawTiming, isDrawn {
       throw ValidationError(
         "--\(swarm ? "swarm" : "search") already includes --draw-timing. Use only one of the two flags.")

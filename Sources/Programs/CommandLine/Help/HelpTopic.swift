@@ -54,12 +54,15 @@ struct HelpTopic {
       "Faults", common: "--nemesis --fault --latency",
       others: """
         --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
-        --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump --slow-nodes
-        --processing-delay --stalls --random-schedule --thread-priorities
+        --at-calls
+        --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump
+        --clock-jump-target --long-pause --slow-nodes
+        --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(
       "Checks", common: "--check",
-      others: "--consistency-models --availability --liveness --require-seen \(checkerParameters)"),
+      others:
+        "--consistency-models --availability --liveness --require-seen --known-failure \(checkerParameters)"),
     HelpTopic(
       "Replay", common: "--shrink",
       others: "--verify --exec --without-faults --faults --without --operations --drop --deliver --delay"),

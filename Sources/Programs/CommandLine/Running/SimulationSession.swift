@@ -25,6 +25,8 @@ struct SimulationSession {
   var replay: Replay?
   /// Called with the directory of each run that is stored.
   var didStore: (RunDirectory) -> Void = { _ in }
+  /// Called with the explained results of each run that is stored and was not aborted.
+  var didExplain: (Results) -> Void = { _ in }
   /// Whether a run prints its table of assertions, commands and services. A sweep prints its own table instead.
   var showsTable = true
   private let keptData = KeptData()
@@ -39,6 +41,10 @@ struct SimulationSession {
   var flags: PlanFlags { command.flags }
   var logs: LogFlags { command.logs }
   var hasPrograms: Bool { runner.target.kind != .builtIn }
+  /// The names of the failures that do not count for the exit code.
+  var knownFailures: [String] {
+    (runner.target.project?.test.composition.knownFailures ?? command.knownFailure).uniqued().sorted()
+  }
 
   /// Does as many runs as were requested, up to the first that is not valid.
   func runInTurn() throws {
@@ -84,6 +90,12 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
+    if unshrunkPlan == nil, let timed = planner.timedPlan(insteadOf: plan), outcome.failure == nil,
+      outcome.symptom == nil, outcome.run.effectiveFaultCount == 0
+    {
+      settings.keptData?.discard()
+      return try run(timed, settings)
+    }
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
@@ -93,7 +105,8 @@ struct SimulationSession {
 
   /// Whether the swarm of a self-driven test has injected any fault.
   private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
-    let (options, count) = (outcome.plan.options, outcome.run.effectiveFaultCount)
+    let options = outcome.plan.options
+    let count = outcome.run.effectiveFaultCount + (outcome.plan.conditions.clockJump > 0 ? 1 : 0)
     let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
     guard count == 0, options.faults.isEmpty else {
@@ -104,7 +117,7 @@ struct SimulationSession {
     let isRequired = !isPossible && flags.simulation.seeds != nil
     let reason =
       isPossible
-      ? "the seed chose no fault that can hit these services"
+      ? "the seed varies only the timing and the thread order"
       : "the services are exempt from every fault that could hit them. Remove com.antithesis.exclude_from_faults"
     return Evidence.Item(
       option: option, count: 0, need: isRequired ? .run : .sweep,
@@ -124,6 +137,10 @@ struct SimulationSession {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     var outcome = try logs.timing { try runForReport(plan, trap: trap) }
+    // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
+    let listed: [String] = flags.simulation.seeds == nil && replay == nil ? knownFailures : []
+    let failures = outcome.failures(known: listed)
+    let remarks = failures.notes(on: listed)
     if flags.simulation.shrink {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
@@ -133,9 +150,19 @@ struct SimulationSession {
     }
     logs.show(outcome, on: console)
     if flags.simulation.seeds == nil {
-      command.reports.write(outcome, notes: allNotes(on: outcome).map(\.text), console)
+      let all: [Diagnostic] = allNotes(on: outcome) + remarks
+      command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
     }
     printTranscriptAndExecs(of: outcome)
+    let code = storeAndExplain(outcome, of: plan)
+    for remark in remarks { console.report(remark) }
+    guard failures.areAllKnown else { return code }
+    if failures.rest.validity == .unknown { console.report(failures.rest.conclusion) }
+    return ExitCode(failures.rest.validity)
+  }
+
+  /// Prints the verdict of a run and writes its files. Returns the exit code of that verdict.
+  private func storeAndExplain(_ outcome: SimulationOutcome, of plan: SimulationPlan) -> ExitCode {
     let directory: RunDirectory
     do throws(StoreError) {
       let (name, time) = (name(of: plan), System.wallClockNow)
@@ -162,14 +189,16 @@ struct SimulationSession {
     return conclusion.conclude(outcome)
   }
 
-  /// Runs a plan and stores it, without output and without reruns. `latest` stays as it is.
-  func storeQuietly(_ plan: SimulationPlan) throws {
+  /// Runs a plan and stores it, without output. `latest` stays as it is.
+  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws {
     var settings = RunSettings()
     settings.keptData = keptData
     let outcome = try run(plan, settings)
     let directory = try RunDirectory(
       unlinkedIn: command.store, workload: name(of: plan), time: System.wallClockNow)
-    _ = conclusion(of: outcome, in: directory, .silent).conclude(outcome)
+    var quiet = conclusion(of: outcome, in: directory, .silent)
+    if withReruns { quiet.trials = runner.reruns(of: outcome) { rerun in rerun() } }
+    _ = quiet.conclude(outcome)
   }
 
   /// The name under which a plan's runs are stored.
@@ -193,6 +222,7 @@ struct SimulationSession {
       project: runner.target.project?.test.composition.name, notes: notes(on: outcome), isQuiet: logs.quiet,
       isCheckedForDefault: hasPrograms && flags.run.consistencyModels == nil, writesEDN: flags.run.edn,
       dataDirectory: data.fileCount > 0 ? directory.nodeData : nil)
+    conclusion.didExplain = didExplain
     conclusion.nextSteps += data.lines(directory: directory.nodeData)
     return conclusion
   }

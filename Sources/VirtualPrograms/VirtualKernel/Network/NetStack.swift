@@ -27,6 +27,8 @@ package final class NetStack {
   /// Called with a message for another node. If the message is lost and is not lossy, ``receive(_:)`` gets it back.
   package var sendLine: (_ line: [UInt8], _ node: Int, _ isLossy: Bool) -> Void = { _, _, _ in }
 
+  package var faults = TCPFaults()
+
   /// The number of power losses so far, and whether the host has power.
   private(set) var bootCount = 0
   package private(set) var hasPower = true
@@ -49,6 +51,17 @@ package final class NetStack {
     }
     socket.lastUse = (call.fd, thread.process)
     return socket
+  }
+
+  /// Nil unless a descriptor is an internet socket. Its `peer` is the node that it is connected to, if any.
+  package func endpoint(_ fd: Int32, of process: VirtualProcess) -> (
+    peer: Int?, isLocal: Bool, isClient: Bool
+  )? {
+    guard !table.isEmpty, let id = unix.socket(fd, of: process), let socket = table[id] else { return nil }
+    let peer: Int? = socket.connection?.node ?? socket.remote.flatMap { table.node(at: $0.host) }
+    let local: SocketAddress? = socket.connection?.local ?? socket.local
+    let isClient: Bool = local.map { SocketTable.ephemeralPorts.contains($0.port) } ?? true
+    return (peer, peer == table.node, isClient)
   }
 
   /// socket(2). For TCP and UDP, Linux creates a Unix socket instead.

@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyRun
+import EddyServices
 import EddySimulation
 import EddyTiming
 import EddyVirtualDisk
@@ -36,10 +37,16 @@ extension TracedNode {
       scheduleClockJump()
     case .processingDelay(let delay): processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+    case .tcpFault(let fate, let share, let seed): setTCPFault(fate, share: share, seed: seed)
     case .startSide(let purpose):
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
+    case .callTraps:
+      var message = IPCMessage(command.bytes)
+      handler.points.setTraps(message.takeList { $0.take(CallTrap.self) })
+    case .stall(let id, let end):
+      for thread in table.processes.flatMap(\.threads) where thread.id == id { thread.stallEnd = end }
     case .inspect: inspect(after: nil)
     }
   }
@@ -60,6 +67,7 @@ extension TracedNode {
     case .segment(let bytes): receive(segment: bytes)
     case .clockJump:
       let largest = largestClockJump.nanoseconds
+      guard largest > 0 else { return }
       kernel.moveWallClock(by: random.below(2 * largest + 1) - largest, of: table.processes)
       scheduleClockJump()
     }
@@ -75,6 +83,22 @@ extension TracedNode {
     guard scheduler.isPaused else { return }
     if wasPausedAfterDiskError { disk?.lastError = now }
     scheduler.unpause()
+  }
+
+  private func setTCPFault(_ fate: MessageFate, share: Double, seed: UInt64) {
+    let net = kernel.net
+    let services: [ServiceDefinition] = setup.services?.all ?? []
+    net.faults.spared = Set(services.indices.filter { services[$0].sparedFrom.contains(.network) })
+    // A fault makes the same choices in a rerun that omits earlier faults.
+    net.faults.reseed(seed ^ UInt64(truncatingIfNeeded: now.nanoseconds))
+    let notify: () -> Void = { [report] in report(NodeEvent(.tcpFault(fate))) }
+    if fate == .reset {
+      net.faults.resetChance = share
+      net.faults.didReset = notify
+    } else {
+      net.faults.splitChance = share
+      net.faults.didSplit = notify
+    }
   }
 
   /// On average, the wall clock jumps every four seconds.

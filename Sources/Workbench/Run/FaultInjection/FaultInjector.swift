@@ -42,6 +42,8 @@ struct FaultInjector {
     var started: StartedFault?
     /// The series from which its faults come, and the one that is next or in force; nil if they are drawn here.
     var planned: (series: PowerLossSeries, draw: PowerLossSeries.Draw)?
+    /// A stop that has been drawn, and starts when its victim has sent some more packets.
+    var waiting: (record: FaultRecord, packets: Int, end: Instant)?
 
     init(_ fault: Fault, _ options: TestOptions, start: Instant) {
       (self.fault, next) = (fault, start)
@@ -63,12 +65,12 @@ struct FaultInjector {
     var next: Instant? { start ?? (started == nil ? nil : end) }
   }
 
-  private(set) var cluster: RandomFaults
+  var cluster: RandomFaults
   private let interval: Duration
   /// The zero of the history's times.
   private let origin: Instant
   /// The instant at which operations end.
-  private let end: Instant
+  let end: Instant
   /// Whether the last fault of each kind stays in force; see ``keepLastingFaults(at:allowsProgress:)``.
   private let keepsFaults: Bool
   private let disks: DiskProbe?
@@ -76,13 +78,14 @@ struct FaultInjector {
   private var schedules: [Schedule]
   private var script: [ScriptedSchedule]
   var eventFaults: EventFaults
+  var callFaults: CallFaults
   private let seed: UInt64
   /// The number of faults that the nemesis may still start.
   var remaining: Int
   /// The numbers of the faults that the options skip.
-  private let skipped: Set<Int>
-  /// The number of faults that have started, including skipped ones.
-  private(set) var startedCount = 0
+  let skipped: Set<Int>
+  /// The number of faults that have started, including skipped ones and those that were drawn to wait for a call.
+  var startedCount = 0
   /// The number of each fault that has an entry in the history, in the same order. A node that exited after a disk error has
   /// an entry and no number.
   private(set) var numbers: [Int?] = []
@@ -116,9 +119,11 @@ struct FaultInjector {
     self.random = random
     seed = options.seed
     eventFaults = EventFaults(options)
+    callFaults = CallFaults(options, start: start)
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
-    schedules = faults.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
+    let timed = faults.filter { !options.startsAtCalls($0) }
+    schedules = timed.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
       Schedule($0, options, start: start)
     }
     scriptOutcomes = options.script.map { _ in .notStarted }
@@ -135,9 +140,15 @@ struct FaultInjector {
 
   /// When ``act(at:)`` is next due; nil if never.
   var nextDeadline: Instant? {
+    Instant.earliest(nextTimedFault, Instant.earliest(eventFaults.nextDeadline, callFaults.nextDeadline))
+  }
+
+  /// The same without the random faults at system calls. Test commands aim at this time, and must not move when such a fault
+  /// is left out.
+  var nextTimedFault: Instant? {
     .earliest(
       .earliest(schedules.lazy.map(\.next).min(), script.lazy.compactMap(\.next).min()),
-      eventFaults.nextDeadline)
+      eventFaults.nextDeadlineOfRules)
   }
 
   /// The kinds of the faults in force now.
@@ -161,9 +172,14 @@ struct FaultInjector {
   mutating func act(at now: Instant, leader: Int? = nil) -> [FaultDirective] {
     cluster.leader = leader
     var directives = followScript(at: now) + followEvents(at: now)
+    directives += followCalls(at: now)
     for index in schedules.indices where schedules[index].next <= now {
       if let draw = schedules[index].planned?.draw {
         directives += follow(draw, of: index, at: now)
+        continue
+      }
+      if isAimedStop(index) {
+        directives += aimStop(of: index, at: now)
         continue
       }
       if schedules[index].started != nil {
@@ -227,6 +243,7 @@ struct FaultInjector {
 
   /// Stops every fault in force, for good.
   mutating func stopAll(at now: Instant) -> [FaultDirective] {
+    callFaults.stop()
     let allStarted = schedules.compactMap(\.started) + script.compactMap(\.started) + ended.map(\.fault)
     (schedules, script, ended) = ([], [], [])
     return allStarted.flatMap { stop($0, at: now) } + stopEventFaults(at: now)
@@ -317,7 +334,7 @@ struct FaultInjector {
     return enforce(fault, number: startedCount, at: now)
   }
 
-  private mutating func enforce(_ fault: FaultRecord, number: Int?, at now: Instant) -> (
+  mutating func enforce(_ fault: FaultRecord, number: Int?, at now: Instant) -> (
     StartedFault, [FaultDirective]
   ) {
     numbers.append(number)
@@ -370,7 +387,7 @@ extension FaultInjector {
     switch draw.subject {
     case .partition(let partition): record = partition
     case .loss(let aim):
-      let latest = latestStart(of: draw, index)
+      let latest = latestStart(from: draw.start, to: draw.end, index)
       if let look = aim.nextLook(
         at: now, since: draw.start, latest: latest, disks, target: cluster.aim(of: .powerLoss))
       {
@@ -384,13 +401,56 @@ extension FaultInjector {
     return start(record, of: index, at: now)
   }
 
-  /// The time until which a loss may wait: half of its length, and not until anything else happens. So faults start in
+  /// The time until which a fault may wait: half of its length, and not until anything else happens. So faults start in
   /// the same order whatever the disks do, and their numbers mean the same when some are left out.
-  private func latestStart(of draw: PowerLossSeries.Draw, _ index: Int) -> Instant {
+  private func latestStart(from start: Instant, to finish: Instant, _ index: Int) -> Instant {
     let others =
       schedules.indices.filter { $0 != index }.map { schedules[$0].next } + script.compactMap(\.next)
-    let next = others.reduce(end, min)
-    return min(draw.start + (draw.end - draw.start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
+    let next = others.reduce(min(end, callFaults.nextWindow ?? end), min)
+    return min(start + (finish - start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
+  }
+}
+
+// MARK: - Stops of services
+
+// An idle service has nothing to drain, so a random stop waits for work.
+extension FaultInjector {
+  /// The most packets that a stop waits for. A request on a new connection takes three.
+  private static let mostPacketsBeforeStop = 16
+
+  private func isAimedStop(_ index: Int) -> Bool {
+    cluster.profile.aimsStops && schedules[index].fault.has(.endsGracefully)
+      && schedules[index].started == nil && remaining > 0
+  }
+
+  /// Draws a stop and lets it wait, or starts the stop that has waited.
+  private mutating func aimStop(of index: Int, at now: Instant) -> [FaultDirective] {
+    if let waiting = schedules[index].waiting.take() {
+      schedules[index].next = waiting.end
+      return start(waiting.record, of: index, at: now)
+    }
+    let record = cluster.draw(schedules[index].fault, &random)
+    let packets = 1 + random.below(Self.mostPacketsBeforeStop)
+    // It may wait for half of this time, and still lasts as long as another fault.
+    let length: Duration = drawInterval() * 2
+    let latest = latestStart(from: now, to: now + length, index)
+    schedules[index].waiting = (record, packets, now + length)
+    schedules[index].next = max(now, latest)
+    return []
+  }
+
+  /// Counts a packet that a node has sent. Returns whether that makes a stop due.
+  mutating func notePacket(from node: Int, at now: Instant) -> Bool {
+    var isDue = false
+    for index in schedules.indices {
+      guard let waiting = schedules[index].waiting, waiting.record.victims.contains(cluster.nodes[node])
+      else { continue }
+      schedules[index].waiting?.packets = waiting.packets - 1
+      guard waiting.packets == 1 else { continue }
+      schedules[index].next = now
+      isDue = true
+    }
+    return isDue
   }
 }
 

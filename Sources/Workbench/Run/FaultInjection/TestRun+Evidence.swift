@@ -37,9 +37,11 @@ extension TestRun {
     }
   }
 
-  /// The number of faults in the history that had an effect.
-  package var effectiveFaultCount: Int {
-    history.faults.count { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
+  package var effectiveFaultCount: Int { effectiveFaults.count }
+
+  /// The faults in the history that had an effect.
+  package var effectiveFaults: [FaultInterval] {
+    history.faults.filter { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
   }
 
   private struct Reason {
@@ -69,7 +71,14 @@ extension TestRun {
         case .lost: network.randomlyLostCount
         case .late: network.lateCount
         case .duplicated: network.duplicatedCount
+        case .reset, .split: tcpFaultCount(fate, during: interval)
         }
+      if count == 0, fate == .split {
+        return Reason(cause: "no-traffic", text: "it met no TCP write of more than 1,448 bytes")
+      }
+      if count == 0, fate == .reset {
+        return Reason(cause: "no-traffic", text: "little or no data was sent over TCP while it was active")
+      }
       return count > 0
         ? nil
         : Reason(
@@ -96,6 +105,16 @@ extension TestRun {
       }
       let times = running.flatMap { lossesWithConnections[$0] ?? [] }
       if times.contains(where: { $0 - origin == interval.start - .zero }) { return nil }
+      let laterWriters = running.filter { disksUnusedUntil[$0] != now }
+      if interval.fault == .powerLoss, !laterWriters.isEmpty {
+        return Reason(
+          cause: "before-first-write",
+          text:
+            """
+            it affected no files, because the power failed before the first write of \
+            \(laterWriters.enumerated(limit: 4)). Use --fault with a later time, or make the test longer
+            """)
+      }
       return Reason(
         cause: "no-files",
         text:
@@ -104,6 +123,12 @@ extension TestRun {
           \(storage). \(diskAdvice)
           """)
     }
+  }
+
+  private func tcpFaultCount(_ fate: MessageFate, during interval: FaultInterval) -> Int {
+    let end: Instant = interval.end ?? Instant(nanoseconds: .max)
+    let times: [Instant] = tcpFaultTimes[fate] ?? []
+    return times.count { $0 >= interval.start && $0 <= end }
   }
 
   private func wasKilled(_ node: String, before stop: FaultInterval) -> Bool {
@@ -121,15 +146,14 @@ extension TestRun {
   /// Packet loss and duplication are a matter of chance, and some workloads send no messages between nodes.
   private func need(of fault: Fault) -> Evidence.Need {
     guard case .messages = fault.effect, options.canHit(fault) else { return .run }
-    return options.isSelfDriven ? .sweep : .optional
+    return options.isSelfDriven || fault.has(.needsTCP) ? .sweep : .optional
   }
 
   private static let tooFewServices = "it requires two services that are not exempt from network faults"
 
   /// Where programs must keep their data for disk faults to reach it, without a full stop.
   private var diskAdvice: String {
-    let place =
-      options.isSelfDriven ? "a volume that only one service writes to, or in {dir} with --bin" : "{dir}"
+    let place = hasServices ? "a volume that only one service writes to" : "{dir}"
     return "Keep the data in \(place). If the program stores no data, use the fault kill instead"
   }
 
@@ -173,7 +197,8 @@ extension TestRun {
       let gap = scriptGap(index)
       var need = Evidence.Need.run
       if case .started(let position) = scriptOutcome(index), history.faults.indices.contains(position) {
-        need = self.need(of: history.faults[position].fault)
+        let fault = history.faults[position].fault
+        if !fault.has(.needsTCP) { need = self.need(of: fault) }
       }
       return Evidence.Item(
         option: "fault", value: "\(options.script[index])", count: gap == nil ? 1 : 0, need: need,
@@ -186,13 +211,15 @@ extension TestRun {
     let faults = history.faults
     return (nemesis?.eventFaults ?? EventFaults(options)).rules.filter { !$0.isThinned }.map { rule in
       let reasons = rule.positions.filter(faults.indices.contains).map { reasonForNoEffect(of: faults[$0]) }
-      let event = rule.trigger.event.rawValue
+      let event = rule.trigger.event.name
       let reason: Reason =
         if let reason = reasons.first.flatMap(\.self) {
           reason
-        } else if !hasRaftStates {
+        } else if rule.trigger.event.isOfRaft, !hasRaftStates {
           Reason(cause: "no-states", text: "no node logged a Raft state line, such as role=leader term=1")
-        } else if rule.eventCount == 0, !hasPrograms, policy.electionTimeout == nil {
+        } else if rule.trigger.event.isOfRaft, rule.eventCount == 0, !hasPrograms,
+          policy.electionTimeout == nil
+        {
           Reason(
             cause: "not-logged",
             text:
@@ -239,6 +266,9 @@ extension TestRun {
   }
 
   private func reasonForNoStart(of kind: Fault) -> String {
+    if options.canHit(kind), options.startsAtCalls(kind) {
+      return "no system call was chosen for it. Make the test longer, or raise --at-calls"
+    }
     if options.canHit(kind) {
       return
         """

@@ -39,6 +39,15 @@ package struct OptionScope: Sendable {
     targets: [.program, .selfDrivenProgram, .compose],
     purpose: "requires --bin or a Compose file, because built-in nodes do not read the wall clock",
     isStrict: true)
+  static let threads = OptionScope(
+    targets: [.program, .selfDrivenProgram, .compose],
+    purpose: "applies only to programs, because built-in nodes have no threads. Add --bin or a Compose file",
+    isStrict: true)
+  static let systemCalls = OptionScope(
+    targets: [.program, .selfDrivenProgram, .compose],
+    purpose: "requires --bin or a Compose file, because built-in nodes make no system calls", isStrict: true)
+  static let composeTests = OptionScope(
+    targets: [.compose], purpose: "applies only to Compose tests", isStrict: true)
   static let builtInFlags = OptionScope(
     targets: [.builtIn], purpose: "applies only to built-in nodes. Pass your program's flags after --",
     isStrict: true)
@@ -75,6 +84,10 @@ extension PlanOption {
     switch name {
     case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
     case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"
+    case Self.clockJumpTarget.name: plan.conditions.clockJump > 0 ? nil : "--clock-jump"
+    case Self.atCalls.name:
+      plan.options.faults.contains(where: { TestOptions.faultsAtCalls.contains($0) })
+        ? nil : "--nemesis kill, power-loss, stop, pause, partition or stall"
     case Self.processingDelay.name: plan.conditions.slowNodes > 0 ? nil : "--slow-nodes"
     default: nil
     }

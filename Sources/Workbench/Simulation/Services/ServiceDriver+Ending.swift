@@ -21,8 +21,12 @@ extension ServiceDriver {
       for command in schedule?.take(at: now, nextFault: nextFault, running: kinds) ?? [] { start(command) }
       return false
     }
-    if now >= deadline { warnOfTimeLimit() }
-    run.endFaults()
+    // After a long pause, the drivers run without faults.
+    if run.phase == .running {
+      if now >= deadline { warnOfTimeLimit() }
+      run.endFaults()
+      endClockJumps()
+    }
     return enter(.finishingSingleton, for: Self.singletonOvertime)
   }
 
@@ -32,6 +36,11 @@ extension ServiceDriver {
       abandon(
         running.filter { $0.command.kind == .singletonDriver }, after: Self.singletonOvertime,
         raise: "--time-limit")
+      return false
+    }
+    // A stop outlasts the other faults by up to its grace period, and must not hit the final checks.
+    if !stopping.isEmpty || services.indices.contains(where: { run.isTerminating($0) }) {
+      deadline = now + Self.singletonOvertime
       return false
     }
     // Before an `eventually_` the other commands are killed. A slow command may hang, and gets time to show that.
@@ -90,6 +99,7 @@ extension ServiceDriver {
       abandon(running, after: patience, raise: "--liveness")
       return false
     }
+    if let length = pendingPause { return beginLongPause(for: length, at: now) }
     guard let last = chooseLastCommand() else { return beginHealthChecks() }
     for service in services.indices where restarted.contains(service) || starts[service] == nil {
       if !startup.hasCompleted(service) { startup.noteStart(of: service, at: now) }
@@ -178,7 +188,11 @@ extension ServiceDriver {
   }
 
   func beginHealthChecks() -> Bool {
-    guard run.testRecord.commands.allSatisfy({ $0.failure == nil }) else { return end() }
+    // A known failure must not hide an unhealthy service.
+    for command in run.testRecord.commands where command.failure != nil {
+      let name = CheckTally(.command, id: command.title(among: options.nodes)).failureName
+      guard let name, test.composition.knownFailures.contains(name) else { return end() }
+    }
     for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
 
     return enter(.checkingHealth, for: max(patience, Self.startTime))

@@ -21,6 +21,8 @@ final class ServiceDriver {
     case finishingSingleton
     /// Commands and the service of `--until` may end by themselves.
     case settling
+    /// These services are paused for `--long-pause`. Then the drivers run again.
+    case paused([String])
     /// Services that were killed become healthy. Then this command runs.
     case recovering(TestTemplate.Command)
     case last
@@ -39,6 +41,10 @@ final class ServiceDriver {
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
+  /// The largest jump of a server's wall clock during the faults.
+  var largestClockJump = Duration.zero
+  /// The length of the long pause, until its turn comes.
+  var pendingPause: Duration?
   /// Nil if the services are the whole test.
   var schedule: CommandSchedule?
   /// The commands that run, with their indices in the run's record.
@@ -47,6 +53,8 @@ final class ServiceDriver {
   private(set) var starts: [Instant?]
   /// The services that have started again.
   private(set) var restarted: [Int] = []
+  /// The services that have got their stop signal, and whose exit has not been reported.
+  private(set) var stopping: Set<Int> = []
   /// The result of each service's last health check.
   private(set) var lastChecks: [Int: HealthCheckResult] = [:]
   /// The services whose health check has passed at any time.
@@ -71,6 +79,7 @@ final class ServiceDriver {
     startup = ServiceStartup(test.composition.services)
     restarts = ServiceRestarts(test.composition.services.map(\.restart))
     schedule = test.schedule(options)
+    pendingPause = options.longPause
     starts = test.composition.services.map { _ in nil }
     deadline = Instant.zero + max(Self.longestWait, options.initTimeout)
   }
@@ -142,7 +151,7 @@ extension ServiceDriver {
       run.testRecord.commands[index].end = run.now
       run.testRecord.commands[index].output = output
       run.abandonOperations { $0.command == index }
-    case .ended(.exec?, _, _): break
+    case .ended(.exec?, _, _), .ignoredStop, .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
       lastChecks[node] = HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))
       if ending == .exited(code: 0) { onceHealthy.insert(node) }
@@ -169,6 +178,7 @@ extension ServiceDriver {
 
   private func noteEnd(of node: Int, _ ending: CommandRun.Ending) {
     defer { starts[node] = nil }
+    stopping.remove(node)
     run.abandonOperations { $0.node == node }
     guard ending != .killed, !run.isFinished else { return }
     guard !scheduleRestart(of: node, after: ending), !excuseOptional(node, ending) else { return }
@@ -236,6 +246,7 @@ extension ServiceDriver: LoadDriver {
   func begin(_ run: TestRun) {
     self.run = run
     run.hasServices = !test.usesMessages
+    if !test.usesMessages { run.gracePeriods = services.map(\.stop.gracePeriod) }
     run.beginSetup()
     run.evidence = test.evidence
     run.testRecord.observations = test.declarations
@@ -247,6 +258,7 @@ extension ServiceDriver: LoadDriver {
   func advance(_ run: TestRun) {
     if lastInstant != run.now { instantCount += 1 }
     lastInstant = run.now
+    for node in starts.indices where starts[node] != nil && run.isTerminating(node) { stopping.insert(node) }
     while !run.isFinished, advanceStage(at: run.now) {}
   }
 

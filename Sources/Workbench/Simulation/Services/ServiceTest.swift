@@ -88,6 +88,7 @@ package struct ServiceTest {
     var spared = SparedNodes()
     spared.byNetwork = names(.network).union(over)
     (spared.byKills, spared.byPauses) = (names(.kill).union(over), names(.pause).union(over))
+    spared.byStops = names(.stop)
     let clients = composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self)
     spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
     return spared
@@ -98,6 +99,9 @@ extension SimulationPlan {
   /// Runs a self-driven test on hosts that have not been started.
   package func run(_ test: ServiceTest, on hosts: any ServiceHosts) -> SimulationOutcome {
     let driver = ServiceDriver(test, options, hosts)
+    if conditions.clockJumpTarget == .servers {
+      driver.largestClockJump = .milliseconds(conditions.clockJump)
+    }
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
