@@ -34,7 +34,7 @@ struct FaultInjector {
     var isInForce: Bool
   }
 
-  private struct Schedule {
+  struct Schedule {
     let fault: Fault
     /// When it starts or stops next.
     var next: Instant
@@ -73,9 +73,9 @@ struct FaultInjector {
   let end: Instant
   /// Whether the last fault of each kind stays in force; see ``keepLastingFaults(at:allowsProgress:)``.
   private let keepsFaults: Bool
-  private let disks: DiskProbe?
-  private var random: SeededGenerator
-  private var schedules: [Schedule]
+  let disks: DiskProbe?
+  var random: SeededGenerator
+  var schedules: [Schedule]
   private var script: [ScriptedSchedule]
   var eventFaults: EventFaults
   var callFaults: CallFaults
@@ -146,10 +146,12 @@ struct FaultInjector {
   /// The same without the random faults at system calls. Test commands aim at this time, and must not move when such a fault
   /// is left out.
   var nextTimedFault: Instant? {
-    .earliest(
-      .earliest(schedules.lazy.map(\.next).min(), script.lazy.compactMap(\.next).min()),
-      eventFaults.nextDeadlineOfRules)
+    let drawn: Instant? = schedules.lazy.map(\.next).min()
+    return Instant.earliest(Instant.earliest(drawn, nextScripted), eventFaults.nextDeadlineOfRules)
   }
+
+  /// When a fault with fixed times next starts or ends.
+  var nextScripted: Instant? { script.lazy.compactMap(\.next).min() }
 
   /// The kinds of the faults in force now.
   var activeFaults: [Fault] {
@@ -195,8 +197,7 @@ struct FaultInjector {
   }
 
   /// Stops the fault of a schedule, unless faults are kept and no other fault would follow it.
-  private mutating func stopUnlessLast(_ index: Int, nextStart: Instant, at now: Instant) -> [FaultDirective]
-  {
+  mutating func stopUnlessLast(_ index: Int, nextStart: Instant, at now: Instant) -> [FaultDirective] {
     if keepsFaults, schedules[index].fault.canLast, nextStart >= end || remaining == 0 {
       schedules[index].next = max(nextStart, end + interval)
       return []
@@ -262,7 +263,7 @@ struct FaultInjector {
   }
 
   /// Starts a fault that was drawn for a schedule.
-  private mutating func start(_ fault: FaultRecord, of index: Int, at now: Instant) -> [FaultDirective] {
+  mutating func start(_ fault: FaultRecord, of index: Int, at now: Instant) -> [FaultDirective] {
     remaining -= 1
     if now < quietEnd || isExcludedByScript(fault) || isExcludedByEvent(fault) {
       schedules[index].started = StartedFault(fault: fault, isInForce: false)
@@ -366,91 +367,8 @@ struct FaultInjector {
     Instant(nanoseconds: now.nanoseconds - origin.nanoseconds)
   }
 
-  private mutating func drawInterval() -> Duration {
+  mutating func drawInterval() -> Duration {
     .nanoseconds(Int(random.unit() * 2 * Double(interval.nanoseconds)))
-  }
-}
-
-// MARK: - Losses of power
-
-extension FaultInjector {
-  /// Starts or ends the current fault of a schedule's series, or lets it wait for a sync.
-  private mutating func follow(_ draw: PowerLossSeries.Draw, of index: Int, at now: Instant)
-    -> [FaultDirective]
-  {
-    guard schedules[index].started == nil, remaining > 0 else {
-      guard let next = schedules[index].planned?.series.next() else { return [] }
-      schedules[index].planned?.draw = next
-      return stopUnlessLast(index, nextStart: next.start, at: now)
-    }
-    let record: FaultRecord
-    switch draw.subject {
-    case .partition(let partition): record = partition
-    case .loss(let aim):
-      let latest = latestStart(from: draw.start, to: draw.end, index)
-      if let look = aim.nextLook(
-        at: now, since: draw.start, latest: latest, disks, target: cluster.aim(of: .powerLoss))
-      {
-        schedules[index].next = look
-        return []
-      }
-      let victims = aim.victims(disks, target: cluster.aim(of: .powerLoss))
-      record = FaultRecord(.powerLoss, victims: victims.map { cluster.nodes[$0] })
-    }
-    schedules[index].next = draw.end
-    return start(record, of: index, at: now)
-  }
-
-  /// The time until which a fault may wait: half of its length, and not until anything else happens. So faults start in
-  /// the same order whatever the disks do, and their numbers mean the same when some are left out.
-  private func latestStart(from start: Instant, to finish: Instant, _ index: Int) -> Instant {
-    let others =
-      schedules.indices.filter { $0 != index }.map { schedules[$0].next } + script.compactMap(\.next)
-    let next = others.reduce(min(end, callFaults.nextWindow ?? end), min)
-    return min(start + (finish - start) / 2, Instant(nanoseconds: next.nanoseconds - 1))
-  }
-}
-
-// MARK: - Stops of services
-
-// An idle service has nothing to drain, so a random stop waits for work.
-extension FaultInjector {
-  /// The most packets that a stop waits for. A request on a new connection takes three.
-  private static let mostPacketsBeforeStop = 16
-
-  private func isAimedStop(_ index: Int) -> Bool {
-    cluster.profile.aimsStops && schedules[index].fault.has(.endsGracefully)
-      && schedules[index].started == nil && remaining > 0
-  }
-
-  /// Draws a stop and lets it wait, or starts the stop that has waited.
-  private mutating func aimStop(of index: Int, at now: Instant) -> [FaultDirective] {
-    if let waiting = schedules[index].waiting.take() {
-      schedules[index].next = waiting.end
-      return start(waiting.record, of: index, at: now)
-    }
-    let record = cluster.draw(schedules[index].fault, &random)
-    let packets = 1 + random.below(Self.mostPacketsBeforeStop)
-    // It may wait for half of this time, and still lasts as long as another fault.
-    let length: Duration = drawInterval() * 2
-    let latest = latestStart(from: now, to: now + length, index)
-    schedules[index].waiting = (record, packets, now + length)
-    schedules[index].next = max(now, latest)
-    return []
-  }
-
-  /// Counts a packet that a node has sent. Returns whether that makes a stop due.
-  mutating func notePacket(from node: Int, at now: Instant) -> Bool {
-    var isDue = false
-    for index in schedules.indices {
-      guard let waiting = schedules[index].waiting, waiting.record.victims.contains(cluster.nodes[node])
-      else { continue }
-      schedules[index].waiting?.packets = waiting.packets - 1
-      guard waiting.packets == 1 else { continue }
-      schedules[index].next = now
-      isDue = true
-    }
-    return isDue
   }
 }
 
