@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import Testing
 
 @testable import EddyRun
@@ -42,6 +43,13 @@ import Testing
     #expect(faults == Set(possible))
     #expect(quiet.count <= 3)
     #expect(drawn.allSatisfy { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil })
+  }
+
+  @Test(arguments: [Fault.loss, Fault.duplicate]) func aSingleKindOfFaultMeetsManyConditions(fault: Fault) {
+    let drawn = plans(1...40, SwarmScope(faults: [fault]))
+    #expect(Set(drawn.map(\.options.latency.mean)).count > 2)
+    #expect(drawn.contains { !$0.conditions.switchesAtLocks })
+    #expect(drawn.allSatisfy { $0.conditions.clockJump == 0 })
   }
 
   @Test func seedsVaryTheThreadOrderAndAreStoredWithIt() throws {

@@ -38,6 +38,14 @@ import Testing
     #expect(text.contains("--time-limit 4 "), "\(text)")
   }
 
+  /// Seed 1 chooses long pauses at system calls.
+  @Test func aShortTestGetsShortFaults() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}", commands: ["singleton_driver_a": "sleep 1.1"])
+    let (code, text) = try project.simulate("--swarm --nemesis pause --seed 1")
+    #expect(code == 0, "\(text)")
+  }
+
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {
     let project = try makeProject()
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")

@@ -27,20 +27,33 @@ extension Planner {
     var plan = flags.simulation.search ? SimulationPlan.richest(seed: options.seed, draw) : draw(options.seed)
     if !hasDisks { plan.conditions.disks = nil }
     try plan.apply(texts)
+    // A partition at a call always isolates the caller.
+    if isGiven(.partitions), !isGiven(.atCalls), plan.options.faults.contains(.partition) {
+      plan.options.callFaultChance = 0
+    }
     return plan
   }
 
-  /// The plan that replaces a swarm's if its programs make no system call at which a fault could start. Its faults start at
-  /// random times. Nil if flags have asked for these faults, or have removed some.
-  func timedPlan(insteadOf plan: SimulationPlan) -> SimulationPlan? {
+  /// The plan that replaces a swarm's if the timing that it chose has left a kind of fault without effect: the programs made too
+  /// few system calls, or the test was too short. Nil if the run has failed, or if flags decide the timing or remove faults.
+  func fallback(after outcome: SimulationOutcome) -> SimulationPlan? {
+    var plan = outcome.plan
     let options = plan.options
-    guard flags.simulation.isDrawn, options.isSelfDriven, options.callFaultChance > 0, !isGiven(.atCalls),
+    guard flags.simulation.isDrawn, options.isSelfDriven, outcome.failure == nil, outcome.symptom == nil,
       options.skippedFaults.isEmpty, options.faultLimit == Int.max
     else { return nil }
-    var timed = plan
-    timed.options.callFaultChance = 0
-    if !isGiven(.nemesis) { timed.options.faults = options.faults.map { $0 == .stall ? Fault.pause : $0 } }
-    return timed
+    let effective: [Fault] = outcome.run.effectiveFaults.map(\.fault)
+    let missing: [Fault] = options.faults.filter { options.canHit($0) && !effective.contains($0) }
+    if !isGiven(.atCalls), missing.contains(where: { options.startsAtCalls($0) }) {
+      plan.options.callFaultChance = 0
+      if !isGiven(.nemesis) {
+        let faults: [Fault] = options.faults.map { $0 == .stall ? Fault.pause : $0 }
+        plan.options.faults = faults.uniqued()
+      }
+    } else if !isGiven(.nemesisInterval), effective.isEmpty, !missing.isEmpty, options.hasLongFaults {
+      plan.options.nemesisInterval = .seconds(1)
+    }
+    return plan == outcome.plan ? nil : plan
   }
 
   private func isGiven(_ option: PlanOption) -> Bool { texts[option.name] != nil }

@@ -90,11 +90,9 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
-    if unshrunkPlan == nil, let timed = planner.timedPlan(insteadOf: plan), outcome.failure == nil,
-      outcome.symptom == nil, outcome.run.effectiveFaultCount == 0
-    {
+    if unshrunkPlan == nil, let fallback = planner.fallback(after: outcome) {
       settings.keptData?.discard()
-      return try run(timed, settings)
+      return try run(fallback, settings)
     }
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(

@@ -67,7 +67,7 @@ struct FaultMix: Sendable {
   }
 
   private func isPossible(within scope: SwarmScope) -> Bool {
-    if extra == .clockJumps { return scope.allowsClockJumps }
+    if extra == .clockJumps, scope.allowsClockJumps { return true }
     if extra == .longPause { return scope.allowsLongPause }
     if extra == .longFaults, !scope.allowsLongFaults { return false }
     return faults.isEmpty || faults.contains { scope.faults.contains($0) }

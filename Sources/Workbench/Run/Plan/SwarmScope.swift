@@ -39,11 +39,14 @@ extension SimulationPlan {
       let others: [Fault] = choices.filter { scope.faults.contains($0) && !faults.contains($0) }
       if random.chance(0.5), let other = random.pick(others) { faults.append(other) }
     case .locks?:
+      // If there is hardly another mix, most seeds must still vary the latency.
+      guard cycle.count > 2 || random.chance(0.25) else { break }
       conditions.switchesAtLocks = true
       // Requests that start together then arrive together, and their handlers overlap.
       options.latency = Latency(mean: 1)
       conditions.slowNodes = 0
     case .clockJumps?:
+      guard scope.allowsClockJumps else { break }
       conditions.clockJump = random.pick([2_000, 5_000, 30_000])!
       conditions.clockJumpTarget = .servers
     case .longPause?: options.longPause = .seconds(3_700)
