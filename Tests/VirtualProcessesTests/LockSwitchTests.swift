@@ -11,6 +11,7 @@ extension ProgramTests {
       run.host.switchesAtLocks = switches
       run.host.callsBeforeNotifications = notifiesAfter
       run.runToEnd()
+      #expect(run.host.hasHookedLocks == switches)
       let number: Int? = run.lines.last.flatMap { Int($0) }
       return try #require(number)
     }

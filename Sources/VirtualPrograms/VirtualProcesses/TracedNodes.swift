@@ -51,6 +51,8 @@ package final class TracedNodes: ServiceHosts {
   private var audit = Reproducibility()
   /// Whether the run was ended because the file system of ``dataDirectory`` is full.
   package private(set) var isHostFull = false
+  /// Whether ``switchesAtLocks`` has reached any process.
+  package private(set) var hasHookedLocks = false
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
 
@@ -366,6 +368,7 @@ extension TracedNodes {
     case .trapped(let owner, let thread):
       let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
       if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
+    case .hookedLocks: hasHookedLocks = true
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:

@@ -97,6 +97,7 @@ struct ProgramRunner {
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
     var outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
     nodes.finishDebugging()
+    outcome?.hasHookedLocks = nodes.hasHookedLocks
     outcome?.warn(nodes.warningsOnExecs)
     guard !nodes.isHostFull else {
       throw Runner.Problem(

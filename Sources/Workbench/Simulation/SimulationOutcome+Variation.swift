@@ -12,7 +12,7 @@ extension SimulationOutcome {
     var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
     if !faults.contains(where: { $0.record.call != nil }) { names.append("faults at system calls") }
     if conditions.threadOrder == .fair { names.append("thread order") }
-    if !conditions.switchesAtLocks { names.append("switches at locks") }
+    if !hasHookedLocks { names.append("switches at locks") }
     if conditions.clockJump == 0 { names.append("clock jumps") }
     if conditions.slowNodes == 0 { names.append("slow nodes") }
     if plan.target == .compose, plan.options.longPause == nil { names.append("a long pause") }

@@ -27,6 +27,8 @@ public struct SimulationOutcome {
   package var notes: [Diagnostic] = []
   /// Whether one of its programs has said that the set-up is complete.
   package var isSetupSaid = false
+  /// Whether `--switch-at-locks` has reached any process.
+  package var hasHookedLocks = false
 
   init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
     self.plan = plan

@@ -46,6 +46,12 @@ import Testing
     #expect(code == 0, "\(text)")
   }
 
+  @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
+    let (code, text) = try makeProject().simulate("--switch-at-locks --time-limit 2 --seeds 1")
+    #expect(code == 0 && text.contains("--switch-at-locks has no effect"), "\(text)")
+    #expect(text.contains("thread order, switches at locks"), "\(text)")
+  }
+
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {
     let project = try makeProject()
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")

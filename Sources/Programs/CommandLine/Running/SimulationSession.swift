@@ -97,6 +97,10 @@ struct SimulationSession {
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
+    if flags.simulation.switchAtLocks, plan.conditions.switchesAtLocks, !outcome.hasHookedLocks {
+      let reason = "applies only to dynamically linked programs that start a thread, and this run had none"
+      outcome.warn([PlanOption.switchAtLocks.warning(because: reason)])
+    }
     if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
     return outcome
   }

@@ -39,6 +39,8 @@ struct NodeEvent {
     case started
     /// There too: that program or another has ended. The bytes are a message with its ending and its last output.
     case ended(SideProgram.Purpose?)
+    /// The threads of a process stop at locks from now on.
+    case hookedLocks
     /// The text names a call that a trap has selected.
     case trapped(CallTrap.Owner, thread: Int32)
     /// The inspection at a breakpoint is over. The text says why it has failed, if it has.

@@ -27,6 +27,7 @@ extension StopHandler {
   func hookLocks(of process: VirtualProcess) {
     guard setup.switchesAtLocks, process.threads.count == 1 else { return }
     let result = eddy_locks_hook(process.id, kernel.bootID &+ UInt64(truncatingIfNeeded: process.innerID))
+    if result > 0 { points.report(NodeEvent(.hookedLocks)) }
     guard result < 0 else { return }
     kernel.warn(
       "--switch-at-locks has no effect on a process of \(node.name): \(Errno(code: -result))",
