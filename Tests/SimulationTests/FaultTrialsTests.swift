@@ -74,6 +74,17 @@ struct FaultTrialsTests {
     #expect(withOtherFaults.results(of: variant) == nil)
   }
 
+  @Test func aFaultThatWaitsLongerInARerunIsTheSameFault() throws {
+    let outcome = try #require(carryOut(plan()))
+    let later = try ScriptedFault(parsing: "partition n0|n1 0.9..1.4")
+    let trials = FaultTrials(of: outcome) { changed in
+      var moved = changed
+      moved.options.script[1] = later
+      return carryOut(moved)
+    }
+    #expect(trials.results(of: RunVariant(faults: [1]))?.validity == .invalid)
+  }
+
   @Test func aRunIsRepeatedWithMessagesThatWereLost() throws {
     let outcome = try #require(carryOut(plan()))
     let trials = FaultTrials(of: outcome, carryOut: carryOut)

@@ -20,6 +20,8 @@ public final class FaultTrials {
   private static let furtherFaults = 2_000
   /// How far a fault that waits for an event may move in a rerun, and still count as the same fault.
   private static let tolerance = Duration.milliseconds(250)
+  /// Up to this many faults must start at the same system calls as in the first run. Of many, some always meet other calls.
+  private static let mostExactFaults = 2
 
   private let outcome: SimulationOutcome
   private let conditions: [RunCondition]
@@ -99,12 +101,23 @@ public final class FaultTrials {
   /// Faults that wait for events can change when earlier faults are left out. Such a rerun proves nothing.
   private func hasOnlyFaults(of variant: RunVariant, _ trial: SimulationOutcome) -> Bool {
     let all = outcome.run.history.faults
-    let kept: [FaultInterval] = all.indices.filter { variant.faults.contains($0) }.map { all[$0] }
-    return trial.run.history.faults.allSatisfy { fault in
-      if fault.fault == .givingUp { return true }
-      let window = (fault.start - Self.tolerance)...(fault.start + Self.tolerance)
-      return kept.contains { $0.record == fault.record && window.contains($0.start) }
+    let kept: [(FaultInterval, Int?)] = zip(all.indices, outcome.run.faultNumbers).compactMap {
+      index, number in
+      variant.faults.contains(index) ? (all[index], number) : nil
     }
+    // The faults of rules are numbered as they start. Any other number names one fault, however long that has waited.
+    let areNumbersStable = !outcome.plan.options.script.contains { $0.isTriggered }
+    for (fault, number) in zip(trial.run.history.faults, trial.run.faultNumbers) where number != nil {
+      let window = (fault.start - Self.tolerance)...(fault.start + Self.tolerance)
+      let isKept = kept.contains { (original: FaultInterval, originalNumber: Int?) -> Bool in
+        var record = fault.record
+        if kept.count > Self.mostExactFaults { record.call = original.record.call }
+        guard record == original.record else { return false }
+        return window.contains(original.start) || (areNumbersStable && number == originalNumber)
+      }
+      if !isKept { return false }
+    }
+    return true
   }
 
   private func plan(of variant: RunVariant) -> SimulationPlan {

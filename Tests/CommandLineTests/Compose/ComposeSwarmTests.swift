@@ -13,12 +13,15 @@ import Testing
   }
 
   @Test func driversRunAgainAfterALongPause() throws {
-    let project = try makeProject(check: "[ $(date -u +%H) = 00 ]")
+    let project = try makeProject(check: "echo ran; [ $(date -u +%H) = 00 ]")
     let flags = "--time-limit 4 --rate 2 --long-pause 3600"
     let paused = try project.simulate(flags)
     #expect(paused.code == 1 && paused.text.contains("--long-pause 3600"), "\(paused.text)")
     let skipped = try project.simulate("\(flags) --without-faults 0")
     #expect(skipped.code == 0, "\(skipped.text)")
+    let commandCount = try project.log().count
+    _ = try project.simulate("--time-limit 4 --rate 2")
+    #expect(try project.log().count < commandCount)
   }
 
   @Test func clockJumpsCanSpareTheClients() throws {

@@ -29,8 +29,12 @@ extension ServiceDriver {
     pendingPause = nil
     let live: [String] = services.indices.filter { starts[$0] != nil }.map { services[$0].name }
     let victims = live.filter { !options.spared.byPauses.contains($0) }
-    if victims.isEmpty { addLongPauseEvidence(count: 0) }
-    guard !victims.isEmpty, run.beginLongPause(of: victims) else { return true }
+    guard !victims.isEmpty else {
+      addLongPauseEvidence(count: 0)
+      return true
+    }
+    // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
+    guard run.beginLongPause(of: victims) else { return resumeDrivers(at: now) }
     addLongPauseEvidence(count: 1)
     return enter(.paused(victims), for: length)
   }
@@ -38,6 +42,10 @@ extension ServiceDriver {
   func endLongPause(of victims: [String], at now: Instant) -> Bool {
     guard now >= deadline else { return false }
     run.endLongPause(of: victims)
+    return resumeDrivers(at: now)
+  }
+
+  private func resumeDrivers(at now: Instant) -> Bool {
     schedule?.begin(at: now, nextFault: nil)
     return enter(.driving, for: options.timeLimit / 4)
   }
