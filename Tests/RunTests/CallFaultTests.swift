@@ -57,6 +57,24 @@ import Testing
     }
   }
 
+  @Test func someCrashesLeaveATrapForTheRecovery() throws {
+    var recoveries = 0
+    for seed in UInt64(1)...20 {
+      var options = makeOptions([.kill])
+      options.seed = seed
+      var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+      _ = injector.act(at: .zero)
+      let first = try #require(injector.callTraps.first)
+      let call = TrappedCall(first.owner, node: first.node, thread: 1, text: "unlink /log")
+      _ = injector.take(call, leader: nil, at: .zero)
+      guard let next = injector.callTraps.first else { continue }
+      let restart: Instant? = injector.eventFaults.nextDeadline
+      #expect(next.node == first.node && next.period.lowerBound == restart)
+      recoveries += 1
+    }
+    #expect((1..<20).contains(recoveries))
+  }
+
   @Test func aRuleCountsTheCallsOfItsNode() throws {
     let text = "on unlink#2 in db: kill it for 1..2"
     var options = makeOptions([])
