@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures which bugs of Benchmarks/Bugs a swarm finds, and prints a Markdown table.
+"""Measures which bugs of Benchmarks/Bugs a swarm finds, and prints a Markdown table for each set of projects.
 
 Exits with 1 if a fixed variant is not valid, or if a run of --known-runs misses its bug.
 """
@@ -21,6 +21,9 @@ from pathlib import Path
 CORPUS = Path(__file__).resolve().parent / "Bugs"
 # These bugs need a service that is recreated, which no swarm does. They run only if they are named.
 NEED_RECREATE = {"empty-disk", "mixed-versions", "stale-address"}
+# These were written without knowing how a swarm picks its faults. Do not tune the swarm on them.
+HELD_BACK = {"late-reply", "missed-updates", "missing-timeout", "pool-leak", "stale-lock"}
+TOOLCHAINS = {"server.go": "go", "server.js": "node"}
 EARLY_SEEDS = 20
 
 
@@ -47,6 +50,10 @@ class Corpus:
             shutil.copytree(CORPUS / name, directory / name, ignore=shutil.ignore_patterns("__pycache__", "store"))
         for source in directory.glob("*/server.c"):
             subprocess.run(["cc", "-O1", "-pthread", "-o", "server", source.name], cwd=source.parent, check=True)
+        shutil.copy(CORPUS / "go.mod", directory)
+        for source in directory.glob("*/server.go"):
+            command = ["go", "build", "-trimpath", "-o", "server", source.name]
+            subprocess.run(command, cwd=source.parent, env=os.environ | {"CGO_ENABLED": "0"}, check=True)
         # Without paths and file times, the compiled files are the same in each checkout.
         mode = py_compile.PycInvalidationMode.UNCHECKED_HASH
         compileall.compile_dir(directory, quiet=1, stripdir=str(directory), invalidation_mode=mode)
@@ -78,6 +85,15 @@ class Corpus:
         output = self.simulate(project, [*flags, "--seed", str(seed), "--keep-data", "0"], fixed=False).stdout
         lines = [line.strip() for line in output.partition("\n\n")[2].splitlines() if line.strip()]
         return "<br>".join(lines[:2]).replace("|", "\\|")
+
+
+def check_toolchain(project: str) -> bool:
+    """Returns whether the project can be built and run here, and prints the reason if not."""
+    for source, program in TOOLCHAINS.items():
+        if (CORPUS / project / source).exists() and shutil.which(program) is None:
+            print(f"Skipped {project}, because {program} is not installed.", flush=True)
+            return False
+    return True
 
 
 def child_cpu_seconds() -> float:
@@ -177,12 +193,19 @@ def main() -> int:
     eddy = shutil.which(options.eddy)
     if eddy is None:
         parser.error(f"cannot run {options.eddy}")
+    projects = [project for project in projects if check_toolchain(project)]
+    if not projects:
+        sys.exit("No project is left to run.")
     with tempfile.TemporaryDirectory() as directory:
         corpus = Corpus(Path(directory), os.path.abspath(eddy), projects)
         if options.known_runs:
             passed = all([check_known_run(corpus, row) for row in rows if row[1] in projects])
         else:
-            passed = measure(corpus, projects, options.seeds, options.fixed_seeds, options.flags, not options.no_causes)
+            passed = True
+            for title, is_held_back in ("Main set", False), ("Held-back set", True):
+                if group := [project for project in projects if (project in HELD_BACK) == is_held_back]:
+                    print(f"\n{title}:\n")
+                    passed &= measure(corpus, group, options.seeds, options.fixed_seeds, options.flags, not options.no_causes)
     return 0 if passed else 1
 
 
