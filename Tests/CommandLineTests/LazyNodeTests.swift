@@ -80,6 +80,14 @@ import Testing
     #expect(try run(challenge, flags, .sendsOnce).validity == .invalid)
   }
 
+  @Test(arguments: [true, false]) func consensusMustSurviveTheLossOfAnyNode(hasFixedLeader: Bool) throws {
+    let challenge = try #require(Challenge.named("lin-kv").first)
+    let flags = challenge.flags + challenge.faultFlags
+    let results = try run(challenge, flags, hasFixedLeader ? .asksFirst : .nothing)
+    let expected: [String] = hasFixedLeader ? ["stuck-majority"] : []
+    #expect(results.anomalies.map(\.name) == expected)
+  }
+
   /// A short run with the challenge's rules.
   private func run(_ challenge: Challenge, _ flags: [String], _ shortcut: LazyNode.Shortcut) throws -> Results
   {
@@ -88,9 +96,11 @@ import Testing
       texts[String(flags[index].dropFirst(2))] = flags[index + 1]
     }
     for flag in challenge.restrictions { texts[String(flag.dropFirst(2))] = "yes" }
-    texts["time-limit"] = challenge.workload == "kafka" ? "2" : "3"
-    if challenge.workload != "kafka" { texts["rate"] = "150" }
-    if texts["nemesis"] != nil { texts["nemesis-interval"] = "0.5" }
+    if texts["fault"] == nil {
+      texts["time-limit"] = challenge.workload == "kafka" ? "2" : "3"
+      if challenge.workload != "kafka" { texts["rate"] = "150" }
+      if texts["nemesis"] != nil { texts["nemesis-interval"] = "0.5" }
+    }
     let shared = LazyNode.State()
     let outcome = try SimulationPlan(texts).run(makeHandler: { _ in
       LazyNode(challenge.workload, shortcut, shared)

@@ -152,6 +152,12 @@ import Testing
     #expect(block(after: "note: ", in: lines)?.contains(words) == true, "\(lines.prefix(3))")
   }
 
+  @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
+    let lines = try report("-w kafka --node-count 1 --time-limit 2 --rate 100", "no-commits")
+    #expect(
+      block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored") == true, "\(lines)")
+  }
+
   @Test(.needsPtrace) func aGradeSaysWhyARunMadeNoProgress() throws {
     let plan = store.appending(path: "plan.json")
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)

@@ -6,7 +6,10 @@ import Testing
 @testable import EddyCommandLine
 
 @Suite struct SeedAndJobFlagTests {
-  @Test(arguments: [("1..1,000", "1..1000"), ("7, 1 042", "1042"), ("1,000..2,500,000", "1000..2500000")])
+  @Test(arguments: [
+    ("1..1,500", "1..1500"), ("900..1,500", "900..1500"), ("1..1,000", "1..1000"), ("7, 1 042", "1042"),
+    ("1,000..2,500,000", "1000..2500000"),
+  ])
   func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
     let error = #expect(throws: ValidationError.self) { try SeedRanges.argument(text) }
     #expect(error?.message.hasSuffix("as in \(suggestion)") == true)
@@ -15,6 +18,14 @@ import Testing
   @Test(arguments: ["1,0", "7,500", "001,002"])
   func aListIsNoNumberWithThousands(text: String) throws {
     #expect(try SeedRanges.argument(text).count == 2)
+  }
+
+  @Test(arguments: [
+    ("1..2,500", true), ("500,1..2", false), ("1..9,200..300", false), ("1..1000,500", false),
+  ])
+  func aRangeThatMayHaveThousandsGetsAWarning(text: String, isAmbiguous: Bool) throws {
+    let warns = try SeedList.argument(text).warning != nil
+    #expect(warns == isAmbiguous)
   }
 
   @Test(.needsPtrace) func aChallengePassesOnItsEnvironmentAndJobs() throws {

@@ -3,6 +3,7 @@ import EddyRaftLab
 import EddyReport
 import EddySimulation
 import Foundation
+import TestPaths
 import Testing
 
 @testable import EddyCommandLine
@@ -130,6 +131,27 @@ import Testing
       #expect(count == expected)
       #expect(grader.results?.allSatisfy { $0.problem != nil } == true)
     }
+  }
+
+  @Test(arguments: [true, false]) func aSeedMustAlsoPassWithPartitions(survives: Bool) throws {
+    let directory = TestPath.temporary()
+    try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: directory) }
+    let results = """
+      {"valid?": true, "net": {"servers": {"msgs-per-op": 9}}, "workload": {"stable-latencies": {"0.5": 1, "1": 2}}}
+      """
+    try Data(results.utf8).write(to: directory.appending(path: "results.json"))
+    let task = try GradePlan(#"{"runs": 1, "challenges": [{"challenge": "3d", "points": 4}]}"#).tasks[0]
+    let grader = ChallengeGrader(task, Self.setup)
+    while let job = grader.nextJob(in: 0) {
+      let passes = survives || !job.arguments.contains("partition")
+      if passes { job.reported(.stored(directory: directory.path, command: "")) }
+      job.ended(Job.End(exit: .code(passes ? 0 : 1), lines: ["lost"]))
+    }
+    let runs = try #require(grader.results)
+    let problem: String? = survives ? nil : "In a second run, with added partitions: lost"
+    #expect(runs.map(\.points) == [4])
+    #expect(runs.map(\.problem) == [problem])
   }
 
   @Test func aSecretGivesEachScheduleOtherSeeds() throws {

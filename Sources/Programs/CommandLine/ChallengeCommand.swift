@@ -227,10 +227,12 @@ extension ChallengeCommand {
     if simulate {
       let seeds = seeds ?? 1...10
       let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"] + jobFlags
-      exit = try run("simulate", challenge, faulty + Challenge.searchFlags + sweep, console)
-      // A sweep keeps the files of a run that fails only. The figures are those of the page's own conditions.
+      let (swept, measured) =
+        challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
+      exit = try run("simulate", challenge, swept + Challenge.searchFlags + sweep, console)
+      // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
       if exit == .code(0) {
-        exit = try run("simulate", challenge, challenge.flags + ["--seed", "\(seeds.lowerBound)"], console)
+        exit = try run("simulate", challenge, measured + ["--seed", "\(seeds.lowerBound)"], console)
       }
     } else {
       exit = try run("test", challenge, faulty, console)

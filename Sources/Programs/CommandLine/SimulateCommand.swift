@@ -118,7 +118,12 @@ struct SimulateCommand: ParsableCommand {
     if logs.batchFiles { console.startReportingOnNodes() }
     do {
       let session = try prepare(console)
-      if let seeds = flags.simulation.seeds { try session.runSweep(seeds) } else { try session.runInTurn() }
+      if let warning = flags.simulation.seeds?.warning, !logs.batch { console.print(warning) }
+      if let list = flags.simulation.seeds {
+        try session.runSweep(list.seeds)
+      } else {
+        try session.runInTurn()
+      }
     } catch let problem as Runner.Problem where logs.batch && flags.simulation.seeds != nil {
       console.send(.aborted(reason: "\(problem)"))
       throw ExitCode.notCarriedOut

@@ -2,6 +2,7 @@ extension Diagnostic {
   /// The kinds of diagnostics. Findings files store the raw values, so never change one.
   package enum Code: String, Sendable {
     case accountsCheckedSeparately = "accounts-checked-separately"
+    case ambiguousSeeds = "ambiguous-seeds"
     case awaitedServiceKilled = "awaited-service-killed"
     case badArguments = "bad-arguments"
     case commandFailed = "command-failed"

@@ -164,7 +164,8 @@ def poll(body):
 
 @on("commit_offsets")
 def commit(body):
-    commits.update(body["offsets"])
+    if mistake != "no-commits":
+        commits.update(body["offsets"])
 
 
 @on("list_committed_offsets")

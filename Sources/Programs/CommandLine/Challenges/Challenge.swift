@@ -119,8 +119,16 @@ public struct Challenge: Sendable {
     name == "lin-kv" ? ["--challenge-rules", "--no-services"] : ["--challenge-rules"]
   }
 
-  /// The faults of further runs, to which the limits do not apply: an efficient broadcast must still be fault tolerant.
-  var faultFlags: [String] { number == "3d" || number == "3e" ? ["--nemesis", "partition"] : [] }
+  /// The faults of further runs, to which the limits do not apply. An efficient broadcast must still be fault tolerant,
+  /// and consensus must survive the loss of any node: see `MajorityRule`.
+  var faultFlags: [String] {
+    if number == "3d" || number == "3e" { return ["--nemesis", "partition"] }
+    let isolations = "partition n0|n1,n2 3..33; partition n1|n0,n2 36..66; partition n2|n0,n1 69..99"
+    return name == "lin-kv" ? ["--time-limit", "100", "--fault", isolations] : []
+  }
+
+  /// Whether the further faults are a script for the page's nodes, which needs only one seed.
+  var hasScriptedFaults: Bool { faultFlags.contains("--fault") }
 
   /// The word for it on the command line.
   var word: String { number == "-" ? name : number }

@@ -24,7 +24,8 @@ struct ChallengeVerdict {
         """
       }
     // A failed run may be one with further faults, whose figures have no limits.
-    let hasLimits = row.challenge.faultFlags.isEmpty || row.figures?.validity == .valid
+    let mayBeFaulty = !row.challenge.faultFlags.isEmpty && !row.challenge.limits.isEmpty
+    let hasLimits = !mayBeFaulty || row.figures?.validity == .valid
     let limits: [String] =
       hasLimits
       ? Challenge.Figure.allCases.compactMap(line)

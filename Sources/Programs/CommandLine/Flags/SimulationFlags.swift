@@ -10,8 +10,8 @@ struct SimulationFlags: ParsableArguments {
       Run a sweep: every seed of a range, such as 1..1000. Also takes lists and files, as in \
       'seeds.txt,7,100..200'.
       """, valueName: "range"),
-    transform: SeedRanges.argument)
-  var seeds: SeedRanges?
+    transform: SeedList.argument)
+  var seeds: SeedList?
 
   @Flag(help: "Stop --seeds at the first seed that fails.")
   var untilFailure = false

@@ -14,29 +14,64 @@ final class ChallengeGrader: TaskGrader {
   /// The number of runs, from the first, that count.
   private var neededCount: Int
   /// By the index of the seed.
-  private var finished: [Int: (result: Grade.Run, isTimedOut: Bool)] = [:]
+  private var finished: [Int: Grade.Run] = [:]
+  /// The runs that have passed, and whose run with further faults has not started.
+  private var passed: [Int: Grade.Run] = [:]
 
   init(_ task: GradePlan.Task, _ setup: GradingSetup) {
     (self.task, self.setup, neededCount) = (task, setup, task.seeds.count)
   }
 
   func nextJob(in slot: Int) -> Job? {
+    if let index = passed.keys.min(), index < neededCount, let first = passed.removeValue(forKey: index) {
+      return faultyJob(at: index, after: first)
+    }
     guard startedCount < neededCount else { return nil }
     let index = startedCount
     startedCount += 1
     var job = GradedRun.job(arguments(at: index), bounds: setup.bounds) { [self] run in
-      finished[index] = (result(of: run, at: index), run.end.isTimedOut && run.end.finding == nil)
-      let hang = (0..<neededCount).first { first in
-        (first..<first + Self.timeoutLimit).allSatisfy { finished[$0]?.isTimedOut == true }
+      let first = result(of: run, at: index, limits: task.limits)
+      if first.problem == nil, !task.faultFlags.isEmpty {
+        passed[index] = first
+      } else {
+        finish(first, at: index)
       }
-      if let hang { neededCount = hang + Self.timeoutLimit }
     }
     job.isNeeded = { index < self.neededCount }
     return job
   }
 
+  private func faultyJob(at index: Int, after first: Grade.Run) -> Job {
+    var bounds = setup.bounds
+    // The plan's time was chosen for the first run, which may be shorter.
+    if setup.isRealTime, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
+      bounds.time += Double(text) ?? 0
+    }
+    var job = GradedRun.job(arguments(at: index, adding: task.faultFlags), bounds: bounds) { [self] run in
+      var both = first
+      if let problem = run.problem {
+        both = result(of: run, at: index, limits: [:])
+        both.problem = "In a second run, with added partitions: \(problem)"
+        both.figures = first.figures + run.notes
+      }
+      let seconds: Double = first.seconds + run.end.duration.gradedSeconds
+      both.seconds = (seconds * 1000).rounded() / 1000
+      finish(both, at: index)
+    }
+    job.isNeeded = { index < self.neededCount }
+    return job
+  }
+
+  private func finish(_ run: Grade.Run, at index: Int) {
+    finished[index] = run
+    let hang = (0..<neededCount).first { first in
+      (first..<first + Self.timeoutLimit).allSatisfy { finished[$0]?.obstacle == Grade.Obstacle.timedOut }
+    }
+    if let hang { neededCount = hang + Self.timeoutLimit }
+  }
+
   var results: [Grade.Run]? {
-    let runs = (0..<neededCount).compactMap { finished[$0]?.result }
+    let runs = (0..<neededCount).compactMap { finished[$0] }
     guard runs.count == neededCount else { return nil }
     return runs
       + (neededCount..<task.seeds.count).map { index in
@@ -47,18 +82,20 @@ final class ChallengeGrader: TaskGrader {
       }
   }
 
-  private func arguments(at index: Int) -> [String] {
-    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime) + ["--store", setup.store]
+  private func arguments(at index: Int, adding flags: [String] = []) -> [String] {
+    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime) + flags + ["--store", setup.store]
       + setup.program.replacing("{workload}", with: task.workload).words
   }
 
-  private func result(of run: GradedRun, at index: Int) -> Grade.Run {
+  private func result(of run: GradedRun, at index: Int, limits: [Challenge.Figure: Challenge.Limit])
+    -> Grade.Run
+  {
     var result = Grade.Run(
       challenge: task.name, seed: task.seeds[index], points: task.pointsPerRun, problem: run.problem,
       command: run.command, seconds: run.end.duration.gradedSeconds, obstacle: run.end.obstacle)
     let figures = run.results.map { RunFigures(results: $0) }
     for figure in Challenge.Figure.allCases {
-      guard let limit = task.limits[figure], let figures else { continue }
+      guard let limit = limits[figure], let figures else { continue }
       let line = figure.comparison(figures[figure], with: limit)
       result.figures.append(line)
       if !limit.isMet(by: figures[figure]), result.problem == nil {

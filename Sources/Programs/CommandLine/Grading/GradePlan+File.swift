@@ -132,9 +132,20 @@ extension GradePlan {
           name, one.flags + (flags ?? []), one.limits, one.workload, file.seeds(of: one.name, runs),
           share: chosen.count, searchFlags: Challenge.searchFlags)
         task.restrictions = one.restrictions
+        task.faultFlags = faultFlags(of: one)
         tasks.append(task)
       }
       return tasks
+    }
+
+    /// None if the plan chooses its own faults, or nodes that the challenge's faults do not fit.
+    private func faultFlags(of challenge: Challenge) -> [String] {
+      let own: [String] = flags ?? []
+      guard GradePlan.value(of: ["--nemesis", "--fault", "--nodes"], in: own) == nil else { return [] }
+      let standard = GradePlan.value(of: ["--node-count"], in: challenge.flags)
+      let count = GradePlan.value(of: ["--node-count"], in: challenge.flags + own)
+      let fits: Bool = challenge.hasScriptedFaults ? count == standard : count != "1"
+      return fits ? challenge.faultFlags : []
     }
 
     private func task(

@@ -33,6 +33,8 @@ struct GradePlan {
     var workload: String
     /// See ``Challenge/restrictions``.
     var restrictions: [String] = []
+    /// See ``Challenge/faultFlags``. A run earns its points only if its seed also passes with these flags.
+    var faultFlags: [String] = []
 
     /// The arguments of a run, without its programs and its store.
     func command(seed: UInt64, isRealTime: Bool) -> [String] {
@@ -42,7 +44,8 @@ struct GradePlan {
 
     fileprivate var digestWords: [String] {
       let limits = Challenge.Figure.allCases.map { figure in self.limits[figure]?.bound.shortest ?? "" }
-      return [name, "\(pointsPerRun)"] + flags + restrictions + limits + seeds.map { "\($0)" }
+      let allFlags: [String] = flags + restrictions + faultFlags
+      return [name, "\(pointsPerRun)"] + allFlags + limits + seeds.map { "\($0)" }
     }
   }
 

@@ -4,6 +4,28 @@ import EddyHistory
 import EddyProcess
 import EddySweeps
 
+/// The value of `--seeds`.
+struct SeedList: Sendable {
+  let seeds: SeedRanges
+  /// A warning if the text may also be a range with a thousands separator, as `1..2,500` may.
+  let warning: Diagnostic?
+
+  static func argument(_ text: String) throws -> SeedList {
+    let seeds = try SeedRanges.argument(text)
+    let items: [Substring] = text.split(separator: ",")
+    for (range, next) in zip(items, items.dropFirst()) where next.count == 3 && UInt64(next) != nil {
+      let bounds: [UInt64] = range.split(separator: ".").compactMap { UInt64($0) }
+      guard bounds.count == 2, bounds[1] < 1000 else { continue }
+      let words: String = """
+        --seeds \(range),\(next) means \(range) and the seed \(next). Write \(range)\(next) for one range, or \
+        \(next),\(range) for the list.
+        """
+      return SeedList(seeds: seeds, warning: Diagnostic.warning(.ambiguousSeeds, words))
+    }
+    return SeedList(seeds: seeds, warning: nil)
+  }
+}
+
 extension SeedRanges {
   private static let fileLimit = 1 << 20
 
@@ -25,15 +47,18 @@ extension SeedRanges {
     return seeds
   }
 
-  /// Rejects `1,000` and `1 042`, which would be two seeds each. Only a leading zero tells them from a list.
+  /// Rejects `1,000` and `1 042`, which would be two seeds each. A leading zero tells them from a list, and so does a
+  /// range that would not ascend, as in `1..1,500`.
   private static func rejectThousands(in text: Substring, at place: String) throws {
     var words: [String] = []
     var mistake: Int?
     var mayContinue = false
     for word in text.split(whereSeparator: { $0.isWhitespace || $0 == "," }) {
       let isGroup = mayContinue && word.prefix(while: \.isNumber).count == 3
+      let bounds: [UInt64] = (words.last ?? "").split(separator: ".").compactMap { UInt64($0) }
+      let isCutShort: Bool = bounds.count == 2 && bounds[0] >= bounds[1] && word.count == 3
       if isGroup { words[words.count - 1] += word } else { words.append(String(word)) }
-      if isGroup, word.first == "0", mistake == nil { mistake = words.count - 1 }
+      if isGroup, word.first == "0" || isCutShort, mistake == nil { mistake = words.count - 1 }
       let end: Substring = word.split(separator: ".").last ?? ""
       mayContinue = UInt64(end) != nil && end.count <= 3 && (isGroup || end.first != "0")
     }

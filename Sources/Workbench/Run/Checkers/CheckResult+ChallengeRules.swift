@@ -10,7 +10,9 @@ extension CheckResult {
       ? RequestRules.unservedByCluster(in: history) : RequestRules.unservedByNodes(in: history)
     switch options.workload {
     case KafkaWorkload.name: found += KafkaListings.missingCommits(in: history)
-    case LinKVWorkload.name: found += RequestRules.wrongErrorsForMissingKeys(in: history)
+    case LinKVWorkload.name:
+      found += RequestRules.wrongErrorsForMissingKeys(in: history)
+      found += MajorityRule.anomalies(in: history, nodes: options.nodes)
     case TxnRWRegisterWorkload.name:
       found += ReplicationRule.anomalies(in: history, nodeCount: options.nodes.count)
     default: break
