@@ -153,7 +153,7 @@ import Testing
   }
 
   @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
-    let lines = try report("-w kafka --node-count 1 --time-limit 2 --rate 100", "no-commits")
+    let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
     #expect(
       block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored") == true, "\(lines)")
   }
