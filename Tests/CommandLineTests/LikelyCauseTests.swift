@@ -158,6 +158,12 @@ import Testing
       block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored") == true, "\(lines)")
   }
 
+  @Test(.needsPtrace) func aNodeThatDoesNotReplicateIsNotToldToWait() throws {
+    let flags = "-w txn-rw-register --node-count 2 --time-limit 2 --consistency-models read-committed"
+    let lines = try report(flags + " --challenge-rules", "local")
+    #expect(block(after: "Likely cause: ", in: lines)?.contains("never learned about") == true, "\(lines)")
+  }
+
   @Test(.needsPtrace) func aGradeSaysWhyARunMadeNoProgress() throws {
     let plan = store.appending(path: "plan.json")
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)

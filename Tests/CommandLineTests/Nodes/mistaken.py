@@ -162,6 +162,16 @@ def poll(body):
     return {"msgs": {key: list(enumerate(logs.get(key, [])))[first:] for key, first in body["offsets"].items()}}
 
 
+@on("txn")
+def transact_locally(body):
+    with lock:
+        for step in body["txn"]:
+            if step[0] == "w":
+                commits[step[1]] = step[2]
+            step[2] = commits.get(step[1])
+    return {"txn": body["txn"]}
+
+
 @on("commit_offsets")
 def commit(body):
     if mistake != "no-commits":

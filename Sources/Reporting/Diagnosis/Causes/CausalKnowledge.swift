@@ -65,7 +65,11 @@ struct CausalKnowledge {
     for (one, other) in (own.isEmpty ? unaware : own).prefix(Self.limit) {
       add(one, knew: other, to: &account)
     }
-    if let (one, other) = own.first ?? unaware.first, let source = narrowSource(of: one) {
+    if let (one, other) = own.first, isFinalTransaction(one.number) {
+      // The write had time to arrive, and a node that must stay available cannot wait for others.
+      account.headline =
+        "\(one.node) never learned about the `txn` request on \(other.node) (operation \(other.number))."
+    } else if let (one, other) = own.first ?? unaware.first, let source = narrowSource(of: one) {
       let history = recording.history
       account.headline =
         """
@@ -188,7 +192,13 @@ extension CausalKnowledge {
     return Call(
       number: number, node: exchange.node, invocation: exchange.invocation, answer: exchange.answer,
       future: trace.cone(.future, of: [exchange.invocation]),
-      isRead: ["read", "poll"].contains(recording.history[number].function))
+      isRead: ["read", "poll"].contains(recording.history[number].function) || isFinalTransaction(number))
+  }
+
+  /// Whether an operation is one of the transactions that read all keys at the end.
+  private func isFinalTransaction(_ number: Int) -> Bool {
+    let entry = recording.history[number]
+    return entry.isFinal && entry.function == "txn"
   }
 
   /// On whom a node relied for an answer, in words, if that was no service and no majority of the nodes; else nil. Those count
