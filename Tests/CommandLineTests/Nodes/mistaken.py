@@ -74,6 +74,13 @@ def forward(body):
 
 @on("txn")
 def transact(body):
+    if mistake == "local":
+        with lock:
+            for step in body["txn"]:
+                if step[0] == "w":
+                    commits[step[1]] = step[2]
+                step[2] = commits.get(step[1])
+        return {"txn": body["txn"]}
     if not lock.acquire(blocking=False):
         raise RPCError(30, "locked")
     return {"txn": body["txn"]}
@@ -160,16 +167,6 @@ def poll(body):
     if maelstrom.node_id != owner():
         return {"msgs": call(owner(), "poll", timeout=4, offsets=body["offsets"])["msgs"]}
     return {"msgs": {key: list(enumerate(logs.get(key, [])))[first:] for key, first in body["offsets"].items()}}
-
-
-@on("txn")
-def transact_locally(body):
-    with lock:
-        for step in body["txn"]:
-            if step[0] == "w":
-                commits[step[1]] = step[2]
-            step[2] = commits.get(step[1])
-    return {"txn": body["txn"]}
 
 
 @on("commit_offsets")
