@@ -21,7 +21,7 @@ import Testing
     let result = try challenge("1", "--bin", node, "--simulate", "--seeds", "1..2")
     #expect(result.code == 0, "\(result.text)")
     #expect(result.text.contains("Challenge 1 is solved.\nNext: run 'eddy new unique-ids'"))
-    #expect(result.text.contains("\nThen: eddy challenge 2 --bin unique-ids/node.py --simulate"))
+    #expect(result.text.contains("--language.\nThen: eddy challenge 2 --bin unique-ids/node.py --simulate"))
     let table = try challenge()
     #expect(table.code == 0)
     #expect(table.text.contains(/\n1 +echo +valid/))

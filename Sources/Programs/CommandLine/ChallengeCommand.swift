@@ -211,7 +211,8 @@ struct ChallengeCommand: ParsableCommand {
     let servesAll = all || ([bin!] + arguments).contains { $0.contains("{workload}") }
     if servesAll || challenge.workload == solved.workload { return command(bin!, arguments) }
     return "run 'eddy new \(challenge.workload)' to create a starter node, because challenge "
-      + "\(challenge.word) uses a different workload.\nThen: "
+      + "\(challenge.word) uses a different workload.\n"
+      + "The node is in Python unless you pass --language.\nThen: "
       + command("\(challenge.workload)/node.py", [])
   }
 }

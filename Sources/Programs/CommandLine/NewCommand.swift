@@ -58,7 +58,8 @@ struct NewCommand: ParsableCommand {
         "there is no \(language.title) template for \(workload). Use --language python, go or rust")
     }
     let folder = folder ?? workload
-    try create(template.files, in: folder, for: workload)
+    let flag: String = language == .python ? "" : " --language \(language.rawValue)"
+    try create(template.files, in: folder, for: self.workload + flag)
     if language == .swift, SwiftStarter.library == nil {
       Console().report(
         "The package needs Eddy's source, which was not found. Set EDDY_SOURCE to a clone of Eddy.")
