@@ -113,6 +113,25 @@ import Testing
     #expect(main.contains("Daemon.run(CounterNode())"))
   }
 
+  @Test(arguments: [true, false])
+  func eddySourceChoosesTheSwiftLibrary(isClone: Bool) throws {
+    let clone = directory.appending(path: "my-clone").path
+    try FileManager.default.createDirectory(
+      atPath: isClone ? clone + "/Sources/Eddy" : clone, withIntermediateDirectories: true)
+    let words = ["EDDY_SOURCE=\(clone)", Files.executable("eddy"), "new", "4", "-l", "swift", folder.path]
+    let result = try output(of: "/usr/bin/env", words)
+    #expect(result.text.contains("Set EDDY_SOURCE") != isClone)
+    let manifest = try String(contentsOf: folder.appending(path: "Package.swift"), encoding: .utf8)
+    #expect(manifest.contains("/my-clone") == isClone)
+  }
+
+  @Test(arguments: [("3a", "n0"), ("3b", "n1")])
+  func theSwiftTestAsksNoMoreThanItsChallenge(name: String, reader: String) throws {
+    let files = try #require(NodeTemplate(name, in: .swift)).files
+    let line = "let reader = \"\(reader)\""
+    #expect(files.contains { $0.text.contains(line) })
+  }
+
   @Test(arguments: [
     ("usr/bin/eddy", "usr/share/eddy-swift"), ("moved/.build/tests/release/eddy", "moved"),
     ("bin/eddy", "clone"),
@@ -131,8 +150,9 @@ import Testing
   @Test func aFolderWithFilesIsNotTouched() throws {
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     try "mine".write(to: folder.appending(path: "node.py"), atomically: false, encoding: .utf8)
-    let result = try new("echo")
+    let result = try new("3c", "-l", "go")
     #expect(result.code == 254)
+    #expect(result.text.contains("eddy new 3c --language go DIRECTORY"))
     #expect(result.text.contains("is not empty"))
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["node.py"])
   }

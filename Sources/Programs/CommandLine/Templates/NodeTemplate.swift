@@ -16,7 +16,7 @@ struct NodeTemplate {
   init?(_ name: String, in language: TemplateLanguage) {
     let first = Challenge.all.first { $0.workload == name.lowercased() }
     guard let challenge = Challenge.named(name).first ?? first,
-      let sources = language.sources(for: challenge.workload)
+      let sources = language.sources(for: challenge)
     else { return nil }
     (self.challenge, self.language, self.sources) = (challenge, language, sources)
   }

@@ -1,3 +1,4 @@
+import EddyEventLoop
 import EddyProcess
 
 /// The package `Examples/Starters/Swift`, reduced to the handler and the test of one workload.
@@ -8,8 +9,13 @@ enum SwiftStarter {
     "kafka": "KafkaNode", "txn-rw-register": "TransactionNode",
   ]
 
-  /// The directory of Eddy's source; nil if this machine does not have it.
-  static var library: String? { findLibrary(of: Paths.real("/proc/self/exe") ?? "", builtFrom: #filePath) }
+  /// The directory of Eddy's source; nil if it is not found. EDDY_SOURCE takes precedence, as it does in the package.
+  static var library: String? {
+    if let chosen = System.environment["EDDY_SOURCE"] {
+      return Paths.isFolder(chosen + "/Sources/Eddy") ? Paths.real(chosen) : nil
+    }
+    return findLibrary(of: Paths.real("/proc/self/exe") ?? "", builtFrom: #filePath)
+  }
 
   /// Looks in the program's installation, then in the clone that contains it, then in the clone that built it.
   static func findLibrary(of program: String, builtFrom file: String) -> String? {
@@ -28,9 +34,9 @@ enum SwiftStarter {
     return nil
   }
 
-  /// The file with the handlers comes first. Nil if no challenge has the workload.
-  static func files(for workload: String, library: String?) -> [NodeTemplate.File]? {
-    guard let handler = handlers[workload] else { return nil }
+  /// The file with the handlers comes first. Nil if the challenge has no Swift starter.
+  static func files(for challenge: Challenge, library: String?) -> [NodeTemplate.File]? {
+    guard let handler = handlers[challenge.workload] else { return nil }
     let literal: String = (library ?? "../eddy").debugDescription
     let names = [
       "Sources/Starter/\(handler).swift", "Sources/Starter/Main.swift",
@@ -38,7 +44,8 @@ enum SwiftStarter {
       "Package.swift",
     ]
     return names.map { (name: String) -> NodeTemplate.File in
-      let text: String = NodeTemplate.text(of: "Starters/Swift/\(name)").replacing("EchoNode", with: handler)
+      var text: String = NodeTemplate.text(of: "Starters/Swift/\(name)").replacing("EchoNode", with: handler)
+      if challenge.word == "3a" { text = text.replacing(#"reader = "n1""#, with: #"reader = "n0""#) }
       return NodeTemplate.File(
         name: name, text: text.replacing("\"../../..\"", with: literal), isExecutable: false)
     }

@@ -3,8 +3,9 @@ extension TemplateLanguage {
   ///
   /// Except in Swift, a starter is the language's echo node, with handlers to fill in instead of the paragraph that
   /// contains `"echo"`.
-  func sources(for workload: String) -> [NodeTemplate.File]? {
-    if self == .swift { return SwiftStarter.files(for: workload, library: SwiftStarter.library) }
+  func sources(for challenge: Challenge) -> [NodeTemplate.File]? {
+    if self == .swift { return SwiftStarter.files(for: challenge, library: SwiftStarter.library) }
+    let workload = challenge.workload
     var files = echoNode
     if workload == "echo" { return files }
     let readsNestedJSON = self != .java && self != .c && self != .shell
