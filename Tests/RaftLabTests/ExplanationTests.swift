@@ -96,6 +96,19 @@ import Testing
     #expect(anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
   }
 
+  @Test func aLeaderThatStepsDownDuringAStaleReadIsNamed() {
+    let lines = "n1 role=leader term=2 vote=n1\n205 n0 role=follower term=2 vote=-"
+    let history = History(op("read", "[0,null]", 200...210, on: "n0"))
+    let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
+    let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
+    #expect(anomaly.explanation.contains("whose leader n0 was deposed"))
+  }
+
+  @Test func periodicLinesAreNamedWhenAFollowerPrintsFirst() {
+    let rounds: [String] = (1...30).map { "n1 log=\($0):1 commit=\($0)\nn0 log=\($0):1 commit=\($0)\n" }
+    #expect(text(TraceScript.election + rounds.joined()).contains("only at intervals"))
+  }
+
   @Test func theOptionsOfAScheduleNameItsStep() throws {
     for step in RaftStep.all {
       let schedule = try #require(step.schedules.last)

@@ -42,10 +42,12 @@ struct LateLines {
       finding.question = "Does the node flush standard error after each state line?"
       return finding
     }
-    guard let (missing, nodes, needed) = finding.shortfall, let index = moment.change else { return finding }
+    guard let (missing, nodes, needed) = finding.shortfall, let index = moment.change else {
+      return explainingIntervals(finding)
+    }
     let suspects = nodes.compactMap { suspect($0, missing, after: index) }
     guard suspects.count >= needed, let first = suspects.first(where: { $0.sign != nil }) ?? suspects.first
-    else { return finding }
+    else { return explainingIntervals(finding) }
     let next = trace.changes[first.line]
     let name = trace.nodes[next.node]
     let question = "Does a node store and print every change before it replies?"
@@ -63,6 +65,18 @@ struct LateLines {
       finding.question = "\(question) \(finding.question)"
     }
     return finding
+  }
+
+  /// With lines at intervals, even a follower can log a commit before its leader logs the entry.
+  private func explainingIntervals(_ finding: RaftFinding) -> RaftFinding {
+    guard finding.name == "committed-without-majority", isPeriodic else { return finding }
+    var result = finding
+    result.facts = [
+      "The state lines seem to be late: the nodes print them only at intervals.",
+      "According to the late lines, \(finding.facts[0])",
+    ]
+    result.question = "Does a node print every change before it sends its messages?"
+    return result
   }
 
   private func buffering(on node: Int) -> String? {

@@ -20,12 +20,20 @@ struct ReadCauses {
     return result
   }
 
+  /// A leader may step down before its answer reaches the client, so its line at the start of the read counts.
+  private func decidingLine(of node: Int, from start: Instant, to end: Instant) -> Int? {
+    if let first = trace.lastLine(of: node, at: start), trace.changes[first].state?.role == .leader {
+      return first
+    }
+    return trace.lastLine(of: node, at: end)
+  }
+
   private func cause(of operation: Int) -> RaftCause? {
     let span = history.span(at: history.invocationIndex(of: operation))
     guard history[span.invocation].isRead, let end = span.end, let completion = span.completion,
       span.outcome == .ok || history.error(of: completion)?.name == "key-does-not-exist",
       let node = history[completion].node.flatMap(trace.nodes.firstIndex),
-      let own = trace.lastLine(of: node, at: end), let term = trace.changes[own].state?.term,
+      let own = decidingLine(of: node, from: span.start, to: end), let term = trace.changes[own].state?.term,
       let election = trace.changes.firstIndex(where: { $0.state?.leads(term) == true }),
       trace.changes[election].time <= end
     else { return nil }
@@ -35,7 +43,7 @@ struct ReadCauses {
     for (index, change) in earlier.enumerated() {
       guard let state = change.state, state.role == .leader, state.term > term else { continue }
       return RaftCause(
-        sentence: "\(answer) in term \(term), whose leader \(trace.nodes[leader]) was deposed: "
+        sentence: "\(answer) from term \(term), whose leader \(trace.nodes[leader]) was deposed: "
           + "\(trace.nodes[change.node]) had become the leader of term \(state.term) at \(change.time.seconds).",
         question: ClientRules.questionOnLeading, lines: [own, index])
     }
