@@ -94,6 +94,8 @@ import Testing
     let causes = ReadCauses(trace: TraceScript(TraceScript.election + lines).trace, history: history)
     let anomaly = causes.explaining(Anomaly("nonlinearizable", "It was stale.", operations: [1]))
     #expect(anomaly.explanation.hasPrefix("\(node) answered a read") && anomaly.explanation.contains(words))
+    let other = causes.explaining(Anomaly("incompatible-order", "The lists differ.", operations: [1]))
+    #expect(other.explanation == "The lists differ.")
   }
 
   @Test func aLeaderThatStepsDownDuringAStaleReadIsNamed() {

@@ -99,7 +99,8 @@ struct FailedElections {
       return RaftCause(
         sentence:
           "\(trace.nodes[node]) never became a candidate, although its log was more up to date than that of every candidate.",
-        question: "Does a node reset its election timer when it rejects a candidate?",
+        question:
+          "Does a deposed leader start its election timer, and does the timer keep running when a node denies a vote?",
         lines: elections[0].map { $0.index })
     }
     return nil

@@ -9,6 +9,11 @@ struct ReadCauses {
 
   /// The workload's anomaly, beginning with its cause if the state lines show one.
   func explaining(_ anomaly: Anomaly) -> Anomaly {
+    // A stale read returns a state that once existed, so it breaks only the order in time.
+    let name = anomaly.name
+    guard name == "nonlinearizable" || name.hasSuffix("-realtime") || name.hasSuffix("-process") else {
+      return anomaly
+    }
     guard let index = anomaly.operations.first, history.indices.contains(index), let cause = cause(of: index)
     else { return anomaly }
     var result = anomaly
