@@ -152,6 +152,18 @@ import Testing
     #expect(block(after: "note: ", in: lines)?.contains(words) == true, "\(lines.prefix(3))")
   }
 
+  @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
+    let lines = try report("-w kafka --node-count 1 --time-limit 10 --rate 100", "no-commits")
+    #expect(
+      block(after: "note: ", in: lines)?.contains("Committed offsets seem to be ignored") == true, "\(lines)")
+  }
+
+  @Test(.needsPtrace) func aNodeThatDoesNotReplicateIsNotToldToWait() throws {
+    let flags = "-w txn-rw-register --node-count 2 --time-limit 2 --consistency-models read-committed"
+    let lines = try report(flags + " --challenge-rules", "local")
+    #expect(block(after: "Likely cause: ", in: lines)?.contains("never learned about") == true, "\(lines)")
+  }
+
   @Test(.needsPtrace) func aGradeSaysWhyARunMadeNoProgress() throws {
     let plan = store.appending(path: "plan.json")
     try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)

@@ -74,6 +74,13 @@ def forward(body):
 
 @on("txn")
 def transact(body):
+    if mistake == "local":
+        with lock:
+            for step in body["txn"]:
+                if step[0] == "w":
+                    commits[step[1]] = step[2]
+                step[2] = commits.get(step[1])
+        return {"txn": body["txn"]}
     if not lock.acquire(blocking=False):
         raise RPCError(30, "locked")
     return {"txn": body["txn"]}
@@ -164,7 +171,8 @@ def poll(body):
 
 @on("commit_offsets")
 def commit(body):
-    commits.update(body["offsets"])
+    if mistake != "no-commits":
+        commits.update(body["offsets"])
 
 
 @on("list_committed_offsets")
