@@ -9,7 +9,7 @@ struct CongestionEstimator {
   private static let threshold = Duration.milliseconds(600)
 
   private var delays = (latest: Duration.zero, previous: Duration.zero)
-  private var shortestRoundTrip: Duration?
+  private(set) var shortestRoundTrip: Duration?
   private var measuredAt = Instant.zero
 
   mutating func add(roundTrip: Duration, at now: Instant) {

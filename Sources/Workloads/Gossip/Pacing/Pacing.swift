@@ -108,7 +108,11 @@ extension Pacing {
   /// Whether a missing round starts an election at once. On a slow, steady link, asking the parent first would delay all
   /// entries by a timeout.
   func skipsProbe(of parent: Int, at now: Instant) -> Bool {
-    !isFast(parent) && roundTrip(of: parent) != nil && slack <= options.patience && now >= endOfCaution
+    // A link that is slow only because of a queue has no room for an election.
+    guard roundTrip(of: parent) != nil, queue.shortestRoundTrip ?? .zero >= Self.fastRoundTrip else {
+      return false
+    }
+    return slack <= options.patience && now >= endOfCaution
   }
 
   /// The time by which a parent's round may be late.
