@@ -47,10 +47,10 @@ workflow-tests: build
 image-tests: build
 	$(with_programs) python3 Tests/ImageSync/run.py
 
-## raft-lab-tests: checks that the Raft lab finds each planted bug, and that correct nodes pass its schedules
+## raft-lab-tests: checks that the Raft lab finds planted bugs and passes correct nodes; ARGS=--all runs every bug
 .PHONY: raft-lab-tests
 raft-lab-tests: build
-	$(with_programs) python3 Tests/RaftLab/run.py
+	$(with_programs) python3 Tests/RaftLab/run.py $(ARGS)
 
 ## transcripts: regenerates the golden files; read the diff before you commit it
 .PHONY: transcripts

@@ -105,5 +105,9 @@ BUGS = [
 UNDETECTED = {
     "timeout-drawn-once": "Elections fail only if the nodes happen to draw almost the same timeout.",
     "reply-term-ignored": "The node learns the term from the next request, which is as if the reply was lost.",
+    "match-lowered": "The leader only resends entries.",
+    "no-outdated-message": "A mistaken rejection usually only makes the leader resend entries.",
+    "session-keeps-reply-id": "The client takes the reply for a late one, and a timeout is allowed during faults.",
+    "restarts-as-leader": "The node still has its term and its log, so it acts much like a leader that was paused.",
     "install-not-saved": "A majority has stored the snapshot's entries, and the leader sends the snapshot again.",
 }

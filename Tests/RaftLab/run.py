@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that the Raft lab finds each planted bug, and that a correct node passes one seed of every schedule.
+"""Checks that the Raft lab finds planted bugs, and that correct nodes pass.
+
+Each schedule runs with its first bug in bugs.py, or with a correct node if it has none. With --all, it runs with all of
+its bugs and with a correct node.
 
 Uses the `eddy` on PATH. If a change to Eddy or to a schedule hides a bug from its seed, measure the bug's detection rate
 with `make raft-lab-figures` before you choose another seed in bugs.py.
@@ -35,6 +38,16 @@ def cases():
                 yield schedule, [f"step-{step}"], 1, None
             else:
                 yield schedule, next(switches for switches in variants if must_pass(schedule, switches)), 1, None
+
+
+def sample(all_cases):
+    """The first case of each schedule, and the slowest correct node."""
+    seen = set()
+    for case in all_cases:
+        schedule = case[0]
+        if (schedule.step, schedule.name) not in seen or schedule.name == "long-repair":
+            yield case
+        seen.add((schedule.step, schedule.name))
 
 
 def check(case):
@@ -76,12 +89,14 @@ def print_table() -> int:
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--table", action="store_true", help="print each mistake with its step and Eddy's first sentence")
-    if parser.parse_args().table:
+    parser.add_argument("--all", action="store_true", help="run every bug, and a correct node on every schedule")
+    options = parser.parse_args()
+    if options.table:
         return print_table()
     if unlisted := MISTAKES.keys() - {bug.switch for bug in BUGS} - UNDETECTED.keys():
         sys.exit(f"Add these mistakes to bugs.py: {', '.join(sorted(unlisted))}")
     with ThreadPoolExecutor(2) as pool:
-        results = list(pool.map(check, cases()))
+        results = list(pool.map(check, cases() if options.all else sample(cases())))
     print(f"Raft lab: {sum(results)} of {len(results)} runs gave the expected result.")
     return 0 if all(results) else 1
 

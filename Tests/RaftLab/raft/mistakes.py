@@ -340,6 +340,34 @@ class ForwardDenied(Node):
             self.answer(body["caller"], NO_LEADER)
 
 
+class MatchLowered(Node):
+    def note_match(self, follower, index):
+        follower.match, follower.next = index, index + 1
+
+
+class NoOutdatedMessage(Node):
+    def on_append(self, src, body):
+        if body["term"] < self.term:
+            self.send(src, "appended", serial=body["serial"], ok=False, prev=body["prev"], hint=self.hint(body["prev"]))
+        else:
+            super().on_append(src, body)
+
+
+class SessionKeepsReplyId(Node):
+    class machine_class(Machine):
+        def execute(self, request):
+            return {**super().execute(request), "in_reply_to": request["msg_id"]}
+
+    def submit(self, request, caller):
+        super().submit({**request, "msg_id": caller[2]}, caller)
+
+    def answer(self, caller, result):
+        if caller[0] == self.me:
+            self.runtime.send(caller[1], {"in_reply_to": caller[2], **result})
+        else:
+            super().answer(caller, result)
+
+
 # Step 5
 
 
@@ -395,6 +423,17 @@ class LogNotAppliedAgain(Node):
         runtime.store = lambda state: store({**state, "applied": self.commit})
         super().__init__(runtime)
         self.commit = (runtime.load() or {}).get("applied", 0)
+
+
+class RestartsAsLeader(Node):
+    def __init__(self, runtime):
+        store = runtime.store
+        runtime.store = lambda state: store({**state, "role": self.role})
+        super().__init__(runtime)
+        if (runtime.load() or {}).get("role") == "leader":
+            self.become_leader()
+            self.heartbeat()
+            self.log_state()
 
 
 # Step 6
