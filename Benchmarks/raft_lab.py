@@ -66,8 +66,7 @@ at its first failure.
 
 - For larger samples, pass `--attempts`, `--variant-seeds` and `--daemon-seeds` to `Benchmarks/raft_lab.py`.
 - The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find. For
-  example, `reelection`, `old-replies` and `crossing-snapshots` choose the leader by pausing its voters, which does not
-  work with pre-vote.
+  example, `crossing-snapshots` chooses the leader by pausing its voters, which does not work with pre-vote.
 """
 
 
@@ -113,7 +112,7 @@ def first_failure(step: int, switch: str, attempt: int) -> tuple[str, str] | Non
     for schedule in schedules(step).values():
         first_seed = FIRST_SEED + attempt * schedule.seed_count
         for seed in range(first_seed, first_seed + schedule.seed_count):
-            [finding] = schedule.run([switch], seed, 1)
+            [finding] = schedule.run(switch.split("+"), seed, 1)
             # A step continues if a fault had no effect in one seed.
             if finding and finding != INCOMPLETE:
                 return schedule.name, finding

@@ -4,6 +4,7 @@ from typing import NamedTuple
 
 
 class Bug(NamedTuple):
+    # Switches of reference.py, joined by "+".
     switch: str
     step: int
     # A schedule of the step that aims at the bug, and a seed with which it shows the bug.
@@ -24,6 +25,7 @@ BUGS = [
     Bug("vote-cleared", 1, "late-rivals", 1, "two-votes", "clears its vote at a heartbeat"),
     Bug("denial-resets-timer", 1, "old-requests", 1, "no-leader", "resets its timer when it denies a vote"),
     Bug("two-votes-win", 1, "no-majority", 1, "leader-without-votes", "takes two of five for a majority"),
+    Bug("timeout-drawn-once", 1, "no-majority", 1, "constant-timeout", "draws its election timeout only once"),
     Bug("heartbeat-keeps-timer", 1, "quiet", 1, "needless-election", "keeps its timer running at a heartbeat"),
     Bug("frequent-heartbeats", 1, "quiet", 1, "too-many-messages", "sends eight heartbeats per timeout"),
     Bug("answer-dropped", 2, "healthy", 1, "requests-unanswered", "forwards a request and drops the reply"),
@@ -44,6 +46,7 @@ BUGS = [
     Bug("reply-by-index", 3, "isolate", 1, "altered", "answers a client with another entry's result"),
     Bug("commits-old-term", 3, "figure-8", 1, "old-term-committed", "commits an old term by counting replicas"),
     Bug("match-not-reset", 3, "reelection", 1, MINORITY, "keeps `matchIndex` from its last term as leader"),
+    Bug("match-not-reset+pre-vote", 3, "hub-reelection", 1, MINORITY, "has pre-vote, and keeps `matchIndex`"),
     Bug("slow-backtracking", 3, "long-repair", 1, "follower-behind", "goes back one entry per round trip"),
     Bug("list-not-copied", 3, "transactions", 1, "future-read", "replies with a list that it then changes"),
     Bug("term-and-length-required", 3, "bare-majority", 1, "no-leader", "denies its vote to a newer but shorter log"),
@@ -55,6 +58,7 @@ BUGS = [
     Bug("always-truncates", 4, "late", 1, MINORITY, "truncates its log at every append"),
     Bug("old-rejection-counted", 4, "old-rejections", 1, "crashed", "lowers `nextIndex` for a stale rejection"),
     Bug("old-reply-counted", 4, "old-replies", 1, MINORITY, "counts an acknowledgment of an earlier term"),
+    Bug("old-reply-counted+pre-vote", 4, "hub-replies", 1, MINORITY, "has pre-vote, and counts an old acknowledgment"),
     Bug("commit-lowered", 4, "no-retries", 1, "duplicate-elements", "lowers its commit index for a late message"),
     Bug("session-checked-on-arrival", 4, "old-forwards", 1, "duplicate-elements", "checks a session only on arrival"),
     Bug("sessions-only-on-leader", 4, "lost-replies", 1, "duplicate-elements", "keeps sessions only as the leader"),
@@ -103,7 +107,6 @@ BUGS = [
 
 # Mistakes that the tutorial warns of, and why the lab does not find them.
 UNDETECTED = {
-    "timeout-drawn-once": "Elections fail only if the nodes happen to draw almost the same timeout.",
     "reply-term-ignored": "The node learns the term from the next request, which is as if the reply was lost.",
     "match-lowered": "The leader only resends entries.",
     "no-outdated-message": "A mistaken rejection usually only makes the leader resend entries.",

@@ -27,7 +27,7 @@ from raft_variants import VARIANTS, must_pass
 
 def cases():
     for bug in BUGS:
-        yield schedules(bug.step)[bug.schedule], [bug.switch], bug.seed, bug.anomaly
+        yield schedules(bug.step)[bug.schedule], bug.switch.split("+"), bug.seed, bug.anomaly
     variants = itertools.cycle([[], *(variant.split("+") for variant in VARIANTS)])
     for step in STEPS:
         for index, schedule in enumerate(schedules(step).values()):
@@ -68,7 +68,7 @@ def first_sentence(bug: Bug) -> str | None:
     schedule = schedules(bug.step)[bug.schedule]
     with tempfile.TemporaryDirectory() as store:
         flags = ["--seed", str(bug.seed), "--store", store, "--bin", sys.executable]
-        command = [*schedule.command, *flags, "--", *schedule.reference_arguments([bug.switch])]
+        command = [*schedule.command, *flags, "--", *schedule.reference_arguments(bug.switch.split("+"))]
         output = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
     match = re.search(r"^(?:FAILED|error:) +(.*?(?:\.(?= )|$))", output, re.MULTILINE)
     return match[1] if match else None

@@ -60,6 +60,28 @@ import Testing
       ])
   }
 
+  @Test func aMalformedReplyComesFirst() {
+    let history = History(op("read", "[0,null]", 1000...1010, .info, error: "malformed-reply"))
+    let results = TraceScript(TraceScript.election, end: 2000).results(.answers, history: history)
+    #expect(results.anomalies.first?.explanation.hasPrefix("n0 sent a malformed reply to a `read`") == true)
+  }
+
+  @Test func timeoutsMustVary() {
+    func findings(_ timeouts: [Int], lastDelay: Int = 0) -> [String] {
+      var script = ""
+      for term in 1...6 {
+        for (node, timeout) in timeouts.enumerated() {
+          let time: Int = term * timeout + (term == 6 ? lastDelay : 0)
+          script += "\(time) n\(node) role=candidate term=\(term) vote=n\(node)\n"
+        }
+      }
+      return names(TraceScript(script).results(.elections))
+    }
+    #expect(findings([310, 320, 330]) == ["constant-timeout"])
+    #expect(findings([310, 320, 330], lastDelay: 20).isEmpty)
+    #expect(findings([310, 310, 330]).isEmpty)
+  }
+
   @Test func missingFieldsAndSituationsMakeTheVerdictUnknown() {
     #expect(TraceScript("").results(.elections).reason?.contains("logged no state line") == true)
     #expect(TraceScript(Self.followers).results(.replication).reason?.contains("logged no log=") == true)

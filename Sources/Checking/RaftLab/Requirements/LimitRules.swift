@@ -66,6 +66,9 @@ struct LimitRules {
     if options.requires(.smallDirectory) { try checkDirectory() }
     if options.requires(.logFreeReads) { try checkReads() }
     if options.requires(.efficient) { try checkEfficiency() }
+    if options.requires(.elections), trace.isOrdered {
+      try TimeoutRule.check(trace, timeout: options.timeout)
+    }
   }
 
   private func checkAnswers() throws(RaftFinding) {
@@ -78,12 +81,18 @@ struct LimitRules {
       let fate =
         error.name == "net-timeout"
         ? "got no reply" : "failed with `\(error.description.visible(limit: 200))`"
+      let reply = history[first.completion ?? first.invocation]
+      let defect: String = (error.text ?? error.name).visible(limit: 200)
+      let mistake =
+        "\(name) sent a malformed reply to a `\(reply.function)` at \(reply.time.seconds): \(defect)."
+      let example = "The first such request arrived at \(first.start.seconds), and \(fate)."
       throw RaftFinding(
         "requests-unanswered",
+        reply.isReplyMalformed ? mistake : nil,
         "\(name) did not complete \(unanswered.count) of its \(requests.count.counted("request")), although a leader had been elected and there was no fault.",
-        "The first such request arrived at \(first.start.seconds), and \(fate).",
+        reply.isReplyMalformed ? nil : example,
         question:
-          history[first.completion ?? first.invocation].isReplyMalformed
+          reply.isReplyMalformed
           ? "Does the reply have exactly the fields of its type, even if a value is 0?"
           : "Does the leader reply when it applies an entry, and does a follower forward both the request and the reply?"
       ).at(first.end ?? first.start, on: node, in: trace).citing([first.completion ?? first.invocation])

@@ -22,6 +22,8 @@ extension RaftStep {
   private static let inOrder = "--latency-dist constant --link-spread 80"
   private static let busy = "--concurrency 15n --rate 12/T --time-limit 14T"
   private static let busyDisks = "\(busy) --disk-latency 0.03Tms"
+  private static let hubClients =
+    "\(lists) \(inOrder) --concurrency 20n --rate 30/T --operations 170 --time-limit 22T"
   /// A node that does not answer still has clients that are free to read.
   private static let readers = "\(registers) --key-count 1 --concurrency 30n --rate 25/T"
 
@@ -53,6 +55,11 @@ extension RaftStep {
   private static let reelection =
     "pause n1,n2,n3,n4 0..4T; partition n0,n1|others 4.5T..13T; pause n3,n4 4.5T..13T; "
     + "pause n1,n2,n3,n4 14T..18T; partition n0>n1,n3,n4 18T..21T"
+  /// The same for nodes with pre-vote: n0 wins because no other node reaches a majority. The pause forces a third
+  /// election if the second leader is still in office.
+  private static let hubReelection =
+    "partition n1|n2|n3|n4 0..4T; partition n0,n1|others 4T..9T; partition n1|n2|n3|n4 10T..16T; "
+    + "partition n0|others 10T..12T; on leader#3: partition it>n1,n3,n4; on leader#2 after 10T: pause it"
   /// n1 misses a heartbeat, so n0 sends it a snapshot while n1 is acknowledging later entries, which n2 misses.
   private static let crossingSnapshots =
     "pause n1,n2 0..4T; partition n0>n1 6T..6.35T; partition n0>n2 6.35T..7T; partition n0>n1 8.1T..8.45T; "
@@ -138,6 +145,8 @@ extension RaftStep {
     RaftSchedule(
       "reelection", seeds: 4, nodes: 5,
       "\(lists) \(inOrder) --concurrency 10n --time-limit 21T --raft replication", faults: reelection),
+    RaftSchedule(
+      "hub-reelection", seeds: 2, nodes: 5, "\(hubClients) --raft replication", faults: hubReelection),
     RaftSchedule("churn", "\(lists) \(inOrder) --raft replication,truncation", faults: churn),
     RaftSchedule(
       "churn5", seeds: 6, nodes: 5, "\(lists) \(inOrder) --raft replication,truncation", faults: churn5),
@@ -161,6 +170,9 @@ extension RaftStep {
     RaftSchedule(
       "old-replies", seeds: 4, nodes: 5, "\(retries) --concurrency 10n --time-limit 21T --raft replication",
       faults: "\(reelection); hold n0 until leader 4.5T..13T"),
+    RaftSchedule(
+      "hub-replies", seeds: 3, nodes: 5, "\(hubClients) --raft replication",
+      faults: "\(hubReelection); hold n0 until leader 4T..9T"),
     RaftSchedule(
       "ballot", seeds: 5, nodes: 5, "\(retries) --raft replication,rival-candidates", faults: ballot),
     RaftSchedule(
