@@ -424,6 +424,16 @@ import Testing
     #expect(try result("grades.csv").contains("timed out"))
   }
 
+  @Test(.needsPtrace) func aBrokenPlanKeepsAnEarlierGrade() throws {
+    let broken = try write("broken.json", Data("{".utf8))
+    _ = try grade(broken, "--bin", "/bin/false")
+    #expect(try result("submission/results.json").contains("Not graded"))
+    _ = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", "/bin/false")
+    let finished = try result("submission/results.json")
+    #expect(try grade(broken, "--bin", "/bin/false").code != 0)
+    #expect(try result("submission/results.json") == finished)
+  }
+
   @Test(.needsPtrace) func aKilledGraderLeavesResults() throws {
     let text = Self.quickPlan.replacing("\"time\"", with: #""build": "kill -9 $PPID", "time""#)
     _ = try grade(write("plan.json", Data(text.utf8)), "--bin", "/bin/false")

@@ -105,7 +105,7 @@ struct GradeCommand: ParsableCommand {
       try folder.checkWritable(for: submissions)
     } catch {
       let text = "Not graded, because of an error in the grader's setup: \(error)"
-      for submission in submissions {
+      for submission in submissions where !folder.hasFeedback(for: submission.name) {
         folder.writeUnfinished(Grade(submission: submission.name, runs: []), title: "", error: text)
       }
       throw error

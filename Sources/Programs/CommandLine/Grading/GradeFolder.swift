@@ -86,6 +86,12 @@ struct GradeFolder {
     return kept
   }
 
+  /// Whether a submission has the files of a finished grade.
+  func hasFeedback(for name: String) -> Bool {
+    let page = "\(path)/\(name)/grade.html"
+    return FileSystem.info(of: page) != nil && FileSystem.info(of: "\(path)/\(name)/results.json") != nil
+  }
+
   /// Writes the points so far, so that a submission has a `results.json` however this process ends.
   ///
   /// Ignores a file that it cannot or must not write: ``checkWritable(for:)`` and ``add(_:title:)`` report that.
