@@ -16,6 +16,12 @@ struct ResultsTests {
       workload: SetFullChecker(add: "add"))
   }
 
+  @Test func aCustomCheckersReasonsDifferByMoreThanCounts() {
+    func cause(_ reason: String) -> String { CheckResult(.unknown, reason: reason).cause }
+    #expect(cause("Only 2 tickets were sold.") == cause("Only 3 tickets were sold."))
+    #expect(cause("Only 2 tickets were sold.") != cause("No ticket was returned."))
+  }
+
   @Test func everyPartStandsUnderMaelstromsName() {
     guard case .object(let object) = results(add("1", 0...5), read("[1]", 10...12)).json else {
       Issue.record("results are an object")

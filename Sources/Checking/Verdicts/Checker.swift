@@ -35,8 +35,13 @@ public struct CheckResult: Sendable {
   public var anomalies: [Anomaly]
   /// Why the verdict is unknown, in a sentence or two; nil for other verdicts.
   public var reason: String?
-  /// What sets ``reason`` apart from the checker's other reasons, whatever its wording.
-  package var cause = ""
+  /// What sets ``reason`` apart from the checker's other reasons. A custom checker cannot name it, so the default is
+  /// the reason without its counts and times.
+  package var cause: String {
+    get { namedCause ?? reason?.withoutQuantities ?? "" }
+    set { namedCause = newValue }
+  }
+  private var namedCause: String?
   /// Whether more operations would have allowed a verdict.
   public var needsMore: Bool
   /// A sentence on what the verdict does not prove; nil for none.
