@@ -74,6 +74,13 @@ import Testing
     guard canRun(tool) else { return try skip("\(tool) is not installed") }
     let language = try #require(TemplateLanguage(argument: name))
     #expect(try new("1", "-l", name).code == 0)
+    if language == .go {
+      // The build must include the files that a user adds.
+      let main = folder.appending(path: "node.go")
+      let source = try String(contentsOf: main, encoding: .utf8) + "\nvar _ = added\n"
+      try Data(source.utf8).write(to: main)
+      try Data("package main\n\nconst added = 1\n".utf8).write(to: folder.appending(path: "added.go"))
+    }
     let hasRuntime = language == .go || language == .rust
     let sent = hasRuntime ? #"[-1, 2.5, {"a": null}, [], "\"\\\ud83d\ude00é"]"# : #""a b""#
     let expected = hasRuntime ? #"[-1,2.5,{"a":null},[],"\"\\😀é"]"# : sent

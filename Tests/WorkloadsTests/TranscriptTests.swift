@@ -139,7 +139,7 @@ import Testing
         try cluster.drawingFailures("scene", in: directory) { throw RPCError.abort("as planned") }
       }
       #expect(failure?.diagram == "\(directory)/scene.svg")
-      #expect(failure?.description.contains("\(directory)/scene.svg") == true)
+      #expect(failure?.description.hasSuffix("\nDiagram of the messages: \(directory)/scene.svg") == true)
       let picture = try String(contentsOfFile: "\(directory)/scene.svg", encoding: .utf8)
       #expect(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"))
       #expect(picture.contains("gossip"))

@@ -16,7 +16,7 @@ public struct DrawnFailure: Error, CustomStringConvertible {
   public let diagram: String?
 
   public var description: String {
-    "\(reason); " + (diagram.map { "diagram of the messages: \($0)" } ?? "its diagram could not be written")
+    "\(reason)\n" + (diagram.map { "Diagram of the messages: \($0)" } ?? "The diagram could not be written.")
   }
 }
 

@@ -42,7 +42,7 @@ enum TemplateLanguage: String, CaseIterable, ExpressibleByArgument {
   /// The commands that make the program from its sources; nil for a script.
   var build: String? {
     switch self {
-    case .go: "go build -o node node.go"
+    case .go: "go build -o node ."
     case .rust: "rustc --edition 2021 -O -o node node.rs"
     case .swift: "swift build --product Starter\nln -sf .build/debug/Starter node"
     case .java: "javac -d classes Node.java"
