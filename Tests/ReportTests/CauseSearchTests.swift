@@ -66,8 +66,22 @@ import Testing
   }
 
   @Test func faultsThatNoRerunHasClearedAreMentioned() {
-    let found = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(40) : nil }
-    #expect(found?.sentence.hasSuffix("(fault 40), perhaps together with 40 earlier faults.") == true)
+    let results = explain { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(40) : nil }
+    #expect(
+      results.consoleText.contains("Cause: db was down (killed) from 40.000 s to 40.500 s (fault 40).\n"))
+    #expect(results.consoleText.contains("only affect the timing: fault 39, "))
+    let pair = cause { $0.faults == Set(0..<$0.faults.count) ? $0.faults.contains(1) : nil }
+    #expect(pair?.faults == [0, 1])
+    #expect(pair?.sentence.contains("(fault 1). Before that, db was down (killed) from") == true)
+  }
+
+  @Test func theLastOfManyFaultsComesFirst() {
+    let cutShort = cause { self.reruns.count > 20 ? nil : $0.faults.isSuperset(of: Set(0...32)) }
+    #expect(cutShort?.faults == [32])
+    let three = cause { $0.faults.isSuperset(of: [7, 9, 36]) }
+    #expect(
+      three?.sentence
+        == "db was down (killed) from 36.000 s to 36.500 s (fault 36), following fault 7 and fault 9.")
   }
 
   @Test func aFaultThatLostDataIsTriedFirst() {
@@ -94,7 +108,7 @@ import Testing
   @Test func aConditionIsNamedIfItIsNeeded() {
     let all = ["slow nodes", "clock jumps"]
     let alone = cause(conditions: all) { !$0.removedConditions.contains(1) }
-    #expect(alone?.line == "Cause: The failure needs clock jumps.")
+    #expect(alone?.line == "Cause: The failure needs no fault, only clock jumps.")
     let both = cause(conditions: all) { !$0.removedConditions.contains(1) && $0.faults.contains(5) }
     #expect(both?.sentence.hasSuffix("(fault 5), together with clock jumps.") == true)
     let nothing = cause(conditions: all) { _ in true }
@@ -111,6 +125,7 @@ import Testing
     let page = try #require(files.first(where: { $0.name == "index.html" })).text
     let header = try #require(page.split(separator: "</header>").first)
     #expect(header.contains("Cause: "))
+    #expect(header.contains("99 other faults"))
     #expect(header.contains("<rect class=\"fault deciding\""))
     #expect(page.contains("<div class=\"fault deciding\""))
   }

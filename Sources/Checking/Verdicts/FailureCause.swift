@@ -3,7 +3,7 @@ package import EddyWire
 
 /// The faults and conditions that bring about a failure.
 package struct FailureCause: Sendable, Equatable {
-  /// One sentence, such as "store did not fsync `/data/orders` before the power loss at 2.000 s (fault 1)."
+  /// A sentence or two, such as "store did not fsync `/data/orders` before the power loss at 2.000 s (fault 1)."
   package let sentence: String
   /// The deciding faults, by the numbers that `--without-faults` takes.
   package let faults: [Int]

@@ -57,38 +57,61 @@ struct CauseSearch {
     if found.deciding.isEmpty {
       return guess(among: found.undecided, [Self.withoutAll, "It is unknown which faults it depends on."])
     }
-    return finding(of: found, hasClearedFaults: found.deciding.count < candidates.count)
+    return finding(of: found, candidateCount: candidates.count)
   }
 
-  private func finding(of found: Bisection, hasClearedFaults: Bool) -> Finding {
+  private func finding(of found: Bisection, candidateCount: Int) -> Finding {
     var sentences = [Self.withoutAll]
     var variant = RunVariant(faults: found.deciding + found.undecided)
-    let inOrder = found.deciding.sorted()
+    let enough: [Int] = variant.faults.sorted()
+    let last: Int = found.deciding[0]
+    let earlier: [Int] = enough.filter { $0 != last }
+    // Leaving out an earlier fault shifts everything after it, so that the last fault may miss its moment. In a large set,
+    // only the last one is known to do more than that.
+    let isSmall = enough.count <= 2
+    let described: [Int] = isSmall || found.undecided.isEmpty ? enough : [last]
     var rest = ""
+    if enough.count < candidateCount, described == enough {
+      sentences.append("It still occurs with only \(names(of: enough)).")
+    }
     if found.undecided.isEmpty {
-      if hasClearedFaults { sentences.append("It still occurs with only \(names(of: inOrder)).") }
       if let needed = conditions(for: variant)?.deciding, !needed.isEmpty {
         rest = ", together with \(words(ofConditions: needed))"
       }
-    } else {
-      let last = names(of: [found.deciding[0]])
-      sentences.append("It occurs if the faults end with \(last), but not if they end before it.")
-      sentences.append("Eddy could not rule out \(names(of: found.undecided.reversed())).")
-      rest = ", perhaps together with \(found.undecided.count.counted("earlier fault"))"
     }
-    var blamesDisk = inOrder.contains { missingSync(before: $0) != nil }
+    if !isSmall || !found.undecided.isEmpty {
+      sentences.append(
+        "It occurs if the faults end with fault \(numbers[last]), but not if they end before it.")
+      sentences.append(
+        "Earlier faults may contribute, or only affect the timing: \(names(of: Array(earlier.reversed()))).")
+    }
+    var blamesDisk = described.contains { missingSync(before: $0) != nil }
     variant.keepsPower = true
     if blamesDisk, let isCrashEnough = attribution.occurs(in: variant) {
       blamesDisk = !isCrashEnough
       sentences.append(
         "It \(isCrashEnough ? "also occurs" : "disappears") with a crash instead of a power loss.")
     }
-    let clauses: [String] = inOrder.map { (blamesDisk ? missingSync(before: $0) : nil) ?? clause(on: $0) }
+    func describe(_ index: Int) -> String {
+      (blamesDisk ? missingSync(before: index) : nil) ?? clause(on: index)
+    }
+    var text: String = describe(last)
+    if isSmall, let first = earlier.first {
+      text =
+        found.undecided.isEmpty
+        ? "\(describe(first)), and \(text)" : "\(text). Before that, \(describe(first))"
+    } else if described.count > 1 {
+      text += ", following \(names(of: earlier))"
+      if blamesDisk, missingSync(before: last) == nil,
+        let loss = earlier.last(where: { missingSync(before: $0) != nil })
+      {
+        rest += ". Before that, \(describe(loss))"
+      }
+    }
     // No rerun shows which of the lost changes mattered.
     let cause = FailureCause(
-      "\(clauses.joined(separator: ", and "))\(rest).", faults: inOrder.map { numbers[$0] },
-      isConfirmed: !blamesDisk)
-    return Finding(faults: found.deciding, sentences: sentences, cause: cause)
+      "\(text)\(rest).", faults: described.map { numbers[$0] }, isConfirmed: !blamesDisk)
+    return Finding(faults: Array(described.reversed()), sentences: sentences, cause: cause)
   }
 
   /// Lists first the faults that lost data or messages, and then the latest ones.
@@ -127,8 +150,8 @@ struct CauseSearch {
         "The failure needs no fault, but may need \(words(ofConditions: open, conjunction: "or")).",
         isConfirmed: false)
     }
-    let needed = found.deciding.isEmpty ? "no fault" : words(ofConditions: found.deciding)
-    return FailureCause("The failure needs \(needed).", isConfirmed: true)
+    let needed = found.deciding.isEmpty ? "" : ", only \(words(ofConditions: found.deciding))"
+    return FailureCause("The failure needs no fault\(needed).", isConfirmed: true)
   }
 
   private func words(ofConditions indices: [Int], conjunction: String = "and") -> String {

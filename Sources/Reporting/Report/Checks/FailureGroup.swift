@@ -22,7 +22,7 @@ package struct FailureGroup {
   /// - Parameter report: The address of the first seed's report; nil if it was not stored.
   func write(to page: inout Markup, report: String?) {
     page.element("h2", text: isKnown ? "Known failure: \(name)" : name)
-    if let cause { page.paragraphs(cause, label: "Seed \(seeds[0]): ") }
+    if let cause { page.paragraphs(seeds.count > 1 ? "\(cause) (Found in seed \(seeds[0]).)" : cause) }
     let numbers: [String] = seeds.map { "\($0)" }
     page.paragraphs(
       "Failed in \(seeds.count.counted("seed")): \(numbers.enumerated(limit: 50))", ["class": "note"])

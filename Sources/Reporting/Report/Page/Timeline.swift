@@ -117,14 +117,14 @@ struct Timeline {
     }
   }
 
-  /// Of many faults, the deciding ones and the last ones before the failure get their own tracks.
+  /// Of many faults, the deciding ones get their own tracks, or else the last ones before the failure.
   private func writeFaults(_ page: inout Markup) {
     let faults = Array(zip(recording.history.faults, recording.faultNumbers))
     let end = failure.map { failure in faults.count { $0.0.start <= failure.time } } ?? 0
     let first = max(0, end - Self.limit.faults)
     let recent = Array(first..<min(faults.count, first + Self.limit.faults))
     let named: [Int] = faults.indices.filter { deciding.contains(faults[$0].1) }
-    let shown: [Int] = (named + recent).uniqued().sorted()
+    let shown: [Int] = named.isEmpty || recent.count == faults.count ? recent : named
     func draw(_ index: Int, _ svg: inout Markup) {
       let (fault, number) = faults[index]
       let title = "fault \(number), from \(fault.start.seconds) to \(fault.end?.seconds ?? "the end")"
