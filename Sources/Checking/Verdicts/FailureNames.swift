@@ -50,11 +50,12 @@ package struct FailureNames {
       areAllKnown
       ? "It does not count for the exit code."
       : "The run still fails because of \(unexpected.enumerated(limit: 4))."
+    let others: String = unexpected.isEmpty ? "" : " It failed with \(unexpected.enumerated(limit: 4))."
     return listed.map { (name: String) -> Diagnostic in
       known.contains(name)
         ? Diagnostic.note(.knownFailure, "\(name) is a known failure. \(effect)", about: name)
         : Diagnostic.note(
-          .knownFailureAbsent, "the known failure \(name) did not occur in this run.", about: name)
+          .knownFailureAbsent, "the known failure \(name) did not occur in this run.\(others)", about: name)
     }
   }
 }

@@ -47,10 +47,12 @@ import Testing
     #expect(try project.eddy("\(lossy) --known-failure lost").code == 0)
     let (code, text) = try project.eddy("\(lossy) --known-failure los")
     #expect(code == 1 && text.contains("los did not occur"), "\(text)")
+    #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
-  @Test func anEntryMustBeAString() throws {
-    let (code, text) = try makeProject("true", known: "{assertion: old}").simulate()
-    #expect(code == 254 && text.contains("an entry of known_failures must be a string"), "\(text)")
+  @Test(arguments: [("{assertion: old}", "a string"), ("''", "the name"), ("assertion old", "like")])
+  func anEntryThatCannotMatchIsRejected(entry: String, expected: String) throws {
+    let (code, text) = try makeProject("true", known: entry).simulate()
+    #expect(code == 254 && text.contains("an entry of known_failures must be \(expected)"), "\(text)")
   }
 }

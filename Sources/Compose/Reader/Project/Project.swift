@@ -61,9 +61,19 @@ struct Project {
       // The map may also be a YAML anchor for the `x-eddy` of services.
       try settings.allow(["known_failures", "image"])
       let entries: [Value] = try settings["known_failures"]?.items() ?? []
-      return try entries.map { try $0.text() }
+      return try entries.map { try failureName(in: $0) }
     }
     return names ?? []
+  }
+
+  private static func failureName(in entry: Value) throws -> String {
+    let name = try entry.text()
+    if name.isEmpty { throw entry.mismatch("the name of a failure") }
+    let quoteCount: Int = name.count(where: { $0 == "\"" })
+    if name.hasPrefix("assertion "), quoteCount < 2 {
+      throw entry.mismatch("like 'assertion \"NAME\"' (with the single quotes if it contains \" #\")")
+    }
+    return name
   }
 
   /// The services that no profile disables.
