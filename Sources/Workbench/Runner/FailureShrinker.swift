@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyReport
 package import EddyRun
+import EddyServices
 package import EddySimulation
 import EddyStore
 
@@ -47,6 +48,7 @@ package struct FailureShrinker {
     var shrinker = Shrinker(attempts: runner.target.kind == .builtIn ? 2_000 : 400) { plan in
       attempt { reproduce(plan, with: need) } != nil
     }
+    shrinker.hasLoad = runner.target.project?.test.composition.templates.isEmpty != true
     return shrinker.shrink(original.plan)
   }
 

@@ -12,6 +12,8 @@ import EddyTiming
 public struct Shrinker {
   private let fails: (SimulationPlan) -> Bool
   private var attempts: Int
+  /// Whether Eddy generates any load. A Compose project without test commands has none to shrink.
+  package var hasLoad = true
 
   /// - Parameters:
   ///   - attempts: The largest number of runs.
@@ -42,8 +44,10 @@ public struct Shrinker {
     repeat {
       before = Self.size(plan)
       shrinkFaults(&plan)
-      shrinkNodes(&plan)
-      shrinkOperations(&plan)
+      if hasLoad {
+        shrinkNodes(&plan)
+        shrinkOperations(&plan)
+      }
       shrinkConditions(&plan)
     } while Self.size(plan) != before && attempts > 0
   }
@@ -200,7 +204,7 @@ extension Shrinker {
     let before = plan
     let tenths = Int((plan.options.timeLimit.milliseconds / 100).rounded(.up))
     minimize(&plan, from: 1, to: tenths) { $0.options.timeLimit = .milliseconds(100 * $1) }
-    for rate in [1.0, 2, 5, 10, 20, 50, 100] where rate < plan.options.rate {
+    for rate in [1.0, 2, 5, 10, 20, 50, 100] where hasLoad && rate < plan.options.rate {
       if attempt(&plan, { $0.options.rate = rate }) { break }
     }
     if PlanOption.keyCount.matters(to: plan) {

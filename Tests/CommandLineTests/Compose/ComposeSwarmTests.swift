@@ -49,6 +49,13 @@ import Testing
     #expect(code == 0, "\(text)")
   }
 
+  @Test func aProjectWithoutCommandsGetsNoFlagsForThem() throws {
+    let project = try ProjectFolder(services: "client: {command: 'false'}")
+    let (code, text) = try project.eddy("simulate --until client --swarm --seed 9 --time-limit 0.2 --shrink")
+    #expect(code == 1, "\(text)")
+    for flag in ["--rate", "--concurrency", "--operations"] { #expect(!text.contains(flag), "\(text)") }
+  }
+
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
     let (code, text) = try makeProject().simulate("--switch-at-locks --time-limit 2 --seeds 1")
     #expect(code == 0 && text.contains("--switch-at-locks has no effect"), "\(text)")

@@ -26,6 +26,11 @@ extension Planner {
     }
     var plan = flags.simulation.search ? SimulationPlan.richest(seed: options.seed, draw) : draw(options.seed)
     if !hasDisks { plan.conditions.disks = nil }
+    // Without test commands, the replay command would warn about these flags.
+    if target.project?.test.composition.templates.isEmpty == true {
+      plan.options.rate = options.rate
+      plan.options.concurrency = options.concurrency
+    }
     try plan.apply(texts)
     // A partition at a call always isolates the caller.
     if isGiven(.partitions), !isGiven(.atCalls), plan.options.faults.contains(.partition) {
