@@ -50,6 +50,15 @@ import Testing
     #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
+  @Test(arguments: [("init: true", false), ("known-failures: [a]", true)])
+  func `x-eddy may hold an anchor, but not a misspelled setting`(entry: String, isRejected: Bool) throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity}\n", commands: ["singleton_driver_a": "true"])
+    try project.write("compose.yaml", project.text(of: "compose.yaml") + "x-eddy: &common {\(entry)}\n")
+    let (code, text) = try project.simulate()
+    #expect(code == (isRejected ? 254 : 0), "\(text)")
+  }
+
   @Test(arguments: [("{assertion: old}", "a string"), ("''", "the name"), ("assertion old", "like")])
   func anEntryThatCannotMatchIsRejected(entry: String, expected: String) throws {
     let (code, text) = try makeProject("true", known: entry).simulate()

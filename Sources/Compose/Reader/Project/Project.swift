@@ -56,9 +56,11 @@ struct Project {
   }
 
   private static func readKnownFailures(in root: Value, _ notes: Notes) throws -> [String] {
-    guard let settings = root["x-eddy"], settings.isMap else { return [] }
+    // Any `x-` key may hold a YAML anchor, so only what looks like this setting is checked.
+    guard let settings = root["x-eddy"], settings.isMap,
+      try settings.entries().contains(where: { $0.key.lowercased().contains("known") })
+    else { return [] }
     let names: [String]? = try notes.problems.attempt { () throws -> [String] in
-      // The map may also be a YAML anchor for the `x-eddy` of services.
       try settings.allow(["known_failures", "image"])
       let entries: [Value] = try settings["known_failures"]?.items() ?? []
       return try entries.map { try failureName(in: $0) }

@@ -56,7 +56,8 @@ extension SeedRanges {
     for word in text.split(whereSeparator: { $0.isWhitespace || $0 == "," }) {
       let isGroup = mayContinue && word.prefix(while: \.isNumber).count == 3
       let bounds: [UInt64] = (words.last ?? "").split(separator: ".").compactMap { UInt64($0) }
-      let isCutShort: Bool = bounds.count == 2 && bounds[0] >= bounds[1] && word.count == 3
+      let isCutShort: Bool =
+        word.count == 3 && (bounds == [1, 1] || bounds.count == 2 && bounds[0] > bounds[1])
       if isGroup { words[words.count - 1] += word } else { words.append(String(word)) }
       if isGroup, word.first == "0" || isCutShort, mistake == nil { mistake = words.count - 1 }
       let end: Substring = word.split(separator: ".").last ?? ""
