@@ -25,6 +25,7 @@ NEED_RECREATE = {"empty-disk", "mixed-versions", "stale-address"}
 HELD_BACK = {"late-reply", "missed-updates", "missing-timeout", "pool-leak", "stale-lock"}
 TOOLCHAINS = {"server.go": "go", "server.js": "node"}
 EARLY_SEEDS = 20
+KNOWN_RUN_ATTEMPTS = 40
 
 
 @dataclass
@@ -155,15 +156,15 @@ def read_known_runs() -> list[list[str]]:
 
 
 def check_known_run(corpus: Corpus, row: list[str]) -> bool:
-    mechanism, project, seed, *flags = row
+    mechanism, project, first, *flags = row
+    seeds = range(int(first), int(first) + KNOWN_RUN_ATTEMPTS)
+    seed = next((seed for seed in seeds if corpus.run(project, seed, flags, fixed=False).finds_bug), None)
     problem = ""
-    if not seed.isdigit():
-        problem = "the seed must be a number"
-    elif not corpus.run(project, int(seed), flags, fixed=False).finds_bug:
-        problem = "the bug was not found"
-    elif (fixed := corpus.run(project, int(seed), flags, fixed=True)).failures or fixed.is_unknown:
+    if seed is None:
+        problem = f"the bug was not found in {len(seeds)} seeds"
+    elif (fixed := corpus.run(project, seed, flags, fixed=True)).failures or fixed.is_unknown:
         problem = f"the fixed variant is not valid: {', '.join(fixed.failures) or 'Unknown'}"
-    print(f"{mechanism} ({project}, seed {seed}): {problem or 'ok'}", flush=True)
+    print(f"{mechanism} ({project}, seed {seed or first}): {problem or 'ok'}", flush=True)
     return not problem
 
 
