@@ -3,6 +3,9 @@ import EddyHistory
 import EddyProcessCluster
 import EddyRun
 import EddyRunner
+import EddyServices
+import EddySimulation
+import EddyStore
 import EddySweeps
 import EddyVirtualProcesses
 
@@ -145,7 +148,9 @@ struct SimulateCommand: ParsableCommand {
   }
 
   /// Does what precedes the first run, and prints what is tested.
-  func prepare(_ console: Console) throws -> SimulationSession {
+  ///
+  /// - Parameter original: The directory of the stored run that is replayed.
+  func prepare(_ console: Console, original: String? = nil) throws -> SimulationSession {
     let planner = try resolved.value?.get() ?? resolve()
     let plan = try planner.plan()
     // The sweep or grade that has started a batch has made this check.
@@ -158,8 +163,28 @@ struct SimulateCommand: ParsableCommand {
     runner.plantedTrap = flags.simulation.plantedTrap
     if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
     defer { console.clear() }
-    try runner.prepare(for: plan, awaitsSetup: awaitsSetup)
+    let replayed: [String] = original.map { [$0] } ?? []
+    let earlier = setupTrials(of: planner.target, replayed: replayed)
+    try runner.prepare(for: plan, awaitsSetup: awaitsSetup, earlier: earlier, outputs: outputs + replayed)
     return SimulationSession(command: self, planner: planner, runner: runner, console: console)
+  }
+
+  /// The files and directories that this command writes.
+  var outputs: [String] {
+    let paths: [String?] = [store, flags.simulation.findings, reports.junit, reports.sarif]
+    return paths.compactMap(\.self)
+  }
+
+  /// The results of trial runs that the replayed run and the latest runs have stored.
+  private func setupTrials(of target: Target, replayed: [String]) -> [SetupTrial] {
+    guard awaitsSetup == nil, let name = target.project?.test.composition.name else { return [] }
+    let directories: [String] = replayed + ["\(store)/latest", "\(store)/\(name)/latest"]
+    return directories.compactMap { (directory: String) -> SetupTrial? in
+      guard let file = StoredFile("\(directory)/\(RunInputs.fileName)"), let json = try? file.json() else {
+        return nil
+      }
+      return RunInputs(json)?.setupTrial
+    }
   }
 
   /// Notes on the flags that are not part of a plan and have no effect.

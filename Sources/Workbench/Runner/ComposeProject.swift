@@ -15,6 +15,8 @@ package struct ComposeProject {
   /// The arguments that select its files.
   package let words: [String]
   package var test: ServiceTest
+  /// Nil if the result of the trial run must not be reused.
+  var setupTrial: SetupTrial?
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]
   /// The same for a ``Fingerprint``. Findings files store a digest of this text, so its wording must not change.

@@ -28,11 +28,13 @@ package struct Fingerprint: Equatable {
   package init(_ digests: [String: String]) { self.digests = digests }
 
   /// - Parameters:
+  ///   - otherPaths: Further files and directories that count.
   ///   - outputs: Files and directories that Eddy writes. They may be inside a mounted directory.
   ///   - namedFileLimit: Each file of an input with at most this many files has a separate digest.
   ///   - byteLimit: The bytes that are read in all. Further files count by their size and their modification time.
   package init(
-    of target: Target, ignoring outputs: [String], namedFileLimit: Int = 0, byteLimit: Int = 256 << 20
+    of target: Target, and otherPaths: [String] = [], ignoring outputs: [String], namedFileLimit: Int = 0,
+    byteLimit: Int = 256 << 20
   ) {
     let directory = (try? FileSystem.workingDirectory()) ?? "/"
     func name(_ path: String) -> String {
@@ -43,7 +45,8 @@ package struct Fingerprint: Equatable {
     }
     var budget = byteLimit
     digests = [:]
-    for root in target.inputPaths.compactMap({ try? FileSystem.realPath($0) }).uniqued() {
+    let paths: [String] = target.inputPaths + otherPaths
+    for root in paths.compactMap({ try? FileSystem.realPath($0) }).uniqued() {
       let (files, isComplete) = Self.files(below: root, ignoring: ignored)
       if !isComplete { oversizedInputs.append(name(root)) }
       let entries = Dictionary(grouping: files) { file in

@@ -31,6 +31,8 @@ package struct RunInputs {
   private let files, variables, images: [String: String]
   /// The sizes of the executables that ran.
   private let executables: [String: String]
+  /// The result of the trial run, if this run has confirmed it.
+  package private(set) var setupTrial: SetupTrial?
 
   /// - Parameters:
   ///   - outcome: Nil before the run, when only files, variables and images can be compared.
@@ -55,6 +57,11 @@ package struct RunInputs {
     executables = Dictionary(
       (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },
       uniquingKeysWith: { $1 })
+    if let outcome, let trial = target.project?.setupTrial, outcome.failure == nil,
+      outcome.isSetupSaid == trial.isReported
+    {
+      setupTrial = trial
+    }
   }
 
   /// The variables of this process that reach the programs or the Compose file.
@@ -119,12 +126,17 @@ extension RunInputs {
     func object(_ table: [String: String]) -> JSONValue {
       .object(JSONObject(table.sorted(by: <).map { ($0.key, .string($0.value)) }))
     }
-    return [
+    var fields: JSONObject = [
       "version": .string(version), "digest": .string(digest), "end": .integer(end),
       "directory": .string(directory), "stored-at": .string(storedAt), "root": .bool(isRoot),
       "files": object(files), "variables": object(variables), "images": object(images),
       "executables": object(executables), "build": build.map(JSONValue.string) ?? .null,
     ]
+    if let setupTrial {
+      fields["setup-key"] = JSONValue.string(setupTrial.key)
+      fields["setup-reported"] = JSONValue.bool(setupTrial.isReported)
+    }
+    return .object(fields)
   }
 
   /// Nil if a field is missing.
@@ -147,5 +159,8 @@ extension RunInputs {
     (files, variables, images, executables) = (
       table("files"), table("variables"), table("images"), table("executables")
     )
+    if let key = json["setup-key"]?.text, case .bool(let isReported)? = json["setup-reported"] {
+      setupTrial = SetupTrial(key: key, isReported: isReported)
+    }
   }
 }

@@ -70,14 +70,24 @@ package struct Runner {
   /// - Parameters:
   ///   - plan: Any plan for the target.
   ///   - awaitsSetup: Whether a service reports the end of its setup, if another process has found that out.
-  package mutating func prepare(for plan: SimulationPlan, awaitsSetup: Bool? = nil) throws(Problem) {
+  ///   - earlier: Results of earlier trial runs. One for the same inputs replaces the trial run.
+  ///   - outputs: Files and directories that Eddy writes.
+  package mutating func prepare(
+    for plan: SimulationPlan, awaitsSetup: Bool?, earlier: [SetupTrial], outputs: [String]
+  ) throws(Problem) {
     if target.kind == .builtIn { TrapGuard.shared.prepare() }
     guard case .compose(var project, let settings) = target else { return }
     let runner = ProgramRunner(target, settings)
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
     } else {
-      project.test.awaitsSetup = try runner.reportsSetup(project.test, plan)
+      let key = SetupTrial.key(of: target, plan, ignoring: outputs)
+      if let known = earlier.first(where: { $0.key == key }) {
+        project.test.awaitsSetup = known.isReported
+      } else {
+        project.test.awaitsSetup = try runner.reportsSetup(project.test, plan)
+      }
+      if let key { project.setupTrial = SetupTrial(key: key, isReported: project.test.awaitsSetup) }
     }
     let catalog = try PythonCatalog(of: project.test) { lister throws(Problem) in
       try runner.runAlone(lister, plan)

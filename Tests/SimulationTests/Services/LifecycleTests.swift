@@ -32,6 +32,13 @@ extension SimulationOutcome {
     #expect(outcome.run.testRecord.commands.map(\.start) == [.zero + .seconds(200)])
   }
 
+  @Test(arguments: [["client", "db"], ["client", "db", "cache"]])
+  func onlyAServerWithoutAHealthCheckGetsANoteOnSetup(services: [String]) throws {
+    let project = FakeProject(services: services, ["check-db": [.exits()], "singleton_driver_a": [.exits()]])
+    let hasNote = try project.run().notes.contains { $0.text.contains("for setup") }
+    #expect(hasNote == services.contains("cache"))
+  }
+
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
     var project = FakeProject(["singleton_driver_a": [.exits()]])
     project.test.awaitsSetup = true

@@ -88,7 +88,7 @@ struct Replay {
   func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
     let directory = try projectDirectory()
     do {
-      return try enter(directory, console, extra: extra).prepare(console)
+      return try enter(directory, console, extra: extra).prepare(console, original: path)
     } catch {
       // The project may have failed to load because it needs such a variable.
       for name in inputs?.unsetVariables ?? [] {

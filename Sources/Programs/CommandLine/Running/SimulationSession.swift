@@ -213,9 +213,8 @@ struct SimulationSession {
     -> RunConclusion
   {
     didStore(directory)
-    let outputs = [command.store, flags.simulation.findings, command.reports.junit, command.reports.sarif]
     let inputs = RunInputs(
-      of: runner.target, outcome, storedAt: directory.path, ignoring: outputs.compactMap(\.self))
+      of: runner.target, outcome, storedAt: directory.path, ignoring: command.outputs)
     // If the directory cannot be written, the conclusion reports that.
     try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
     let data = keptData.copy(to: directory.nodeData, limit: command.keepData)

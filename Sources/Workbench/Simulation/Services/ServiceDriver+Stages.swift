@@ -169,6 +169,7 @@ extension ServiceDriver {
       services[service].healthCheck == nil && hosts.nextDeadline(of: service).map { $0 <= deadline } == true
     }
     guard now >= deadline || now >= since + Self.startTime && !isAnyAtWork else { return false }
+    if hasCheckedAllServers, now <= since + Self.startTime { return beginFirst() }
     let healthChecks =
       services.contains { $0.healthCheck == nil } ? "give each service a healthcheck, or " : ""
     notes.append(
@@ -180,6 +181,14 @@ extension ServiceDriver {
         setup_complete(). If setup needs longer, raise --init-timeout.
         """))
     return beginFirst()
+  }
+
+  /// Whether health checks cover all running services, except for clients that hold test commands.
+  private var hasCheckedAllServers: Bool {
+    let clients: [Int] = test.composition.templates.flatMap(\.commands).map(\.service)
+    let unchecked: [Int] = services.indices.filter { services[$0].healthCheck == nil }
+    guard unchecked.count < services.count else { return false }
+    return unchecked.allSatisfy { clients.contains($0) || startup.hasCompleted($0) }
   }
 
   private func beginFirst() -> Bool {
