@@ -80,7 +80,9 @@ struct DebugCommand: ParsableCommand {
     }
     let breakpoints = try breakpoints(of: replay)
     let console = Console()
-    let session = try replay.prepare(console)
+    // A trial run waits for a report of the setup, and an interrupted one may never end.
+    let extra: [String] = replay.inputs?.interrupted == .trial ? ["--awaits-setup", "true"] : []
+    let session = try replay.prepare(console, extra: extra)
     for line in replay.differences(in: session.runner.target, nil) { console.print(line) }
     let plan = try session.planner.plan()
     for stored in breakpoints {

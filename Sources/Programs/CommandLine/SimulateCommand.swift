@@ -165,8 +165,22 @@ struct SimulateCommand: ParsableCommand {
     defer { console.clear() }
     let replayed: [String] = original.map { [$0] } ?? []
     let earlier = setupTrials(of: planner.target, replayed: replayed)
-    try runner.prepare(for: plan, awaitsSetup: awaitsSetup, earlier: earlier, outputs: outputs + replayed)
-    return SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    var settings = RunSettings()
+    // An interrupted trial run must not replace the run that is being debugged as the latest one.
+    settings.isInterruptible = !logs.batch && original == nil
+    if !logs.quiet, !logs.batch {
+      settings.progress = { line in console.print("\(line) (trial run)") }
+      settings.status = { waiting in console.show(waiting ?? "preparing the services") }
+    }
+    if logs.logStderr, flags.simulation.seeds == nil {
+      settings.log = { line in console.print("(trial run) \(line)") }
+    }
+    let interrupted = try runner.prepare(
+      for: plan, awaitsSetup: awaitsSetup, earlier: earlier, outputs: outputs + replayed,
+      trialSettings: settings)
+    let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    if let interrupted { try session.exitIfInterrupted(interrupted, in: .trial) }
+    return session
   }
 
   /// The files and directories that this command writes.

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 
 int32_t eddy_process_id(void) { return getpid(); }
@@ -82,6 +83,54 @@ void eddy_announce_interruptions(void) {
   sigaction(SIGINT, &action, NULL);
   sigaction(SIGTERM, &action, NULL);
   sigaction(SIGHUP, &action, NULL);
+}
+
+enum { INTERRUPTION_COUNT = 3, SECONDS_TO_STOP = 5, SECONDS_TO_STORE = 20 };
+static const int interruptions[INTERRUPTION_COUNT] = {SIGINT, SIGTERM, SIGHUP};
+static struct sigaction earlier_actions[INTERRUPTION_COUNT];
+static volatile sig_atomic_t deferred_signal;
+static timer_t grace_timer;
+
+static void end_after(int seconds) {
+  struct itimerspec grace = {.it_value = {.tv_sec = seconds}};
+  timer_settime(grace_timer, 0, &grace, NULL);
+}
+
+/// A second signal changes nothing, because timeout(1) sends its signal twice.
+static void defer_signal(int number, siginfo_t *info, void *context) {
+  (void)context;
+  if (getpid() != announcer || info->si_code == SI_TIMER) {
+    if (deferred_signal != 0) number = deferred_signal;
+    signal(number, SIG_DFL);
+    announce(number);
+  } else if (deferred_signal == 0) {
+    deferred_signal = number;
+    end_after(SECONDS_TO_STOP);
+  }
+}
+
+bool eddy_defer_interruptions(void) {
+  struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM};
+  if (timer_create(CLOCK_MONOTONIC, &event, &grace_timer) < 0) return false;
+  announcer = getpid();
+  struct sigaction action = {.sa_sigaction = defer_signal, .sa_flags = SA_SIGINFO | SA_RESTART};
+  for (int i = 0; i < INTERRUPTION_COUNT; i++) {
+    sigaction(interruptions[i], NULL, &earlier_actions[i]);
+    bool is_under_nohup = interruptions[i] == SIGHUP && earlier_actions[i].sa_handler == SIG_IGN;
+    if (!is_under_nohup) sigaction(interruptions[i], &action, NULL);
+  }
+  return true;
+}
+
+int32_t eddy_deferred_interruption(void) { return deferred_signal; }
+
+void eddy_end_deferral(void) {
+  if (deferred_signal != 0) {
+    end_after(SECONDS_TO_STORE);
+    return;
+  }
+  for (int i = 0; i < INTERRUPTION_COUNT; i++) sigaction(interruptions[i], &earlier_actions[i], NULL);
+  timer_delete(grace_timer);
 }
 
 int32_t eddy_execute(const char *path, char *const arguments[]) {

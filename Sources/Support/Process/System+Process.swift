@@ -71,6 +71,18 @@ extension System {
   /// From now on, says on standard error which signal ends this process.
   public static func announceInterruptions() { eddy_announce_interruptions() }
 
+  /// Delays the effect of SIGINT, SIGTERM and SIGHUP by some seconds. Returns whether ``endDeferral()`` must follow.
+  package static func deferInterruptions() -> Bool { eddy_defer_interruptions() }
+
+  /// The number of the signal that is about to end this process.
+  package static var deferredInterruption: Int32? {
+    let number = eddy_deferred_interruption()
+    return number == 0 ? nil : number
+  }
+
+  /// Gives signals their earlier effect, unless one has arrived.
+  package static func endDeferral() { eddy_end_deferral() }
+
   /// The bytes of a process's memory that are in RAM; 0 if there is no such process.
   package static func residentMemory(of process: Int32) -> Int { max(0, Int(eddy_resident_memory(process))) }
 

@@ -36,6 +36,8 @@ package final class TracedNodes: ServiceHosts {
   package var printed: (UnsafeRawBufferPointer, _ node: Int) -> Void = { _, _ in }
   package var transmitted: (SocketTransmission) -> Void = { _ in }
   package var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
+  /// Called with each line that is added to ``log``.
+  package var didLog: ((LogLine) -> Void)?
   /// Called when the nodes have come to an instant.
   package var advanced: ((Instant) -> Void)?
   package var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
@@ -149,7 +151,8 @@ extension TracedNodes {
     setup.services = (services, folder)
     if setup.stdout == .mixed { setup.stdout = .log }
     let hosts = services.map(\.host).map {
-      Hosts.Service(name: $0.name, aliases: $0.aliases, address: $0.address)
+      Hosts.Service(
+        name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
   }
@@ -377,6 +380,7 @@ extension TracedNodes {
         if recordsLines { logLines.append(PrintedLine(time: time, node: node, text: Array(line), calls: [])) }
         let line = LogLine(time: time, node: node, text: String(decoding: line, as: UTF8.self))
         logs.append(line, limit: limits.logsInMemory)
+        didLog?(line)
       }
     case .transmitted(let destination, let isLossy):
       transmitted(

@@ -17,6 +17,8 @@ struct ProgramRunner {
 
   /// The time between two lines about the progress of a slow run.
   private static let progressInterval = Duration.seconds(10)
+  /// The time before the first such line, if the services are still starting.
+  private static let slowStart = Duration.seconds(2)
 
   /// The number of quick instants for which the real clock is read once. While programs are traced, that costs a signal.
   private static let instantsPerReading = 64
@@ -34,7 +36,11 @@ struct ProgramRunner {
     guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
-    if programs.verifies, let (_, others) = try run(plan, test, in: directory, settings),
+    guard outcome.interruption == nil else { return outcome }
+    var again = settings
+    again.log = nil
+    again.isInterruptible = false
+    if programs.verifies, let (_, others) = try run(plan, test, in: directory, again),
       let difference = PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
         ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
     {
@@ -45,20 +51,25 @@ struct ProgramRunner {
   }
 
   /// Runs only the setup of a project, to find out whether a service reports its end.
-  func reportsSetup(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> Bool {
+  func runSetup(_ test: ServiceTest, _ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
+    -> SimulationOutcome?
+  {
     var test = test
     test.isOnlySetup = true
-    return try runAlone(test, plan)?.isSetupSaid ?? false
+    return try runAlone(test, plan, settings)
   }
 
   /// Runs services with the default options instead of those of a seed.
-  func runAlone(_ test: ServiceTest, _ plan: SimulationPlan) throws(Runner.Problem) -> SimulationOutcome? {
-    var plan = plan.withoutSeed
+  func runAlone(_ test: ServiceTest, _ original: SimulationPlan, _ settings: RunSettings = RunSettings())
+    throws(Runner.Problem) -> SimulationOutcome?
+  {
+    var plan = original.withoutSeed
+    plan.programFlags = original.programFlags
     plan.options.nodes = test.composition.services.map(\.name)
     var programs = programs
     programs.execs = []
     return try ProgramRunner(target, programs).run(
-      plan, test, in: DataDirectory(isNeeded: true), RunSettings())?.outcome
+      plan, test, in: DataDirectory(isNeeded: true), settings)?.outcome
   }
 
   /// The services and test commands; nil if Eddy's clients generate the load.
@@ -87,15 +98,33 @@ struct ProgramRunner {
     nodes.dataDirectory = directory.exists ? directory.path : nil
     nodes.schedule(programs.execs)
     if let session = settings.debugSession { nodes.debug(session) }
-    nodes.advanced = settings.progress.map { report in
-      Self.reportProgress { [unowned nodes] in report($0 + (nodes.busyNodes.map { "; " + $0 } ?? "")) }
+    var waiting: String?
+    let watch: (String?) -> Bool = { awaited in
+      let text: String? = awaited.map { "waiting for \($0)" }
+      if text != waiting { settings.status?(text) }
+      waiting = text
+      return System.deferredInterruption == nil
+    }
+    if let report = settings.progress {
+      let reportWithCause: (String) -> Void = { [unowned nodes] times in
+        let parts: [String?] = [times, waiting, nodes.busyNodes]
+        report(parts.compactMap(\.self).joined(separator: "; "))
+      }
+      nodes.advanced = Self.reportProgress(isStarting: { waiting != nil }, to: reportWithCause)
+    }
+    if let log = settings.log {
+      let names = plan.options.nodes
+      nodes.didLog = { line in log("\(names[line.node]): \(line.text)") }
     }
     if let test {
       if target.kind == .compose { nodes.giveServices(test.composition.services, folder: directory.path) }
       nodes.reportExits()
     }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
-    var outcome = test.map { plan.run($0, on: nodes) } ?? plan.run { _, _ in nodes }
+    let defersSignals = settings.isInterruptible && System.deferInterruptions()
+    var outcome = test.map { plan.run($0, on: nodes, watch: watch) } ?? plan.run { _, _ in nodes }
+    if defersSignals { System.endDeferral() }
+    outcome?.interruption = System.deferredInterruption
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
     outcome?.warn(nodes.warningsOnExecs)
@@ -117,9 +146,12 @@ struct ProgramRunner {
   }
 
   /// The callback for each instant of a slow run. It prints the progress now and then.
-  private static func reportProgress(to report: @escaping (String) -> Void) -> (Instant) -> Void {
+  private static func reportProgress(isStarting: @escaping () -> Bool, to report: @escaping (String) -> Void)
+    -> (Instant) -> Void
+  {
     let start = System.monotonicNow
     var next = start + progressInterval
+    var isFirst = true
     var (last, stride, left) = (start, 1, 1)
     return { now in
       left -= 1
@@ -128,7 +160,9 @@ struct ProgramRunner {
       // Slow instants, as those at the start of a server, each have their reading.
       stride = real - last < .milliseconds(100) ? min(2 * stride, instantsPerReading) : 1
       (last, left) = (real, stride)
-      guard real >= next else { return }
+      let due: Instant = isFirst && isStarting() ? start + slowStart : next
+      guard real >= due else { return }
+      isFirst = false
       next = real + progressInterval
       report("\((now - Instant.zero).short) of virtual time after \((real - start).short)")
     }

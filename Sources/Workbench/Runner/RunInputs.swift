@@ -33,6 +33,10 @@ package struct RunInputs {
   private let executables: [String: String]
   /// The result of the trial run, if this run has confirmed it.
   package private(set) var setupTrial: SetupTrial?
+  /// What a signal has interrupted; nil if the run is complete.
+  package var interrupted: Stage?
+
+  package enum Stage: String { case trial, run }
 
   /// - Parameters:
   ///   - outcome: Nil before the run, when only files, variables and images can be compared.
@@ -136,6 +140,7 @@ extension RunInputs {
       fields["setup-key"] = JSONValue.string(setupTrial.key)
       fields["setup-reported"] = JSONValue.bool(setupTrial.isReported)
     }
+    if let interrupted { fields["interrupted"] = JSONValue.string(interrupted.rawValue) }
     return .object(fields)
   }
 
@@ -159,6 +164,7 @@ extension RunInputs {
     (files, variables, images, executables) = (
       table("files"), table("variables"), table("images"), table("executables")
     )
+    interrupted = Stage(rawValue: json["interrupted"]?.text ?? "")
     if let key = json["setup-key"]?.text, case .bool(let isReported)? = json["setup-reported"] {
       setupTrial = SetupTrial(key: key, isReported: isReported)
     }

@@ -16,6 +16,12 @@ package struct RunSettings {
   package var debugSession: DebugSession?
   /// Receives a line from time to time while a slow run lasts.
   package var progress: ((String) -> Void)?
+  /// Receives what the setup waits for, whenever that changes.
+  package var status: ((String?) -> Void)?
+  /// Receives each log line at once, with the name of its node.
+  package var log: ((String) -> Void)?
+  /// Whether a signal ends a self-driven run with an outcome. The caller must then exit.
+  package var isInterruptible = false
   /// The call into a built-in node that is known to trap.
   package var trap: NodeCalls.Trap?
 
@@ -72,11 +78,14 @@ package struct Runner {
   ///   - awaitsSetup: Whether a service reports the end of its setup, if another process has found that out.
   ///   - earlier: Results of earlier trial runs. One for the same inputs replaces the trial run.
   ///   - outputs: Files and directories that Eddy writes.
+  ///   - trialSettings: The settings of the trial run.
+  /// - Returns: The trial run, if a signal has interrupted it.
   package mutating func prepare(
-    for plan: SimulationPlan, awaitsSetup: Bool?, earlier: [SetupTrial], outputs: [String]
-  ) throws(Problem) {
+    for plan: SimulationPlan, awaitsSetup: Bool?, earlier: [SetupTrial], outputs: [String],
+    trialSettings: RunSettings
+  ) throws(Problem) -> SimulationOutcome? {
     if target.kind == .builtIn { TrapGuard.shared.prepare() }
-    guard case .compose(var project, let settings) = target else { return }
+    guard case .compose(var project, let settings) = target else { return nil }
     let runner = ProgramRunner(target, settings)
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
@@ -85,7 +94,9 @@ package struct Runner {
       if let known = earlier.first(where: { $0.key == key }) {
         project.test.awaitsSetup = known.isReported
       } else {
-        project.test.awaitsSetup = try runner.reportsSetup(project.test, plan)
+        let trial = try runner.runSetup(project.test, plan, trialSettings)
+        if trial?.interruption != nil { return trial }
+        project.test.awaitsSetup = trial?.isSetupSaid ?? false
       }
       if let key { project.setupTrial = SetupTrial(key: key, isReported: project.test.awaitsSetup) }
     }
@@ -95,6 +106,7 @@ package struct Runner {
     project.test.declarations = catalog.declarations
     project.test.evidence = catalog.evidence
     target = .compose(project, settings)
+    return nil
   }
 
   package func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)

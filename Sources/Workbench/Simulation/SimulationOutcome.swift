@@ -29,6 +29,8 @@ public struct SimulationOutcome {
   package var isSetupSaid = false
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
+  /// The number of the signal that has cut the run short. Its results then mean nothing.
+  package var interruption: Int32?
 
   init(plan: SimulationPlan, run: TestRun, log: [LogLine], checker: any Checker) {
     self.plan = plan

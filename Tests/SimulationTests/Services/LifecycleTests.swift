@@ -39,6 +39,18 @@ extension SimulationOutcome {
     #expect(hasNote == services.contains("cache"))
   }
 
+  @Test func aWatchLearnsWhichServiceIsAwaitedAndCanEndTheRun() throws {
+    let project = FakeProject(services: ["client", "db"], ["check-db": [.exits()]])
+    var seen: [String?] = []
+    let watch: (String?) -> Bool = { awaited in
+      seen.append(awaited)
+      return false
+    }
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    _ = try project.plan().run(project.test, on: hosts, watch: watch)
+    #expect(seen == ["db to become healthy"])
+  }
+
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
     var project = FakeProject(["singleton_driver_a": [.exits()]])
     project.test.awaitsSetup = true

@@ -32,14 +32,14 @@ struct LogFlags: ParsableArguments {
 
 extension LogFlags {
   /// Prints of a simulated run what `eddy test` prints while it runs, in the order of virtual time.
-  func show(_ outcome: SimulationOutcome, on console: Console) {
+  func show(_ outcome: SimulationOutcome, on console: Console, hasPrintedLog: Bool) {
     let run = outcome.run
     var lines: [(time: Instant, text: String)] = []
     if logOps {
       // The history counts time from the beginning of operations.
       lines += run.history.map { (run.origin + ($0.time - .zero), OperationLog.line($0)) }
     }
-    if logStderr {
+    if logStderr, !hasPrintedLog {
       lines += outcome.log.map { ($0.time, "\(run.options.nodes[$0.node]): \($0.text)") }
     }
     let packets = PacketLog(logsSent: logNetSend, logsReceived: logNetRecv)

@@ -237,6 +237,11 @@ struct Replay {
         ).line
       ]
     }
+    if inputs?.interrupted != nil {
+      let note = Diagnostic.note(
+        .replayNotCompared, "the stored run was interrupted, so this replay is not compared with it.")
+      return differences + [note.line]
+    }
     if matches(outcome) {
       let time = firstDifference(
         in: outcome.log, of: outcome.plan.options.nodes, origin: outcome.run.origin, isWhole: true)

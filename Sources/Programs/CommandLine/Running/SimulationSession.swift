@@ -90,7 +90,7 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
-    if unshrunkPlan == nil, let fallback = planner.fallback(after: outcome) {
+    if unshrunkPlan == nil, outcome.interruption == nil, let fallback = planner.fallback(after: outcome) {
       settings.keptData?.discard()
       return try run(fallback, settings)
     }
@@ -132,9 +132,40 @@ struct SimulationSession {
     // A grade stores many failing runs, and needs none of their files.
     settings.keptData = logs.batch ? nil : keptData
     if !logs.quiet { settings.progress = console.print }
-    if !logs.quiet { console.show("simulating seed \(plan.options.seed)") }
+    if !logs.quiet {
+      let title = "simulating seed \(plan.options.seed)"
+      console.show(title)
+      settings.status = { [console] waiting in console.show(waiting ?? title) }
+    }
+    if printsLogAtOnce { settings.log = { [console] line in console.print(line) } }
+    settings.isInterruptible = isSingleComposeRun && replay == nil
     defer { console.clear() }
-    return try run(plan, settings)
+    let outcome = try run(plan, settings)
+    try exitIfInterrupted(outcome, in: .run)
+    return outcome
+  }
+
+  private var isSingleComposeRun: Bool {
+    runner.target.kind == .compose && flags.simulation.seeds == nil && !logs.batch
+  }
+
+  /// Log lines that are merged with other lines, or are those of a shrunk run, have to wait for the end.
+  private var printsLogAtOnce: Bool {
+    let waits = logs.logOps || logs.logNetSend || logs.logNetRecv || flags.simulation.shrink
+    return logs.logStderr && isSingleComposeRun && !waits
+  }
+
+  /// If a signal has cut a run short, stores the run without a verdict and throws the exit code.
+  func exitIfInterrupted(_ outcome: SimulationOutcome, in stage: RunInputs.Stage) throws {
+    guard let number = outcome.interruption else { return }
+    let signal = Signal(rawValue: number)
+    console.clear()
+    let directory = try RunDirectory(
+      store: command.store, workload: name(of: outcome.plan), time: System.wallClockNow)
+    var partial = conclusion(of: outcome, in: directory, console, interrupted: stage)
+    partial.nextSteps = ["To read the logs so far, run: eddy logs \(directory.path.shellQuoted)"]
+    throw partial.explain(
+      "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
   }
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
@@ -150,7 +181,7 @@ struct SimulationSession {
       if trap?.reason == TrapGuard.endlessStep { session.runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
     }
-    logs.show(outcome, on: console)
+    logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
     if flags.simulation.seeds == nil {
       let all: [Diagnostic] = allNotes(on: outcome) + remarks
       command.reports.write(outcome, notes: all.map(\.text), names: failures, console)
@@ -209,12 +240,16 @@ struct SimulationSession {
   }
 
   /// Writes the files that only a simulation has, and returns what writes the others.
-  private func conclusion(of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console)
+  private func conclusion(
+    of outcome: SimulationOutcome, in directory: RunDirectory, _ console: Console,
+    interrupted: RunInputs.Stage? = nil
+  )
     -> RunConclusion
   {
     didStore(directory)
-    let inputs = RunInputs(
+    var inputs = RunInputs(
       of: runner.target, outcome, storedAt: directory.path, ignoring: command.outputs)
+    inputs.interrupted = interrupted
     // If the directory cannot be written, the conclusion reports that.
     try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
     let data = keptData.copy(to: directory.nodeData, limit: command.keepData)

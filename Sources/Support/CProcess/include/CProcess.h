@@ -43,6 +43,15 @@ void eddy_ignore_sigxfsz(void);
 /// From now on, says on standard error which signal (SIGINT, SIGTERM or SIGHUP) ends this process.
 void eddy_announce_interruptions(void);
 
+/// From now on, these signals end this process only after some seconds. Returns false if that is impossible.
+bool eddy_defer_interruptions(void);
+
+/// The first signal that was deferred, or 0.
+int32_t eddy_deferred_interruption(void);
+
+/// Restores the earlier handlers. If a signal has arrived, gives this process more time to exit instead.
+void eddy_end_deferral(void);
+
 /// The terminal's width in columns; ENOTTY when `fd` is no terminal.
 int32_t eddy_terminal_width(int32_t fd);
 

@@ -99,6 +99,16 @@ extension ServiceDriver {
 // MARK: - Setup
 
 extension ServiceDriver {
+  /// What the setup waits for, such as `db to become healthy`.
+  var awaited: String? {
+    if case .awaitingSetup = stage { return "the services to finish their setup" }
+    guard case .starting = stage else { return nil }
+    if let service = startup.unchecked { return "\(services[service].name) to become healthy" }
+    let jobs = services.setupJobs
+    let job: Int? = services.indices.first { starts[$0] != nil && jobs.contains(services[$0].name) }
+    return job.map { "\(services[$0].name) to exit" }
+  }
+
   private func advanceStart(at now: Instant) -> Bool {
     noteUnhealthyServices()
     if !setupReporters.isEmpty, startup.haveAllStarted, !isAnyStarting { return beginFirst() }

@@ -65,6 +65,8 @@ final class ServiceDriver {
   private(set) var instantCount = 0
   /// Sentences on the course of the run.
   var notes: [Diagnostic] = []
+  /// Called at each instant with ``awaited``. Returns whether the run continues.
+  var watch: ((String?) -> Bool)?
   /// Nil until the first instant has been handled.
   private var lastInstant: Instant?
 
@@ -260,6 +262,7 @@ extension ServiceDriver: LoadDriver {
     lastInstant = run.now
     for node in starts.indices where starts[node] != nil && run.isTerminating(node) { stopping.insert(node) }
     while !run.isFinished, advanceStage(at: run.now) {}
+    if let watch, !run.isFinished, !watch(awaited) { finish() }
   }
 
   func take(_ line: EventLine, _ run: TestRun) {

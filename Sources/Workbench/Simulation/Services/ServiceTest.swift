@@ -97,8 +97,13 @@ package struct ServiceTest {
 
 extension SimulationPlan {
   /// Runs a self-driven test on hosts that have not been started.
-  package func run(_ test: ServiceTest, on hosts: any ServiceHosts) -> SimulationOutcome {
+  ///
+  /// - Parameter watch: Called at each instant with what the setup waits for. Returns whether the run continues.
+  package func run(_ test: ServiceTest, on hosts: any ServiceHosts, watch: ((String?) -> Bool)? = nil)
+    -> SimulationOutcome
+  {
     let driver = ServiceDriver(test, options, hosts)
+    driver.watch = watch
     if conditions.clockJumpTarget == .servers {
       driver.largestClockJump = .milliseconds(conditions.clockJump)
     }
