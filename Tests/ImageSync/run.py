@@ -19,27 +19,40 @@ from pathlib import Path
 TOOLS = {name: shutil.which(name) for name in ["eddy", "buildah", "skopeo", "docker-registry"]}
 IDLE = {"command": ["sleep", "1000"]}
 
-# Stands in for docker and podman. Its state is in the JSON file beside it.
+# Stands in for podman, and for docker with the containerd image store. Its state is in the JSON file beside it.
 FAKE_ENGINE = """
 import json, os, sys
 from pathlib import Path
 
+def short(name):
+    return name.removeprefix("docker.io/").removeprefix("library/")
+
 path, arguments = Path(sys.argv[0] + ".json"), sys.argv[1:]
 state = json.loads(path.read_text())
 state["calls"].append(arguments)
+images, name, served = state["images"], short(arguments[-1]), state["served"]
+uses_buildx = path.stem == "docker" and "buildx" not in state["failing"] and os.environ.get("DOCKER_BUILDKIT") != "0"
+if "--load" in arguments and not uses_buildx:
+    print("unknown flag: --load", file=sys.stderr)
+    sys.exit(125)
 fails = arguments[0] in state["failing"]
 if arguments[0] == "build" and not fails:
-    state["images"] += [word.removeprefix("--tag=") for word in arguments if word.startswith("--tag=")]
+    if uses_buildx and os.environ.get("BUILDX_NO_DEFAULT_ATTESTATIONS") != "1":
+        # The ID is the digest of an index, which includes an attestation with the time of the build.
+        served = served | {"id": "%064x" % len(state["calls"])}
+    images |= {short(word.removeprefix("--tag=")): served for word in arguments if word.startswith("--tag=")}
     state["input"], state["token"] = sys.stdin.read(), os.environ.get("TOKEN")
 elif arguments[0] == "pull" and not fails:
-    state["images"].append(arguments[-1])
+    images[name] = served
 path.write_text(json.dumps(state))
-if fails or arguments[0] in ("image", "save") and arguments[-1] not in state["images"]:
+if fails or arguments[0] in ("image", "save") and name not in images:
     sys.exit("fake engine: cannot " + arguments[0])
 if arguments[0] == "save":
-    sys.stdout.buffer.write(Path(state["archive"]).read_bytes())
+    sys.stdout.buffer.write(Path(images[name]["archive"]).read_bytes())
 elif arguments[0] == "image":
-    print(0 if "RepoDigests" in arguments[2] else state["id"])
+    # Docker's ID is not the digest of the configuration, and even an image that was never pushed has a RepoDigest.
+    identifier = "sha256:" + images[name]["id"][::-1] if path.stem == "docker" else images[name]["id"]
+    print({"--format={{.Id}}": identifier, "--format={{len .RepoDigests}}": 1}[arguments[2]])
 else:
     print("fake engine:", arguments[0])
 """
@@ -276,6 +289,13 @@ class Builds(RealEngines):
         self.sync(prints=["Updated mine"])
         self.assert_content("web", "two")
 
+    def test_image_built_by_hand_with_a_registry_in_its_name(self):
+        name = f"{self.address}/mine:1"
+        self.compose(web={"image": name})
+        for outcome in ["Added", "Updated"]:
+            self.make_image(name, outcome)
+            self.assertNotIn("Pulling", self.sync(prints=[f"{outcome} {name}"]))
+
     def test_profiles(self):
         self.write("Dockerfile", "FROM base\nENV DEBUG=1\n")
         self.compose(web={"image": "base"}, debug={"build": ".", "profiles": ["tools"]})
@@ -297,7 +317,7 @@ class Builds(RealEngines):
 class Pulls(RealEngines):
     def test_pulls_and_follows_a_moved_tag(self):
         self.publish("library/tiny:1", "one")
-        self.compose(web={"image": "tiny:1"}, twin={"image": "docker.io/library/tiny:1"})
+        self.compose(web={"image": "tiny:1"}, twin={"image": "docker.io/library/tiny:1", "pull_policy": "always"})
         self.sync(prints=["Added tiny:1"])
         self.assert_content("twin", "one")
         self.assertNotIn("Importing", self.sync(prints=["tiny:1 is up to date"]))
@@ -307,7 +327,7 @@ class Pulls(RealEngines):
 
     def test_either_program_pulls_from_a_loopback_registry_without_tls(self):
         name = f"{self.address}/team/tiny:1"
-        self.compose(web={"image": name})
+        self.compose(web={"image": name, "pull_policy": "always"})
         for program, outcome in [("skopeo", "Added"), ("buildah", "Updated")]:
             with self.subTest(program):
                 self.publish("team/tiny:1", program)
@@ -343,7 +363,7 @@ class Pulls(RealEngines):
         pinned = f"tiny@{digest.read_text()}"
         self.compose(web={"image": "tiny:1"}, pinned={"image": pinned})
         self.sync(prints=["Added tiny:1", f"Added {pinned}"])
-        self.assertNotIn("Importing", self.sync(prints=["tiny:1 is up to date", f"{pinned} is up to date"]))
+        self.assertNotIn("Importing", self.sync("--pull", prints=["tiny:1 is up to date", f"{pinned} is up to date"]))
         self.assert_content("web", "amd64")
         self.assert_content("pinned", "amd64")
 
@@ -352,7 +372,7 @@ class Pulls(RealEngines):
         self.compose(web={"image": "tiny:1"})
         self.sync(prints=["Added tiny:1"])
         self.stop_registry()
-        self.assertIn("warning: tiny:1 may be outdated", self.sync(prints=["tiny:1 is up to date"]))
+        self.assertIn("warning: tiny:1 may be outdated", self.sync("--pull", prints=["tiny:1 is up to date"]))
         self.assert_content("web", "one")
         self.make_image("mine", "mine")
         self.compose(db={"image": "absent:1"}, web={"image": "mine"})
@@ -363,7 +383,7 @@ class Pulls(RealEngines):
         self.tool("buildah", "pull", "docker.io/library/tiny:1")
         self.stop_registry()
         self.compose(web={"image": "tiny:1"})
-        self.assertIn("warning: tiny:1 may be outdated", self.sync(prints=["Added tiny:1"]))
+        self.assertIn("warning: tiny:1 may be outdated", self.sync("--pull", prints=["Added tiny:1"]))
 
     def test_registry_down_does_not_go_back_to_an_older_copy_of_the_engine(self):
         # A FROM line leaves such a copy, which Skopeo never updates.
@@ -371,7 +391,7 @@ class Pulls(RealEngines):
         self.tool("buildah", "pull", "docker.io/library/tiny:1")
         self.publish("library/tiny:1", "new")
         self.compose(web={"image": "tiny:1"})
-        self.sync(prints=["Added tiny:1"])
+        self.sync("--pull", prints=["Added tiny:1"])
         self.stop_registry()
         self.sync(prints=["tiny:1 is up to date"])
         self.assert_content("web", "new")
@@ -424,19 +444,20 @@ class FakeEngines(Case):
         self.id, self.archive = self.make_image("served", "served"), self.scratch / "served.tar"
         self.tool("buildah", "push", "served", f"docker-archive:{self.archive}")
 
-    def fake(self, name, failing=(), images=()):
+    def fake(self, name, failing=(), images=(), local=None):
+        """The names in `images` stand for `local`, or else for the image that builds and pulls produce."""
+        served = {"id": self.id, "archive": str(self.archive)}
         (self.bin / name).write_text(f"#!{sys.executable} -IS{FAKE_ENGINE}")
         (self.bin / name).chmod(0o755)
         (self.bin / f"{name}.json").write_text(json.dumps({
-            "calls": [], "failing": failing, "images": images, "archive": str(self.archive),
-            "id": f"sha256:{self.id}" if name == "docker" else self.id}))
+            "calls": [], "failing": failing, "images": dict.fromkeys(images, local or served), "served": served}))
 
     def state(self, name):
         return json.loads((self.bin / f"{name}.json").read_text())
 
     def calls(self, name):
-        """The command lines, without those that only inspect an image."""
-        return [" ".join(call) for call in self.state(name)["calls"] if call[0] != "image"]
+        """The command lines, without those that only inspect an image or look for buildx."""
+        return [" ".join(call) for call in self.state(name)["calls"] if call[0] not in ("image", "buildx")]
 
     def compose_build_and_pulls(self):
         self.write("app/web.docker", "FROM scratch\n")
@@ -490,7 +511,34 @@ class FakeEngines(Case):
         self.compose(web={"image": "tiny:1"})
         self.sync(prints=["Added tiny:1"])
         self.sync(prints=["tiny:1 is up to date"])
-        self.assertEqual(self.calls("docker").count("save docker.io/library/tiny:1"), 1)
+        self.assertEqual([call.split()[0] for call in self.calls("docker")], ["info", "pull", "save", "info"])
+
+    def test_unchanged_build_is_not_saved_again(self):
+        self.fake("docker")
+        self.compose(web={"build": "."})
+        self.sync(prints=["Added shop-web"])
+        self.assertNotIn("Importing", self.sync(prints=["shop-web is up to date"]))
+
+    def test_legacy_builder(self):
+        self.fake("docker", failing=["buildx"])
+        self.compose(web={"build": "."})
+        self.sync(prints=["Added shop-web"])
+        self.fake("docker")
+        self.environment["DOCKER_BUILDKIT"] = "0"
+        self.sync(prints=["shop-web is up to date"])
+
+    def test_rebuilt_image_is_replaced_only_on_request(self):
+        rebuilt = {"id": self.make_image("rebuilt", "rebuilt"), "archive": str(self.scratch / "rebuilt.tar")}
+        self.tool("buildah", "push", "rebuilt", f"docker-archive:{rebuilt['archive']}")
+        self.fake("docker", images=["api:dev"])
+        self.compose(web={"image": "api:dev"})
+        self.sync(prints=["Added api:dev"])
+        for keys in [{}, {"pull_policy": "missing"}, {"pull_policy": "daily"}]:
+            self.fake("docker", images=["api:dev"], local=rebuilt)
+            self.compose(web={"image": "api:dev"} | keys)
+            self.assertEqual("ignored pull_policy" in self.sync(prints=["Updated api:dev"]), "daily" in keys.values())
+            self.assertEqual(self.calls("docker"), ["info", "save api:dev"])
+            self.sync("--pull", prints=["Updated api:dev"])
 
     def test_image_built_by_hand_is_not_pulled(self):
         for engine, name, stored in [("docker", "mine", "mine:latest"), ("podman", "ours", "localhost/ours:latest")]:

@@ -1,6 +1,6 @@
 /// An image that a service needs, and how to get it.
 package struct ImageRequest: Sendable, Equatable {
-  package enum PullPolicy: Sendable { case always, ifMissing, never }
+  package enum PullPolicy: Sendable, Comparable { case never, ifMissing, always }
 
   /// The names under which the image may be stored. A new image gets the first name.
   package var names: [String]
@@ -8,7 +8,7 @@ package struct ImageRequest: Sendable, Equatable {
   package var directory: String
   /// Nil for an image that is pulled.
   package var build: ImageBuild?
-  package var pullPolicy = PullPolicy.always
+  package var pullPolicy = PullPolicy.ifMissing
 
   package init(names: [String], directory: String) { (self.names, self.directory) = (names, directory) }
 

@@ -12,7 +12,7 @@ extension ImageCommand {
       abstract: "Build or pull the images of a Compose project, and import them.",
       discussion: """
         Eddy runs Docker, Podman, or Buildah and Skopeo, whichever works first. It builds each service that has a 'build' \
-        section, asks the registry for the current version of every other image, and imports the images that are missing \
+        section, pulls the other images unless the engine has them, and imports the images that are missing \
         or have changed. The exit code is 0 if all images are in the image store, and 255 if an image failed.
 
           eddy image sync
@@ -30,6 +30,9 @@ extension ImageCommand {
     @Option(help: "The container engine to use. (default: the first that works)")
     var engine: ContainerEngine.Kind?
 
+    @Flag(help: "Also pull the images that the engine has. This can replace an image that you built by hand.")
+    var pull = false
+
     func run() throws {
       let (_, services, warnings) = try files.outline(of: path)
       let console = Console()
@@ -37,6 +40,7 @@ extension ImageCommand {
       let requests = ImageSync.distinct(services.compactMap(\.image))
       guard !requests.isEmpty else { return console.report("No service uses an image.") }
       var sync = ImageSync(store: ImageStore(variables: System.environment), engine: engine)
+      sync.alwaysPulls = pull
       sync.announce = console.print
       var lateWarnings = requests.compactMap(\.build?.context).uniqued().compactMap(Self.warningOnResults)
       sync.warn = { lateWarnings.append($0) }

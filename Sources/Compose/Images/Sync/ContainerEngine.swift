@@ -57,8 +57,15 @@ package struct ContainerEngine {
   /// The engine's cache makes this fast if nothing has changed.
   func build(_ build: ImageBuild, as name: ImageName) throws -> Source {
     guard let program else { throw Problem("Skopeo cannot build images. Install Buildah too") }
-    // Podman and Buildah would write the OCI format, which has no HEALTHCHECK.
-    var arguments = ["build"] + (kind == .docker ? ["--load"] : ["--format=docker", "--layers"])
+    var arguments = ["build"]
+    if kind != .docker {
+      // Podman and Buildah would write the OCI format, which has no HEALTHCHECK.
+      arguments += ["--format=docker", "--layers"]
+    } else if Self.usesBuildx(program) {
+      arguments.append("--load")
+      // An attestation gives an unchanged image a new ID. Old versions of buildx reject --provenance=false.
+      try System.setVariable("BUILDX_NO_DEFAULT_ATTESTATIONS", to: "1")
+    }
     arguments += ["--platform=\(Self.platform)", "--tag=\(name.builtText(by: kind))"]
     if build.inlineDockerfile != nil {
       arguments.append("--file=-")
@@ -74,10 +81,21 @@ package struct ContainerEngine {
     return try storedImage(name.builtText(by: kind), after: command)
   }
 
+  /// Whether `docker build` runs buildx instead of the legacy builder.
+  private static func usesBuildx(_ docker: String) -> Bool {
+    let setting: String = System.environment["DOCKER_BUILDKIT"] ?? ""
+    if ["0", "f", "false"].contains(setting.lowercased()) { return false }
+    return EngineCommand(docker, ["buildx", "version"]).firstWord != nil
+  }
+
+  /// False for Skopeo, which pulls straight into Eddy's image store.
+  var keepsPulledImages: Bool { skopeo == nil }
+
   /// Asks the registry for the current image. Skopeo downloads the layers only when the image is exported.
   func pull(_ name: ImageName) throws -> Source {
     let isInsecure = name.isOnLoopback && kind != .docker
-    if let skopeo {
+    // Buildah must update its own copy, or the next sync would go back to it.
+    if let skopeo, storedImage(name.qualifiedText) == nil {
       let (platform, source) = (
         ["--override-os=linux", "--override-arch=amd64"], "docker://\(name.qualifiedText)"
       )
@@ -97,16 +115,15 @@ package struct ContainerEngine {
     return try storedImage(name.qualifiedText, after: command)
   }
 
-  /// An image that the user has built or tagged under a name. A registry's image of the same name must not replace it.
-  func locallyBuilt(_ name: ImageName) -> Source? {
-    guard kind == .docker, let program else { return name.local.flatMap { storedImage($0.text) } }
-    let count = EngineCommand(program, ["image", "inspect", "--format={{len .RepoDigests}}", name.text])
-      .firstWord
-    return count == "0" ? storedImage(name.text) : nil
+  /// The image that the engine would run under a name without pulling.
+  func image(named name: ImageName) -> Source? {
+    if kind == .docker { return storedImage(name.text) }
+    if let local = name.local, let built = storedImage(local.text) { return built }
+    return storedImage(name.qualifiedText)
   }
 
   /// The image that the engine has in its own storage.
-  func storedImage(_ name: String) -> Source? {
+  private func storedImage(_ name: String) -> Source? {
     guard let program else { return nil }
     let inspect =
       kind == .buildah

@@ -16,6 +16,8 @@ package struct ImageSync {
   /// Chosen when the first image needs it.
   private var engine: Result<ContainerEngine, Problem>?
 
+  /// Whether to pull even the images that the engine has, unless their policy is `never`.
+  package var alwaysPulls = false
   /// Receives a line before each slow step.
   package var announce: (String) -> Void = { _ in }
   /// Receives a sentence on an image that may be outdated.
@@ -28,13 +30,21 @@ package struct ImageSync {
 
   /// Each image once, with builds first, because a build can tag the image of another service.
   ///
-  /// If one service builds an image that other services only name, the build counts.
+  /// If one service builds an image that other services only name, the build counts. Otherwise the policy that pulls
+  /// most often counts.
   package static func distinct(_ requests: [ImageRequest]) -> [ImageRequest] {
     func key(_ request: ImageRequest) -> String { ImageName(request.name)?.text ?? request.name }
 
     var seen: Set<String> = []
     let ordered = requests.filter { $0.build != nil } + requests.filter { $0.build == nil }
-    return ordered.filter { seen.insert(key($0)).inserted }
+    var chosen: [ImageRequest] = ordered.filter { seen.insert(key($0)).inserted }
+    for index in chosen.indices {
+      let name = key(chosen[index])
+      for other in requests where key(other) == name && other.pullPolicy > chosen[index].pullPolicy {
+        chosen[index].pullPolicy = other.pullPolicy
+      }
+    }
+    return chosen
   }
 
   package mutating func sync(_ request: ImageRequest) throws -> Outcome {
@@ -71,7 +81,7 @@ package struct ImageSync {
   private mutating func source(of request: ImageRequest, _ name: ImageName, isStored: Bool) throws
     -> ContainerEngine.Source?
   {
-    if request.build == nil, isStored, name.digest != nil || request.pullPolicy == .ifMissing { return nil }
+    if request.build == nil, isStored, name.digest != nil { return nil }
     let chosen =
       engine ?? Result { () throws(Problem) in try ContainerEngine(choice, searchPath: store.searchPath) }
     engine = chosen
@@ -82,19 +92,21 @@ package struct ImageSync {
     }
     do {
       let engine = try chosen.get()
-      if let built = engine.locallyBuilt(name) { return built }
-      guard request.pullPolicy != .never else {
-        if let source = engine.storedImage(name.qualifiedText) { return source }
+      if request.pullPolicy == .never {
+        if let source = engine.image(named: name) { return source }
         guard isStored else {
           throw Problem("\(engine.name) does not have the image, and its pull_policy is never")
         }
         return nil
       }
+      if request.pullPolicy == .ifMissing, !alwaysPulls {
+        if let source = engine.image(named: name) { return source }
+        if isStored, !engine.keepsPulledImages { return nil }
+      }
       announce("Pulling \(request.name)")
       return try engine.pull(name)
     } catch {
-      // The engine's copy may be older than the stored image.
-      let cached = isStored ? nil : try? chosen.get().storedImage(name.qualifiedText)
+      let cached: ContainerEngine.Source? = try? chosen.get().image(named: name)
       guard isStored || cached != nil else { throw error }
       warn("\(request.name) may be outdated: \(error).")
       return cached

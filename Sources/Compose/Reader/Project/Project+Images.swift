@@ -10,6 +10,10 @@ extension Project {
     "cache_from", "cache_to", "isolation", "labels", "platforms", "provenance", "sbom",
   ]
 
+  private static let pullPolicies: [String: ImageRequest.PullPolicy] = [
+    "always": .always, "missing": .ifMissing, "if_not_present": .ifMissing, "never": .never, "build": .never,
+  ]
+
   /// The image of a service and the value that selects it; nil for the host file system.
   func imageRequest(of service: Service) throws -> (request: ImageRequest, origin: Value)? {
     try service.value["x-eddy"]?.allow(["image"])
@@ -25,11 +29,7 @@ extension Project {
     var request = ImageRequest(
       names: names, directory: Paths.real(origin.place.folder) ?? origin.place.folder)
     request.build = build.map { _ in ImageBuild(context: "") }
-    switch service.value["pull_policy"]?.scalar {
-    case "never": request.pullPolicy = .never
-    case "missing", "if_not_present": request.pullPolicy = .ifMissing
-    default: break
-    }
+    request.pullPolicy = Self.pullPolicies[service.value["pull_policy"]?.scalar ?? ""] ?? .ifMissing
     return (request, origin)
   }
 
@@ -64,6 +64,12 @@ extension Project {
       let contexts = (try? service.value["build"]?["additional_contexts"]?.pairs()) ?? []
       for name in dependencies[index].map(\.key) + contexts.compactMap(Self.serviceName) {
         if let other = enabled.firstIndex(where: { $0.name == name }) { try visit(other) }
+      }
+      if let entry = service.given("pull_policy"), let policy = entry.scalar, Self.pullPolicies[policy] == nil
+      {
+        variables.notes.warn(
+          "\(entry.keyPlace): ignored pull_policy \(policy.quoted). To update the image, run 'eddy image sync --pull'."
+        )
       }
       try variables.notes.problems.attempt {
         var image = try imageRequest(of: service)?.request
