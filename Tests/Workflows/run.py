@@ -13,6 +13,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 from pathlib import Path
@@ -291,6 +292,17 @@ class GitHubExample(ExampleTests, RunnerCase):
 
     def store(self, run, shard):
         return run.artifacts / f"eddy-report-{shard}"
+
+    def test_data_files_of_any_name_reach_the_artifact(self):
+        service = {"command": ["sh", "-c", "echo a >/data/12:00.sql; echo b >/data/.epoch; sleep 1; exit 1"]}
+        project = {"services": {"db": service | {"volumes": ["data:/data"]}}, "volumes": {"data": {}}}
+        write(self.repository / "compose.yaml", json.dumps(project))
+        workflow = load(GITHUB, {"1..400": "1..1", "[1, 2, 3, 4]": "[1]", "--swarm": "--jobs 1"})
+        run = self.pipeline(GitHub, action=self.checkout).run(workflow)
+        reports = list(self.store(run, 1).glob("*/2*/index.html"))
+        self.assertEqual(len(reports), 1, run.log)
+        with tarfile.open(reports[0].with_name("node-data.tar")) as archive:
+            self.assertLessEqual({"12:00.sql", ".epoch"}, {Path(name).name for name in archive.getnames()})
 
     def test_findings_of_an_earlier_attempt_do_not_hide_a_missing_shard(self):
         earlier, run = self.run_example(), self.pipeline(GitHub, lost=("shard 2",), action=self.checkout)

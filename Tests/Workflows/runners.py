@@ -24,12 +24,21 @@ def require_known(mapping, keys):
 
 
 def copy(source, destination):
-    """Copies a file or merges a directory. Links are followed, as by actions/upload-artifact."""
+    """Copies a file or merges a directory. Links are followed."""
     destination.parent.mkdir(parents=True, exist_ok=True)
     if source.is_dir():
         shutil.copytree(source, destination, dirs_exist_ok=True)
     else:
         shutil.copy(source, destination)
+
+
+def uploaded_files(path: Path, name: Path) -> dict[Path, Path]:
+    """The files that actions/upload-artifact finds, by their names in the artifact. It follows links and skips hidden files."""
+    if path.name.startswith(".") or not path.exists():
+        return {}
+    if not path.is_dir():
+        return {name: path}
+    return {key: file for child in path.iterdir() for key, file in uploaded_files(child, name / child.name).items()}
 
 
 @dataclass
@@ -189,8 +198,15 @@ class GitHub(Pipeline):
                 require_known(inputs, "name path overwrite")
                 artifact = self.artifacts / inputs["name"]
                 assert not artifact.exists(), f"Two jobs upload {artifact.name}."
-                for path in filter(Path.exists, map(Path, inputs["path"].splitlines())):
-                    copy(path, artifact if path.is_dir() else artifact / path.name)
+                files = {}
+                for path in map(Path, inputs["path"].splitlines()):
+                    files |= uploaded_files(path, Path("" if path.is_dir() else path.name))
+                if rejected := [name for name in files if re.search(r'[":<>|*?\r\n]', str(name))]:
+                    job.log += f"An artifact cannot contain {rejected[0]}.\n"
+                    return 1, {}
+                for name, file in files.items():
+                    copy(file, artifact / name)
+                    (artifact / name).chmod(0o644)
             case "actions/download-artifact":
                 assert inputs["merge-multiple"] == "true"
                 for artifact in self.artifacts.iterdir():

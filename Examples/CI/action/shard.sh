@@ -2,7 +2,7 @@
 # Imports the project's images and runs one shard of a sweep. Exits with Eddy's exit code, and writes to the results:
 #   findings/N.jsonl   the findings of shard N
 #   findings/N.passed  only if Eddy exited with code 0
-#   store/             the HTML reports and logs
+#   store/             the HTML reports and logs, and each run's data files as node-data.tar
 set -euo pipefail
 # shellcheck source=Examples/CI/action/common.sh
 source "$(dirname "$0")/common.sh"
@@ -34,7 +34,15 @@ eddy image sync "${project[@]}"
 code=0
 eddy simulate "${project[@]}" --seeds "$seeds" --part "$EDDY_INPUT_SHARD" --findings "$results/findings/$number.jsonl" \
   --store "$results/store" --quiet "${arguments[@]}" || code=$?
-# An artifact would contain another copy of the run for each link.
-[ ! -d "$results/store" ] || find "$results/store" -maxdepth 2 -name latest -type l -delete
+if [ -d "$results/store" ]; then
+  # An artifact would contain another copy of the run for each link.
+  find "$results/store" -maxdepth 2 -name latest -type l -delete
+  # actions/upload-artifact rejects names such as 12:00.sql, and drops hidden files, empty directories and permissions.
+  while IFS= read -r -d '' data; do
+    tar --create --sparse --force-local --file "$data.tar" --directory "${data%/*}" node-data ||
+      echo "warning: $data.tar is incomplete."
+    { chmod -R u+rwX "$data" && rm -rf "$data"; } || echo "warning: cannot remove $data."
+  done < <(find "$results/store" -mindepth 3 -name node-data -type d -prune -print0)
+fi
 [ "$code" -ne 0 ] || touch "$results/findings/$number.passed"
 exit "$code"
