@@ -5,7 +5,9 @@ import Testing
   private let server = NameServer(
     Hosts(
       names: ["web-1", "web-2"],
-      services: [1, 2].map { .init(name: "web-\($0)", aliases: ["Web"], address: nil) }))
+      services: [1, 2].map {
+        .init(name: "web-\($0)", aliases: ["Web"], qualifiedNames: ["web-\($0).lan"], address: nil)
+      }))
 
   private func query(_ name: String, type: UInt8) -> [UInt8] {
     [0xAB, 0xCD, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]
@@ -24,7 +26,9 @@ import Testing
   }
 
   @Test(
-    arguments: [("web", 28, 0, 0), ("db", 1, 3, 0), ("2.0.0.10.in-addr.arpa", 12, 0, 1)]
+    arguments: [
+      ("web", 28, 0, 0), ("db", 1, 3, 0), ("web-2.lan", 1, 0, 1), ("2.0.0.10.in-addr.arpa", 12, 0, 1),
+    ]
       as [(String, UInt8, UInt8, UInt8)])
   func `only an unknown name is an error`(name: String, type: UInt8, code: UInt8, answers: UInt8) throws {
     let response = try #require(server.response(to: query(name, type: type)))

@@ -91,6 +91,8 @@ package struct HostNames: Sendable, Equatable {
   package var name: String
   /// Other names beside this one and the service's. Several services may have the same.
   package var aliases: [String] = []
+  /// The names of the form `NAME.NETWORK`, which the DNS server knows.
+  package var qualifiedNames: [String] = []
   /// Its address of IPv4; nil to leave the choice to Eddy.
   package var address: UInt32?
   /// Further lines of the service's /etc/hosts, such as `192.0.2.1 legacy`.

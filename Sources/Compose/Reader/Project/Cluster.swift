@@ -42,6 +42,7 @@ struct Cluster {
       notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
     }
     try link()
+    aliasQualifiedNamesIfUsed()
     for (number, service) in definitions.enumerated() {
       definitions[number].host.aliases = service.host.aliases.uniqued().filter {
         $0 != service.name && $0 != service.host.name
@@ -132,6 +133,7 @@ struct Cluster {
       service.name,
       try service.given("container_name")?.hostName() ?? "\(project.name)-\(service.name)-\(replica)",
     ]
+    host.qualifiedNames = try qualify(aliases + [host.name], inNetworksOf: service)
     if let domain = try service.given("domainname")?.hostName() { aliases.append("\(host.name).\(domain)") }
     for network in try service.value["networks"]?.pairs() ?? [] {
       let ignored = ["ipv6_address", "link_local_ips", "mac_address", "interface_name", "driver_opts"]
@@ -154,6 +156,53 @@ struct Cluster {
       return "\(address == "host-gateway" ? Self.hostGateway : address) \(name)"
     }.uniqued()
     return host
+  }
+
+  /// Each name and network alias, followed by the name of the network.
+  private func qualify(_ names: [String], inNetworksOf service: Project.Service) throws -> [String] {
+    let networks: [Value] = try service.value["networks"]?.pairs() ?? []
+    let keys: [String] = networks.isEmpty ? ["default"] : networks.map(\.key)
+    var qualified: [String] = []
+    for key in keys {
+      let network: Value? = networks.first(where: { $0.key == key })
+      let entries: [Value] = try network?["aliases"]?.items() ?? []
+      let aliases: [String] = try entries.map { try $0.hostName() }
+      let suffix = networkName(key)
+      for name in names + aliases where suffix.isPlainName { qualified.append("\(name).\(suffix)") }
+    }
+    return qualified.uniqued().sorted()
+  }
+
+  /// Docker's name for a network of the project.
+  private func networkName(_ key: String) -> String {
+    let declared: Value? = try? project.declaration(of: key, in: "networks", usedAt: project.start)
+    let external: Value? = declared?["external"]
+    let written: Value? = declared?["name"] ?? external?["name"]
+    if let name = written?.scalar, !name.isEmpty { return name }
+    let isExternal: Bool = (try? external?.flag()) ?? false
+    return isExternal ? key : "\(project.name)_\(key)"
+  }
+
+  /// Puts the qualified names into /etc/hosts, where glibc looks, if a service mentions one of them.
+  ///
+  /// A longer file can take more system calls to read, which would change the seeds of all other projects.
+  private mutating func aliasQualifiedNamesIfUsed() {
+    var names: Set<String> = []
+    var texts: [String] = []
+    for service in definitions {
+      for name in service.host.qualifiedNames { names.insert(name.lowercased()) }
+      texts += service.program.arguments + service.program.environment
+      texts += service.healthCheck?.arguments ?? []
+    }
+    func endsName(_ character: Character) -> Bool {
+      !(character.isLetter || character.isNumber || "._-".contains(character))
+    }
+    let text: String = texts.joined(separator: " ").lowercased()
+    let words: [Substring] = text.split(whereSeparator: endsName)
+    guard words.contains(where: { names.contains(String($0)) }) else { return }
+    for (number, service) in definitions.enumerated() {
+      definitions[number].host.aliases += service.host.qualifiedNames
+    }
   }
 
   /// Notes two services that have no network in common.

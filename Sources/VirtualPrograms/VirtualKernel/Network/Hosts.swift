@@ -5,10 +5,13 @@ package struct Hosts: Sendable {
     /// What `hostname` prints, and other names beside that and the node's.
     package var name: String
     package var aliases: [String]
+    /// Further names for the DNS server.
+    package var qualifiedNames: [String]
     /// Its IPv4 address; nil for a free one.
     package var address: UInt32?
 
-    package init(name: String, aliases: [String], address: UInt32?) {
+    package init(name: String, aliases: [String], qualifiedNames: [String] = [], address: UInt32?) {
+      self.qualifiedNames = qualifiedNames
       (self.name, self.aliases, self.address) = (name, aliases, address)
     }
   }
@@ -85,6 +88,11 @@ package struct Hosts: Sendable {
       "\(address(of: node)) " + allNames(of: node).joined(separator: " ")
     }
     return (["127.0.0.1 localhost", "::1 localhost"] + lines).joined(separator: "\n") + "\n"
+  }
+
+  /// The names of a node that the DNS server resolves.
+  func dnsNames(of node: Int) -> [String] {
+    allNames(of: node) + (areServices ? services[node].qualifiedNames : [])
   }
 
   /// The names by which a node is reached, each once.

@@ -1,6 +1,6 @@
 /// Docker's embedded DNS server, which every service reaches by UDP at 127.0.0.11. The format is that of RFC 1035.
 ///
-/// It knows the names of /etc/hosts. It answers at once and on the same host, so no fault affects it.
+/// It knows the names of /etc/hosts, and `NAME.NETWORK`. It answers at once and on the same host, so no fault affects it.
 package struct NameServer {
   static let address = SocketAddress(host: InternetAddress(0x7F00_000B), port: 53)
 
@@ -32,7 +32,7 @@ package struct NameServer {
     }
     let question = query[Self.headerLength..<end + 4]
     let type = RecordType(rawValue: UInt16(query[end]) << 8 | UInt16(query[end + 1]))
-    let named = hosts.names.indices.filter { hosts.allNames(of: $0).contains { $0.lowercased() == name } }
+    let named = hosts.names.indices.filter { hosts.dnsNames(of: $0).contains { $0.lowercased() == name } }
     let reversed = hosts.names.indices.filter { reverseName(of: $0) == name }
     let records: [[UInt8]] =
       switch type {
