@@ -65,6 +65,7 @@ struct ProgramRunner {
   {
     var plan = original.withoutSeed
     plan.programFlags = original.programFlags
+    plan.composePath = original.composePath
     plan.options.nodes = test.composition.services.map(\.name)
     var programs = programs
     programs.execs = []
