@@ -90,13 +90,16 @@ package struct Runner {
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
     } else {
-      let key = SetupTrial.key(of: target, plan, ignoring: outputs)
+      var key = SetupTrial.key(of: target, plan, ignoring: outputs)
       if let known = earlier.first(where: { $0.key == key }) {
         project.test.awaitsSetup = known.isReported
       } else {
         let trial = try runner.runSetup(project.test, plan, trialSettings)
         if trial?.interruption != nil { return trial }
         project.test.awaitsSetup = trial?.isSetupSaid ?? false
+        // The cause of a failed start may be outside of the project, such as a missing package.
+        let ended: [CommandRun] = trial?.run.testRecord.endedServices ?? []
+        if trial?.failure != nil || ended.contains(where: { $0.failure != nil }) { key = nil }
       }
       if let key { project.setupTrial = SetupTrial(key: key, isReported: project.test.awaitsSetup) }
     }

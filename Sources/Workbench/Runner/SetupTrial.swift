@@ -31,13 +31,11 @@ package struct SetupTrial {
     parts.append("\(isRoot) \(plan.options.initTimeout)")
     parts.append(String(describing: project.test.until))
     parts.append(String(describing: settings.date))
-    if !composition.variables.isEmpty || !settings.environment.isEmpty {
-      // A variable may be a secret. The salt keeps a reader of the stored run from testing guesses.
-      guard let salt = try? FileSystem.bytes(of: "/proc/sys/kernel/random/boot_id", limit: 4096),
-        !salt.isEmpty
-      else { return nil }
-      parts.append(String(decoding: salt, as: UTF8.self))
-    }
+    // A variable may be a secret. The salt keeps a reader of the stored run from testing guesses.
+    guard let salt = try? FileSystem.bytes(of: "/proc/sys/kernel/random/boot_id", limit: 4096),
+      !salt.isEmpty
+    else { return nil }
+    parts.append(String(decoding: salt, as: UTF8.self))
     return Fingerprint.digest(of: parts.joined(separator: "\n"))
   }
 }
