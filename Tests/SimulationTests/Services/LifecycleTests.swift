@@ -32,6 +32,25 @@ extension SimulationOutcome {
     #expect(outcome.run.testRecord.commands.map(\.start) == [.zero + .seconds(200)])
   }
 
+  @Test(arguments: [["client", "db"], ["client", "db", "cache"]])
+  func onlyAServerWithoutAHealthCheckGetsANoteOnSetup(services: [String]) throws {
+    let project = FakeProject(services: services, ["check-db": [.exits()], "singleton_driver_a": [.exits()]])
+    let hasNote = try project.run().notes.contains { $0.text.contains("for setup") }
+    #expect(hasNote == services.contains("cache"))
+  }
+
+  @Test func aWatchLearnsWhichServiceIsAwaitedAndCanEndTheRun() throws {
+    let project = FakeProject(services: ["client", "db"], ["check-db": [.exits()]])
+    var seen: [String?] = []
+    let watch: (String?) -> Bool = { awaited in
+      seen.append(awaited)
+      return false
+    }
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    _ = try project.plan().run(project.test, on: hosts, watch: watch)
+    #expect(seen == ["db to become healthy"])
+  }
+
   @Test func aSetupThatIsAwaitedInVainLeavesTheRunUnknown() throws {
     var project = FakeProject(["singleton_driver_a": [.exits()]])
     project.test.awaitsSetup = true

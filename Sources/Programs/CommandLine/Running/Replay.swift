@@ -88,7 +88,7 @@ struct Replay {
   func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
     let directory = try projectDirectory()
     do {
-      return try enter(directory, console, extra: extra).prepare(console)
+      return try enter(directory, console, extra: extra).prepare(console, original: path)
     } catch {
       // The project may have failed to load because it needs such a variable.
       for name in inputs?.unsetVariables ?? [] {
@@ -236,6 +236,11 @@ struct Replay {
           "--exec changes a run, so this replay is not compared with the stored run and is not 'latest'."
         ).line
       ]
+    }
+    if inputs?.interrupted != nil {
+      let note = Diagnostic.note(
+        .replayNotCompared, "the stored run was interrupted, so this replay is not compared with it.")
+      return differences + [note.line]
     }
     if matches(outcome) {
       let time = firstDifference(
