@@ -132,7 +132,7 @@ import Testing
     let project = try ProjectFolder(services: "client: {command: /app, volumes: [data:/data, ./app:/app]}")
     try project.write(
       "app",
-      "#!/bin/bash\necho [start\nwhile head -c 4096 /dev/zero >> /data/log 2>&-; do sleep 0.1; done\n\(reaction)\n"
+      "#!/bin/bash\necho [start\nwhile head -c 4096 /dev/zero >> /data/log 2>&-; do sleep 0.1; ((SECONDS < 30)) || exit 0; done\n\(reaction)\n"
     )
     let (code, text) = try project.eddy("simulate --disk-faults full \(flags)")
     #expect(code == expected, "\(text)")
