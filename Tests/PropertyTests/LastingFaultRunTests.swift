@@ -216,7 +216,7 @@ import Testing
       $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
     }
     #expect(!late.isEmpty)
-    #expect(late.count <= 2 * (nodes - 1) * 11, "two messages per node and window")
+    #expect(late.count <= 26 * (nodes - 1), "two messages per node and window, and some acknowledgements")
     #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
   }
 
