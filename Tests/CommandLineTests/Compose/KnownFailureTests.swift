@@ -50,7 +50,7 @@ import Testing
     #expect(text.contains("It failed with lost") || text.contains("that occurred: lost"), "\(text)")
   }
 
-  @Test(arguments: [("init: true", false), ("known-failures: [a]", true)])
+  @Test(.needsNamespaces, arguments: [("init: true", false), ("known-failures: [a]", true)])
   func `x-eddy may hold an anchor, but not a misspelled setting`(entry: String, isRejected: Bool) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}\n", commands: ["singleton_driver_a": "true"])
