@@ -4,7 +4,7 @@ import EddyWire
 
 // Random faults that wait for a moment at which they can do harm.
 
-// MARK: - Losses of power
+// MARK: - Power losses
 
 extension FaultInjector {
   /// Starts or ends the current fault of a schedule's series, or lets it wait for a sync.
