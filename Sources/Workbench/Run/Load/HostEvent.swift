@@ -31,4 +31,20 @@ package enum HostEvent {
   case tcpFault(MessageFate)
   /// A program has ended: the node's own if there is no purpose. The others of the node have ended before that one.
   case ended(SideProgram.Purpose?, CommandRun.Ending, output: [String])
+  /// A program of the node has run `eddy-ctl` with these arguments, which exclude the program's name, and waits for a
+  /// ``ControlReply``. No other call of the node has this ID.
+  case control(id: Int, arguments: [String])
+}
+
+/// What `eddy-ctl` prints, exactly and with newlines, and its exit code.
+package struct ControlReply: Equatable, Sendable {
+  package var code: Int
+  package var stdout: String
+  package var stderr: String
+
+  package init(code: Int = 0, stdout: String = "", stderr: String = "") {
+    self.code = code
+    self.stdout = stdout
+    self.stderr = stderr
+  }
 }

@@ -10,6 +10,11 @@ package protocol ServiceHosts: VirtualNodes {
   func start(_ program: SideProgram, on node: Int)
   /// Kills such a program and its children, if it runs.
   func kill(_ purpose: SideProgram.Purpose, on node: Int)
+  /// Ends a call of `eddy-ctl`. Does nothing if the caller has been killed meanwhile.
+  func reply(_ reply: ControlReply, to id: Int, on node: Int)
+  /// Sends a signal to the node's main program, as `docker kill` does, if the node is up. Without `init: true`, the program
+  /// gets only SIGKILL, SIGSTOP, SIGCONT and the signals that it handles. If it dies, its end is reported as broken by the signal.
+  func send(signal: Int32, to node: Int)
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
   /// The setup is over. `origin` is time 0 of the test.
