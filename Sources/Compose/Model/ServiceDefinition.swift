@@ -10,6 +10,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var dependencies: [Dependency] = []
   package var restart = RestartPolicy.no
   package var stop = StopPolicy()
+  /// Nil if the project declares no upgrade of this service.
+  package var previous: PreviousVersion?
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
