@@ -12,6 +12,8 @@ package struct ComposeFile {
     package var name: String
     /// Nil if the service uses the host file system.
     package var image: ImageRequest?
+    /// The image from which the service is upgraded, if it declares one.
+    package var previousImage: ImageRequest?
     /// The TCP ports of `ports` and `expose`, as the service listens on them.
     package var ports: [Int]
     /// False if another service waits for this service to exit, or if it has no replicas.

@@ -37,7 +37,7 @@ extension ImageCommand {
       let (_, services, warnings) = try files.outline(of: path)
       let console = Console()
       for warning in warnings { console.print(.warning(.composeFile, warning)) }
-      let requests = ImageSync.distinct(services.compactMap(\.image))
+      let requests = ImageSync.distinct(services.compactMap(\.image) + services.compactMap(\.previousImage))
       guard !requests.isEmpty else { return console.report("No service uses an image.") }
       var sync = ImageSync(store: ImageStore(variables: System.environment), engine: engine)
       sync.alwaysPulls = pull

@@ -59,6 +59,10 @@ package struct ComposeProject {
     Self.limitRestarts(in: &composition, until: file.until)
     for index in composition.services.indices {
       Self.add(environment, to: &composition.services[index].program)
+      if var previous = composition.services[index].previous {
+        Self.add(environment, to: &previous.program)
+        composition.services[index].previous = previous
+      }
     }
     images = digests.uniqued()
     inputs = composition.variables.map { "the variable \($0)" } + images
@@ -71,6 +75,10 @@ package struct ComposeProject {
     guard let service = names.firstIndex(of: until) else {
       throw ComposeFile.Problem(
         "--until: there is no service \(until). The services are \(names.joined(separator: ", "))")
+    }
+    guard composition.services[service].previous == nil else {
+      throw ComposeFile.Problem(
+        "--until: an upgrade of \(until) would restart the test. Remove previous from its x-eddy")
     }
     test.until = service
     test.composition.services[service].exitIsResult = true

@@ -19,7 +19,7 @@ package struct SetupTrial {
     }
     let composition = project.test.composition
     // A service without an image can read files of the project that it does not mount.
-    let usesHost = composition.services.contains { $0.files.image == nil }
+    let usesHost = composition.services.contains { $0.beforeUpgrade.files.image == nil }
     let files: [String] = usesHost ? composition.files.compactMap { Paths.real($0) } : []
     let directories: [String] = files.map { Paths.folder(of: $0) }
     let fingerprint = Fingerprint(of: target, and: directories, ignoring: outputs, byteLimit: 16 << 20)

@@ -22,8 +22,9 @@ extension Target {
       // Eddy's version stands for its own nodes.
       return ThisProgram.workloads.isEmpty ? [] : ["/proc/self/exe"]
     }
+    let versions: [ServiceDefinition] = project.test.composition.services.flatMap(\.versions)
     return project.test.composition.files
-      + project.test.composition.services.flatMap { service in
+      + versions.flatMap { service in
         let mounted = service.files.mounts.compactMap {
           if case .path(let path) = $0.source { path } else { nil }
         }

@@ -80,6 +80,12 @@ struct Cluster {
       try problems.attempt { definition.restart = try service.restartPolicy() }
       try problems.attempt { definition.stop = try service.stopPolicy(image: image) }
       try problems.attempt { definition.sparedFrom = try service.sparedFrom() }
+      let current = definition
+      try problems.attempt {
+        definition.previous = try project.previousVersion(
+          of: service, current: current, currentImage: image, machineEnvironment: machineEnvironment,
+          findImage: findImage)
+      }
       definitions.append(definition)
       places[node] = SourcePlace(file: place.file, line: place.line)
     }
@@ -189,7 +195,7 @@ struct Cluster {
   private mutating func aliasQualifiedNamesIfUsed() {
     var names: Set<String> = []
     var texts: [String] = []
-    for service in definitions {
+    for service in definitions.flatMap(\.versions) {
       for name in service.host.qualifiedNames { names.insert(name.lowercased()) }
       texts += service.program.arguments + service.program.environment
       texts += service.healthCheck?.arguments ?? []

@@ -16,7 +16,7 @@ extension Project {
 
   /// The image of a service and the value that selects it; nil for the host file system.
   func imageRequest(of service: Service) throws -> (request: ImageRequest, origin: Value)? {
-    try service.value["x-eddy"]?.allow(["image"])
+    try service.value["x-eddy"]?.allow(["image", "previous", "rollback", "upgrade"])
     let replacement = service.value["x-eddy"]?["image"]
     if replacement?.scalar == "host" { return nil }
     let build = replacement == nil ? service.value["build"] : nil
@@ -74,9 +74,13 @@ extension Project {
       try variables.notes.problems.attempt {
         var image = try imageRequest(of: service)?.request
         if image?.build != nil { image?.build = try build(of: service) }
+        var previousImage: ImageRequest?
+        if service.value["x-eddy"]?["previous"]?["image"] != nil, let old = try service.previous() {
+          previousImage = try imageRequest(of: old)?.request
+        }
         outlines.append(
           .init(
-            name: service.name, image: image, ports: service.ports,
+            name: service.name, image: image, previousImage: previousImage, ports: service.ports,
             keepsRunning: !jobs.contains(service.name) && service.scale?.scalar != "0"))
       }
     }

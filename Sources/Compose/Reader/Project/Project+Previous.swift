@@ -1,0 +1,58 @@
+import EddyServices
+
+// The keys of `x-eddy` that declare an upgrade.
+
+extension Project.Service {
+  /// The service with the keys of `previous` laid over it, as by an override file. Nil if it declares no upgrade.
+  func previous() throws -> Project.Service? {
+    guard let settings = value["x-eddy"], settings.isMap else { return nil }
+    guard let written = settings["previous"] else {
+      let keys: [String] = ["previous", "rollback", "upgrade"]
+      guard let entry = try settings.entries().first(where: { keys.contains($0.key) }) else { return nil }
+      throw entry.keyPlace.problem("an upgrade requires an image, a command or an environment under previous")
+    }
+    try written.allow(["image", "entrypoint", "command", "environment", "healthcheck"])
+    var old: Value = try value.extended(by: written.removing("image")).named(name)
+    if let image = written["image"] {
+      // This also turns off the service's `build`, which makes the new version.
+      old = try old.removing("pull_policy").setting(settings.setting(image))
+    }
+    return Project.Service(value: old, variables: variables)
+  }
+
+  fileprivate func hasManualUpgrade() throws -> Bool {
+    guard let mode = value["x-eddy"]?["upgrade"], mode.scalar != "auto" else { return false }
+    guard mode.scalar == "manual" else { throw mode.mismatch("auto or manual") }
+    return true
+  }
+}
+
+extension Project {
+  /// The previous version of a replica; nil if its service declares none.
+  ///
+  /// - Parameter current: The replica's new version, and `currentImage` its image.
+  func previousVersion(
+    of service: Service, current: ServiceDefinition, currentImage: Image?, machineEnvironment: [String],
+    findImage: (ImageRequest) throws -> Image
+  ) throws -> PreviousVersion? {
+    guard let old = try service.previous() else { return nil }
+    var oldImage: Image? = currentImage
+    if service.value["x-eddy"]?["previous"]?["image"] != nil { oldImage = try image(of: old, by: findImage) }
+    let isComplete = !current.program.arguments.isEmpty
+    let program = try old.program(
+      image: oldImage, isComplete: isComplete, inherited: oldImage?.environment ?? machineEnvironment,
+      hostName: current.host.name)
+    var version = PreviousVersion(program: program)
+    version.image = oldImage?.root
+    version.healthCheck = try old.healthCheck(image: oldImage)
+    version.stop = try old.stopPolicy(image: oldImage)
+    version.allowsRollback = try service.value["x-eddy"]?["rollback"]?.flag() ?? false
+    version.isManual = try service.hasManualUpgrade()
+    if version.image == current.files.image, program == current.program {
+      variables.notes.warn(
+        "\(old.value.keyPlace): both versions of \(service.name) are the same, so its upgrade is only a restart."
+      )
+    }
+    return version
+  }
+}
