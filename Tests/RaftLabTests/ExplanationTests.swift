@@ -36,6 +36,16 @@ import Testing
     #expect(script.recorder.leader == 0)
   }
 
+  @Test func theVerdictQuotesAnIgnoredLineThatContradictsTheState() {
+    let harmless = Self.complete + "n1 granted vote=n0\n"
+    #expect(TraceScript(harmless).trace.ignoredChange == nil)
+    let line = "stepping down role=follower term=1"
+    let script = TraceScript(harmless + "n1 asked for vote=n2\nn1 \(line)")
+    #expect(script.results().validity == .valid)
+    #expect(script.results().raft?.remark?.contains(line) == true)
+    #expect(RaftTrace(header: script.trace.header, changes: [], nodes: []).ignoredChange == line)
+  }
+
   @Test func stateLinesMayHaveWords() {
     let events = "n0 role=follower term=0 vote=-\nn0 timeout role=candidate term=1\nn0 won role=leader"
     #expect(TraceScript(events).lastState?.leads(1) == true)

@@ -70,6 +70,14 @@ struct RaftCoverage {
           .inferredLogs, "The Raft rule \(rule) was not checked, because a node logged last= instead of log=."
         ))
     }
+    // Not a gap: a correct node prints the same line if it quotes a stale message.
+    if let line = trace.ignoredChange {
+      let text = """
+        Lines such as `\(line)` differ from the node's state, but were not checked, because they look like debugging \
+        output. If they report a state, print all fields and no other words.
+        """
+      addRemark(Diagnostic.note(.ignoredStateLines, text))
+    }
     if trace.hasSkippedChecksums {
       addRemark(
         Diagnostic.note(

@@ -31,6 +31,7 @@ extension Diagnostic {
     case ignoredFields = "ignored-fields"
     case ignoredFlags = "ignored-flags"
     case ignoredInput = "ignored-input"
+    case ignoredStateLines = "ignored-state-lines"
     case imageLabel = "image-label"
     case imageNotSynced = "image-not-synced"
     case imageSync = "image-sync"
@@ -88,6 +89,7 @@ extension Diagnostic {
     case sharedVolume = "shared-volume"
     case skippedChecksums = "skipped-checksums"
     case skippedCommands = "skipped-commands"
+    case skippedPartitions = "skipped-partitions"
     case slowShutdown = "slow-shutdown"
     case stepNotCaught = "step-not-caught"
     /// A warning or a note from a file that has no code for it.
@@ -97,6 +99,7 @@ extension Diagnostic {
     case sweepAborted = "sweep-aborted"
     case unansweredRequests = "unanswered-requests"
     case uncheckedOperations = "unchecked-operations"
+    case uncheckedRule = "unchecked-rule"
     case uncleanShutdown = "unclean-shutdown"
     case unfinishedLine = "unfinished-line"
     case unhealthyStart = "unhealthy-start"

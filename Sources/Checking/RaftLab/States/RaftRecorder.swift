@@ -27,6 +27,8 @@ package struct RaftRecorder {
   /// By term: the entries before that term in the log of its leader. Only for nodes that log `last` instead of `log`.
   private var prefixes: [Int: [LogPosition]] = [0: []]
   private var style = StateLineStyle()
+  /// Whether the trace's ignored change has a role. Such a line is the most likely to be meant as a state line.
+  private var hasIgnoredRole = false
   private var down: Set<Int> = []
   private var linkCounts: [Int: Int] = [:]
   /// What the trace may still take, in spans of logs. A state counts as ``stateWeight`` spans.
@@ -105,7 +107,13 @@ package struct RaftRecorder {
       isFirst || !style.isDebugging(line, form, from: old, to: new)
     else {
       // Debug output often quotes a term, but seldom the other fields.
-      if !fields.isSubset(of: [.term]) { trace.ignoredLine = trace.ignoredLine ?? text() }
+      guard !fields.isSubset(of: [.term]) else { return nil }
+      trace.ignoredLine = trace.ignoredLine ?? text()
+      let hasRole = line.role != nil
+      if new?.state != old.state, trace.ignoredChange == nil || hasRole && !hasIgnoredRole {
+        trace.ignoredChange = text()
+        hasIgnoredRole = hasRole
+      }
       return nil
     }
     if let unreadable {

@@ -20,6 +20,7 @@ extension RaftTrace {
     object["directory-size"] = usage.directorySize.map { JSONValue($0) }
     object["service-call"] = usage.serviceCall.map { .string($0) }
     object["gap"] = gap.map { .string($0) }
+    object["ignored-change"] = ignoredChange.map { .string($0) }
     object["ignored-line"] = ignoredLine.map { .string($0) }
     return .object(object)
   }
@@ -33,6 +34,7 @@ extension RaftTrace {
     hasInferredLogs = header["inferred-logs"] == true
     hasSkippedChecksums = header["skipped-checksums"] == true
     end = header["end"]?.instant ?? .zero
+    ignoredChange = header["ignored-change"]?.text
     ignoredLine = header["ignored-line"]?.text
     gap =
       header["changes"]?.integer == changes.count

@@ -60,6 +60,8 @@ package struct RaftTrace: Equatable, Sendable {
   var gapCause: String?
   /// The first line that has fields of a state line, but was taken for an ordinary log line.
   package var ignoredLine: String?
+  /// One of those lines that contradicts its node's state, and so could hide a broken rule.
+  var ignoredChange: String?
   package var usage = Usage()
 
   package init(nodes: [String] = []) { self.nodes = nodes }
