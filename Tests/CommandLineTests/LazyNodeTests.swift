@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyHistory
 import EddyNode
 import EddyRun
 import EddySimulation
@@ -86,6 +87,37 @@ import Testing
     let results = try run(challenge, flags, hasFixedLeader ? .asksFirst : .nothing)
     let expected: [String] = hasFixedLeader ? ["stuck-majority"] : []
     #expect(results.anomalies.map(\.name) == expected)
+  }
+
+  @Test(arguments: [
+    Attempt("kafka", .ignores("commit_offsets"), "missing-commit"),
+    Attempt("lin-kv", .rejects("cas"), "rarely-ok"),
+  ])
+  func aRuleWithTooFewOperationsIsNamed(attempt: Attempt) throws {
+    let rule = try #require(attempt.anomaly)
+    let result = try checkRules(afterPlainRunOf: attempt.challenge, attempt.shortcut)
+    #expect(result.validity == .valid)
+    #expect(result.remark?.contains("\(rule) was not fully checked") == true)
+  }
+
+  @Test func replicationIsUnknownWithoutFinalReads() throws {
+    let result = try checkRules(afterPlainRunOf: "txn-rw-register", .local)
+    #expect(result.reason?.contains("no final read") == true)
+  }
+
+  /// Applies the rules to a short history that has none of their final operations.
+  private func checkRules(afterPlainRunOf workload: String, _ shortcut: LazyNode.Shortcut) throws
+    -> CheckResult
+  {
+    let plan = try SimulationPlan([
+      "workload": workload, "seed": "1", "time-limit": "2", "rate": "30", "concurrency": "2n",
+    ])
+    let shared = LazyNode.State()
+    let outcome = plan.run(makeHandler: { _ in LazyNode(workload, shortcut, shared) })
+    let history = try #require(outcome).run.history
+    var options = plan.options
+    options.hasChallengeRules = true
+    return CheckResult(.valid).includingChallengeRules(history, options)
   }
 
   /// A short run with the challenge's rules.

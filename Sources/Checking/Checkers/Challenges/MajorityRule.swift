@@ -8,7 +8,9 @@ package enum MajorityRule {
   private static let patience: Duration = .seconds(25)
 
   /// O(faults · (faults + length of the history)).
-  package static func anomalies(in history: History, nodes: [String]) -> [Anomaly] {
+  package static func anomalies(in history: History, nodes: [String], unchecked: inout [UncheckedRule])
+    -> [Anomaly]
+  {
     let faults = history.faults
     var examples: [Anomaly.Example] = []
     for fault in faults {
@@ -25,9 +27,12 @@ package enum MajorityRule {
       // Followers may reject requests, so clients must have tried each node.
       let writes: [Operation] = attempts.filter { $0.function == "write" }
       let tried = Set(writes.compactMap(\.node))
-      guard tried.count == members.count, writes.count >= 10, let last = writes.last,
-        !attempts.contains(where: { $0.kind == .ok && $0.function != "read" })
-      else { continue }
+      if attempts.contains(where: { $0.kind == .ok && $0.function != "read" }) { continue }
+      guard tried.count == members.count, writes.count >= 10, let last = writes.last else {
+        let reason = "too few writes reached the majority from \(fault.start.seconds) to \(end.seconds)"
+        unchecked.append(UncheckedRule(name: "stuck-majority", reason: reason))
+        continue
+      }
       let others: [String] = nodes.filter { !members.contains($0) }
       let text = """
         From \(fault.start.seconds) to \(end.seconds), \(members.enumerated(limit: 4)) were a connected majority, but \

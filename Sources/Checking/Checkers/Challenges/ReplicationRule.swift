@@ -12,10 +12,17 @@ package struct ReplicationRule {
     let entry: Operation
   }
 
+  private static let name = "missing-write"
+
   /// O(length of the history + final reads · writes per key).
-  package static func anomalies(in history: History, nodeCount: Int) -> [Anomaly] {
+  package static func anomalies(in history: History, nodeCount: Int, unchecked: inout [UncheckedRule])
+    -> [Anomaly]
+  {
     // A node that stays cut off cannot get every write, and `LastingFaultsChecker` compares the others.
-    guard LastingFaults(history) == nil else { return [] }
+    guard LastingFaults(history) == nil else {
+      unchecked.append(UncheckedRule(name: name, reason: "the faults were not healed"))
+      return []
+    }
     var keys: [JSONValue] = []
     var writes: [JSONValue: [Access]] = [:]
     var reads: [JSONValue: [Access]] = [:]
@@ -31,13 +38,24 @@ package struct ReplicationRule {
       }
     }
     var examples: [Anomaly.Example] = []
+    var unreadCount = 0
     for key in keys {
       let (written, finals) = (writes[key] ?? [], reads[key] ?? [])
+      let readers: [String] = finals.compactMap { $0.entry.node }
+      if Set(readers).count < nodeCount { unreadCount += 1 }
       let other = nodeCount == 1 ? overwritten(key, written, finals, history) : unshared(key, written, finals)
       if let example = missing(key, written, finals) ?? other { examples.append(example) }
     }
+    if keys.isEmpty {
+      unchecked.append(UncheckedRule(name: name, reason: "no write was acknowledged"))
+    } else if let rule = UncheckedRule.unanswered("txn", rule: name, in: history) {
+      unchecked.append(rule)
+    } else if unreadCount > 0 {
+      let reason = "\(unreadCount.counted("written key")) had no final read on some node"
+      unchecked.append(UncheckedRule(name: name, reason: reason, isRequired: reads.isEmpty))
+    }
     return Anomaly.group(
-      "missing-write", .lost, examples,
+      name, .lost, examples,
       "For \(examples.count.counted("key")), an acknowledged write was still missing on a node at the end.",
       explain: { $0 })
   }

@@ -13,21 +13,25 @@ package enum RequestRules {
 
   /// The functions of which a node served less than a quarter while no fault was active. A node may lose many races for a
   /// key of a service, and return the error.
-  package static func unservedByNodes(in history: History) -> [Anomaly] {
+  package static func unservedByNodes(in history: History, unchecked: inout [UncheckedRule]) -> [Anomaly] {
     let faults = history.faults
     let all = tallies(history) { end in
       let start = history.outline(of: history.invocationIndex(of: end.index)).time
       for fault in faults where fault.start <= end.time && start <= (fault.end ?? start) { return nil }
       return "`\(end.function)` operations on \(end.node ?? "a node") succeeded while no fault was active"
     }
-    return anomalies(all.filter { $0.value.count >= 10 && $0.value.okCount * 4 < $0.value.count })
+    if all.isEmpty {
+      unchecked.append(UncheckedRule(name: "rarely-ok", reason: "no operation ran while no fault was active"))
+    }
+    let unserved: [String: Tally] = all.filter { $0.value.okCount * 4 < $0.value.count }
+    return anomalies(unserved, minimum: 10, unchecked: &unchecked)
   }
 
   /// The functions that never succeeded anywhere, whatever the faults. Followers may reject requests, and four of five
   /// `cas` expect another value.
-  package static func unservedByCluster(in history: History) -> [Anomaly] {
+  package static func unservedByCluster(in history: History, unchecked: inout [UncheckedRule]) -> [Anomaly] {
     let all = tallies(history) { "`\($0.function)` operations succeeded" }
-    return anomalies(all.filter { $0.value.count >= 100 && $0.value.okCount == 0 })
+    return anomalies(all.filter { $0.value.okCount == 0 }, minimum: 100, unchecked: &unchecked)
   }
 
   /// The operations of lin-kv that got error 22 for a key that no client had begun to write.
@@ -64,10 +68,17 @@ package enum RequestRules {
     return tallies
   }
 
-  private static func anomalies(_ unserved: [String: Tally]) -> [Anomaly] {
+  private static func anomalies(_ unserved: [String: Tally], minimum: Int, unchecked: inout [UncheckedRule])
+    -> [Anomaly]
+  {
     var examples: [Anomaly.Example] = []
     for (subject, tally) in unserved.sorted(by: { $0.key < $1.key }) {
       guard let first = tally.firstFailure else { continue }
+      guard tally.count >= minimum else {
+        let reason = "it requires \(minimum) attempts, and \(tally.okCount) of \(tally.count) \(subject)"
+        unchecked.append(UncheckedRule(name: "rarely-ok", reason: reason))
+        continue
+      }
       let error: String = first.error.map { ", with the error \($0)" } ?? ""
       let text = """
         \(tally.okCount.grouped) of \(tally.count.grouped) \(subject). The first failure was \(first.whereAndWhen)\(error).

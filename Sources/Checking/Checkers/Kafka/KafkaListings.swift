@@ -27,7 +27,13 @@ package enum KafkaListings {
   }
 
   /// The final listings that show none of their commits. Single offsets may be stale, as they are in `seq-kv`.
-  package static func missingCommits(in history: History) -> [Anomaly] {
+  package static func missingCommits(in history: History, unchecked: inout [UncheckedRule]) -> [Anomaly] {
+    if let rule = UncheckedRule.unanswered(function, rule: "missing-commit", in: history) {
+      unchecked.append(rule)
+    } else if Array(history.entries(of: function, .ok)).isEmpty {
+      let reason = "the run has no final listing, which requires healed faults and commits of many keys"
+      unchecked.append(UncheckedRule(name: "missing-commit", reason: reason))
+    }
     var examples: [Anomaly.Example] = []
     for listing in history.entries(of: function, .ok) {
       guard let keys = history.invocation(of: listing)?.value?.decoded().strings,

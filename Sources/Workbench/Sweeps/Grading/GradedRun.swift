@@ -51,6 +51,7 @@ package struct GradedRun {
 
   private mutating func read(_ directory: String) {
     results = try? ResultsReader.read(directory)
+    if let rules = results?["workload"]?["unchecked-rules"]?.strings { notes += rules }
     guard FileSystem.info(of: "\(directory)/index.html") != nil else { return }
     page = "./" + directory.split(separator: "/").suffix(2).joined(separator: "/") + "/index.html"
   }
