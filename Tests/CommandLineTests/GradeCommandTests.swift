@@ -393,6 +393,19 @@ import Testing
     #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
   }
 
+  @Test(arguments: [
+    ("1", "--seed=7", "--seed in"), ("1", "--store=runs", "--store in"),
+    ("raft-1", "--store=runs", "--store in"),
+    ("3d", "--nemesis=pause", "is skipped"), ("lin-kv", "--node-count=5", "is skipped"),
+  ])
+  func aPlanWarnsOfWhatItIgnores(challenge: String, flag: String, warning: String) throws {
+    let text = #"{"challenges": [{"challenge": "\#(challenge)", "points": 1, "flags": ["\#(flag)"]}]}"#
+    let plan = try GradePlan(text)
+    let plain = try GradePlan(text.replacing(flag, with: "--rate=20"))
+    #expect(plan.warnings.first?.text.contains(warning) == true)
+    #expect(plain.warnings.isEmpty)
+  }
+
   @Test(.needsPtrace) func theTablesTellWhatDidNotBuildOrStart() throws {
     let sources = [
       ("bom", "\u{FEFF}#!/bin/sh\n"), ("crlf", "#!/usr/bin/env sh\r\n"), ("exits", "#!/bin/sh\nexit 3\n"),

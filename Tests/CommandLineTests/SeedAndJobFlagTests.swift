@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct SeedAndJobFlagTests {
   @Test(arguments: [
-    ("1..1,500", "1..1500"), ("900..1,500", "900..1500"), ("1..1,000", "1..1000"), ("7, 1 042", "1042"),
+    ("900..1,500", "900..1500"), ("1..1,000", "1..1000"), ("7, 1 042", "1042"),
     ("1,000..2,500,000", "1000..2500000"),
   ])
   func aThousandsSeparatorIsRejected(text: String, suggestion: String) {
@@ -21,7 +21,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("1..2,500", true), ("500,1..2", false), ("1..9,200..300", false), ("1..1000,500", false),
+    ("1..1,500", true), ("1..2,500", true), ("500,1..2", false), ("1..9,200..300", false),
+    ("1..1000,500", false),
   ])
   func aRangeThatMayHaveThousandsGetsAWarning(text: String, isAmbiguous: Bool) throws {
     let warns = try SeedList.argument(text).warning != nil

@@ -156,7 +156,7 @@ struct GradeCommand: ParsableCommand {
   }
 
   private func warnings(on plan: GradePlan) -> [Diagnostic] {
-    var warnings: [Diagnostic] = []
+    var warnings: [Diagnostic] = plan.warnings
     if plan.hasExampleSecret {
       warnings.append(
         .warning(

@@ -59,6 +59,7 @@ struct GradePlan {
 
   var name: String
   var entries: [Entry] = []
+  var warnings: [Diagnostic] = []
   var hasExampleSecret: Bool
   var bounds = Job.Bounds()
   /// The points that a submission needs; nil for all.
@@ -99,6 +100,7 @@ struct GradePlan {
     pass = file.pass
     hasExampleSecret = file.secret == Self.exampleSecret
     for item in file.challenges { entries += try item.entries(of: file) }
+    warnings = file.challenges.flatMap { $0.warnings }
     guard !entries.isEmpty else { throw Problem("the plan has no challenges") }
     if file.electionTimeout != nil, file.challenges.allSatisfy(\.steps.isEmpty) {
       throw Problem("\"election-timeout\" applies only to steps of the Raft lab")

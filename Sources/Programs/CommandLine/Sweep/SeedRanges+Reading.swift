@@ -48,7 +48,7 @@ extension SeedRanges {
   }
 
   /// Rejects `1,000` and `1 042`, which would be two seeds each. A leading zero tells them from a list, and so does a
-  /// range that would not ascend, as in `1..1,500`.
+  /// range that would descend, as in `900..1,500`.
   private static func rejectThousands(in text: Substring, at place: String) throws {
     var words: [String] = []
     var mistake: Int?
@@ -56,8 +56,7 @@ extension SeedRanges {
     for word in text.split(whereSeparator: { $0.isWhitespace || $0 == "," }) {
       let isGroup = mayContinue && word.prefix(while: \.isNumber).count == 3
       let bounds: [UInt64] = (words.last ?? "").split(separator: ".").compactMap { UInt64($0) }
-      let isCutShort: Bool =
-        word.count == 3 && (bounds == [1, 1] || bounds.count == 2 && bounds[0] > bounds[1])
+      let isCutShort: Bool = word.count == 3 && bounds.count == 2 && bounds[0] > bounds[1]
       if isGroup { words[words.count - 1] += word } else { words.append(String(word)) }
       if isGroup, word.first == "0" || isCutShort, mistake == nil { mistake = words.count - 1 }
       let end: Substring = word.split(separator: ".").last ?? ""
