@@ -29,6 +29,8 @@ NO_TESTS = os.EX_UNAVAILABLE
 EVENT = re.compile(r"^(?=[◇✔✘━➜⚠] )", re.MULTILINE)
 TEST = re.compile(r"(.) Test (\S+\)|\"[^\"]*\")(?: with \d+ test cases?)? (started|passed|failed|skipped)")
 END = re.compile(r". Test run with (\d+) tests? ")
+# The end of a case is not reported.
+CASE = re.compile(r"^◇ Test case passing ", re.MULTILINE)
 # What Tests/Support/Skipping prints.
 SKIPPED_CASE = re.compile(r"^Skipped a test case: (.*)$", re.MULTILINE)
 CRASH = re.compile(r"Fatal error|Precondition failed|\*\*\* (Signal|Program crashed)")
@@ -86,7 +88,13 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
 
 def print_progress(outputs: list[str], seconds: float) -> None:
     events = Counter(test[3] for output in outputs for test in TEST.finditer(output))
-    print(f"{events['passed']} tests passed and {events['failed']} failed after {seconds:.0f} s", flush=True)
+    line = f"{events['passed']} tests passed and {events['failed']} failed after {seconds:.0f} s"
+    # A long test passes only after all of its cases, which can take minutes.
+    if cases := sum(len(CASE.findall(output)) for output in outputs):
+        line += f"; {cases} cases started"
+    if running := [name for output in outputs for name in +parse(output).running]:
+        line += f"; {len(running)} tests running, such as {running[0]}"
+    print(line, flush=True)
 
 
 def environment(directory: Path) -> dict[str, str]:
