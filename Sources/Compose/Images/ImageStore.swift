@@ -11,6 +11,7 @@ import Synchronization
 ///     catalogue.json       the version of the format, names, and archives that are known
 ///     DIGITS/image.json    an image's configuration and size, by its digest
 ///     DIGITS/root/         its files
+///     DIGITS/has-sdk       whether they contain an Antithesis SDK, once a run has searched them
 ///     .eddy-work/          with its lock, while a process changes the store
 ///
 /// Readers take no lock of the store: the catalogue and an image's folder each appear by one rename.

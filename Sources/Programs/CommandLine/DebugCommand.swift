@@ -129,7 +129,7 @@ struct DebugCommand: ParsableCommand {
           .warning(.logDiffers, "from \(time.seconds) on, the replay's log differs from the stored log."))
       }
       guard !flags.quiet else { return }
-      let place = isAtFailure ? ", just before the failure" : ""
+      let place = isAtFailure && replay.stored.failurePoint != nil ? ", just before the failure" : ""
       console.print(
         "Stopping in \(nodes[breakpoint.inspection.node]) at \(breakpoint.inspection.timeLabel)\(place).")
     }
@@ -163,6 +163,10 @@ extension DebugCommand {
     let stored = replay.stored
     let origin = try Self.origin(of: stored)
     let failure = stored.failurePoint
+    let isInterrupted: Bool = replay.inputs?.interrupted != nil
+    if isAtFailure, failure == nil, !isInterrupted {
+      throw FileProblem("the run has no failure with a known time. Pass a time to --at, such as --at 1.5")
+    }
     var inspection = try inspection(in: stored, defaultNode: isAtFailure ? failure?.node : nil)
     inspection.storedRun = replay.path
     if let core, inspection.corePath?.hasPrefix(replay.path + "/") == true {
@@ -182,7 +186,9 @@ extension DebugCommand {
       return [Breakpoint(at: origin + (time.upperBound - .zero), on: .time, inspection)]
     }
     guard let failure else {
-      throw FileProblem("the run has no failure with a known time. Pass a time to --at, such as --at 1.5")
+      let end = Instant(nanoseconds: min(max(replay.inputs?.end ?? 0, 0), 1 << 60))
+      inspection.timeLabel = end.seconds
+      return [Breakpoint(at: origin + (end - .zero), on: .time, inspection)]
     }
     inspection.timeLabel = failure.time.seconds
     let time = origin + (failure.time - .zero)
@@ -210,7 +216,6 @@ extension DebugCommand {
       let index = try node.map({ try stored.node(named: $0, flag: "--node") })
         ?? (nodes.count == 1 ? 0 : defaultNode)
     else {
-      if isAtFailure, stored.failurePoint == nil { return Inspection(node: 0) }
       throw FileProblem(
         "specify the \(stored.recording.nodeNoun) with --node: \(nodes.enumerated(limit: 30, conjunction: "or"))"
       )

@@ -161,6 +161,18 @@ struct SimulateCommand: ParsableCommand {
     var runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
+    var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    // The batches of a sweep cannot revise the answer, and they show nothing of a slow start.
+    try prepareRunner(
+      of: &session, for: plan, original: original, maySkipTrial: flags.simulation.seeds == nil)
+    return session
+  }
+
+  /// Prepares a session's runner, and shows the trial run if there is one.
+  func prepareRunner(
+    of session: inout SimulationSession, for plan: SimulationPlan, original: String?, maySkipTrial: Bool
+  ) throws {
+    let (planner, console) = (session.planner, session.console)
     if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
     defer { console.clear() }
     let replayed: [String] = original.map { [$0] } ?? []
@@ -175,12 +187,11 @@ struct SimulateCommand: ParsableCommand {
     if logs.logStderr, flags.simulation.seeds == nil {
       settings.log = { line in console.print("(trial run) \(line)") }
     }
-    let interrupted = try runner.prepare(
-      for: plan, awaitsSetup: awaitsSetup, earlier: earlier, outputs: outputs + replayed,
+    let interrupted = try session.runner.prepare(
+      for: plan, awaitsSetup: awaitsSetup, maySkipTrial: maySkipTrial, earlier: earlier,
+      outputs: outputs + replayed,
       trialSettings: settings)
-    let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
     if let interrupted { try session.exitIfInterrupted(interrupted, in: .trial) }
-    return session
   }
 
   /// The files and directories that this command writes.
@@ -189,10 +200,10 @@ struct SimulateCommand: ParsableCommand {
     return paths.compactMap(\.self)
   }
 
-  /// The results of trial runs that the replayed run and the latest runs have stored.
+  /// The results of trial runs that the replayed run, or else the latest runs, have stored.
   private func setupTrials(of target: Target, replayed: [String]) -> [SetupTrial] {
     guard awaitsSetup == nil, let name = target.project?.test.composition.name else { return [] }
-    let directories: [String] = replayed + ["\(store)/latest", "\(store)/\(name)/latest"]
+    let directories: [String] = replayed.isEmpty ? ["\(store)/latest", "\(store)/\(name)/latest"] : replayed
     return directories.compactMap { (directory: String) -> SetupTrial? in
       guard let file = StoredFile("\(directory)/\(RunInputs.fileName)"), let json = try? file.json() else {
         return nil

@@ -45,6 +45,21 @@ int32_t eddy_sync(int32_t fd) {
   return result == -EINVAL || result == -EROFS ? 0 : (int32_t)result;
 }
 
+int32_t eddy_file_contains(int32_t file, const char *text) {
+  char buffer[1 << 16];
+  size_t length = strlen(text), kept = 0;
+  if (length >= sizeof buffer) return -EINVAL;
+  while (true) {
+    ssize_t count = read(file, buffer + kept, sizeof buffer - kept);
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return count < 0 ? -errno : 0;
+    size_t filled = kept + (size_t)count;
+    if (memmem(buffer, filled, text, length) != NULL) return 1;
+    kept = filled < length ? filled : length;
+    memmove(buffer, buffer + filled - kept, kept);
+  }
+}
+
 int32_t eddy_lock(const char *path) {
   while (true) {
     int32_t file = eddy_open(path, EDDY_OPEN_APPEND);

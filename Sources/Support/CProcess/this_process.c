@@ -82,7 +82,10 @@ void eddy_announce_interruptions(void) {
   struct sigaction action = {.sa_handler = announce, .sa_flags = SA_RESETHAND};
   sigaction(SIGINT, &action, NULL);
   sigaction(SIGTERM, &action, NULL);
-  sigaction(SIGHUP, &action, NULL);
+  // Under nohup, the run outlives its terminal.
+  struct sigaction earlier;
+  sigaction(SIGHUP, NULL, &earlier);
+  if (earlier.sa_handler != SIG_IGN) sigaction(SIGHUP, &action, NULL);
 }
 
 enum { INTERRUPTION_COUNT = 3, SECONDS_TO_STOP = 5, SECONDS_TO_STORE = 20 };

@@ -56,6 +56,13 @@ package enum FileSystem {
     return bytes
   }
 
+  /// Whether a file contains a short text. Uses constant memory.
+  package static func contains(_ text: String, in path: String) throws(Errno) -> Bool {
+    let file = try open(path, for: .read)
+    let result: Int32 = try Errno.check(eddy_file_contains(file.number, text))
+    return result == 1
+  }
+
   /// Opens a file, created if missing, and locks it. Throws ``EddyEventLoop/Errno/wouldBlock`` if another process has
   /// locked it so. The lock ends with the descriptor, or with the process.
   package static func lock(_ path: String) throws(Errno) -> Descriptor {

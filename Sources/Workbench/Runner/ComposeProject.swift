@@ -15,7 +15,7 @@ package struct ComposeProject {
   /// The arguments that select its files.
   package let words: [String]
   package var test: ServiceTest
-  /// Nil if the result of the trial run must not be reused.
+  /// Nil if no trial run has decided whether the test waits for a report of the setup.
   var setupTrial: SetupTrial?
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]
@@ -140,6 +140,13 @@ package struct ComposeProject {
       program.environment.append(entry.contains("=") ? entry : "\(name)=\(System.environment[entry] ?? "")")
     }
     program.environment.sort()
+  }
+
+  /// A service without an image can read these directories of the project without mounting them.
+  var hostDirectories: [String] {
+    guard test.composition.services.contains(where: { $0.files.image == nil }) else { return [] }
+    let files: [String] = test.composition.files.compactMap { Paths.real($0) }
+    return files.map { Paths.folder(of: $0) }
   }
 
   var hasVolumes: Bool {

@@ -72,9 +72,9 @@ package struct Fingerprint: Equatable {
     Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }.sorted()
   }
 
-  private typealias Files = [(path: String, info: FileStatus)]
+  typealias Files = [(path: String, info: FileStatus)]
 
-  private static func files(below root: String, ignoring ignored: [String]) -> (Files, isComplete: Bool) {
+  static func files(below root: String, ignoring ignored: [String]) -> (Files, isComplete: Bool) {
     let (files, isComplete) = FileSystem.files(below: root, limit: entryLimit) { name, entries in
       let isStore = entries.contains("latest") && entries.contains("index.html")
       return isStore || [".git", "__pycache__"].contains(name)

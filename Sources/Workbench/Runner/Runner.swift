@@ -43,6 +43,8 @@ package struct Runner {
   package var stepTimeout = 10
   /// A call into a built-in node that is made to trap, for tests.
   package var plantedTrap: Int64?
+  /// Whether runs assume, without a trial run, that no service reports the end of its setup.
+  package private(set) var hasSkippedTrial = false
 
   package init(_ target: Target) { self.target = target }
 
@@ -76,12 +78,14 @@ package struct Runner {
   /// - Parameters:
   ///   - plan: Any plan for the target.
   ///   - awaitsSetup: Whether a service reports the end of its setup, if another process has found that out.
+  ///   - maySkipTrial: Whether a project with no sign of an SDK goes without the trial run.
   ///   - earlier: Results of earlier trial runs. One for the same inputs replaces the trial run.
   ///   - outputs: Files and directories that Eddy writes.
   ///   - trialSettings: The settings of the trial run.
   /// - Returns: The trial run, if a signal has interrupted it.
   package mutating func prepare(
-    for plan: SimulationPlan, awaitsSetup: Bool?, earlier: [SetupTrial], outputs: [String],
+    for plan: SimulationPlan, awaitsSetup: Bool?, maySkipTrial: Bool, earlier: [SetupTrial],
+    outputs: [String],
     trialSettings: RunSettings
   ) throws(Problem) -> SimulationOutcome? {
     if target.kind == .builtIn { TrapGuard.shared.prepare() }
@@ -89,7 +93,12 @@ package struct Runner {
     let runner = ProgramRunner(target, settings)
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
+    } else if maySkipTrial, !earlier.contains(where: { $0.isReported }),
+      !SDKSearch.mayReportSetup(target, ignoring: outputs)
+    {
+      hasSkippedTrial = true
     } else {
+      hasSkippedTrial = false
       var key = SetupTrial.key(of: target, plan, ignoring: outputs)
       if let known = earlier.first(where: { $0.key == key }) {
         project.test.awaitsSetup = known.isReported
@@ -101,7 +110,7 @@ package struct Runner {
         let ended: [CommandRun] = trial?.run.testRecord.endedServices ?? []
         if trial?.failure != nil || ended.contains(where: { $0.failure != nil }) { key = nil }
       }
-      if let key { project.setupTrial = SetupTrial(key: key, isReported: project.test.awaitsSetup) }
+      project.setupTrial = SetupTrial(key: key ?? "", isReported: project.test.awaitsSetup)
     }
     let catalog = try PythonCatalog(of: project.test) { lister throws(Problem) in
       try runner.runAlone(lister, plan)

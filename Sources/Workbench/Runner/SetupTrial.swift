@@ -8,7 +8,7 @@ import EddySimulation
 
 /// The result of the trial run that finds out whether a service reports the end of its setup.
 package struct SetupTrial {
-  /// A digest of what the result depends on, from before the trial run.
+  /// A digest of what the result depends on, from before the trial run. Empty if it must not be reused.
   let key: String
   let isReported: Bool
 
@@ -17,12 +17,8 @@ package struct SetupTrial {
     guard case .compose(let project, let settings) = target, !project.imageDigests.values.contains("") else {
       return nil
     }
-    let composition = project.test.composition
-    // A service without an image can read files of the project that it does not mount.
-    let usesHost = composition.services.contains { $0.beforeUpgrade.files.image == nil }
-    let files: [String] = usesHost ? composition.files.compactMap { Paths.real($0) } : []
-    let directories: [String] = files.map { Paths.folder(of: $0) }
-    let fingerprint = Fingerprint(of: target, and: directories, ignoring: outputs, byteLimit: 16 << 20)
+    let fingerprint = Fingerprint(
+      of: target, and: project.hostDirectories, ignoring: outputs, byteLimit: 16 << 20)
     guard fingerprint.oversizedInputs.isEmpty else { return nil }
     var parts: [String] = fingerprint.digests.map { "\($0.key) \($0.value)" }
     parts.sort()

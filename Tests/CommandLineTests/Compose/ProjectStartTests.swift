@@ -5,14 +5,44 @@ import Testing
   @Test func `only a changed project gets another trial run`() throws {
     let project = try ProjectFolder(services: "db: {command: sh /db.sh, volumes: ['./db.sh:/db.sh:ro']}")
     for (word, hasTrial) in [("one", true), ("one", false), ("two", true)] {
-      try project.write("db.sh", "echo \(word)\n")
+      try project.write("db.sh", "echo \(word) # antithesis_setup\n")
       let text = try project.shell("eddy simulate compose.yaml --until db --log-stderr").text
       #expect(text.contains("(trial run) db: \(word)") == hasTrial, "\(text)")
       #expect(text.contains("\ndb: \(word)"), "\(text)")
     }
   }
 
-  @Test(arguments: ["", "--awaits-setup false"])
+  @Test func `a project without an SDK starts once`() throws {
+    let project = try ProjectFolder(services: "db: {command: echo one}")
+    let text = try project.shell("eddy simulate compose.yaml --until db --log-stderr").text
+    #expect(text.contains("\ndb: one") && !text.contains("(trial run)"), "\(text)")
+  }
+
+  @Test func `a report that the search misses gives the same run`() throws {
+    let project = try ProjectFolder(services: "db: {command: /start, volumes: [./start:/start]}")
+    try project.writeScript("start", #"sleep 1; say '{"anti''thesis_setup": "complete"}'; sleep 1"#)
+    let command = "eddy simulate compose.yaml --until db --seed 1"
+    let text = try project.shell("\(command); eddy replay; \(command) --awaits-setup true").text
+    let lines: [Substring] = text.split(separator: "\n")
+    let digests: [Substring] = lines.filter { $0.hasPrefix("digest:") }
+    let restarts: [Substring] = lines.filter { $0.contains("Starting again") }
+    #expect(digests.count == 3 && Set(digests).count == 1, "\(text)")
+    #expect(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
+  }
+
+  @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {
+    let project = try ProjectFolder(services: "db: {image: 'db:1', command: /app}")
+    // The word spans two reads.
+    let word = hasSDK ? "antithesis_setup" : "antithesis_assert"
+    try project.write("tree/app", String(repeating: " ", count: 65_530) + word)
+    let text = try project.shell(
+      "eddy image add ./tree db:1; eddy simulate compose.yaml --until db; echo sdk=$(cat images/*/has-sdk)"
+    ).text
+    #expect(text.contains("sdk=\(hasSDK)"), "\(text)")
+  }
+
+  /// The variable causes a trial run.
+  @Test(arguments: ["", "--env SIGN=antithesis_setup"])
   func `an interrupted start keeps its logs`(flags: String) throws {
     let project = try ProjectFolder(
       services: """
@@ -23,9 +53,9 @@ import Testing
     let (code, text) = try project.shell(
       """
       : > out
-      '\(Files.executable("eddy"))' simulate compose.yaml --log-stderr \(flags) > out 2>&1 &
+      nohup '\(Files.executable("eddy"))' simulate compose.yaml --log-stderr \(flags) > out 2>&1 &
       for _ in $(seq 600); do grep -q 'db: rebuilding' out && break; sleep 0.1; done
-      kill $!; wait $!; echo code=$?; eddy logs
+      kill -HUP $!; sleep 0.05; kill $!; wait $!; echo code=$?; eddy logs && eddy debug -- true
       """)
     #expect(code == 0 && text.contains("code=143") && text.contains("db | rebuilding"), "\(text)")
   }

@@ -170,6 +170,15 @@ struct SimulationSession {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     var outcome = try logs.timing { try runForReport(plan, trap: trap) }
+    if runner.hasSkippedTrial, outcome.isSetupSaid {
+      if !logs.quiet {
+        console.print("A service reported that setup is complete. Starting again to wait for that.")
+      }
+      keptData.discard()
+      var session = self
+      try command.prepareRunner(of: &session, for: plan, original: replay?.path, maySkipTrial: false)
+      return try session.runHere(plan, trap: trap)
+    }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
     let listed: [String] = flags.simulation.seeds == nil && replay == nil ? knownFailures : []
     let failures = outcome.failures(known: listed)

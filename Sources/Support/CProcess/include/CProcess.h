@@ -229,6 +229,9 @@ int64_t eddy_seek_back(int32_t fd, int64_t count);
 /// descriptor, or with the process. Who has it may remove the file.
 int32_t eddy_lock(const char *path);
 
+/// Reads a file until it finds `text`. Returns 1 if it does, and otherwise 0.
+int32_t eddy_file_contains(int32_t file, const char *text);
+
 /// Removes a directory with everything in it, and then the file of a lock, once this process has ended, however that
 /// happens: starts a process for it, which keeps the lock until then. Returns its id. Killing it cancels the removal.
 int32_t eddy_remove_at_end(const char *directory, const char *lock_path, int32_t lock);
