@@ -12,6 +12,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var stop = StopPolicy()
   /// Nil if the project declares no upgrade of this service.
   package var previous: PreviousVersion?
+  /// The names of the volumes whose loss the project promises to survive.
+  package var disposableVolumes: [String] = []
   /// The faults that never hit it.
   package var sparedFrom: FaultKinds = []
   /// Whether its exit code is the result of the test, so that no disk error excuses a failure.
@@ -46,6 +48,8 @@ package struct ServiceDefinition: Sendable, Equatable {
     package static let kill = Self(rawValue: 2)
     package static let pause = Self(rawValue: 4)
     package static let stop = Self(rawValue: 8)
+    /// What is spared from stops is spared from this too.
+    package static let recreate = Self(rawValue: 16)
     package static let all: Self = [.network, .kill, .pause, .stop]
   }
 }
@@ -70,6 +74,17 @@ extension [ServiceDefinition] {
     // The owner's disk would not see what a job writes while the owner runs.
     let earlier = dependencies(of: lasting[0].0).setupJobs
     return all.filter { !earlier.contains($0.0) }
+  }
+
+  /// The names of the volumes that only this service writes to. That of an anonymous volume begins with `SERVICE@`.
+  package func ownVolumes(of node: Int) -> [String] {
+    var names: [String] = []
+    for mount in self[node].files.mounts {
+      guard case .volume(let name) = mount.source else { continue }
+      let owners: [String] = writers(ofVolume: name).map { $0.service }
+      if owners == [self[node].name] { names.append(name) }
+    }
+    return names
   }
 
   /// A service, and all services that must have started before it.

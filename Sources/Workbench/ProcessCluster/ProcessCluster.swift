@@ -216,7 +216,7 @@ extension ProcessCluster {
     case .order(.wipe, let node): wipe(node)
     case .order(.pause, let node): nodes[node]?.pause()
     case .order(.resume, let node): nodes[node]?.resume()
-    case .setDiskFaults, .setTCPFault, .startSide, .killSide: break
+    case .order(.recreate, _), .setDiskFaults, .setTCPFault, .startSide, .killSide: break
     }
   }
 

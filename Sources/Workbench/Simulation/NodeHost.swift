@@ -245,6 +245,7 @@ extension NodeHost {
       end(node)
       if !disks.isEmpty { disks[node].wipe() }
     case .terminate: terminate(node, at: now)
+    case .recreate: break
     case .pause: pause(node)
     case .resume: resume(node, at: now)
     }

@@ -70,7 +70,7 @@ final class FakeHosts: ServiceHosts {
       schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
       launch(services[node].program.arguments[0], as: nil, on: node)
     case .terminate, .wipe, .kill, .cutPower: end(nil, on: node, .killed)
-    case .pause, .resume: break
+    case .recreate, .pause, .resume: break
     }
   }
 

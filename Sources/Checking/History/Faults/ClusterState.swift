@@ -46,6 +46,9 @@ package struct ClusterState: Equatable, Sendable {
     }
     if lateness != next.lateness { directives.append(.setLateness(next.lateness)) }
     if nodes(.held) != next.nodes(.held) { directives.append(.setHeld(next.nodes(.held))) }
+    for node in next.nodes(.removed).subtracting(nodes(.removed)).sorted() {
+      directives.append(.order(.recreate, node: node))
+    }
     for node in stopped.union(next.stopped).sorted() {
       if let order = order(to: next, for: node) { directives.append(.order(order, node: node)) }
     }

@@ -10,7 +10,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults that a run with simulated disks can have.
   public static let allWithDisks: [Fault] = allCases + [.powerLoss]
   /// The faults of `--nemesis`.
-  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split]
+  package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate]
   /// The faults that a history can have.
   package static let recorded: [Fault] = scriptable + [.givingUp]
   /// The faults of `--fault`.
@@ -44,10 +44,15 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   package static let stop = Fault(
     "stop", .nodes(.terminated, "stopped with SIGTERM"), entries: ("terminate", "start-terminated"),
     ending: "restart", help: "SIGTERM and restart", traits: [.hitsOneNode, .endsGracefully])
+  /// Services are stopped, and later start in a new container, with a new address and an empty writable layer.
+  package static let recreate = Fault(
+    "recreate", .nodes(.removed, "recreated in a new container"), entries: ("recreate", "start-recreated"),
+    ending: "restart", help: "a service, with a new address",
+    traits: [.hitsOneNode, .endsGracefully, .replacesContainer, .needsSimulation])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",
-    help: "restart with an empty data directory", traits: [.hitsOneNode, .needsWorkload, .erasesDisk],
+    help: "restart with an empty data directory", traits: [.hitsOneNode, .erasesDisk],
     storage: "the data directory")
   /// TCP connections between nodes are reset while both ends live, as by a firewall or a load balancer.
   package static let reset = Fault(
@@ -94,8 +99,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     case endsGracefully
     /// Nodes lose even what they have synced.
     case erasesDisk
-    /// A Compose test cannot have the fault.
-    case needsWorkload
+    /// Services get new containers, so only a Compose test can have the fault.
+    case replacesContainer
     /// A run in real time cannot have the fault.
     case needsSimulation
     /// The fault acts on the TCP connections of programs.
@@ -172,6 +177,8 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 /// is started during its pause runs.
 package enum NodeCondition: CaseIterable, Sendable {
   case wiped, unpowered, down, terminated, paused
+  /// It is stopped, and will start in a new container.
+  case removed
   /// It has ended by itself, so it needs no order to end.
   case ended
   /// It runs, but the network keeps the messages of other nodes to it.
@@ -185,7 +192,7 @@ package enum NodeCondition: CaseIterable, Sendable {
     case .wiped: (.wipe, "down", .down)
     case .unpowered: (.cutPower, "without power", .down)
     case .down: (.kill, "down", .down)
-    case .terminated: (.terminate, "down", .down)
+    case .terminated, .removed: (.terminate, "down", .down)
     case .paused: (nil, "paused", .paused)
     case .ended: (nil, "down", .down)
     case .stalled: (nil, "stalled in one thread", .paused)
@@ -206,6 +213,8 @@ package enum NodeOrder: Sendable, BitwiseCopyable {
   case terminate
   /// End it if it runs, and empty its data directory.
   case wipe
+  /// Give a service a new container at its next start. This neither stops nor starts it.
+  case recreate
   /// Stop it: its input and its timers wait.
   case pause
   case resume
@@ -214,7 +223,7 @@ package enum NodeOrder: Sendable, BitwiseCopyable {
   package var endsAtOnce: Bool {
     switch self {
     case .kill, .cutPower, .wipe: true
-    case .start, .terminate, .pause, .resume: false
+    case .start, .terminate, .recreate, .pause, .resume: false
     }
   }
 }

@@ -2,6 +2,8 @@ import EddyHistory
 import EddyRegistry
 import EddyRun
 import EddyRunner
+import EddyServices
+import EddySimulation
 
 // Which nodes can have disks and lose their power.
 
@@ -19,6 +21,20 @@ extension Planner {
     }
   }
 
+  private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
+    guard let services = target.project?.test.composition.services else {
+      guard let fault = Fault.all(with: .replacesContainer).first(where: options.has) else { return }
+      throw OptionError("the fault \(fault) requires a Compose file. Use stop instead")
+    }
+    if options.faults.contains(.wipe), services.allSatisfy({ $0.disposableVolumes.isEmpty }) {
+      throw OptionError(
+        """
+        a random wipe requires a volume that may be lost. Add 'x-eddy: {disposable_volumes: [PATH]}' to a \
+        service, or name one with --fault 'wipe SERVICE 3..4'
+        """)
+    }
+  }
+
   /// Rejects disk flags that would do nothing, and power losses that would only be kills.
   func checkDisks(of plan: SimulationPlan) throws(OptionError) {
     let isBuiltIn = target.kind == .builtIn
@@ -26,9 +42,7 @@ extension Planner {
       target.kind == .compose
       ? "Only volumes are on a simulated disk, so mount a volume for the service's data"
       : "Add {dir} to the program's arguments, as in '-- {dir}', and store its files in that directory"
-    if plan.options.isSelfDriven, let fault = Fault.all(with: .needsWorkload).first(where: plan.options.has) {
-      throw OptionError("the fault \(fault) requires a Maelstrom workload. Use kill instead")
-    }
+    try checkContainerFaults(of: plan.options)
     if isBuiltIn, plan.options.hasFaultsAtCalls {
       throw OptionError("stalls and faults at system calls require --bin or a Compose file")
     }

@@ -72,7 +72,7 @@ extension TestRun {
       resumeReading(node)
       driver.nodeRestarted(node, self)
       planFaults(afterRestartOf: node)
-    case .kill, .wipe, .pause, .resume: break
+    case .kill, .wipe, .recreate, .pause, .resume: break
     }
   }
 

@@ -15,6 +15,12 @@ package protocol ServiceHosts: VirtualNodes {
   /// Sends a signal to the node's main program, as `docker kill` does, if the node is up. Without `init: true`, the program
   /// gets only SIGKILL, SIGSTOP, SIGCONT and the signals that it handles. If it dies, its end is reported as broken by the signal.
   func send(signal: Int32, to node: Int)
+  /// Makes a service's next start use a new container, as the order `recreate` does, of `ServiceDefinition.versions[index]`.
+  /// A run begins with version 0.
+  func setVersion(_ index: Int, of node: Int)
+  /// Makes a service's next start use a new container at the same address, and new volumes with these names. They must be
+  /// among `ownVolumes(of:)`. The order `wipe` kills a service and does this for its `disposableVolumes`, or else for all.
+  func wipe(volumes: [String], of node: Int)
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
   /// The setup is over. `origin` is time 0 of the test.
@@ -28,6 +34,8 @@ package protocol ServiceHosts: VirtualNodes {
 }
 
 extension ServiceHosts {
+  package func setVersion(_ index: Int, of node: Int) {}
+  package func wipe(volumes: [String], of node: Int) {}
   package func testDidStart(origin: Instant) {}
   package func observeCalls(_ observer: @escaping (TrappedCall, Instant) -> Instant?) {}
   package func setCallTraps(_ traps: [CallTrap]) {}
