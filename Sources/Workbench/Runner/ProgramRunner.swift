@@ -128,6 +128,8 @@ struct ProgramRunner {
     outcome?.interruption = System.deferredInterruption
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
+    outcome?.clockJumpCount = nodes.clockJumpCount
+    outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)
     guard !nodes.isHostFull else {
       throw Runner.Problem(

@@ -13,7 +13,7 @@ extension SimulationOutcome {
     if !faults.contains(where: { $0.record.call != nil }) { names.append("faults at system calls") }
     if conditions.threadOrder == .fair { names.append("thread order") }
     if !hasHookedLocks { names.append("switches at locks") }
-    if conditions.clockJump == 0 { names.append("clock jumps") }
+    if clockJumpCount == 0 { names.append("clock jumps") }
     if conditions.slowNodes == 0 { names.append("slow nodes") }
     if plan.target == .compose, plan.options.longPause == nil { names.append("a long pause") }
     let diskFaults: [String] = plan.disks?.faultNames ?? []
@@ -21,5 +21,21 @@ extension SimulationOutcome {
       if !diskFaults.contains(fault) { names.append(name) }
     }
     return names
+  }
+
+  /// Adds whether the requested switches at locks and clock jumps took effect.
+  package mutating func addEvidenceOfConditions() {
+    require(
+      .switchAtLocks, count: hasHookedLocks ? 1 : 0,
+      ifNever: "it applies only to dynamically linked programs that start a thread, and this run had none")
+    require(
+      .clockJump, count: clockJumpCount, ifNever: "the test ended before the first jump. Make the test longer"
+    )
+  }
+
+  private mutating func require(_ fault: OptionalFault, count: Int, ifNever reason: String) {
+    guard fault.isUsed(by: plan), !plan.options.optionalFaults.contains(fault) else { return }
+    let name = fault.rawValue
+    add(Evidence.Item(option: name, count: count, need: .run, ifNever: "--\(name) had no effect: \(reason)."))
   }
 }

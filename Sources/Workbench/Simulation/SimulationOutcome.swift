@@ -29,6 +29,8 @@ public struct SimulationOutcome {
   package var isSetupSaid = false
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
+  /// How often the wall clock of a program has jumped.
+  package var clockJumpCount = 0
   /// The number of the signal that has cut the run short. Its results then mean nothing.
   package var interruption: Int32?
 

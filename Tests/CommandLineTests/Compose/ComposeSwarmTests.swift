@@ -57,9 +57,23 @@ import Testing
   }
 
   @Test func locksAreNotVariedInProgramsWithoutThreads() throws {
-    let (code, text) = try makeProject().simulate("--switch-at-locks --time-limit 2 --seeds 1")
-    #expect(code == 0 && text.contains("--switch-at-locks has no effect"), "\(text)")
+    let (code, text) = try makeProject().simulate(
+      "--switch-at-locks --optional-faults switch-at-locks --time-limit 2 --seeds 1")
+    #expect(code == 0, "\(text)")
     #expect(text.contains("thread order, switches at locks"), "\(text)")
+  }
+
+  @Test(arguments: ["--switch-at-locks", "--nemesis reset", "--nemesis split"])
+  func aRequestedFaultMustHaveAnEffect(flag: String) throws {
+    let project = try ProjectFolder(services: "db: {command: sleep infinity}\nclient: {command: sleep 2}")
+    let (code, text) = try project.eddy("simulate --until client --seed 1 --nemesis-interval 0.2 \(flag)")
+    #expect(code == 2 && text.contains("\(flag) had no effect"), "\(text)")
+  }
+
+  @Test func aClockMustReallyJump() throws {
+    let project = try ProjectFolder(services: "client: {command: sleep 0.01}")
+    let (code, text) = try project.eddy("simulate --until client --seed 1 --clock-jump 500")
+    #expect(code == 2 && text.contains("--clock-jump had no effect"), "\(text)")
   }
 
   @Test func aPassingSweepNamesWhatNoSeedVaried() throws {

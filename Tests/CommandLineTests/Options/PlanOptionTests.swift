@@ -56,6 +56,16 @@ import Testing
     #expect(try SimulationPlan(json: plan.json) == plan)
   }
 
+  @Test func aReplayCommandKeepsDrawnFaultsOptional() throws {
+    var plan = try SimulationPlan(["nemesis": "kill,reset,split", "switch-at-locks": "yes"])
+    plan.programFlags = ["--bin", "node"]
+    plan.makeDrawnFaultsOptional(given: ["switch-at-locks": "yes"])
+    #expect(plan.command.contains("--optional-faults reset,split --"))
+    #expect(try SimulationPlan(json: plan.json) == plan)
+    plan.options.faults = []
+    #expect(!plan.command.contains("--optional-faults"))
+  }
+
   @Test func theThreadOrderOfAnEarlierVersionIsRead() throws {
     var earlier = try SimulationPlan(["seed": "1"])
     earlier.programFlags = ["--bin", "node", "--thread-priorities"]

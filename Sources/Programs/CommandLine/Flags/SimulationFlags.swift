@@ -78,6 +78,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?
   @Option(.clockJumpTarget) var clockJumpTarget: PlanArgument?
+  @Option(.optionalFaults) var optionalFaults: PlanArgument?
   @Option(.longPause) var longPause: PlanArgument?
   @Option(.slowNodes) var slowNodes: PlanArgument?
   @Option(.processingDelay) var processingDelay: PlanArgument?

@@ -35,6 +35,7 @@ struct Planner {
       if simulation.isDrawn {
         plan =
           try plan.options.isSelfDriven ? drawSelfDriven(from: plan, texts) : drawWorkload(from: plan, texts)
+        plan.makeDrawnFaultsOptional(given: texts)
       }
       // A swarm has decided about the kills that it has drawn.
       let areKillsGiven = !simulation.isDrawn || run.nemesis != nil || !run.fault.isEmpty

@@ -97,10 +97,6 @@ struct SimulationSession {
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
-    if flags.simulation.switchAtLocks, plan.conditions.switchesAtLocks, !outcome.hasHookedLocks {
-      let reason = "applies only to dynamically linked programs that start a thread, and this run had none"
-      outcome.warn([PlanOption.switchAtLocks.warning(because: reason)])
-    }
     if flags.simulation.isDrawn, plan.options.isSelfDriven { outcome.add(swarmItem(of: outcome)) }
     return outcome
   }
@@ -108,7 +104,7 @@ struct SimulationSession {
   /// Whether the swarm of a self-driven test has injected any fault.
   private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
     let options = outcome.plan.options
-    let count = outcome.run.effectiveFaultCount + (outcome.plan.conditions.clockJump > 0 ? 1 : 0)
+    let count = outcome.run.effectiveFaultCount + outcome.clockJumpCount
     let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
     guard count == 0, options.faults.isEmpty else {

@@ -41,6 +41,8 @@ struct NodeEvent {
     case ended(SideProgram.Purpose?)
     /// The threads of a process stop at locks from now on.
     case hookedLocks
+    /// The wall clock of a running program has jumped.
+    case clockJumped
     /// The text names a call that a trap has selected.
     case trapped(CallTrap.Owner, thread: Int32)
     /// The inspection at a breakpoint is over. The text says why it has failed, if it has.

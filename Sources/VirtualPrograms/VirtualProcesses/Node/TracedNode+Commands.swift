@@ -69,6 +69,7 @@ extension TracedNode {
       let largest = largestClockJump.nanoseconds
       guard largest > 0 else { return }
       kernel.moveWallClock(by: random.below(2 * largest + 1) - largest, of: table.processes)
+      if !table.processes.isEmpty { report(NodeEvent(.clockJumped)) }
       scheduleClockJump()
     }
   }

@@ -146,7 +146,11 @@ extension TestRun {
   /// Packet loss and duplication are a matter of chance, and some workloads send no messages between nodes.
   private func need(of fault: Fault) -> Evidence.Need {
     guard case .messages = fault.effect, options.canHit(fault) else { return .run }
-    return options.isSelfDriven || fault.has(.needsTCP) ? .sweep : .optional
+    if fault.has(.needsTCP) {
+      let isOptional = options.optionalFaults.contains { $0.rawValue == fault.rawValue }
+      return isOptional ? .optional : .run
+    }
+    return options.isSelfDriven ? .sweep : .optional
   }
 
   private static let tooFewServices = "it requires two services that are not exempt from network faults"

@@ -16,7 +16,7 @@ extension PlanOption {
       slowNodes, processingDelay,
       longestStall,
       linkSpread, disk, noDisk, diskLatency,
-      diskFaults, atCalls,
+      diskFaults, atCalls, optionalFaults,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]

@@ -9,9 +9,10 @@ extension ServiceDriver {
   func beginClockJumps() {
     guard largestClockJump > .zero else { return }
     hosts.setClockJumps(upTo: largestClockJump, of: options.servers)
+    guard options.servers.isEmpty else { return }
     run.evidence.add(
       Evidence.Item(
-        option: PlanOption.clockJump.name, count: options.servers.count, need: .run,
+        option: PlanOption.clockJump.name, count: 0, need: .run,
         ifNever:
           "--clock-jump had no effect: every service is a client or exempt from pauses. Remove --clock-jump-target."
       ))
