@@ -10,6 +10,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var dependencies: [Dependency] = []
   package var restart = RestartPolicy.no
   package var stop = StopPolicy()
+  /// The limit that its cgroup shows, in bytes.
+  package var memoryLimit: Int?
   /// Nil if the project declares no upgrade of this service.
   package var previous: PreviousVersion?
   /// The names of the volumes whose loss the project promises to survive.

@@ -34,6 +34,12 @@ package struct CalendarTime: CustomStringConvertible {
     return "\(date)T\(time).\(Self.padded(millisecond, 3))+0000"
   }
 
+  /// Such as `2026-01-01 00:00 UTC`.
+  package var readable: String {
+    let date = [(year, 4), (month, 2), (day, 2)].map(Self.padded).joined(separator: "-")
+    return "\(date) \(Self.padded(hour, 2)):\(Self.padded(minute, 2)) UTC"
+  }
+
   /// Whether a directory's name is a time in this form.
   static func isName(_ name: String) -> Bool {
     let form = String(name.map { ("0"..."9").contains($0) ? "0" : $0 })

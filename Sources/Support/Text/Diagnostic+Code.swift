@@ -5,6 +5,7 @@ extension Diagnostic {
     case ambiguousSeeds = "ambiguous-seeds"
     case awaitedServiceKilled = "awaited-service-killed"
     case badArguments = "bad-arguments"
+    case certificateDate = "certificate-date"
     case commandFailed = "command-failed"
     case composeFile = "compose-file"
     case composeFileNotTested = "compose-file-not-tested"

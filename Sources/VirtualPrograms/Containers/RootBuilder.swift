@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyProcess
 import EddyServices
 import EddyVirtualDisk
+import EddyVirtualKernel
 
 /// Puts the root of one service together on the stage.
 struct RootBuilder {
@@ -26,6 +27,7 @@ struct RootBuilder {
   /// The places of all mounts, and of the read-only folders among them.
   private var targets: [String] = []
   private var readOnly: [String] = []
+  private var entries: [MountEntry] = []
 
   init(_ service: ServiceDefinition, sharing shared: SharedFiles, on stage: StagingMount)
     throws(ContainerError)
@@ -62,9 +64,12 @@ struct RootBuilder {
     return try ContainerError.when("its root file system cannot be set up") { () throws(Errno) in
       for target in readOnly { try Errno.check(eddy_mount_protect(root.path + target)) }
       let clocks = Descriptor(owning: try Errno.check(eddy_disk_open(root.path + EDDY_SERVICE_CLOCKS, true)))
-      return ServiceRoot(
+      let result = ServiceRoot(
         path: root.path, clocks: clocks, hasOneUser: stage.hasOneUser, output: output, memory: memory,
         kept: targets)
+      result.mounts = entries
+      result.memoryLimit = service.memoryLimit
+      return result
     }
   }
 
@@ -186,6 +191,8 @@ extension RootBuilder {
       try add(path, at: target, named: "\(path) cannot be mounted at \(mount.target)")
     }
     targets.append(target)
+    let options = mount.isReadOnly ? "ro,relatime" : "rw,relatime"
+    entries.append(MountEntry(target, type: mount.source == .memory ? "tmpfs" : "ext4", options: options))
     readOnly.removeAll { $0 == target }
     if mount.isReadOnly { readOnly.append(target) }
   }

@@ -16,6 +16,10 @@ package final class ServiceRoot {
   package let hasOneUser: Bool
   /// The path in it of the folder for lines for the test, without links.
   package let output: String
+  /// The mounts in the Compose file.
+  package internal(set) var mounts: [MountEntry] = []
+  /// The limit that its cgroup shows, in bytes.
+  package internal(set) var memoryLimit: Int?
   private let memory: [Memory]
   /// The places of its mounts, and its working directory.
   private let kept: [String]

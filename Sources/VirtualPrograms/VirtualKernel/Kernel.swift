@@ -53,6 +53,15 @@ package final class Kernel {
   var addressSpaceCount = 0
   /// Determines `/proc/sys/kernel/random/boot_id`.
   package var bootID: UInt64 = 0
+  /// What messages call the node.
+  package var nodeName = "a program"
+  /// The machine's memory, in bytes.
+  package var totalMemory: Int = 8 << 30
+  /// The mounts in the Compose file; nil if the node is no service.
+  package var serviceMounts: [MountEntry]?
+  /// The content of `/proc/cpuinfo`, once a program has read it.
+  var cpuInfo: String?
+  package var liveProcesses: () -> [VirtualProcess] = { [] }
   /// The kernels of the nodes that share files with this node, and so may share futexes.
   package var peers: () -> [Kernel] = { [] }
 

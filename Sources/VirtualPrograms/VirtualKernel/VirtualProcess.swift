@@ -26,6 +26,8 @@ package final class VirtualProcess {
   package var clock = ClockPage()
   /// When the process, or the ancestor that it was forked from, called exec.
   var execTime: Instant
+  /// When the process was created, in nanoseconds of the node's monotonic clock.
+  var startTime = 0
   /// When the process was last found reading the clock in a loop, or when the resulting sleep ends.
   var clockLoopTime: Instant?
   /// The fictitious CPU time in nanoseconds, which grows with each query.

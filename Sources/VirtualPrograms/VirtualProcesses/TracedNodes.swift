@@ -38,6 +38,8 @@ package final class TracedNodes: ServiceHosts {
   package var logged: ((UnsafeRawBufferPointer, _ node: Int) -> Void)?
   /// Called with each line that is added to ``log``.
   package var didLog: ((LogLine) -> Void)?
+  /// Called with the last output of each program that has ended, including health checks.
+  package var didEndProgram: ((_ output: [String], _ node: Int) -> Void)?
   /// Called when the nodes have come to an instant.
   package var advanced: ((Instant) -> Void)?
   package var failed: (RunFailure.Cause, _ node: Int, RunFailure.Termination?) -> Void = { _, _, _ in }
@@ -135,7 +137,14 @@ extension TracedNodes {
 
   package var limits: ResourceLimits {
     get { setup.limits }
-    set { setup.limits = newValue }
+    set {
+      setup.limits = newValue
+      // The machine is large enough for each service.
+      let services: [ServiceDefinition] = setup.services?.all ?? []
+      for service in services {
+        setup.limits.nodeMemory = max(setup.limits.nodeMemory, service.memoryLimit ?? 0)
+      }
+    }
   }
 
   /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
@@ -423,6 +432,7 @@ extension TracedNodes {
   private func pass(endOf purpose: SideProgram.Purpose?, _ report: NodeReport) {
     var message = IPCMessage(report.event.bytes)
     let (ending, output) = message.takeEnd()
+    didEndProgram?(output, report.node)
     if recordsLines {
       let text = (["a program's end, \(ending.digestText)"] + output).joined(separator: ": ")
       lines.append(PrintedLine(time: now, node: report.node, text: Array(text.utf8), calls: []))

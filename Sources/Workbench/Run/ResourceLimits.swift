@@ -16,7 +16,8 @@ package struct ResourceLimits: Sendable {
   /// The total unread input of all nodes, in bytes. A paused node reads it when it resumes.
   package var unreadInput = 128 << 20
   /// The memory of a node's program, in bytes. Without a limit, one that grows without end takes the machine's.
-  package var nodeMemory = 4 << 30
+  /// It is also the size of the simulated machine.
+  package var nodeMemory = 8 << 30
   /// The disk space that all log files together may take, in bytes. Of a node that logs more than its share, the
   /// beginning and the end are kept.
   package var logFiles = 512 << 20

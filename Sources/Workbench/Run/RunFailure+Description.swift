@@ -120,7 +120,7 @@ extension RunFailure: CustomStringConvertible {
     case .memory(let bytes, let limit):
       """
       \(subject) uses \(bytes >> 20) MiB of memory. The limit is \(limit >> 20) MiB. Check for a memory \
-      leak.
+      leak, or lower its heap and cache sizes.\(isService ? " To allow more, set a higher mem_limit." : "")
       """
     case .unreadInput(let bytes):
       """

@@ -122,6 +122,10 @@ struct ProgramRunner {
       nodes.reportExits()
     }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
+    var certificates = CertificateErrors()
+    nodes.didEndProgram = { output, node in
+      for line in output { certificates.read(line, of: node) }
+    }
     let defersSignals = settings.isInterruptible && System.deferInterruptions()
     var outcome = test.map { plan.run($0, on: nodes, watch: watch) } ?? plan.run { _, _ in nodes }
     if defersSignals { System.endDeferral() }
@@ -131,6 +135,13 @@ struct ProgramRunner {
     outcome?.clockJumpCount = nodes.clockJumpCount
     outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)
+    if let ended = outcome, ended.failure != nil || ended.results.validity != .valid {
+      for line in ended.log { certificates.read(line.text, of: line.node) }
+      let now = Int(System.wallClockNow.components.seconds)
+      if let warning = certificates.warning(nodes: plan.options.nodes, date: programs.date, now: now) {
+        outcome?.warn([warning])
+      }
+    }
     guard !nodes.isHostFull else {
       throw Runner.Problem(
         description:

@@ -69,6 +69,23 @@ extension Project.Service {
     }
   }
 
+  /// In bytes. As in Docker, 0 and -1 mean no limit.
+  func memoryLimit() throws -> Int? {
+    let deployed: Value? = value["deploy"]?["resources"]?["limits"]?["memory"]
+    var limit: Int?
+    for entry in [value["mem_limit"], deployed] {
+      guard let entry, entry.scalar != "", entry.scalar != "-1" else { continue }
+      let bytes = try entry.byteCount()
+      if bytes == 0 { continue }
+      guard bytes >= 6 << 20 else { throw entry.mismatch("a size of at least 6m") }
+      guard limit == nil || limit == bytes else {
+        throw entry.problem("deploy.resources.limits.memory and mem_limit have different values")
+      }
+      limit = bytes
+    }
+    return limit
+  }
+
   /// `stop_signal` overrides the image's `STOPSIGNAL`.
   func stopPolicy(image: Image?) throws -> StopPolicy {
     var policy = StopPolicy()

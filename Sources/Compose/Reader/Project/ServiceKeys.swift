@@ -7,7 +7,7 @@ enum ServiceKeys {
     "labels",
     "links", "networks", "profiles", "pull_policy", "restart", "scale", "secrets", "stdin_open", "tmpfs",
     "tty", "user",
-    "volumes", "volumes_from", "working_dir", "init", "stop_grace_period", "stop_signal",
+    "volumes", "volumes_from", "working_dir", "init", "stop_grace_period", "stop_signal", "mem_limit",
   ]
 
   /// Settings of the container engine, resource limits, and settings for a network outside of the project.
@@ -15,7 +15,7 @@ enum ServiceKeys {
     "attach", "blkio_config", "cgroup", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period",
     "cpu_quota",
     "cpu_rt_period", "cpu_rt_runtime", "cpu_shares", "cpus", "cpuset", "deploy", "develop", "dns", "dns_opt",
-    "dns_search", "expose", "external_links", "isolation", "logging", "mac_address", "mem_limit",
+    "dns_search", "expose", "external_links", "isolation", "logging", "mac_address",
     "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable", "oom_score_adj", "pids_limit",
     "platform",
     "ports", "pull_refresh_after", "shm_size", "storage_opt", "sysctls",
@@ -59,8 +59,7 @@ enum ServiceKeys {
     let reason = rejected.first { $0.keys.contains(entry.key) }?.reason
     switch entry.key {
     case "deploy":
-      let isRead = try entry.entries().allSatisfy { ["replicas", "restart_policy"].contains($0.key) }
-      if !isRead { notes.ignore(entry.key, at: entry.keyPlace) }
+      for path in try unreadPaths(in: entry, at: "deploy") { notes.ignore(path, at: entry.keyPlace) }
     case "cap_add":
       let names = try entry.items().map { String(try $0.text().uppercased().trimmingPrefix("CAP_")) }
       let others = names.filter { !harmlessCapabilities.contains($0) }
@@ -75,6 +74,16 @@ enum ServiceKeys {
     case _ where ignored.contains(entry.key): notes.ignore(entry.key, at: entry.keyPlace)
     default: if let reason { throw entry.unsupported(reason) }
     }
+  }
+
+  /// The parts of `deploy` that have no effect.
+  private static func unreadPaths(in entry: Value, at path: String) throws -> [String] {
+    let paths = ["deploy.replicas", "deploy.restart_policy", "deploy.resources.limits.memory"]
+    if paths.contains(path) || entry.isNull { return [] }
+    guard paths.contains(where: { $0.hasPrefix(path + ".") }) else { return [path] }
+    var unread: [String] = []
+    for inner in try entry.entries() { unread += try unreadPaths(in: inner, at: "\(path).\(inner.key)") }
+    return unread
   }
 
   /// Whether an entry says what holds without it.

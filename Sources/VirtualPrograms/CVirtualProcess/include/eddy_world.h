@@ -34,6 +34,8 @@ typedef struct {
   const char *path;
   /// That file, open for reading and writing.
   int32_t clocks;
+  /// The limit that its cgroup shows, in bytes; 0 for none.
+  int64_t memory_limit;
 } eddy_root;
 
 /// A node's host: its name, its IPv4 address as a number, the end of its IPv6 address, and the content of its /etc/hosts.

@@ -112,6 +112,7 @@ int32_t eddy_enter_root(const eddy_root *root) {
   }
   if (syscall(SYS_pivot_root, ".", ".") < 0 || umount2(".", MNT_DETACH) < 0 || chdir("/") < 0) return -errno;
   eddy_replace_sysfs();
+  eddy_show_cgroup(root->memory_limit);
   (void)unshare(CLONE_NEWIPC);
   become_init();
   return 0;

@@ -9,6 +9,7 @@
 #include <linux/veth.h>
 #include <net/if.h>
 #include <net/if_arp.h>
+#include <net/route.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -115,10 +116,24 @@ static void set_addresses(uint32_t number, uint32_t end_of_v6) {
   close(socket_v6);
 }
 
+/// Programs find their main interface by the default route. Nothing answers at the gateway, which is at the end of the
+/// network because the first address belongs to a service.
+static void add_default_route(uint32_t address) {
+  uint32_t last = address | (IN_CLASSA(address) ? IN_CLASSA_HOST : IN_CLASSB(address) ? IN_CLASSB_HOST : IN_CLASSC_HOST);
+  struct sockaddr_in gateway = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(last - (address == last - 1 ? 2 : 1))};
+  struct rtentry route = {.rt_dst.sa_family = AF_INET, .rt_genmask.sa_family = AF_INET, .rt_flags = RTF_UP | RTF_GATEWAY};
+  memcpy(&route.rt_gateway, &gateway, sizeof gateway);
+  int control = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  if (control < 0) return;
+  ioctl(control, SIOCADDRT, &route);
+  close(control);
+}
+
 void eddy_make_network(const eddy_host *host) {
   if (unshare(CLONE_NEWNET | CLONE_NEWUTS) < 0) return;
   (void)sethostname(host->name, strlen(host->name));
   set_addresses(host->address, host->number);
+  if (host->root != NULL) add_default_route(host->address);
   // Datagrams that a program has not read. Ten is the usual number.
   (void)eddy_write_file("/proc/sys/net/unix/max_dgram_qlen", "1000");
 }

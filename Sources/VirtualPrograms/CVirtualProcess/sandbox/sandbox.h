@@ -49,6 +49,9 @@ int32_t eddy_enter_root(const eddy_root *root);
 /// Covers /sys with the files of the simulated machine. This process must have its own mount namespace.
 void eddy_replace_sysfs(void);
 
+/// Covers /sys/fs/cgroup with the files of an idle cgroup v2. The limit is in bytes, or 0 for none. Nothing enforces it.
+void eddy_show_cgroup(int64_t memory_limit);
+
 // MARK: users.c
 
 /// Gives this process, a child before its exec, the user and the rights of a service's program. Returns -1 with errno set if

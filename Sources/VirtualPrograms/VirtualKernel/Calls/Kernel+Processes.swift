@@ -9,6 +9,7 @@ extension Kernel {
     let process = VirtualProcess(
       id: id, innerID: innerID, parent: nil, addressSpace: newAddressSpace(), execTime: now, random: random)
     process.threads = [VirtualThread(id: id, process: process)]
+    process.startTime = clock.monotonic.local(now).nanoseconds
     return process
   }
 
@@ -30,6 +31,7 @@ extension Kernel {
       id: id, innerID: innerID, parent: parent,
       addressSpace: sharesMemory ? parent.addressSpace : newAddressSpace(),
       execTime: parent.execTime, random: parent.random.generator.split())
+    child.startTime = clock.monotonic.local(now).nanoseconds
     child.hasClockPage = parent.hasClockPage
     child.sharedClock = parent.sharedClock
     child.clockUpdateTime = parent.clockUpdateTime

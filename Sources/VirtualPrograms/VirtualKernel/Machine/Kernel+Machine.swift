@@ -32,6 +32,8 @@ extension Kernel {
     guard var statistics = host.load(FileSystemStatistics.self, at: call.resultBuffer, of: process),
       statistics.blockSize > 0
     else { return }
+    // .NET and the JVM look for CGROUP2_SUPER_MAGIC. `sysfs.c` marks its tmpfs with that number of inodes.
+    if statistics.files == 0x6367_7270 { statistics.type = 0x6367_7270 }
     statistics.blocks = (100 << 30) / statistics.blockSize
     statistics.freeBlocks = statistics.blocks / 2
     statistics.availableBlocks = statistics.freeBlocks
@@ -55,8 +57,8 @@ extension Kernel {
     case .getrandom(let buffer, let length): return fillRandomly(buffer, count: length, process)
     case .sysinfo(let address):
       let information = SystemInformation(
-        uptime: monotonicTime(of: process) / 1_000_000_000, totalRAM: SimulatedMachine.totalMemory,
-        freeRAM: SimulatedMachine.freeMemory,
+        uptime: monotonicTime(of: process) / 1_000_000_000, totalRAM: UInt64(totalMemory),
+        freeRAM: UInt64(totalMemory / 2),
         processCount: 100)
       return host.returning(information, at: address, of: process)
     case .getAffinity(let size, let mask):

@@ -23,26 +23,44 @@ extension Kernel {
   private func procFile(_ path: String, at fd: Int32, _ process: VirtualProcess) -> [UInt8]? {
     var names = path.split(separator: "/")[...]
     guard let id = names.first.flatMap({ Int32($0) }) else {
-      return machineFile(path, process).map { Array($0.utf8) }
+      return machineFile(path, at: fd, process).map { Array($0.utf8) }
     }
     // The files of a thread are in /proc/PID/task/TID.
     names = names.dropFirst(names.dropFirst().first == "task" ? 3 : 1)
     let name = names.joined(separator: "/")
     if let list = SocketList(path: name) { return net.list(list, process) }
-    let content = ProcessFiles.content(of: name[...], isReader: id == process.innerID) {
+    if name == "mountinfo" || name == "mounts" {
+      let table = MountEntry.table(with: serviceMounts)
+      let text: String = name == "mounts" ? table.map(\.fstabLine).joined() : MountEntry.mountInfo(table)
+      return Array(text.utf8)
+    }
+    let content = ProcessFiles.content(
+      of: name[...], isReader: id == process.innerID, startTime: startTicks(of: id)
+    ) {
       realProcFile(fd, process)
     }
     if content == nil, !ProcessFiles.reproducibleFiles.contains(names.first ?? "") {
-      didFindNondeterminism("a program read /proc/PID/\(name), which comes from the host")
+      didFindNondeterminism("\(nodeName) read /proc/PID/\(name), which comes from the host")
     }
     return content.map { Array($0.utf8) }
   }
 
-  private func machineFile(_ path: String, _ process: VirtualProcess) -> String? {
+  /// When a process or a zombie started, in clock ticks. The namespace's init process has run since the boot.
+  private func startTicks(of id: Int32) -> Int {
+    let all: [VirtualProcess] = liveProcesses().flatMap { [$0] + $0.children }
+    guard let process = all.first(where: { $0.innerID == id }) else { return 0 }
+    return process.startTime / SimulatedMachine.clockTick
+  }
+
+  private func machineFile(_ path: String, at fd: Int32, _ process: VirtualProcess) -> String? {
+    if path == "cpuinfo" {
+      if cpuInfo == nil { cpuInfo = CPUInfo.text(real: realProcFile(fd, process)) }
+      return cpuInfo
+    }
     if path == "sys/kernel/random/uuid" { return SimulatedMachine.uuid(&process.random.generator) }
     let machine = SimulatedMachine(
       uptime: clock.monotonic.local(now).nanoseconds, bootTime: clock.wall,
-      bootID: bootID &+ UInt64(net.bootCount))
+      bootID: bootID &+ UInt64(net.bootCount), memory: UInt64(totalMemory), hasCgroup: serviceMounts != nil)
     if let content = machine.procFile(path) { return content }
     // These files belong to the node's namespaces.
     let ownPrefixes = [
@@ -52,10 +70,10 @@ extension Kernel {
     if ownPrefixes.contains(where: path.hasPrefix) { return nil }
     if path.hasPrefix("sys/") {
       warn(
-        "a program read the host's setting /proc/\(path), so the seed may give a different run on another machine",
+        "\(nodeName) read the host's setting /proc/\(path), so the seed may give a different run on another machine",
         about: "proc \(path)")
     } else {
-      didFindNondeterminism("a program read /proc/\(path), which comes from the host")
+      didFindNondeterminism("\(nodeName) read /proc/\(path), which comes from the host")
     }
     return nil
   }

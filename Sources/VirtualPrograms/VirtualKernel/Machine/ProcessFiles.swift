@@ -1,4 +1,4 @@
-/// Removes what depends on the host from the files in `/proc/PID`: memory and CPU usage, scheduling, and mounts.
+/// Removes what depends on the host from the files in `/proc/PID`: memory and CPU usage, and scheduling.
 enum ProcessFiles {
   /// The files whose real content is the same in every run on one machine, apart from device and inode numbers.
   static let reproducibleFiles: Set<Substring> = [
@@ -8,46 +8,30 @@ enum ProcessFiles {
     "personality",
   ]
 
-  /// Runtimes read the mounts to find their control groups. The real numbers depend on what else runs on the host.
-  static let mountInfo = """
-    1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw
-    2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw
-    3 1 0:3 / /dev/shm rw,nosuid,nodev - tmpfs tmpfs rw
-
-    """
-
-  /// The same mounts in the format of fstab(5).
-  static let mounts = """
-    /dev/sda1 / ext4 rw,relatime 0 0
-    proc /proc proc rw,nosuid,nodev,noexec,relatime 0 0
-    tmpfs /dev/shm tmpfs rw,nosuid,nodev 0 0
-
-    """
-
   /// The content of a file. Nil if the model does not have the file.
   ///
   /// - Parameters:
   ///   - isReader: Whether the file describes the process that reads it, which is the only running process.
+  ///   - startTime: When the process started, in clock ticks since the boot.
   ///   - real: Reads the real file.
-  static func content(of name: Substring, isReader: Bool, real: () -> String) -> String? {
+  static func content(of name: Substring, isReader: Bool, startTime: Int, real: () -> String) -> String? {
     switch name {
-    case "stat": stat(real(), isReader: isReader)
+    case "stat": stat(real(), startTime: startTime, isReader: isReader)
     case "status": status(real(), isReader: isReader)
     case "statm": "0 0 0 0 0 0 0\n"
     case "schedstat": "0 0 0\n"
     case "oom_score", "wchan": "0\n"
     case "cgroup": "0::/\n"
     case "cpuset": "/\n"
-    case "mountinfo": mountInfo
-    case "mounts": mounts
+    case "numa_maps": mapLines(of: real()) { "\($0.prefix { !$0.isWhitespace }) default" }
     case "io": mapLines(of: real()) { "\($0.prefix { $0 != ":" }): 0" }
     case "smaps", "smaps_rollup":
       mapLines(of: real()) { line in
         let key = line.prefix { $0 != ":" }
         return line.hasSuffix(" kB") && !key.hasSuffix("Size") ? "\(key): 0 kB" : String(line)
       }
-    // Each line of counters follows a line of their names.
-    case "net/snmp", "net/netstat":
+    // Every number is a counter.
+    case "net/snmp", "net/netstat", "net/sockstat", "net/sockstat6":
       mapLines(of: real()) {
         $0.split(separator: " ").map { Int($0) == nil ? $0 : "0" }.joined(separator: " ")
       }
@@ -70,7 +54,7 @@ enum ProcessFiles {
     real.hasPrefix("Z") ? "Z (zombie)" : isReader ? "R (running)" : "S (sleeping)"
   }
 
-  private static func stat(_ text: String, isReader: Bool) -> String {
+  private static func stat(_ text: String, startTime: Int, isReader: Bool) -> String {
     // The program's name is in parentheses, and may contain spaces.
     guard let nameEnd = text.lastIndex(of: ")") else { return text }
     let fields = text[text.index(after: nameEnd)...].split { $0 == " " || $0 == "\n" }.enumerated().map {
@@ -79,8 +63,9 @@ enum ProcessFiles {
       switch index + 3 {
       case 3: state(real: real, isReader: isReader).prefix(1)
       case 18: "20"
-      // Flags, page faults, CPU times, nice, start time, memory, wchan, processor and delays.
-      case 9...17, 19, 22...24, 35, 39, 42...44: "0"
+      case 22: Substring(String(startTime))
+      // Flags, page faults, CPU times, nice, memory, wchan, processor and delays.
+      case 9...17, 19, 23, 24, 35, 39, 42...44: "0"
       default: real
       }
     }

@@ -1,9 +1,7 @@
 import EddyWire
 
-/// The machine that every node sees: one CPU, 8 GiB of memory and an idle system. `sysfs.c` has its files in `/sys`.
+/// The machine that every node sees: one CPU and an idle system. `sysfs.c` has its files in `/sys`.
 struct SimulatedMachine {
-  static let totalMemory: UInt64 = 8 << 30
-  static let freeMemory: UInt64 = 4 << 30
   static let release = "5.15.0"
   static let version = "#1 SMP"
   /// The nanoseconds of a clock tick in times(2) and `/proc/stat`: `USER_HZ` is 100.
@@ -13,6 +11,9 @@ struct SimulatedMachine {
   var uptime: Int
   var bootTime: Int
   var bootID: UInt64
+  /// In bytes. Half of it is free.
+  var memory: UInt64
+  var hasCgroup: Bool
 
   /// The content of a file in `/proc` that belongs to no process. Nil if the model does not have the file.
   func procFile(_ path: String) -> String? {
@@ -30,6 +31,15 @@ struct SimulatedMachine {
     case "sys/kernel/random/boot_id":
       var random = SeededGenerator(seed: bootID)
       return Self.uuid(&random)
+    case "meminfo": return memoryInfo
+    case "vmstat":
+      return
+        "nr_free_pages \(memory / 2 / 4096)\npgpgin 0\npgpgout 0\npswpin 0\npswpout 0\npgfault 0\npgmajfault 0\n"
+    case "cgroups":
+      // The JVM recognizes cgroup v2 by controllers that are enabled, but belong to no hierarchy.
+      let names: [String] = hasCgroup ? ["cpuset", "cpu", "cpuacct", "blkio", "memory", "pids"] : []
+      let rows: String = names.map { "\($0)\t0\t1\t1\n" }.joined()
+      return "#subsys_name\thierarchy\tnum_cgroups\tenabled\n" + rows
     default: return Self.fixedFiles[path]
     }
   }
@@ -44,30 +54,23 @@ struct SimulatedMachine {
     return digits.joined() + "\n"
   }
 
-  private static let memoryInfo: String = {
+  private var memoryInfo: String {
+    let freeMemory: UInt64 = memory / 2
     let unused = [
       "Buffers", "Cached", "SwapCached", "Active", "Inactive", "SwapTotal", "SwapFree", "Dirty", "Shmem",
       "Slab", "SReclaimable", "Committed_AS",
     ]
     let sizes: [(String, UInt64)] =
-      [("MemTotal", totalMemory), ("MemFree", freeMemory), ("MemAvailable", freeMemory)]
+      [("MemTotal", memory), ("MemFree", freeMemory), ("MemAvailable", freeMemory)]
       + unused.map { ($0, 0) }
       + [("Hugepagesize", 2 << 20)]
     return sizes.map { name, bytes in
       let size = String(bytes >> 10)
       return name + ":" + String(repeating: " ", count: 23 - name.count - size.count) + size + " kB\n"
     }.joined()
-  }()
+  }
 
   private static let fixedFiles: [String: String] = {
-    let cpu =
-      [
-        "processor": "0", "vendor_id": "GenuineIntel", "cpu family": "6", "model": "0",
-        "model name": "Eddy virtual CPU",
-        "cpu MHz": "1000.000", "physical id": "0", "siblings": "1", "core id": "0", "cpu cores": "1",
-        "flags":
-          "fpu tsc cx8 cmov mmx fxsr sse sse2 syscall nx lm constant_tsc nonstop_tsc pni ssse3 cx16 sse4_1 sse4_2 popcnt",
-      ] as KeyValuePairs
     let settings =
       [
         "kernel/ostype": "Linux", "kernel/osrelease": release, "kernel/version": version,
@@ -81,23 +84,28 @@ struct SimulatedMachine {
         "fs/nr_open": "1048576",
         "fs/pipe-max-size": "1048576", "net/core/somaxconn": "4096",
         "net/ipv4/ip_local_port_range": "32768\t60999",
-      ] as KeyValuePairs
+        "vm/zone_reclaim_mode": "0", "vm/overcommit_ratio": "50", "vm/dirty_ratio": "20",
+        "vm/dirty_background_ratio": "10", "vm/dirty_bytes": "0", "vm/dirty_background_bytes": "0",
+        "vm/min_free_kbytes": "67584", "kernel/numa_balancing": "0", "kernel/core_uses_pid": "0",
+        "kernel/task_delayacct": "0", "kernel/overflowuid": "65534", "kernel/overflowgid": "65534",
+        "fs/aio-max-nr": "1048576", "fs/aio-nr": "0", "fs/suid_dumpable": "0",
+        "fs/inotify/max_user_watches": "65536", "fs/inotify/max_user_instances": "128",
+        "fs/inotify/max_queued_events": "16384",
+      ] as KeyValuePairs<String, String>
     var files = [
-      "cpuinfo": cpu.map { "\($0.key)\t: \($0.value)\n" }.joined() + "\n",
-      "meminfo": memoryInfo,
       "loadavg": "0.00 0.00 0.00 1/100 100\n",
       "version": "Linux version \(release) (eddy) \(version)\n",
       "cmdline": "root=/dev/sda1 rw\n",
       "filesystems": "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\nnodev\tdevpts\n\text4\n",
-      "cgroups": "#subsys_name\thierarchy\tnum_cgroups\tenabled\n",
       "swaps": "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n",
       "partitions": "major minor  #blocks  name\n\n   8        1  104857600 sda1\n",
       "diskstats": "   8       1 sda1 0 0 0 0 0 0 0 0 0 0 0\n",
-      "vmstat":
-        "nr_free_pages \(freeMemory >> 12)\npgpgin 0\npgpgout 0\npswpin 0\npswpout 0\npgfault 0\npgmajfault 0\n",
       "modules": "",
     ]
     for (name, value) in settings { files["sys/" + name] = value + "\n" }
+    let idle = "avg10=0.00 avg60=0.00 avg300=0.00 total=0\n"
+    for name in ["cpu", "io", "memory"] { files["pressure/" + name] = "some \(idle)full \(idle)" }
+    files["pressure/irq"] = "full \(idle)"
     return files
   }()
 }

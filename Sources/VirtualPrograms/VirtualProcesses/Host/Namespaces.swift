@@ -30,7 +30,11 @@ final class Namespaces {
     world = eddy_world()
     if let roots, case .success(let own) = root {
       let result = own.path.withCString { path in
-        withUnsafePointer(to: eddy_root(stage: roots.stage, path: path, clocks: own.clocks.number)) {
+        withUnsafePointer(
+          to: eddy_root(
+            stage: roots.stage, path: path, clocks: own.clocks.number,
+            memory_limit: Int64(own.memoryLimit ?? 0))
+        ) {
           begin(among: hosts, root: $0)
         }
       }
@@ -61,6 +65,12 @@ final class Namespaces {
       return nil
     }
     return own.device == FileStatus(path + "/..")?.device ? nil : path
+  }
+
+  /// The mounts in the Compose file; nil if it is no service's.
+  var serviceMounts: [MountEntry]? {
+    guard case .success(let own) = root else { return nil }
+    return own.mounts
   }
 
   /// Whether its network is another than the host's.

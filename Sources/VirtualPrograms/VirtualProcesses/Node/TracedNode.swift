@@ -111,6 +111,10 @@ final class TracedNode {
     kernel.didWarn = { [report] in report(NodeEvent(warning: $0, about: $1)) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
     kernel.hasDisk = disk != nil
+    kernel.nodeName = name
+    kernel.totalMemory = setup.limits.nodeMemory
+    kernel.serviceMounts = namespaces?.serviceMounts
+    kernel.liveProcesses = { [unowned table] in table.processes }
     kernel.bootID = seed ^ 0xB007
     kernel.net.hasNetworkNamespace = namespaces?.hasOwnNetwork ?? false
     kernel.net.sendLine = { [report] in report(NodeEvent(.transmitted(to: $1, isLossy: $2), bytes: $0)) }
