@@ -89,11 +89,11 @@ def describe_failure(outcome: Outcome, output: str, code: int) -> list[str]:
 def print_progress(outputs: list[str], seconds: float) -> None:
     events = Counter(test[3] for output in outputs for test in TEST.finditer(output))
     line = f"{events['passed']} tests passed and {events['failed']} failed after {seconds:.0f} s"
-    # A long test passes only after all of its cases, which can take minutes.
+    # Results arrive in bursts that can be minutes apart, while cases keep starting.
     if cases := sum(len(CASE.findall(output)) for output in outputs):
         line += f"; {cases} cases started"
-    if running := [name for output in outputs for name in +parse(output).running]:
-        line += f"; {len(running)} tests running, such as {running[0]}"
+    if waiting := sum((+parse(output).running).total() for output in outputs):
+        line += f"; {waiting} tests await their results"
     print(line, flush=True)
 
 
