@@ -6,7 +6,10 @@
 #                 Package.swift lists under EDDY_TEST_BUILD.
 QUICK_DIR = $(SCRATCH)/tests
 
-RELEASE = -c release --scratch-path $(SCRATCH)
+# Debug information slows the build, and `make package` strips it. For a debugger or a profiler, set DEBUG_INFO=dwarf.
+DEBUG_INFO ?= none
+
+RELEASE = -c release -debug-info-format $(DEBUG_INFO) --scratch-path $(SCRATCH)
 QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing
 
 # The programs contain the runtimes of Swift and C++, so that they start quickly and run without a toolchain.
