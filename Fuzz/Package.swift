@@ -22,3 +22,11 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// `make fuzz-build-quick` shares Eddy's modules with the tests, and instruments only the fuzzer itself.
+if Context.environment["EDDY_TEST_BUILD"] != nil {
+  for target in package.targets where target.name == "FuzzRun" {
+    target.swiftSettings = [.unsafeFlags(["-sanitize=fuzzer,address"])]
+    target.linkerSettings = [.unsafeFlags(["-sanitize=fuzzer,address"])]
+  }
+}

@@ -53,10 +53,21 @@ soak: build
 
 FUZZ_BUILD = .build/fuzz
 FUZZ_FLAGS =
+fuzz_build = swift build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
 ## fuzz-build: the fuzzers, with the address sanitizer
 .PHONY: fuzz-build
 fuzz-build:
-	swift build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
+	$(fuzz_build)
+
+# FuzzRun needs most of Eddy's modules, and tries only a few inputs per second, so coverage cannot guide a short run.
+## fuzz-build-quick: the fuzzers without optimization; FuzzRun links the uninstrumented modules of `make test`
+.PHONY: fuzz-build-quick
+fuzz-build-quick:
+	@for fuzzer in FuzzCodec FuzzStorage FuzzNode; do \
+	  $(fuzz_build) -Xswiftc -Onone -debug-info-format none --product $$fuzzer || exit; done
+	@$(forget_plan) && trap '$(forget_plan)' EXIT && \
+	  EDDY_TEST_BUILD=1 make/swift-build $(QUICK) --package-path Fuzz --product FuzzRun
+	@cp -f $(QUICK_DIR)/release/FuzzRun $(FUZZ_BUILD)/release
 
 ## fuzz: fuzzes the codec, the disk files, the nodes' input and the clients' replies, for FUZZ_SECONDS each
 FUZZ_SECONDS = 60

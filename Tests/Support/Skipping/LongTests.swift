@@ -12,13 +12,14 @@ private let campaigns = [
   "EDDY_VERDICTS",
 ]
 
-/// Whether the user has selected tests. `make test` uses filters only to split the work, and says so.
-private let hasSelection =
-  environment["EDDY_SHORT_TESTS"] == nil && CommandLine.arguments.contains { $0.hasPrefix("--filter") }
+/// Whether only the short tests are wanted. `make test` says so, because it uses filters to split the work.
+private let isShortRun = environment["EDDY_SHORT_TESTS"] != nil
+
+private let hasFilter = CommandLine.arguments.contains { $0.hasPrefix("--filter") }
 
 /// Whether long tests run too, and sampled tests with all their cases.
 package let isLongRun =
-  optimizedPrograms != nil || hasSelection || campaigns.contains { environment[$0] != nil }
+  (!isShortRun && (optimizedPrograms != nil || hasFilter)) || campaigns.contains { environment[$0] != nil }
 
 extension Trait where Self == ConditionTrait {
   /// For a test that needs a real server, or more than about a second of CPU time.
