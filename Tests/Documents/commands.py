@@ -84,6 +84,8 @@ def readers_files(document: Path) -> dict[str, str]:
     files = dict(FILE.findall(text))
     if document.name == "grade-a-course.md":
         plan = next(json.loads(block[2]) for block in BLOCK.finditer(text) if block[1] == "json")
+        # Challenge 3d starts 25 nodes.
+        plan = json.loads(json.dumps(plan).replace('"3d"', '"3c"'))
         files["plan.json"] = json.dumps(plan | {"runs": 1})
         files |= dict.fromkeys(["node.py", "reference.py", "submissions/a/node.py"], "#!/bin/sh\nexec eddy-node broadcast\n")
     return files
@@ -113,7 +115,7 @@ def check(command: Command, folder: Path, prelude: str) -> Outcome:
     if not rules.KNOWN.match(command.text):
         return Outcome(failure="rules.py has no rule for this command.")
     is_compose = "compose" in (prelude + command.text).lower()
-    text = command.text if command.quoted else rules.cut_down(command.text, is_compose)
+    text = command.text + rules.SHORTCUTS.get(command.text, "") if command.quoted else rules.cut_down(command.text, is_compose)
     result = run(prelude + rules.offline(text), folder)
     codes = rules.exit_codes(command.text, command.quoted)
     transcript = f"$ {text}\n{result.output}"

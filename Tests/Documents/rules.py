@@ -56,6 +56,11 @@ BUGGY = re.compile(r"--bin \S*\b(BuggyNodes/\w+|Nodes/Python/counter)\.py")
 SEEDS = re.compile(r"--seeds (\d+)\.\.(\d+)")
 # The groups are the fault without its times, and the first seed.
 SERVER_POWER_LOSS = re.compile(r"--time-limit 12 (--fault 'power-loss \S+) 8\.\.9' --seeds (\d+)\.\.\d+")
+# Further flags with which a command prints its quoted output sooner.
+SHORTCUTS = {
+    # Shrinking starts halfway. Each of its runs starts many Python processes.
+    "eddy simulate . --time-limit 8 --nemesis pause --seed 2 --shrink": " --concurrency 1 --operations 4 --faults 2",
+}
 
 
 def reason_to_skip(command: str) -> str | None:
