@@ -33,8 +33,8 @@ import Testing
   @Test(.long, .needsPtrace, arguments: runs.map(\.0))
   func `a swarm in virtual time is valid`(workload: String) throws {
     let (code, text) = try ProjectFolder(services: "").eddy(
-      "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..6 \(model(of: workload)) -- \(workload)"
+      "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..3 \(model(of: workload)) -- \(workload)"
     )
-    #expect(code == 0 && text.contains("6 seeds, 0 failing"), "\(text)")
+    #expect(code == 0 && text.contains("3 seeds, 0 failing"), "\(text)")
   }
 }

@@ -98,9 +98,14 @@ def rare_failure():
     """A seed that fails with the limit RARE, after 11 seeds that pass. Which seeds fail depends on Eddy's version."""
     with tempfile.TemporaryDirectory(prefix="eddy-workflows-") as scratch:
         write_project(Path(scratch, "project"), RARE)
-        output = eddy("simulate --swarm --seeds 1..300 --quiet", Path(scratch, "project"))
-    failing = sorted(int(seed) for seed in re.findall(r"^seed (\d+): assertion", output, re.MULTILINE))
-    return next(seed for earlier, seed in itertools.pairwise([0, *failing]) if seed - earlier > 11)
+        failing = [0]
+        for first in range(1, 300, 20):
+            output = eddy(f"simulate --swarm --seeds {first}..{first + 19} --quiet", Path(scratch, "project"))
+            failing += sorted(int(seed) for seed in re.findall(r"^seed (\d+): assertion", output, re.MULTILINE))
+            for earlier, seed in itertools.pairwise(failing):
+                if seed - earlier > 11:
+                    return seed
+    raise AssertionError(f"No failing seed follows 11 passing seeds: {failing[1:]}")
 
 
 def load(path, replacements=None):

@@ -143,7 +143,7 @@ import Testing
   @Test(.long) func aPromptExitAfterADiskErrorIsNamed() throws {
     let project = try ProjectFolder(
       services: """
-        db: {command: [sh, -c, 'while head -c 4096 /dev/zero >> /data/log; do sleep 0.1; done; exit 1'], volumes: [data:/data]}
+        db: {command: [sh, -c, 'while head -c 4096 /dev/zero >> /data/log; do sleep 1; done; exit 1'], volumes: [data:/data]}
         client: {command: sleep infinity}
         """, commands: ["anytime_a": "true"])
     let (code, text) = try project.simulate("--disk-faults full")
