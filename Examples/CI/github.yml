@@ -1,5 +1,5 @@
 # Tests the Compose project of your repository with Eddy. Copy this file to .github/workflows/eddy.yml.
-# REPLACE OWNER/eddy@REF, twice, with the GitHub repository that you got Eddy from, and a commit or tag.
+# REPLACE OWNER/eddy@REF, in each job, with the GitHub repository that you got Eddy from, and a commit or tag.
 name: Eddy
 
 on:
@@ -11,7 +11,18 @@ permissions:
   contents: read
 
 jobs:
+  # Fills the cache, so that the shards do not all compile Eddy. Use the same runner image in every job.
+  build:
+    # This image has Swift. On one that does not, install Swift first, or set the input "binary" in each job.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: OWNER/eddy@REF
+        with:
+          command: setup
+
   shard:
+    needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:

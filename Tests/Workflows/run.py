@@ -197,6 +197,8 @@ class RunnerCase(Case):
 class ExampleTests:
     """The tests that both examples pass. A subclass runs its example, and finds the artifacts."""
 
+    build_calls = ()
+
     def expect(self, run, verdict, shards):
         codes = [run.jobs[f"{self.shard} {number}"].code for number in range(1, 5)]
         self.assertEqual((run.jobs[self.verdict].code, codes), (verdict, shards), run.log)
@@ -222,7 +224,8 @@ class ExampleTests:
         self.assertIn("12 seeds, 0 failing", run.jobs[self.verdict].log)
         self.assertIn('<testcase name="paid once"', self.junit_file(run).read_text())
         self.assertEqual((self.junit(run, "failure"), self.junit(run, "error"), self.sarif_errors(run)), ({}, {}, []))
-        self.assertEqual([call[0] for call in self.calls("eddy")], ["doctor", "image", "simulate"] * 4 + ["summary"])
+        expected = [*self.build_calls, *["doctor", "image", "simulate"] * 4, "summary"]
+        self.assertEqual([call[0] for call in self.calls("eddy")], expected)
         self.assertEqual(len(self.calls("swift")), 1)
         self.expect(self.run_example(), 0, [0, 0, 0, 0])
         self.assertEqual(self.calls("swift"), [])
@@ -284,6 +287,7 @@ class ExampleTests:
 
 class GitHubExample(ExampleTests, RunnerCase):
     shard, verdict = "shard", "verdict"
+    build_calls = ("doctor",)
 
     def run_example(self, seeds="1..12", lost=()):
         return self.pipeline(GitHub, lost=lost, action=self.checkout).run(load(GITHUB, {"1..400": seeds}))
@@ -297,6 +301,11 @@ class GitHubExample(ExampleTests, RunnerCase):
 
     def store(self, run, shard):
         return run.artifacts / f"eddy-report-{shard}"
+
+    def test_shards_wait_for_the_build(self):
+        run = self.run_example(lost=("build",))
+        self.assertEqual(run.instances(self.shard), [])
+        self.assertFalse(run.has_passed(self.verdict))
 
     def test_data_files_of_any_name_reach_the_artifact(self):
         service = {"command": ["sh", "-c", "echo a >/data/12:00.sql; echo b >/data/.epoch; sleep 1; exit 1"]}
