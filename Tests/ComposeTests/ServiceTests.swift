@@ -124,6 +124,26 @@ import Testing
     #expect(throws: ComposeFile.Problem.self) { try project.read() }
   }
 
+  @Test(arguments: ["mem_limit: 512m", "mem_limit: 0, deploy: {resources: {limits: {memory: 0.5G}}}"])
+  func `a memory limit is read without a note`(keys: String) throws {
+    let project = try withImage(keys)
+    #expect(try project.service().memoryLimit == 536_870_912)
+    #expect(try project.notes().isEmpty)
+  }
+
+  @Test(arguments: [
+    "mem_limit: much", "mem_limit: 512", "mem_limit: 1g, deploy: {resources: {limits: {memory: 2g}}}",
+  ])
+  func `an invalid memory limit is rejected`(keys: String) throws {
+    let project = try withImage(keys)
+    #expect(throws: ComposeFile.Problem.self) { try project.read() }
+  }
+
+  @Test func `the ignored parts of deploy are named`() throws {
+    let project = try withImage("deploy: {mode: replicated, resources: {limits: {memory: 1g, cpus: '2'}}}")
+    #expect(try project.notes() == ["compose.yaml: ignored keys: deploy.mode, deploy.resources.limits.cpus"])
+  }
+
   @Test func keysThatArePassedOverGiveOneNote() throws {
     let project = try withImage(
       "ports: ['1:1'], build: ., expose: [1], privileged: false, user: root, group_add: [g], x-own: 1")

@@ -137,14 +137,7 @@ extension TracedNodes {
 
   package var limits: ResourceLimits {
     get { setup.limits }
-    set {
-      setup.limits = newValue
-      // The machine is large enough for each service.
-      let services: [ServiceDefinition] = setup.services?.all ?? []
-      for service in services {
-        setup.limits.nodeMemory = max(setup.limits.nodeMemory, service.memoryLimit ?? 0)
-      }
-    }
+    set { setup.limits = newValue }
   }
 
   /// Puts simulated disks below the nodes' directories, which are in this folder by their names.
@@ -159,6 +152,10 @@ extension TracedNodes {
   /// Makes each node a service. What they write is in this folder, by their names.
   package func giveServices(_ services: [ServiceDefinition], folder: String) {
     setup.services = (services, folder)
+    // The machine is large enough for each service.
+    for service in services {
+      setup.limits.nodeMemory = max(setup.limits.nodeMemory, service.memoryLimit ?? 0)
+    }
     if setup.stdout == .mixed { setup.stdout = .log }
     let hosts = services.map(\.host).map {
       Hosts.Service(

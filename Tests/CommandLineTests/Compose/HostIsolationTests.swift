@@ -137,7 +137,7 @@ import Testing
   @Test func `reading a host file that is not modeled is reported`() throws {
     let project = try makeProject("cat /proc/interrupts > /dev/null")
     let (_, text) = try project.eddy("simulate . --until app")
-    #expect(text.contains("reproducible: no") && text.contains("/proc/interrupts"), "\(text)")
+    #expect(text.contains("reproducible: no") && text.contains("app read /proc/interrupts"), "\(text)")
   }
 
   // MARK: - File timestamps

@@ -14,6 +14,8 @@ extension NetStack {
       return .emulate(0)
     }
     let address = try destination(at: arguments.addr, length: Int32(arguments.length), of: socket, process)
+    // A service has a default route for IPv4. Programs connect to an outside address to learn their own.
+    if !table.hosts.areServices || address.host.v4 == nil { try rejectExternal(address) }
     autobind(socket, to: source(toward: address.host, of: socket))
     guard socket.local != nil else { throw .EAGAIN }
     socket.remote = address
@@ -41,11 +43,14 @@ extension NetStack {
     guard socket.isV6 || address.host.v4 != nil else { throw .EAFNOSUPPORT }
     address.host = address.host.target
     if address.host.isBroadcast, !socket.isSet(.SO_BROADCAST) { throw .EACCES }
+    return address
+  }
+
+  private func rejectExternal(_ address: SocketAddress) throws(ErrorNumber) {
     guard address.host.isGroup || table.node(at: address.host) != nil else {
       warnAboutExternal(address)
       throw .ENETUNREACH
     }
-    return address
   }
 
   /// The source address of a socket that is not bound to a specific address.
@@ -117,6 +122,7 @@ extension NetStack {
     let named =
       name != 0 && nameLength != 0 ? try destination(at: name, length: nameLength, of: socket, process) : nil
     guard let address = named ?? socket.remote else { throw .EDESTADDRREQ }
+    try rejectExternal(address)
     guard address.port != 0 else { throw .EINVAL }
     if socket.local == nil { autobind(socket, to: socket.anyHost) }
     guard var local = socket.local else { throw .EAGAIN }
