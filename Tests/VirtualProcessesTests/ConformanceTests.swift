@@ -54,6 +54,11 @@ extension ProgramTests {
       try compare(["local"], order)
     }
 
+    @Test(arguments: [RunQueue.Order.fair, .random])
+    func aProcessStopsAndContinuesAsOnLinux(_ order: RunQueue.Order) throws {
+      try compare(["jobs"], order)
+    }
+
     /// The number of random programs that are compared. A long campaign has some hundred: one takes 0.2 s.
     static let campaignLength = ProcessInfo.processInfo.environment["EDDY_CAMPAIGN"].flatMap(Int.init) ?? 10
 

@@ -60,6 +60,14 @@ final class Overlay {
     _ = eddy_file_set_time(preface + file, 1_577_836_800)
   }
 
+  /// Adds `eddy-ctl` to a directory, if the source has that directory.
+  func addControlProgram(to directory: String) throws(Errno) {
+    guard let directory = source.resolve(directory) else { return }
+    try adopt(directory)
+    guard FileStatus(preface + directory)?.isDirectory == true else { return }
+    try ControlProgram.write(into: preface + directory)
+  }
+
   /// Adds an empty folder in place of anything else that has its name.
   func add(folder: String, mode: UInt32 = 0o755) throws(Errno) {
     guard FileStatus(preface + folder) == nil else { return }

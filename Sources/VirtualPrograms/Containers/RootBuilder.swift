@@ -85,6 +85,8 @@ struct RootBuilder {
       try files.adopt(folder)
       try files.add(folder: folder, mode: 0o1777)
     }
+    // If this fails, tests get the copy in /dev.
+    try? files.addControlProgram(to: ControlProgram.usualDirectory)
     // Without root, the library's directory can get a new file only if that directory is in the preface.
     if let library = files.source.resolve(EDDY_VOIDSTAR_PATH) { try files.adopt(library.parentPath) }
     guard stage.hasOneUser else { return }
@@ -107,6 +109,9 @@ struct RootBuilder {
     for (name, target) in Self.deviceLinks { try FileSystem.link("\(root.path)/dev/\(name)", to: target) }
     _ = try? mountNew("devpts", at: "/dev/pts", options: "newinstance,ptmxmode=0666,mode=0620")
     try mountMemory(at: "/dev/shm")
+    try FileSystem.makeDirectories(root.path + EDDY_CONTROL_DIRECTORY)
+    try Errno.check(eddy_file_set_mode(root.path + EDDY_CONTROL_DIRECTORY, 0o755))
+    try ControlProgram.write(into: root.path + EDDY_CONTROL_DIRECTORY)
     try FileSystem.makeDirectories(root.path + EDDY_SERVICE_STREAMS)
     try FileSystem.make(root.path + EDDY_SERVICE_CLOCKS)
     try Errno.check(eddy_file_set_mode(root.path + EDDY_SERVICE_CLOCKS, 0o666))

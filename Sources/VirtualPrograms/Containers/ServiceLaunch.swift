@@ -6,7 +6,7 @@ import EddyVirtualDisk
 
 /// A program of a service, with all that is looked up among the service's files: its file, its user and its home.
 package struct ServiceLaunch {
-  private static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+  static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
   package let program: ServiceProgram
   /// Whether there is one real user, who appears as this one.

@@ -39,6 +39,8 @@ package final class Kernel {
   package var didWarn: (_ text: String, _ subject: String) -> Void = { _, _ in }
   /// Called when the run depends on more than its seed.
   package var didFindNondeterminism: (String) -> Void = { _ in }
+  /// Called when a program runs `eddy-ctl`. Nil if the node is not a service.
+  package var didRequestControl: ((_ id: Int, _ arguments: [String]) -> Void)?
   /// Whether the node has a simulated disk, which handles fsync.
   package var hasDisk = false
   /// Whether data has moved between sockets or pipes since the driver last reset this flag.
@@ -51,6 +53,9 @@ package final class Kernel {
   /// The threads whose calls are retried after another thread has run, oldest first. Some may no longer be blocked.
   var retryWaiters: [VirtualThread] = []
   var addressSpaceCount = 0
+  var controlCount = 0
+  /// The processes that a signal has stopped, in that order.
+  package internal(set) var stoppedProcesses: [VirtualProcess] = []
   /// Determines `/proc/sys/kernel/random/boot_id`.
   package var bootID: UInt64 = 0
   /// What messages call the node.
@@ -159,7 +164,7 @@ package final class Kernel {
     case .timerfd_settime, .timerfd_gettime: timerfd(call, thread)
     case .timerfd_create, .signalfd, .signalfd4, .statfs, .fstatfs, .getdents, .getdents64, .uname: .observe
     case .futex: futex(call, thread)
-    case .sched_yield: yield(thread)
+    case .sched_yield: controlServices(call, thread) ?? self.yield(thread)
     case .clone, .clone3: clone(call, thread)
     case .set_tid_address: setTIDAddress(call, thread)
     case .exit, .exit_group: .exit
@@ -167,7 +172,7 @@ package final class Kernel {
     case .rt_sigaction: sigaction(call, thread.process)
     case .pause, .rt_sigsuspend: sigsuspend(call, thread)
     case .rt_sigtimedwait: sigtimedwait(call, thread)
-    case .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal: sendSignal()
+    case .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal: sendSignal(call)
     case .fsync, .fdatasync, .sync, .syncfs: sync(call, thread)
     case .open, .openat, .mmap, .openat2, .creat, .pwrite64, .pwritev, .pwritev2, .copy_file_range, .truncate,
       .ftruncate, .fallocate, .msync, .mkdir, .mkdirat, .mknod, .mknodat, .link, .linkat, .symlink,

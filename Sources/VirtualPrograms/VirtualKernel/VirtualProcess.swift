@@ -16,6 +16,12 @@ package final class VirtualProcess {
   var children: [VirtualProcess] = []
   /// Whether the process has exited, and its parent has not waited for it.
   var isZombie = false
+  /// Whether a signal has stopped the process.
+  package internal(set) var isStopped = false
+  /// `WUNTRACED` or `WCONTINUED` if the parent has not waited for that change, and otherwise 0.
+  var unreportedChange: Int32 = 0
+  /// Nil unless the process is `eddy-ctl`.
+  var control: PendingControl?
 
   package var hasClockPage = false
   /// The clock page, if the tracer can access it without a system call.

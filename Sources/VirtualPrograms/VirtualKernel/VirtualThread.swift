@@ -66,8 +66,10 @@ package struct BlockedCall {
     case connection
     /// Something that no descriptor shows, such as a file lock. The call is retried after another thread has run.
     case retry
-    /// The exit of a child process.
+    /// The exit, stop or continuation of a child process.
     case child
+    /// The reply to `eddy-ctl`.
+    case control
     /// A signal that is not in the mask.
     case signal(mask: UInt64)
     /// The end of the pause after a poll that found nothing. The call then returns the result.

@@ -212,6 +212,14 @@ extension TracedNodes {
     tell(node, .startSide(program.purpose), message.bytes)
   }
 
+  package func reply(_ reply: ControlReply, to id: Int, on node: Int) {
+    var message = IPCMessage()
+    message.put(bytes: Array(reply.stdout.utf8))
+    message.put(bytes: Array(reply.stderr.utf8))
+    tell(node, .reply(id: id, exitCode: UInt8(truncatingIfNeeded: reply.code)), message.bytes)
+  }
+
+  package func send(signal: Int32, to node: Int) { tell(node, .signal(signal)) }
   package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
@@ -398,6 +406,10 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       diskObserver?.events(message.takeDiskEvent())
     case .terminated: terminated(node)
+    case .control(let id):
+      var message = IPCMessage(event.bytes)
+      let arguments: [String] = message.takeList { $0.takeText() }
+      hostReported(.control(id: id, arguments: arguments), node)
     case .ignoredStop: hostReported(.ignoredStop, node)
     case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
     case .gaveUp: diskObserver?.gaveUp(node)

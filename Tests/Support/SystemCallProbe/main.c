@@ -14,6 +14,7 @@ int main(int count, char **arguments) {
       {"streams", probe_streams},     {"closing", probe_closing},   {"options", probe_options},
       {"datagrams", probe_datagrams}, {"hosts", probe_hosts},       {"readiness", probe_readiness},
       {"batches", probe_batches},     {"local", probe_local},       {"files", probe_files},
+      {"jobs", probe_jobs},
   };
 #if defined(__x86_64__)
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();

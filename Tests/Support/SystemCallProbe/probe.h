@@ -52,6 +52,7 @@ void probe_threads(void);
 void probe_timers(void);
 void probe_signals(void);
 void probe_children(void);
+void probe_jobs(void);
 void probe_machine(void);
 void probe_files(void);
 void probe_local(void);

@@ -58,6 +58,15 @@ extension Syscall {
   /// `tidptr` of set_tid_address(2).
   var tidAddress: UInt64 { arguments[0] }
 
+  /// The signal of kill(2) or of a variant. Nil for other calls.
+  package var sentSignal: Int32? {
+    switch number {
+    case .kill, .tkill, .rt_sigqueueinfo, .pidfd_send_signal: return int(1)
+    case .tgkill, .rt_tgsigqueueinfo: return int(2)
+    default: return nil
+    }
+  }
+
   /// The signal of rt_sigaction(2), and the address of its new action.
   var sigaction: (signal: Int32, action: UInt64) { (int(0), arguments[1]) }
 

@@ -11,15 +11,23 @@ let CLONE_CHILD_CLEARTID: UInt64 = 0x20_0000
 let P_PID: Int32 = 1
 let P_PIDFD: Int32 = 3
 let WNOHANG: Int32 = 0x1
+let WUNTRACED: Int32 = 0x2
+let WEXITED: Int32 = 0x4
+let WCONTINUED: Int32 = 0x8
 let WNOWAIT: Int32 = 0x100_0000
 
 // signal(7)
+let SIGKILL: Int32 = 9
 let SIGSEGV: Int32 = 11
 let SIGPIPE: Int32 = 13
 let SIGTERM: Int32 = 15
 let SIGALRM: Int32 = 14
 let SIGCHLD: Int32 = 17
 let SIGCONT: Int32 = 18
+let SIGSTOP: Int32 = 19
+let SIGTSTP: Int32 = 20
+let SIGTTIN: Int32 = 21
+let SIGTTOU: Int32 = 22
 let SIGURG: Int32 = 23
 let SIGWINCH: Int32 = 28
 

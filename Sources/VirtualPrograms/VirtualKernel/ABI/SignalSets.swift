@@ -7,6 +7,9 @@ package struct SignalSets: Equatable, Sendable {
 
   package init() {}
 
+  /// The signals whose default action is to stop the process.
+  static let stopSignals: [Int32] = [SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU]
+
   package static func bit(_ signal: Int32) -> UInt64 { 1 << UInt64(signal - 1) }
 
   /// The lowest pending signal that would run a handler.

@@ -108,6 +108,11 @@ extension Kernel {
     process.sharedClock = nil
     removeTimers(of: process)
     wakeAbandonedFutexes()
+    stoppedProcesses.removeAll { $0 === process }
+    wakeParent(of: process)
+  }
+
+  func wakeParent(of process: VirtualProcess) {
     for thread in process.parent?.threads ?? [] where thread.blocked?.cause == .child {
       resume(thread, .decide)
     }
@@ -133,7 +138,7 @@ extension Kernel {
     return .observe
   }
 
-  /// wait4(2) and waitid(2). Linux runs the call once a child has exited.
+  /// wait4(2) and waitid(2). Linux runs the call once a child has a change to report.
   func waitForChild(_ call: Syscall, _ thread: VirtualThread) -> Decision {
     let arguments = WaitArguments(call)
     var candidates = thread.process.children
@@ -146,11 +151,22 @@ extension Kernel {
       candidates.removeAll { $0.id != child.id }
     case .any: break
     }
-    guard let zombie = candidates.first(where: \.isZombie) else {
+    let changes: Int32 = arguments.options & (WUNTRACED | WCONTINUED)
+    if call.number == .waitid, changes != 0, arguments.options & WEXITED == 0 {
+      candidates.removeAll { $0.isZombie }
+    }
+    func hasChanged(_ child: VirtualProcess) -> Bool {
+      if child.isZombie { return true }
+      return child.unreportedChange & changes != 0 && !isKilled(child)
+    }
+    guard let changed = candidates.first(where: hasChanged) else {
       return candidates.isEmpty || arguments.options & WNOHANG != 0
         ? .passThrough : block(call, thread, on: .child)
     }
-    if arguments.options & WNOWAIT == 0 { thread.process.children.removeAll { $0 === zombie } }
+    if arguments.options & WNOWAIT == 0 {
+      changed.unreportedChange = 0
+      if changed.isZombie { thread.process.children.removeAll { $0 === changed } }
+    }
     // The resource usage differs from run to run, so it is replaced after the call.
     return arguments.rusage == 0 ? .passThrough : .observe
   }

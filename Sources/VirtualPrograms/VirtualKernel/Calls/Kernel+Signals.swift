@@ -6,10 +6,12 @@ extension Kernel {
   /// `SIGSETXID`, which glibc and Go send to every thread of a process whose user changes.
   private static let setxidSignal: Int32 = 33
 
-  /// kill(2) and its variants.
-  func sendSignal() -> Decision {
+  /// kill(2) and its variants. The call is observed if it may stop a process, or end a stop.
+  func sendSignal(_ call: Syscall) -> Decision {
     didSignal()
-    return .passThrough
+    let signal: Int32 = call.sentSignal ?? 0
+    let mayEndStop = !stoppedProcesses.isEmpty && (signal == SIGCONT || signal == SIGKILL)
+    return mayEndStop || SignalSets.stopSignals.contains(signal) ? .observe : .passThrough
   }
 
   /// Records whether a handler has `SA_RESTART`, and the action for `SIGSEGV`.
@@ -61,6 +63,7 @@ extension Kernel {
 
   /// Resumes the blocked threads that a pending signal interrupts. The first thread that does not block a signal handles it.
   package func deliverSignals(to process: VirtualProcess) {
+    guard !process.isStopped else { return }
     // Only one thread handles a signal that was sent to the process.
     var claimed: UInt64 = 0
     for thread in process.threads {

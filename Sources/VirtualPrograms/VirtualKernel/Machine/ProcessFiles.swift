@@ -1,5 +1,14 @@
 /// Removes what depends on the host from the files in `/proc/PID`: memory and CPU usage, and scheduling.
 enum ProcessFiles {
+  /// The state of a live process as programs see it. To Linux, a traced thread that is not running is always stopped.
+  enum State: String {
+    case running = "R (running)"
+    case sleeping = "S (sleeping)"
+    case stopped = "T (stopped)"
+
+    func text(real: Substring) -> String { real.hasPrefix("Z") ? "Z (zombie)" : rawValue }
+  }
+
   /// The files whose real content is the same in every run on one machine, apart from device and inode numbers.
   static let reproducibleFiles: Set<Substring> = [
     "cmdline", "comm", "environ", "auxv", "maps", "mem", "limits", "children", "fdinfo", "net",
@@ -11,13 +20,13 @@ enum ProcessFiles {
   /// The content of a file. Nil if the model does not have the file.
   ///
   /// - Parameters:
-  ///   - isReader: Whether the file describes the process that reads it, which is the only running process.
+  ///   - state: That of the process which the file describes.
   ///   - startTime: When the process started, in clock ticks since the boot.
   ///   - real: Reads the real file.
-  static func content(of name: Substring, isReader: Bool, startTime: Int, real: () -> String) -> String? {
+  static func content(of name: Substring, state: State, startTime: Int, real: () -> String) -> String? {
     switch name {
-    case "stat": stat(real(), startTime: startTime, isReader: isReader)
-    case "status": status(real(), isReader: isReader)
+    case "stat": stat(real(), startTime: startTime, state: state)
+    case "status": status(real(), state: state)
     case "statm": "0 0 0 0 0 0 0\n"
     case "schedstat": "0 0 0\n"
     case "oom_score", "wchan": "0\n"
@@ -49,19 +58,14 @@ enum ProcessFiles {
     text.split(separator: "\n").compactMap(transform).map { $0 + "\n" }.joined()
   }
 
-  /// A traced thread that is not running is stopped. To programs, it is sleeping.
-  private static func state(real: Substring, isReader: Bool) -> String {
-    real.hasPrefix("Z") ? "Z (zombie)" : isReader ? "R (running)" : "S (sleeping)"
-  }
-
-  private static func stat(_ text: String, startTime: Int, isReader: Bool) -> String {
+  private static func stat(_ text: String, startTime: Int, state: State) -> String {
     // The program's name is in parentheses, and may contain spaces.
     guard let nameEnd = text.lastIndex(of: ")") else { return text }
     let fields = text[text.index(after: nameEnd)...].split { $0 == " " || $0 == "\n" }.enumerated().map {
       index, real -> Substring in
       // The numbers of proc_pid_stat(5).
       switch index + 3 {
-      case 3: state(real: real, isReader: isReader).prefix(1)
+      case 3: state.text(real: real).prefix(1)
       case 18: "20"
       case 22: Substring(String(startTime))
       // Flags, page faults, CPU times, nice, memory, wchan, processor and delays.
@@ -72,7 +76,7 @@ enum ProcessFiles {
     return text[...nameEnd] + " " + fields.joined(separator: " ") + "\n"
   }
 
-  private static func status(_ text: String, isReader: Bool) -> String {
+  private static func status(_ text: String, state: State) -> String {
     mapLines(of: text) { line in
       let key = line.prefix { $0 != ":" }
       switch key {
@@ -82,7 +86,7 @@ enum ProcessFiles {
         "CapAmb",
         "NoNewPrivs", "Seccomp", "Seccomp_filters":
         return String(line)
-      case "State": return "State:\t" + state(real: line.dropFirst("State:\t".count), isReader: isReader)
+      case "State": return "State:\t" + state.text(real: line.dropFirst("State:\t".count))
       case "Cpus_allowed", "Mems_allowed": return "\(key):\t1"
       case "TracerPid", "Cpus_allowed_list", "Mems_allowed_list", "voluntary_ctxt_switches",
         "nonvoluntary_ctxt_switches":

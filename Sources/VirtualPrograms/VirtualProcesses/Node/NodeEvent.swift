@@ -31,6 +31,8 @@ struct NodeEvent {
     case terminated
     /// A service has no handler for its stop signal, and runs on.
     case ignoredStop
+    /// The bytes are a message with the arguments of a call of `eddy-ctl`.
+    case control(id: Int)
     /// A TCP write has had this fate.
     case tcpFault(MessageFate)
     /// The bytes are lines with assertions, operations or other events.

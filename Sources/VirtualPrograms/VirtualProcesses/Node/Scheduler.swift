@@ -28,6 +28,8 @@ final class Scheduler {
   private var queue: RunQueue
   /// The runnable threads of a paused node. Nil while the node is not paused.
   private var paused: [VirtualThread]?
+  /// The runnable threads of the processes that a signal has stopped.
+  private var held: [VirtualThread] = []
   private var wakeUps = TimerQueue<VirtualThread>()
   private var sleepers: [Int32: VirtualThread] = [:]
   /// The thread that runs, or that ran last.
@@ -51,7 +53,8 @@ final class Scheduler {
 
   /// The number of times that a thread is listed as runnable.
   func queueCount(of thread: VirtualThread) -> Int {
-    (queue.threads + (paused ?? [])).count { $0 === thread }
+    let waiting: [VirtualThread] = held + (paused ?? [])
+    return (Array(queue.threads) + waiting).count { $0 === thread }
   }
 
   func setTime(_ now: Instant) { self.now = now }
@@ -69,6 +72,7 @@ final class Scheduler {
 
   func enqueue(_ thread: VirtualThread) {
     thread.isQueued = true
+    if thread.process.isStopped { return held.append(thread) }
     if paused != nil { paused?.append(thread) } else { queue.add(thread) }
   }
 
@@ -98,8 +102,22 @@ final class Scheduler {
   func remove(_ process: VirtualProcess) {
     queue.remove(process)
     paused?.removeAll { $0.process === process }
+    held.removeAll { $0.process === process }
     // The timers stay. A thread that was killed in fsync still wakes the node when the disk finishes that fsync.
     sleepers = sleepers.filter { $0.value.process !== process }
+  }
+
+  /// Takes the threads of a process that stops out of the queue.
+  func hold(_ process: VirtualProcess) {
+    for thread in queue.threads where thread.process === process { held.append(thread) }
+    queue.remove(process)
+  }
+
+  /// Queues the runnable threads of a process that is no longer stopped.
+  func release(_ process: VirtualProcess) {
+    let threads = held.filter { $0.process === process }
+    held.removeAll { $0.process === process }
+    for thread in threads { enqueue(thread) }
   }
 
   func pause() { paused = (paused ?? []) + queue.removeAll() }

@@ -30,7 +30,10 @@ extension StopHandler {
   }
 
   private func pass(_ signal: Int32, to thread: VirtualThread) -> Step {
-    breaks(atSignal: signal, to: thread) ? .waits : run(thread, signal: signal)
+    if breaks(atSignal: signal, to: thread) { return .waits }
+    guard kernel.isStopped(thread, by: signal) else { return run(thread, signal: signal) }
+    stopProcess(of: thread, by: signal)
+    return scheduler.requeue(thread, nil)
   }
 
   /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.

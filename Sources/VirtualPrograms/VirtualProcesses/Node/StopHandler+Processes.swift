@@ -82,6 +82,8 @@ extension StopHandler {
     node.checkHostSpace()
     output.finishTurn(hasExited: true)
     table.remove(process)
+    // Linux continues a process group that this exit has orphaned.
+    continueProcesses()
     if table.main === process {
       node.mainProgramExited(exit)
     } else if let session, session.process === process {

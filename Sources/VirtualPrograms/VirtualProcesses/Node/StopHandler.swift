@@ -256,6 +256,7 @@ extension StopHandler {
   /// Lets Linux run a thread's call or its replacement, and passes the result to the kernel model.
   private func observe(_ thread: VirtualThread, as replacement: Syscall?) -> Step {
     guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
+    if call.sentSignal != nil { return sendJobSignal(call, by: thread) }
     return step(thread, through: call, as: replacement) { result in
       kernel.returned(call, result, by: thread)
       if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
@@ -268,7 +269,7 @@ extension StopHandler {
   }
 
   /// Runs a thread to the end of its call. `finish` gets the result, unless another stop comes first.
-  private func step(
+  func step(
     _ thread: VirtualThread, through call: Syscall, as replacement: Syscall?, then finish: (Int) -> Step
   ) -> Step {
     if let replacement { Ptrace.replaceCall(of: thread.id, with: replacement) }

@@ -42,6 +42,11 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
+    case .reply(let id, let code):
+      var message = IPCMessage(command.bytes)
+      let (text, errors) = (message.takeBytes(), message.takeBytes())
+      kernel.finishControl(id, exitCode: code, output: text, errors: errors, among: table.processes)
+    case .signal(let signal): send(signal: signal)
     case .callTraps:
       var message = IPCMessage(command.bytes)
       handler.points.setTraps(message.takeList { $0.take(CallTrap.self) })

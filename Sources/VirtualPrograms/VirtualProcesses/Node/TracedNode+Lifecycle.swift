@@ -1,3 +1,4 @@
+import EddyContainers
 import EddyEventLoop
 import EddyHistory
 import EddyProcess
@@ -19,7 +20,7 @@ extension TracedNode {
     state = .running
     scheduler.unpause()
     do {
-      let program = try mainProgram()
+      let program = try mainProgram(isTest: setup.services?.all[number].exitIsResult == true)
       disk?.programStarts()
       if setup.stdout != .messages { disk?.programIsReady() }
       let null = try Descriptor.null()
@@ -43,7 +44,7 @@ extension TracedNode {
   func exec(_ command: SideProgram) {
     guard state == .running else { return output.reportExit(of: command.purpose, .killed) }
     do {
-      var program = try mainProgram()
+      var program = try mainProgram(isTest: command.purpose != .healthCheck)
       program.arguments = command.arguments
       if case .exec = command.purpose, namespaces?.root != nil, namespaces?.files.status(of: "/bin/sh") == nil
       {
@@ -65,10 +66,13 @@ extension TracedNode {
     }
   }
 
-  /// The main program, with the environment variables that lead to the SDK's file.
-  private func mainProgram() throws(ProgramLaunch.CannotStart) -> ServiceProgram {
+  /// The main program, with the environment variables that lead to the SDK's file and, for a test, to `eddy-ctl`.
+  private func mainProgram(isTest: Bool) throws(ProgramLaunch.CannotStart) -> ServiceProgram {
     var program = try setup.program(of: number)
     program.environment = ProgramLaunch.disablingLeakSanitizer(in: program.environment)
+    if isTest, let namespaces, namespaces.root != nil {
+      program.environment = ControlProgram.addingToPath(of: program.environment, in: namespaces.files)
+    }
     if let eventFile = output.eventFile {
       program.environment = eventFile.environment(added: program.environment)
     }
@@ -101,6 +105,23 @@ extension TracedNode {
     }
     isTerminating = true
     kernel.terminate(main, with: stopPolicy?.signal)
+  }
+
+  /// Sends a signal to the main program, as `docker kill` does.
+  func send(signal: Int32) {
+    guard state == .running, let main = table.main, (1...64).contains(signal) else { return }
+    if signal == Self.sigkill {
+      // This also ends a paused node, whose threads get no turn in which to die.
+      let ending = CommandRun.Ending(ChildProcess.Exit.signal(.kill))
+      state = .exiting(isTerminating ? .terminated : .exited(ending))
+      return stop(losingPower: false)
+    }
+    guard stopPolicy?.hasInit != false || kernel.reachesInit(signal, main) else { return }
+    handler.host.send(TimerSignal(number: signal), to: main)
+    handler.continueProcesses()
+    handler.stopIfSignalled(main)
+    wakeUps.hasSignalled = true
+    wakeUps.check(mayRun: true)
   }
 
   /// Kills all processes. After a power loss, the disk also loses what is not durable.

@@ -110,6 +110,13 @@ final class TracedNode {
     kernel.didSignal = { [unowned wakeUps] in wakeUps.hasSignalled = true }
     kernel.didWarn = { [report] in report(NodeEvent(warning: $0, about: $1)) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
+    if setup.services != nil {
+      kernel.didRequestControl = { [report] id, arguments in
+        var message = IPCMessage()
+        message.put(list: arguments) { $0.put(bytes: Array($1.utf8)) }
+        report(NodeEvent(.control(id: id), bytes: message.bytes))
+      }
+    }
     kernel.hasDisk = disk != nil
     kernel.nodeName = name
     kernel.totalMemory = setup.limits.nodeMemory
@@ -157,6 +164,7 @@ final class TracedNode {
     scheduler.wakeSleepers()
     while let due = events.popDue(at: now) { handle(due.element) }
     wakeUps.retryIfDue()
+    if handler.continueProcesses() { wakeUps.noteKill() }
     while true {
       if mayRun, scheduler.runNextTurn() { continue }
       if case .exiting = state {
