@@ -90,7 +90,7 @@ extension [ServiceDefinition] {
   }
 
   /// A service, and all services that must have started before it.
-  private func dependencies(of name: String) -> Self {
+  func dependencies(of name: String) -> Self {
     var (found, names) = (Self(), [name])
     while let name = names.popLast() {
       guard !found.contains(where: { $0.name == name }), let service = first(where: { $0.name == name })

@@ -12,7 +12,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// The faults of `--nemesis`.
   package static let random: [Fault] = allWithDisks + [.stop, .wipe, .stall, .reset, .split, .recreate]
   /// The faults that a history can have.
-  package static let recorded: [Fault] = scriptable + [.givingUp]
+  package static let recorded: [Fault] = scriptable + [.upgrade, .rollback, .givingUp]
   /// The faults of `--fault`.
   package static let scriptable: [Fault] = random + [.late, .hold]
   /// The faults that would be the same as ``kill`` if the nodes had no disks.
@@ -49,6 +49,14 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
     "recreate", .nodes(.removed, "recreated in a new container"), entries: ("recreate", "start-recreated"),
     ending: "restart", help: "a service, with a new address",
     traits: [.hitsOneNode, .endsGracefully, .replacesContainer, .needsSimulation])
+  /// A service is recreated in its new version. The project asks for this fault, not a flag.
+  package static let upgrade = Fault(
+    "upgrade", .nodes(.removed, "upgraded to the new version"), entries: ("upgrade", "start-upgraded"),
+    ending: "restart", traits: [.hitsOneNode, .endsGracefully])
+  /// A service is recreated in its previous version.
+  package static let rollback = Fault(
+    "rollback", .nodes(.removed, "rolled back to the previous version"),
+    entries: ("rollback", "start-rolled-back"), ending: "restart", traits: [.hitsOneNode, .endsGracefully])
   /// Nodes are killed, and later start with an empty data directory.
   package static let wipe = Fault(
     "wipe", .nodes(.wiped, "disk wiped"), entries: ("wipe", "start-wiped"), ending: "restart",

@@ -33,6 +33,9 @@ struct SuiteCommand {
     guard let number = numbers[service]?.first ?? names.firstIndex(of: service) else {
       throw Problem("--run: unknown service \(service.quoted). Services: \(names.listed)")
     }
+    guard composition.services[number].previous == nil else {
+      throw Problem("--run: the upgrade of \(service) would kill the command. Run it in another service")
+    }
     let kinds: [CommandKind] = [.parallelDriver, .serialDriver, .singletonDriver]
     let replaced = composition.templates.flatMap(\.commands).filter { kinds.contains($0.kind) }.map(\.name)
       .uniqued()

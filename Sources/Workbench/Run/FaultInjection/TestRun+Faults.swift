@@ -5,7 +5,7 @@ package import EddyTiming
 import EddyWire
 
 extension TestRun {
-  private static let gracefulFaults = Fault.all(with: .endsGracefully)
+  private static let gracefulFaults: [Fault] = Fault.recorded.filter { $0.has(.endsGracefully) }
 
   /// Carries out what the nemesis decided, in order.
   func apply(_ directives: [FaultDirective]) {

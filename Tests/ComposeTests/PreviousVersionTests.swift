@@ -1,0 +1,41 @@
+import EddyCompose
+import EddyServices
+import Testing
+
+@Suite struct PreviousVersionTests {
+  @Test func thePreviousVersionOverridesKeysOfEachReplica() throws {
+    let project = try ProjectFolder(
+      service: """
+        scale: 2
+        environment: {MODE: fast, VERSION: 2}
+        x-eddy: {previous: {command: old, environment: [VERSION=1]}, rollback: true}
+        """)
+    let service = try project.service("a-2")
+    let old: ServiceProgram = service.beforeUpgrade.program
+    let variables: [String] = old.environment.filter { !$0.hasPrefix("PATH=") }
+    #expect(old.arguments == ["old"])
+    #expect(variables == ["HOSTNAME=a-2", "MODE=fast", "VERSION=1"])
+    #expect(service.program.arguments == ["run"])
+    #expect(service.previous?.allowsRollback == true)
+  }
+
+  @Test func thePreviousImageIsPulledAndNotBuilt() throws {
+    let project = try ProjectFolder(service: "build: .\npull_policy: build\nx-eddy: {previous: {image: old}}")
+    let outline = try project.file.outline().services[0]
+    let request = try #require(outline.previousImage)
+    #expect(request.name == "old")
+    #expect(request.build == nil)
+    #expect(request.pullPolicy == .ifMissing)
+    #expect(project.refusal.contains("image old not found"))
+  }
+
+  @Test(arguments: [
+    ("{rollback: true}", "an upgrade requires"), ("{previous: old}", "previous must be a map"),
+    ("{previous: {ports: []}}", "unknown key \"ports\""),
+    ("{previous: {command: old}, upgrade: later}", "auto or manual"),
+  ])
+  func aWrongDeclarationIsRejected(_ text: String, _ problem: String) throws {
+    let project = try ProjectFolder(service: "x-eddy: \(text)")
+    #expect(project.refusal.contains(problem))
+  }
+}
