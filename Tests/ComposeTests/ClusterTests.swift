@@ -28,11 +28,11 @@ import Testing
       try project.notes().map { $0.hasPrefix("Eddy puts all services on one network: b and a") } == [true])
   }
 
-  @Test func `names with a network become aliases if a service mentions one`() throws {
+  @Test func `names with a network are left to the DNS server`() throws {
     let project = try project(
       ["a": "environment: {URL: 'http://x.lan:80'}", "b": "networks: {n: {aliases: [x]}, e: {}}"],
       then: "networks: {n: {name: lan}, e: {external: true}}")
-    #expect(try project.service("a").host.aliases == ["shop-a-1", "a.shop_default", "shop-a-1.shop_default"])
+    #expect(try project.service("a").host.aliases == ["shop-a-1"])
     let names: [String] = try project.service("b").host.qualifiedNames
     #expect(names == ["b.e", "b.lan", "shop-b-1.e", "shop-b-1.lan", "x.lan"])
   }

@@ -77,7 +77,7 @@ struct RootBuilder {
     let settings = [
       ("hosts", hosts), ("hostname", service.host.name + "\n"), ("host.conf", "multi on\n"),
       ("resolv.conf", "nameserver 127.0.0.11\noptions ndots:0\n"),
-      ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"),
+      ("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"),
     ]
     for (name, text) in settings { try files.add("/etc/" + name, text) }
     for folder in Overlay.kernelFolders { try files.add(folder: folder) }

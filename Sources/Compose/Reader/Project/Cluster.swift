@@ -42,7 +42,6 @@ struct Cluster {
       notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
     }
     try link()
-    aliasQualifiedNamesIfUsed()
     for (number, service) in definitions.enumerated() {
       definitions[number].host.aliases = service.host.aliases.uniqued().filter {
         $0 != service.name && $0 != service.host.name
@@ -188,28 +187,6 @@ struct Cluster {
     if let name = written?.scalar, !name.isEmpty { return name }
     let isExternal: Bool = (try? external?.flag()) ?? false
     return isExternal ? key : "\(project.name)_\(key)"
-  }
-
-  /// Puts the qualified names into /etc/hosts, where glibc looks, if a service mentions one of them.
-  ///
-  /// A longer file can take more system calls to read, which would change the seeds of all other projects.
-  private mutating func aliasQualifiedNamesIfUsed() {
-    var names: Set<String> = []
-    var texts: [String] = []
-    for service in definitions.flatMap(\.versions) {
-      for name in service.host.qualifiedNames { names.insert(name.lowercased()) }
-      texts += service.program.arguments + service.program.environment
-      texts += service.healthCheck?.arguments ?? []
-    }
-    func endsName(_ character: Character) -> Bool {
-      !(character.isLetter || character.isNumber || "._-".contains(character))
-    }
-    let text: String = texts.joined(separator: " ").lowercased()
-    let words: [Substring] = text.split(whereSeparator: endsName)
-    guard words.contains(where: { names.contains(String($0)) }) else { return }
-    for (number, service) in definitions.enumerated() {
-      definitions[number].host.aliases += service.host.qualifiedNames
-    }
   }
 
   /// Notes two services that have no network in common.
