@@ -221,7 +221,7 @@ package final class Kernel {
 }
 
 extension Kernel: NetStackKernel {
-  var wallTime: Int { clock.monotonic.local(now).nanoseconds + clock.wall }
+  package var wallTime: Int { clock.monotonic.local(now).nanoseconds + clock.wall }
 
   func schedule(_ timer: TCPTimer, at time: Instant) -> TimerID {
     events.insert(.tcp(timer, bootCount: net.bootCount), at: time)

@@ -30,6 +30,7 @@ package enum ErrorNumber: Int, Error {
   case ENOTCONN = 107
   case ETIMEDOUT = 110
   case ECONNREFUSED = 111
+  case EHOSTUNREACH = 113
   case EALREADY = 114
   case EINPROGRESS = 115
 

@@ -21,6 +21,10 @@ package struct Hosts: Sendable {
   private var services: [Service] = []
   /// The IPv4 address of each node; empty if they follow from the nodes' numbers.
   private var addresses: [UInt32] = []
+  /// The addresses of removed containers, with their nodes. They are not given out again.
+  private var retired: [UInt32: Int] = [:]
+  /// Whether the /etc/hosts of a service lists the other services. Otherwise only the DNS server knows them, as in Docker.
+  package var listsPeers = true
 
   package init(names: [String]) { self.names = names }
 
@@ -60,11 +64,28 @@ package struct Hosts: Sendable {
     InternetAddress(high: 0xFD00 << 48, low: UInt64(node + 1))
   }
 
-  /// The node that has an address; nil if none has it.
+  /// Gives a service the next unused IPv4 address, unless its address is static.
+  package mutating func renewAddress(of node: Int) {
+    guard services[node].address == nil else { return }
+    if addresses.isEmpty { addresses = names.indices.map { Self.number(of: $0) } }
+    var next: UInt32 = addresses[node]
+    retired[next] = node
+    let reserved: [UInt32] = [0, 0xFF]
+    while addresses.contains(next) || retired[next] != nil || reserved.contains(next & 0xFF) { next &+= 1 }
+    addresses[node] = next
+  }
+
+  /// Whether an address is that of a removed container.
+  func isRetired(_ address: InternetAddress) -> Bool {
+    guard !retired.isEmpty, let v4 = address.v4 else { return false }
+    return retired[v4] != nil
+  }
+
+  /// The node that has an address, or had it: its last packets may still be in flight. Nil for other addresses.
   func node(at address: InternetAddress) -> Int? {
     let number: Int
     if let v4 = address.v4 {
-      guard addresses.isEmpty else { return addresses.firstIndex(of: v4) }
+      guard addresses.isEmpty else { return addresses.firstIndex(of: v4) ?? retired[v4] }
       guard v4 >> 24 == 10 else { return nil }
       number = Int(v4 & 0xFF_FFFF)
     } else {
@@ -81,12 +102,19 @@ package struct Hosts: Sendable {
   package var file: String { file(of: Array(names.indices)) }
 
   /// The file /etc/hosts of a service. Its own line is the first: of a name that several have, programs take that one.
-  package func file(of node: Int) -> String { file(of: [node] + names.indices.filter { $0 != node }) }
+  package func file(of node: Int) -> String {
+    let peers: [Int] = names.indices.filter { listsPeers && $0 != node }
+    return file(of: [node] + peers)
+  }
+
+  /// A node's line in /etc/hosts. Without the peers, an alias there would hide the other replicas.
+  package func line(of node: Int) -> String {
+    let listed: [String] = listsPeers ? allNames(of: node) : [hostName(of: node)]
+    return "\(address(of: node)) " + listed.joined(separator: " ")
+  }
 
   private func file(of nodes: [Int]) -> String {
-    let lines = nodes.map { node in
-      "\(address(of: node)) " + allNames(of: node).joined(separator: " ")
-    }
+    let lines: [String] = nodes.map { line(of: $0) }
     return (["127.0.0.1 localhost", "::1 localhost"] + lines).joined(separator: "\n") + "\n"
   }
 

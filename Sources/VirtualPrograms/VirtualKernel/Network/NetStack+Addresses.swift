@@ -54,8 +54,9 @@ extension NetStack {
     var address = try copyIn(arguments, socket, process)
     let isV4Mapped = socket.isV6 && address.host.v4 != nil
     guard socket.local == nil, !isV4Mapped || !socket.isSet(.IPV6_V6ONLY) else { throw .EINVAL }
+    let isOwn = table.node(at: address.host) == table.node && !table.hosts.isRetired(address.host)
     guard
-      table.node(at: address.host) == table.node || SocketOption.freeBinding.contains(where: socket.isSet)
+      isOwn || SocketOption.freeBinding.contains(where: socket.isSet)
         || !socket.isStream && address.host.isGroup
     else { throw .EADDRNOTAVAIL }
     if address.port == 0 { address.port = ephemeralPort(for: socket) ?? 0 }

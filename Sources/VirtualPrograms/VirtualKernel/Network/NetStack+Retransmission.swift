@@ -19,6 +19,8 @@ extension Segment.Content {
 extension NetStack {
   /// `tcp_retries2`. These retransmissions take 924.6 s.
   private static let maximumRetransmissions = 15
+  /// The time for which Linux asks who has an address on the local network.
+  private static let arpTimeout = Duration.seconds(3)
 
   func expire(_ timer: TCPTimer) {
     switch timer {
@@ -42,6 +44,9 @@ extension NetStack {
   func sendSYN(on connection: TCPConnection, firstSent: Instant) {
     connection.timers.probe = nil
     guard let socket = connection.socket else { return }
+    if table.hosts.isRetired(connection.remote.host), now >= firstSent + Self.arpTimeout {
+      return abort(connection, with: .EHOSTUNREACH)
+    }
     let count = connection.timers.probeCount
     let limit = socket.userTimeout.map { firstSent + $0 }
     guard count <= socket.number(.TCP_SYNCNT), limit.map({ now < $0 }) ?? true else {

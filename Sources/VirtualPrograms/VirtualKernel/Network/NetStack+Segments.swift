@@ -15,6 +15,11 @@ extension NetStack {
 
   /// - Parameter isLossy: Whether the segment is never retransmitted, whatever its content is.
   func transmit(_ segment: Segment, to node: Int, isLossy: Bool = false) {
+    guard !table.hosts.isRetired(segment.from.host) else { return }
+    guard !table.hosts.isRetired(segment.to.host) else {
+      if !isLossy, segment.content.needsAcknowledgment { scheduleRetransmission(of: segment) }
+      return
+    }
     guard node != table.node else { return table.loopbackSegments.append(segment) }
     let names = table.hosts.names
     sendLine(segment.line(from: names[table.node], to: names[node]), node, isLossy || segment.content.isLossy)
@@ -26,6 +31,7 @@ extension NetStack {
       return
     }
     guard node != table.node else { return scheduleRetransmission(of: segment) }
+    guard !table.hosts.isRetired(segment.to.host) else { return }
     receive(segment, from: node)
     flush()
   }

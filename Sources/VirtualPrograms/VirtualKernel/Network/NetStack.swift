@@ -143,6 +143,9 @@ package final class NetStack {
 
   package func restorePower() { hasPower = true }
 
+  /// Takes the addresses after a service has been recreated.
+  package func setHosts(_ hosts: Hosts) { table.hosts = hosts }
+
   /// Warns that a program has tried to reach an address outside the cluster.
   func warnAboutExternal(_ address: SocketAddress) {
     guard !externalAddresses.contains(address), externalAddresses.count <= Self.maximumExternalAddresses

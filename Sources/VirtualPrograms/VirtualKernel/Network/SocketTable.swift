@@ -4,7 +4,7 @@ import EddyWire
 /// The internet sockets of a node's programs, their ports and their connections.
 struct SocketTable {
   let node: Int
-  let hosts: Hosts
+  var hosts: Hosts
 
   private var sockets: [SocketID: Socket] = [:]
   private var socketCount = 0
