@@ -29,14 +29,15 @@ struct RootBuilder {
   private var readOnly: [String] = []
   private var entries: [MountEntry] = []
 
-  init(_ service: ServiceDefinition, sharing shared: SharedFiles, on stage: StagingMount)
+  /// - Parameter layer: The name of the directory for its writable layer.
+  init(_ service: ServiceDefinition, layer: String, sharing shared: SharedFiles, on stage: StagingMount)
     throws(ContainerError)
   {
     (self.service, self.shared, self.stage) = (service, shared, stage)
     let image = service.files.image ?? "/"
     files = try ContainerError.when("its image directory \(image) cannot be used") { () throws(Errno) in
       try Overlay(
-        FileSystem.realPath(image + "/"), layer: "\(stage.layers)/\(service.name)/files", on: stage)
+        FileSystem.realPath(image + "/"), layer: "\(stage.layers)/\(service.name)/\(layer)", on: stage)
     }
     root = RootFolder(files.path)
   }
@@ -133,8 +134,11 @@ extension RootBuilder {
     let output = try mountNew(at: EDDY_SERVICE_OUTPUT)
     // Scripts may still use the directory's earlier path.
     if let link = root.resolve(EDDY_OUTPUT_FOLDER, followsLast: false) {
-      try? FileSystem.removeTree(root.path + link)
-      try? FileSystem.link(root.path + link, to: EDDY_SERVICE_OUTPUT)
+      // In a volume, the link outlives its container.
+      if (try? FileSystem.targetOfLink(root.path + link)) != EDDY_SERVICE_OUTPUT {
+        try? FileSystem.removeTree(root.path + link)
+        try? FileSystem.link(root.path + link, to: EDDY_SERVICE_OUTPUT)
+      }
       targets.append(link)
     }
     return output

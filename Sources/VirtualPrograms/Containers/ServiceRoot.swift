@@ -69,9 +69,12 @@ package final class ServiceRoots {
   /// The mount namespace that has them; negative if there is none.
   package private(set) var stage: Int32 = -1
   package private(set) var all: [Result<ServiceRoot, ContainerError>] = []
-  private let services: [ServiceDefinition]
-  private let hosts: Hosts
+  private var services: [ServiceDefinition]
+  private var hosts: Hosts
   private let folder: String
+  private var staging: (mount: StagingMount, shared: SharedFiles)?
+  /// The node of each call of ``replace(_:with:hosts:)``.
+  private var replaced: [Int] = []
 
   package init(_ services: [ServiceDefinition], hosts: Hosts, folder: String) {
     (self.services, self.hosts, self.folder) = (services, hosts, folder)
@@ -95,12 +98,49 @@ package final class ServiceRoots {
       _ = eddy_file_set_mode(path, 0o700)
     }
     let shared = SharedFiles(of: services, on: stage)
-    all = services.enumerated().map { node, service in
-      Result { () throws(ContainerError) in
-        var builder = try RootBuilder(service, sharing: shared, on: stage)
-        return try builder.build(
-          hosts: service.host.extraHosts.map { $0 + "\n" }.joined() + hosts.file(of: node))
-      }
+    staging = (stage, shared)
+    all = services.indices.map { makeRoot(of: $0, layer: "files", shared, stage) }
+    shared.sealVolumes()
+  }
+
+  private func makeRoot(of node: Int, layer: String, _ shared: SharedFiles, _ stage: StagingMount) -> Result<
+    ServiceRoot, ContainerError
+  > {
+    let service = services[node]
+    let extraHosts: String = service.host.extraHosts.map { $0 + "\n" }.joined()
+    do throws(ContainerError) {
+      var builder = try RootBuilder(service, layer: layer, sharing: shared, on: stage)
+      return .success(try builder.build(hosts: extraHosts + hosts.file(of: node)))
+    } catch {
+      return .failure(error)
     }
+  }
+
+  /// Empties a volume for a new container. Returns its directory.
+  package func empty(volume name: String) throws(Errno) -> String? {
+    try staging?.shared.empty(volume: name)
+  }
+
+  /// Gives a service a new root in ``all``, with an empty writable layer and the same volumes.
+  package func replace(_ node: Int, with service: ServiceDefinition, hosts: Hosts) {
+    services[node] = service
+    self.hosts = hosts
+    replaced.append(node)
+    let result = eddy_stage_visit(
+      stage, { Unmanaged<ServiceRoots>.fromOpaque($0).takeUnretainedValue().buildReplacement() },
+      Unmanaged.passUnretained(self).toOpaque())
+    if result < 0 { all[node] = .failure(.forbidden("namespaces", Errno(code: -result))) }
+  }
+
+  private func buildReplacement() {
+    guard let staging, let node = replaced.last else { return }
+    let result = eddy_stage_enter(staging.mount.path)
+    guard result == 0 else {
+      all[node] = .failure(.forbidden("mounts", Errno(code: -result)))
+      return
+    }
+    let count: Int = replaced.count(where: { $0 == node })
+    all[node] = makeRoot(of: node, layer: "files.\(count + 1)", staging.shared, staging.mount)
+    staging.shared.sealVolumes()
   }
 }

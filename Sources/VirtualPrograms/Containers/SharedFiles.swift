@@ -45,6 +45,31 @@ final class SharedFiles {
     return path
   }
 
+  /// Keeps later containers from copying anything into the volumes, or changing their owners.
+  func sealVolumes() { filledVolumes = Set(volumes.keys) }
+
+  /// Empties a volume, which the next container then fills as a new one. Returns its directory.
+  func empty(volume name: String) throws(Errno) -> String? {
+    guard let path = volumes[name] else { return nil }
+    filledVolumes.remove(name)
+    try empty(directory: path)
+    return path
+  }
+
+  /// Keeps the volumes that are mounted inside it.
+  private func empty(directory: String) throws(Errno) {
+    for name in try FileSystem.entries(of: directory) {
+      let path = "\(directory)/\(name)"
+      if volumes.values.contains(path) { continue }
+      let hasVolume: Bool = volumes.values.contains { $0.path(below: path) != nil }
+      if hasVolume, FileStatus(path)?.isDirectory == true {
+        try empty(directory: path)
+      } else {
+        try FileSystem.removeTree(path)
+      }
+    }
+  }
+
   /// The other volumes that a mount of a volume must not show, by their paths below the mount, each with a directory to
   /// mount in its place.
   ///

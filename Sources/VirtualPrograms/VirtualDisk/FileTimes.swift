@@ -116,6 +116,27 @@ package final class FileTimes {
     modified(directory(of: path), at: now)
   }
 
+  /// Forgets the deleted files whose inodes the host has reused for Eddy's copies below a directory.
+  ///
+  /// - Parameter kept: The files that were there before the copies.
+  package func noteCopies(below directory: String, except kept: Set<FileID>) {
+    for file in Self.files(below: directory) where !kept.contains(file) {
+      table[file] = nil
+      numbers.forget(file)
+    }
+  }
+
+  /// Everything below a directory, of any type.
+  package static func files(below directory: String) -> [FileID] {
+    var found: [FileID] = []
+    for name in (try? FileSystem.entries(of: directory)) ?? [] {
+      guard let status = FileStatus("\(directory)/\(name)") else { continue }
+      found.append(status.id)
+      if status.isDirectory { found += files(below: "\(directory)/\(name)") }
+    }
+    return found
+  }
+
   private func add(_ file: FileStatus, at now: Int) {
     table[file.id] = StatusResult.Times(now)
     numbers.forget(file.id)

@@ -212,10 +212,18 @@ extension ProgramDisk {
 
   /// Replaces the disk with an empty one. The programs must have ended.
   package func wipe() {
-    journal.writeAll(upTo: journal.last)
-    syncs = []
+    makeDurable()
     attempt { () throws(Errno) in try tree.removeAll() }
   }
+
+  /// Leaves nothing for a power loss to undo. The programs must have ended.
+  package func makeDurable() {
+    journal.writeAll(upTo: journal.last)
+    syncs = []
+  }
+
+  /// Finds the files that Eddy has added or removed since ``makeDurable()``.
+  package func noticeOutsideChanges() { tree.survey() }
 
   func forgetMappings() {
     for file in mapped { file.mapping = nil }

@@ -12,7 +12,10 @@
 /// it. Returns a descriptor of that namespace.
 int32_t eddy_stage_make(void (*build)(void *context), void *context);
 
-/// Sets the working directory. Only for the thread of `eddy_stage_make`.
+/// The same in a namespace that `eddy_stage_make` has returned.
+int32_t eddy_stage_visit(int32_t descriptor, void (*build)(void *context), void *context);
+
+/// Sets the working directory. Only for the threads of these two functions.
 int32_t eddy_stage_enter(const char *path);
 
 /// Mounts a new file system.

@@ -56,6 +56,9 @@ int32_t eddy_world_enter(const eddy_world *_Nullable world);
 /// Whether the world's network is another than this process's.
 bool eddy_world_has_network(const eddy_world *world);
 
+/// Kills everything in the namespace. Its mounts and clocks stay until `eddy_world_end`.
+void eddy_world_retire(eddy_world *world);
+
 /// Kills everything in the namespace, and unmaps its clocks.
 void eddy_world_end(eddy_world *world);
 

@@ -39,19 +39,35 @@ static void *build_stage(void *argument) {
   return NULL;
 }
 
-int32_t eddy_stage_make(void (*build)(void *), void *context) {
-  stage job = {build, context, 0};
+/// `result` begins as the descriptor of the namespace.
+static void *visit_stage(void *argument) {
+  stage *job = argument;
+  if (unshare(CLONE_FS) < 0 || setns(job->result, CLONE_NEWNS) < 0) return job->result = -errno, NULL;
+  umask(022);
+  job->build(job->context);
+  return NULL;
+}
+
+static int32_t run_on_thread(void *(*run)(void *), stage job) {
   // The thread takes no signal but that of a fault.
   sigset_t all, before;
   sigfillset(&all);
   sigdelset(&all, SIGSEGV);
   pthread_sigmask(SIG_BLOCK, &all, &before);
   pthread_t thread;
-  int error = pthread_create(&thread, NULL, build_stage, &job);
+  int error = pthread_create(&thread, NULL, run, &job);
   pthread_sigmask(SIG_SETMASK, &before, NULL);
   if (error != 0) return -error;
   pthread_join(thread, NULL);
   return job.result;
+}
+
+int32_t eddy_stage_make(void (*build)(void *), void *context) {
+  return run_on_thread(build_stage, (stage){build, context, 0});
+}
+
+int32_t eddy_stage_visit(int32_t descriptor, void (*build)(void *), void *context) {
+  return run_on_thread(visit_stage, (stage){build, context, descriptor});
 }
 
 int32_t eddy_stage_enter(const char *path) { return (int32_t)eddy_result_of(chdir(path)); }

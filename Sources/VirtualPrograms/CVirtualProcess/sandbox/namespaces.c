@@ -78,10 +78,13 @@ static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) 
   if (last_id > 0) skip_ids(last_id);
   int32_t result = host->root == NULL ? 0 : eddy_enter_root(host->root);
   signal(SIGCHLD, SIG_IGN);
-  eddy_write(ready, &result, sizeof result);
-  // Closes inherited pipes, so that readers see their end.
+  // Closes inherited pipes and sockets before the tracer continues, so that readers see their end without delay.
   bool has_clocks = clocks >= 0 && dup2(clocks, STDIN_FILENO) == STDIN_FILENO;
-  eddy_close_from(has_clocks ? 1 : 0, false);
+  if (dup2(ready, STDOUT_FILENO) < 0) _exit(1);
+  if (!has_clocks) close(STDIN_FILENO);
+  eddy_close_from(STDERR_FILENO, false);
+  eddy_write(STDOUT_FILENO, &result, sizeof result);
+  close(STDOUT_FILENO);
   while (true) pause();
 }
 
@@ -139,6 +142,17 @@ int32_t eddy_world_enter(const eddy_world *world) {
 bool eddy_world_has_network(const eddy_world *world) {
   struct stat own, other;
   return fstat(world->network, &other) == 0 && stat("/proc/thread-self/ns/net", &own) == 0 && own.st_ino != other.st_ino;
+}
+
+void eddy_world_retire(eddy_world *world) {
+  eddy_world ended = *world;
+  *world = NO_WORLD;
+  world->files = ended.files;
+  world->clocks = ended.clocks;
+  world->clock_count = ended.clock_count;
+  ended.files = -1;
+  ended.clocks = NULL;
+  eddy_world_end(&ended);
 }
 
 void eddy_world_end(eddy_world *world) {
