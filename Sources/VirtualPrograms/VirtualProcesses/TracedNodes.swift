@@ -150,7 +150,9 @@ extension TracedNodes {
   }
 
   /// Makes each node a service. What they write is in this folder, by their names.
-  package func giveServices(_ services: [ServiceDefinition], folder: String) {
+  ///
+  /// - Parameter addressesChange: Keeps the peers out of /etc/hosts, which some resolvers read only once.
+  package func giveServices(_ services: [ServiceDefinition], folder: String, addressesChange: Bool = false) {
     setup.services = (services, folder)
     // The machine is large enough for each service.
     for service in services {
@@ -162,6 +164,7 @@ extension TracedNodes {
         name: $0.name, aliases: $0.aliases, qualifiedNames: $0.qualifiedNames, address: $0.address)
     }
     setup.hosts = Hosts(names: setup.hosts.names, services: hosts)
+    setup.hosts.listsPeers = !addressesChange
   }
 
   /// The host's directory that holds what the nodes write. The run ends if its file system is full.
@@ -183,6 +186,12 @@ extension TracedNodes {
   package func carryOut(_ order: NodeOrder, on node: Int, at now: Instant) { tell(node, .order(order)) }
   package func setClock(_ clock: SkewedClock, of node: Int) { tell(node, .clock(clock)) }
   package func setProcessingDelay(_ delay: Duration, of node: Int) { tell(node, .processingDelay(delay)) }
+
+  package func setVersion(_ index: Int, of node: Int) { tell(node, .version(index)) }
+
+  package func wipe(volumes: [String], of node: Int) {
+    for name in volumes { tell(node, .wipeVolume, Array(name.utf8)) }
+  }
 
   package func setClockJumps(upTo largest: Duration, of targets: [Int]) {
     for node in targets { tell(node, .clockJumps(largest)) }

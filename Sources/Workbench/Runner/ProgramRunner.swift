@@ -118,7 +118,11 @@ struct ProgramRunner {
       nodes.didLog = { line in log("\(names[line.node]): \(line.text)") }
     }
     if let test {
-      if target.kind == .compose { nodes.giveServices(test.composition.services, folder: directory.path) }
+      if target.kind == .compose {
+        let services = test.composition.services
+        let addressesChange: Bool = plan.options.has(.recreate) || services.contains { $0.previous != nil }
+        nodes.giveServices(services, folder: directory.path, addressesChange: addressesChange)
+      }
       nodes.reportExits()
     }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }

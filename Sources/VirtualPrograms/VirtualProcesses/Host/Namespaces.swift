@@ -79,6 +79,9 @@ final class Namespaces {
   /// A Unix socket in the node's network.
   func makeSocket(isStream: Bool) -> Int32 { eddy_socket_make(&world, isStream) }
 
+  /// Releases all but the mounts and the clocks.
+  func retire() { eddy_world_retire(&world) }
+
   /// Kills all programs.
   deinit { eddy_world_end(&world) }
 

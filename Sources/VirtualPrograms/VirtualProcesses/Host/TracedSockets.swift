@@ -16,7 +16,7 @@ final class TracedSockets: HostSockets {
   private let host: TracedHost
   private let shared: SharedHost
   private let node: Int
-  private let namespaces: Namespaces?
+  private var namespaces: Namespaces?
   private var ends: [Int: End] = [:]
   /// The epoll descriptor that ``takeReadyConnections()`` asks; -1 before the first connection.
   private var watcher: Int32 = -1
@@ -45,6 +45,14 @@ final class TracedSockets: HostSockets {
   }
 
   private func close(_ descriptor: Int32) { _ = Descriptor(owning: descriptor) }
+
+  /// Continues in the network of a new container. All connections must be closed.
+  func move(to namespaces: Namespaces) {
+    for descriptor in [listener, sender] where descriptor >= 0 { close(descriptor) }
+    listener = -1
+    sender = -1
+    self.namespaces = namespaces
+  }
 
   // MARK: Names
 

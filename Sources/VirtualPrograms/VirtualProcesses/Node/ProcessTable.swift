@@ -13,7 +13,7 @@ final class ProcessTable {
 
   private let node: Int
   private let setup: NodeSetup
-  private let namespaces: Namespaces?
+  var namespaces: Namespaces?
   private let kernel: Kernel
   private let host: TracedHost
   private let scheduler: Scheduler

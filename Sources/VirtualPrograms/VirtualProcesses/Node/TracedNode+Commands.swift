@@ -24,9 +24,14 @@ extension TracedNode {
       kernel.net.losePower()
       stop(losingPower: setup.disks?.conditions.keepsPower != true)
     case .order(.terminate): terminate()
-    case .order(.wipe):
-      stop(losingPower: false)
-      disk?.wipe()
+    case .order(.wipe): wipe()
+    case .order(.recreate): planContainer { $0.hasNewAddress = true }
+    case .version(let index):
+      planContainer {
+        $0.hasNewAddress = true
+        $0.version = index
+      }
+    case .wipeVolume: planContainer { $0.wipedVolumes.append(String(decoding: command.bytes, as: UTF8.self)) }
     case .order(.pause): pause()
     case .order(.resume): resume()
     case .line: deliver(line: command.bytes)
@@ -77,6 +82,23 @@ extension TracedNode {
       if !table.processes.isEmpty { report(NodeEvent(.clockJumped)) }
       scheduleClockJump()
     }
+  }
+
+  private func planContainer(_ edit: (inout ContainerChange) -> Void) {
+    var change = nextContainer ?? ContainerChange()
+    edit(&change)
+    nextContainer = change
+  }
+
+  private func wipe() {
+    stop(losingPower: false)
+    guard let services = setup.services?.all else {
+      disk?.wipe()
+      return
+    }
+    let declared: [String] = services[number].disposableVolumes
+    let names: [String] = declared.isEmpty ? services.ownVolumes(of: number) : declared
+    planContainer { $0.wipedVolumes += names }
   }
 
   private func pause() {

@@ -45,9 +45,10 @@ final class TracedNode {
 
   /// The node's number in the cluster.
   let number: Int
-  let setup: NodeSetup
+  /// Its own service is in the version of its current container.
+  var setup: NodeSetup
   /// Nil if the programs run in the tracer's namespaces.
-  let namespaces: Namespaces?
+  private(set) var namespaces: Namespaces?
   let kernel: Kernel
   let disk: ProgramDisk?
   let scheduler: Scheduler
@@ -60,6 +61,10 @@ final class TracedNode {
   let report: (NodeEvent) -> Void
 
   var state = State.down
+  /// Nil if the next start uses the same container.
+  var nextContainer: ContainerChange?
+  /// Nil if the node is not a service.
+  var containers: ContainerReplacer?
   /// Whether the main program has got SIGTERM, so that it may exit.
   var isTerminating = false
   /// The number of times that the main program was started.
@@ -104,6 +109,18 @@ final class TracedNode {
   }
 
   deinit { table.kill(table.processes) }
+
+  /// Continues in a new container. No process may be left in the old one.
+  func enter(_ container: Namespaces) throws(Errno) {
+    // The connections that were still closing disappear with the old network.
+    kernel.net.losePower()
+    kernel.net.restorePower()
+    namespaces = container
+    table.namespaces = container
+    sockets.move(to: container)
+    guard let directory = container.outputDirectory else { return }
+    output.attach(try EventFile(in: directory, seenAs: EDDY_SERVICE_OUTPUT))
+  }
 
   private func configureKernel(seed: UInt64, _ namespaces: Namespaces?) {
     kernel.enqueue = { [unowned scheduler] in scheduler.enqueue($0) }

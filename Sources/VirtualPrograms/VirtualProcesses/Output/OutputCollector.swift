@@ -17,7 +17,7 @@ final class OutputCollector {
   private let table: ProcessTable
   private let report: (NodeEvent) -> Void
   /// Nil if the node has no private directory for the file.
-  let eventFile: EventFile?
+  private(set) var eventFile: EventFile?
   /// The pipes of the main program. Nil while the node is down.
   var streams: NodeStreams?
   /// Called before the node's messages are reported.
@@ -37,10 +37,14 @@ final class OutputCollector {
     self.setup = setup
     self.scheduler = scheduler
     self.table = table
-    self.eventFile = eventFile
     self.report = report
-    eventFile?.processes = { table.processes.map(\.id) }
-    eventFile?.lostLines = { report(NodeEvent(.lostLines, $0)) }
+    attach(eventFile)
+  }
+
+  func attach(_ eventFile: EventFile?) {
+    self.eventFile = eventFile
+    eventFile?.processes = { [table] in table.processes.map(\.id) }
+    eventFile?.lostLines = { [report] in report(NodeEvent(.lostLines, $0)) }
   }
 
   /// Whether a part of the log at this instant is left out.

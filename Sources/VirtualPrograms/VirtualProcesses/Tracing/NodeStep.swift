@@ -20,6 +20,10 @@ struct NodeCommand {
   /// Without references: see ``IPCMessage``.
   enum Kind {
     case order(NodeOrder)
+    /// The index of the version that its next container has.
+    case version(Int)
+    /// The bytes are the name of a volume that its next container gets empty.
+    case wipeVolume
     /// The bytes are a line for its standard input, without newline.
     case line
     /// The bytes are a line with a segment from another node's host.

@@ -22,6 +22,9 @@ final class Tracer {
   ///   - processor: The processor that this process and the programs share.
   ///   - sharesNamespaces: Whether all nodes are in one namespace of process ids.
   init(_ setup: NodeSetup, seeds: [UInt64], processor: Int32, sharesNamespaces: Bool) {
+    let services: [ServiceDefinition] = setup.services?.all ?? []
+    var setup = setup
+    setup.services?.all = services.map(\.beforeUpgrade)
     sharedHost = SharedHost(setup)
     _ = eddy_use_processor(processor)
     _ = eddy_tick(Self.tick)
@@ -42,6 +45,11 @@ final class Tracer {
         // The nodes are gone when the last processes are killed.
         nodes.isEmpty ? [] : sharedHost.peers[number].map { nodes[$0].kernel }
       }
+    }
+    if let roots {
+      let containers = ContainerReplacer(services, roots, setup.hosts, sharedHost.fileTimes)
+      containers.nodes = { [unowned self] in self.nodes }
+      for node in nodes { node.containers = containers }
     }
     if let breakpoint = setup.breakpoint { watch(for: breakpoint) }
   }
