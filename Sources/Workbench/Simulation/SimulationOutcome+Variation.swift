@@ -10,6 +10,10 @@ extension SimulationOutcome {
     let kinds: [Fault] =
       faults.map(\.fault) + (plan.losesPower && !plan.options.has(.powerLoss) ? [.powerLoss] : [])
     var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
+    if kinds.contains(.recreate) { names.removeAll { $0 == Fault.stop.rawValue } }
+    for fault in [Fault.recreate, Fault.wipe] where plan.target == .compose && !kinds.contains(fault) {
+      names.append(fault.rawValue)
+    }
     if !faults.contains(where: { $0.record.call != nil }) { names.append("faults at system calls") }
     if conditions.threadOrder == .fair { names.append("thread order") }
     if !hasHookedLocks { names.append("switches at locks") }

@@ -42,6 +42,7 @@ struct Cluster {
       notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")
     }
     try link()
+    try readDisposableVolumes()
     for (number, service) in definitions.enumerated() {
       definitions[number].host.aliases = service.host.aliases.uniqued().filter {
         $0 != service.name && $0 != service.host.name

@@ -16,7 +16,9 @@ extension Project {
 
   /// The image of a service and the value that selects it; nil for the host file system.
   func imageRequest(of service: Service) throws -> (request: ImageRequest, origin: Value)? {
-    try service.value["x-eddy"]?.allow(["image", "previous", "rollback", "upgrade"])
+    try service.value["x-eddy"]?.allow([
+      "image", "recreate", "disposable_volumes", "previous", "rollback", "upgrade",
+    ])
     let replacement = service.value["x-eddy"]?["image"]
     if replacement?.scalar == "host" { return nil }
     let build = replacement == nil ? service.value["build"] : nil

@@ -65,7 +65,12 @@ extension Planner {
 
   private func swarmScope(_ options: TestOptions) -> SwarmScope {
     let possible: [Fault] = SwarmScope.allFaults.filter { canTakeEffect($0, options) }
-    var scope = SwarmScope(faults: isGiven(.nemesis) ? options.faults : possible)
+    let given: [Fault] = options.faults.map { $0 == .recreate ? Fault.stop : $0 }
+    var scope = SwarmScope(faults: isGiven(.nemesis) ? given : possible)
+    if target.project != nil, !isGiven(.nemesis) {
+      scope.allowsRecreation = options.canHit(.recreate)
+      if options.canHit(.wipe), !flags.simulation.noDisk { scope.faults.append(.wipe) }
+    }
     // A service of --until decides how long the test takes.
     let isLengthFree = !isGiven(.timeLimit) && target.project?.test.until == nil
     scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval) && !isGiven(.operations)

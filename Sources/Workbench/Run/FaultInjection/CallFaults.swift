@@ -132,7 +132,9 @@ struct CallFaults {
 
 extension TestOptions {
   /// The faults that `--at-calls` applies to.
-  package static let faultsAtCalls: [Fault] = [.kill, .powerLoss, .stop, .pause, .partition, .stall]
+  package static let faultsAtCalls: [Fault] = [
+    .kill, .powerLoss, .stop, .recreate, .pause, .partition, .stall,
+  ]
 
   /// Whether the random faults of a kind wait for system calls.
   package func startsAtCalls(_ fault: Fault) -> Bool {

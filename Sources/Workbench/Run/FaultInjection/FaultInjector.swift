@@ -110,6 +110,7 @@ struct FaultInjector {
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
     cluster.spared = options.spared
+    if options.isSelfDriven { cluster.spared.limitWipes(among: options.nodes, seed: options.seed) }
     cluster.profile = profile
     interval = options.nemesisInterval
     (self.origin, end, self.disks) = (origin ?? start, start + options.timeLimit, disks)

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyWire
 
 /// The nodes that random faults spare, by their names.
 package struct SparedNodes: Sendable, Equatable {
@@ -8,16 +9,29 @@ package struct SparedNodes: Sendable, Equatable {
   package var byKills: Set<String> = []
   /// They are not stopped. Neither are those of ``byKills``.
   package var byStops: Set<String> = []
+  /// They keep their containers. So do those that are not stopped.
+  package var byRecreation: Set<String> = []
+  /// They keep their volumes. So do those of ``byKills``.
+  package var byWipes: Set<String> = []
   package var byPauses: Set<String> = []
   /// Two of three partitions leave them out, so that they see both sides: they are the clients.
   package var byMostPartitions: Set<String> = []
 
   package init() {}
 
+  /// Leaves one target for wipes. Eddy cannot tell when a replica has caught up, so a second could lose the last copy.
+  mutating func limitWipes(among nodes: [String], seed: UInt64) {
+    var random = SeededGenerator(seed: seed ^ 0x71_9E5)
+    guard let victim = random.pick(targets(of: .wipe, among: nodes)) else { return }
+    byWipes = Set(nodes).subtracting([nodes[victim]])
+  }
+
   /// The numbers of the nodes that a fault may hit.
   func targets(of fault: Fault, among nodes: [String]) -> [Int] {
     let spared = fault.endsNodes ? byKills : [Fault.pause, .stall].contains(fault) ? byPauses : byNetwork
-    let exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
+    var exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
+    if fault == .recreate { exempt.formUnion(byRecreation) }
+    if fault.has(.erasesDisk) { exempt.formUnion(byWipes) }
     return nodes.indices.filter { !exempt.contains(nodes[$0]) }
   }
 }

@@ -14,6 +14,7 @@ struct FaultMix: Sendable {
     FaultMix(weight: 2, [.kill], every: [0.5, 1], atCalls: [0.15, 0.3]),
     FaultMix(weight: 1, [.loss], every: [1, 2], .clockJumps),
     FaultMix(weight: 1, [.stop], every: [0.5, 1]),
+    FaultMix(weight: 2, [.wipe], every: [2, 4], .anotherFault),
     FaultMix(weight: 1, [], every: [1], .longPause),
     FaultMix(weight: 3, [.pause], every: [15, 20], atCalls: [0.15], .longFaults),
     FaultMix(weight: 2, [.partition, .kill], every: [3, 4], atCalls: [0.15, 0.3]),

@@ -5,7 +5,7 @@ import EddyWire
 
 /// What a swarm may choose for a self-driven test: what can take effect there, and what no flag has decided.
 package struct SwarmScope {
-  /// The faults that a swarm knows.
+  /// The faults that a swarm knows, apart from those that replace containers.
   package static let allFaults: [Fault] = [
     .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split,
   ]
@@ -14,6 +14,7 @@ package struct SwarmScope {
   package var allowsLongFaults = false
   package var allowsLongPause = false
   package var allowsClockJumps = false
+  package var allowsRecreation = false
 
   package init(faults: [Fault]) { self.faults = faults }
 }
@@ -56,7 +57,21 @@ extension SimulationPlan {
     case nil: break
     }
     options.faults = faults
+    if scope.allowsRecreation { drawRecreation(isOnlyFault: mix.faults == [.stop]) }
     if faults.contains(.powerLoss) { drawPowerLoss(isCertain: true) }
+  }
+
+  /// Lets the stops of some seeds recreate their services. That tests the same shutdowns, and takes no seed from other faults.
+  private mutating func drawRecreation(isOnlyFault: Bool) {
+    var random = SeededGenerator(seed: options.seed ^ 0x2EC_2EA7E)
+    let stopped: [Int] = options.spared.targets(of: .stop, among: options.nodes)
+    let recreated: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
+    let coversAllServers: Bool = stopped.allSatisfy {
+      recreated.contains($0) || options.spared.byMostPartitions.contains(options.nodes[$0])
+    }
+    // Other faults hide a stale address, because they restart the service that holds it.
+    guard (isOnlyFault && coversAllServers) || random.chance(0.5) else { return }
+    options.faults = options.faults.map { $0 == .stop ? Fault.recreate : $0 }
   }
 
   /// Draws from the plan's seed how the threads of programs interleave.

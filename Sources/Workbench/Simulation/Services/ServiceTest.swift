@@ -91,6 +91,9 @@ package struct ServiceTest {
     spared.byStops = names(.stop)
     let clients = composition.templates.flatMap(\.commands).map(\.service) + [until].compactMap(\.self)
     spared.byMostPartitions = Set(clients.map { composition.services[$0].name })
+    // Test commands may keep their notes in the writable layer.
+    spared.byRecreation = names(.recreate).union(spared.byMostPartitions)
+    spared.byWipes = Set(composition.services.filter { $0.disposableVolumes.isEmpty }.map(\.name))
     return spared
   }
 }
