@@ -34,9 +34,9 @@ extension Kernel {
       let text: String = name == "mounts" ? table.map(\.fstabLine).joined() : MountEntry.mountInfo(table)
       return Array(text.utf8)
     }
-    let content = ProcessFiles.content(
-      of: name[...], isReader: id == process.innerID, startTime: startTicks(of: id)
-    ) {
+    var state: ProcessFiles.State = id == process.innerID ? .running : .sleeping
+    if stoppedProcesses.contains(where: { $0.innerID == id }) { state = .stopped }
+    let content = ProcessFiles.content(of: name[...], state: state, startTime: startTicks(of: id)) {
       realProcFile(fd, process)
     }
     if content == nil, !ProcessFiles.reproducibleFiles.contains(names.first ?? "") {
