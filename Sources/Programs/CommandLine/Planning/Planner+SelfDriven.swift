@@ -48,6 +48,9 @@ extension Planner {
       options.skippedFaults.isEmpty, options.faultLimit == Int.max
     else { return nil }
     let effective: [Fault] = outcome.run.effectiveFaults.map(\.fault)
+    if flags.run.fault.isEmpty, !effective.contains(.recreate) {
+      plan.options.script.removeAll { $0.fault == .recreate }
+    }
     let missing: [Fault] = options.faults.filter { options.canHit($0) && !effective.contains($0) }
     if !isGiven(.atCalls), missing.contains(where: { options.startsAtCalls($0) }) {
       plan.options.callFaultChance = 0
@@ -73,6 +76,7 @@ extension Planner {
     }
     // A service of --until decides how long the test takes.
     let isLengthFree = !isGiven(.timeLimit) && target.project?.test.until == nil
+    scope.allowsLateFault = isLengthFree && flags.run.fault.isEmpty
     scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval) && !isGiven(.operations)
     guard let test = target.project?.test, !isGiven(.nemesis), !options.servers.isEmpty else { return scope }
     let clients = options.spared.byMostPartitions

@@ -20,6 +20,7 @@ extension TracedNode {
     state = .running
     scheduler.unpause()
     do {
+      if let change = nextContainer.take() { try containers?.replace(self, change) }
       let program = try mainProgram(isTest: setup.services?.all[number].exitIsResult == true)
       disk?.programStarts()
       if setup.stdout != .messages { disk?.programIsReady() }

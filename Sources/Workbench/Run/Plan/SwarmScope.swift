@@ -15,6 +15,8 @@ package struct SwarmScope {
   package var allowsLongPause = false
   package var allowsClockJumps = false
   package var allowsRecreation = false
+  /// Whether a fault may be scripted for the end of the time limit.
+  package var allowsLateFault = false
 
   package init(faults: [Fault]) { self.faults = faults }
 }
@@ -57,21 +59,24 @@ extension SimulationPlan {
     case nil: break
     }
     options.faults = faults
-    if scope.allowsRecreation { drawRecreation(isOnlyFault: mix.faults == [.stop]) }
+    if scope.allowsRecreation { drawRecreation(in: mix, within: scope) }
     if faults.contains(.powerLoss) { drawPowerLoss(isCertain: true) }
   }
 
-  /// Lets the stops of some seeds recreate their services. That tests the same shutdowns, and takes no seed from other faults.
-  private mutating func drawRecreation(isOnlyFault: Bool) {
+  /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once at the
+  /// end of a run.
+  private mutating func drawRecreation(in mix: FaultMix, within scope: SwarmScope) {
     var random = SeededGenerator(seed: options.seed ^ 0x2EC_2EA7E)
-    let stopped: [Int] = options.spared.targets(of: .stop, among: options.nodes)
-    let recreated: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
-    let coversAllServers: Bool = stopped.allSatisfy {
-      recreated.contains($0) || options.spared.byMostPartitions.contains(options.nodes[$0])
-    }
-    // Other faults hide a stale address, because they restart the service that holds it.
-    guard (isOnlyFault && coversAllServers) || random.chance(0.5) else { return }
-    options.faults = options.faults.map { $0 == .stop ? Fault.recreate : $0 }
+    if random.chance(0.5) { options.faults = options.faults.map { $0 == .stop ? Fault.recreate : $0 } }
+    // Other restarts would refresh a stale address. The bugs of resets and splits mostly show at once, so a late restart
+    // seldom hides them.
+    let actsOnTCP: Bool = mix.faults.contains { $0.has(.needsTCP) }
+    let restarts: Bool = options.faults.contains { $0.endsNodes }
+    let targets: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
+    guard scope.allowsLateFault, actsOnTCP, !restarts, let victim = random.pick(targets) else { return }
+    let step: Duration = options.timeLimit / 20
+    let fault = ScriptedFault(.recreate, of: [options.nodes[victim]], from: step * 18, to: step * 19)
+    options.script.append(fault)
   }
 
   /// Draws from the plan's seed how the threads of programs interleave.
