@@ -19,8 +19,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 CORPUS = Path(__file__).resolve().parent / "Bugs"
-# These bugs need a service that is recreated, which no swarm does. They run only if they are named.
-NEED_RECREATE = {"empty-disk", "mixed-versions", "stale-address"}
 # These were written without knowing how a swarm picks its faults. Do not tune the swarm on them.
 HELD_BACK = {"late-reply", "missed-updates", "missing-timeout", "pool-leak", "stale-lock"}
 TOOLCHAINS = {"server.go": "go", "server.js": "node"}
@@ -178,7 +176,7 @@ def seed_range(text: str) -> range:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("projects", nargs="*", help="default: all that a swarm can find")
+    parser.add_argument("projects", nargs="*", help="default: all")
     parser.add_argument("--eddy", default=str(CORPUS.parents[1] / ".build/release/eddy"), help="the program to measure")
     parser.add_argument("--seeds", type=seed_range, default="1..100", help="default: %(default)s")
     parser.add_argument("--fixed-seeds", type=int, default=50, help="how many of them test the fix (default: %(default)s)")
@@ -188,7 +186,7 @@ def main() -> int:
     options = parser.parse_args()
     rows = read_known_runs()
     available = {row[1] for row in rows} if options.known_runs else {file.parent.name for file in CORPUS.glob("*/compose.yaml")}
-    projects = options.projects or sorted(available if options.known_runs else available - NEED_RECREATE)
+    projects = options.projects or sorted(available)
     if not available.issuperset(projects):
         parser.error(f"the projects are {', '.join(sorted(available))}")
     eddy = shutil.which(options.eddy)

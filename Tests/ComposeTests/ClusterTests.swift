@@ -54,6 +54,14 @@ import Testing
     #expect(try project.service().dependencies.last == .init(on: "d", .started, isRequired: false))
   }
 
+  @Test func `a service declares what it may lose`() throws {
+    let keys = "scale: 2, x-eddy: {recreate: false, disposable_volumes: [/d]}"
+    let replica = try project(["a": "\(keys), volumes: [/d, /e]"]).service("a-2")
+    #expect(replica.disposableVolumes == ["a-2@d"] && replica.sparedFrom == .recreate)
+    let shared = try project(["a": "\(keys), volumes: ['v:/d']"], then: "volumes: {v: }")
+    #expect(shared.refusal.contains("a-1 must be the only service that writes to /d"))
+  }
+
   @Test func servicesThatCannotRunTogetherAreRefused() throws {
     let address = "networks: {default: {ipv4_address: 10.0.0.1}}"
     let cases: [(KeyValuePairs<String, String>, String)] = [
@@ -65,6 +73,7 @@ import Testing
       (["a": "depends_on: {b: {condition: healthy}}", "b": ""], "2: condition must be one of"),
       (["a": "depends_on: [b]", "b": "profiles: [p]"], "2: the required service b is disabled"),
       (["a": address, "b": address], "3: the address 10.0.0.1 is already used by service a"),
+      (["a": "x-eddy: {disposable_volumes: [/d]}"], "2: disposable_volumes: no volume is mounted at /d"),
       (["c1": ""], "2: the name c1 is reserved for Eddy's clients"),
       (["lin-kv": ""], "2: the name lin-kv is reserved for a Maelstrom service"),
       (["a/b": ""], "2: invalid service name \"a/b\""),

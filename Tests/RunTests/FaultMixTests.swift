@@ -35,6 +35,40 @@ import Testing
     #expect(drawn.allSatisfy { $0.options.faults.count <= 2 })
   }
 
+  @Test func recreationChangesNoOtherChoice() {
+    var scope = everything
+    scope.allowsRecreation = true
+    scope.allowsScript = true
+    var replacedStops = 0
+    var scripted = 0
+    for seed in UInt64(1)...100 {
+      var plain = SimulationPlan.selfDrivenDefaults
+      plain.options.nodes = ["a", "b"]
+      plain.options.seed = seed
+      var plan = plain
+      plain.drawSelfDriven(within: everything, turn: seed)
+      plan.drawSelfDriven(within: scope, turn: seed)
+      if plan.options.faults.contains(.recreate) { replacedStops += 1 }
+      scripted += plan.options.script.count
+      plan.options.faults = plan.options.faults.map { $0 == .recreate ? Fault.stop : $0 }
+      plan.options.script = []
+      #expect(plan == plain)
+    }
+    #expect(replacedStops > 0 && scripted >= 8)
+  }
+
+  @Test func wipesHitOneDeclaredServicePerRun() {
+    let nodes = ["a", "b", "c"]
+    var victims: Set<[Int]> = []
+    for seed in UInt64(1)...20 {
+      var spared = SparedNodes()
+      spared.byWipes = ["a"]
+      spared.limitWipes(among: nodes, seed: seed)
+      victims.insert(spared.targets(of: .wipe, among: nodes))
+    }
+    #expect(victims == [[1], [2]])
+  }
+
   @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() {
     let possible: [Fault] = [.kill, .stop, .pause, .stall]
     let drawn = plans(1...40, SwarmScope(faults: possible))

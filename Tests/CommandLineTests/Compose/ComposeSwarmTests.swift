@@ -24,6 +24,11 @@ import Testing
     #expect(try project.log().count < commandCount)
   }
 
+  @Test func aRandomWipeRequiresADeclaration() throws {
+    let (code, text) = try makeProject().simulate("--nemesis wipe")
+    #expect(code == 254 && text.contains("disposable_volumes"), "\(text)")
+  }
+
   @Test func clockJumpsCanSpareTheClients() throws {
     let project = try makeProject(
       db: "sleep 14; echo [db] $(date -u +%F.%H:%M); sleep infinity", check: "[ $(date -u +%H:%M) = 00:00 ]")

@@ -76,7 +76,7 @@ extension Planner {
     }
     // A service of --until decides how long the test takes.
     let isLengthFree = !isGiven(.timeLimit) && target.project?.test.until == nil
-    scope.allowsLateFault = isLengthFree && flags.run.fault.isEmpty
+    scope.allowsScript = isLengthFree && flags.run.fault.isEmpty
     scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval) && !isGiven(.operations)
     guard let test = target.project?.test, !isGiven(.nemesis), !options.servers.isEmpty else { return scope }
     let clients = options.spared.byMostPartitions

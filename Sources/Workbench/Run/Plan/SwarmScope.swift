@@ -15,8 +15,8 @@ package struct SwarmScope {
   package var allowsLongPause = false
   package var allowsClockJumps = false
   package var allowsRecreation = false
-  /// Whether a fault may be scripted for the end of the time limit.
-  package var allowsLateFault = false
+  /// Whether a fault may be scripted for a fixed time.
+  package var allowsScript = false
 
   package init(faults: [Fault]) { self.faults = faults }
 }
@@ -63,19 +63,18 @@ extension SimulationPlan {
     if faults.contains(.powerLoss) { drawPowerLoss(isCertain: true) }
   }
 
-  /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once at the
-  /// end of a run.
+  /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once
+  /// early in a run.
   private mutating func drawRecreation(in mix: FaultMix, within scope: SwarmScope) {
     var random = SeededGenerator(seed: options.seed ^ 0x2EC_2EA7E)
     if random.chance(0.5) { options.faults = options.faults.map { $0 == .stop ? Fault.recreate : $0 } }
-    // Other restarts would refresh a stale address. The bugs of resets and splits mostly show at once, so a late restart
-    // seldom hides them.
+    // Other restarts would refresh a stale address. A late one would erase what resets and splits have left in memory.
     let actsOnTCP: Bool = mix.faults.contains { $0.has(.needsTCP) }
     let restarts: Bool = options.faults.contains { $0.endsNodes }
     let targets: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
-    guard scope.allowsLateFault, actsOnTCP, !restarts, let victim = random.pick(targets) else { return }
-    let step: Duration = options.timeLimit / 20
-    let fault = ScriptedFault(.recreate, of: [options.nodes[victim]], from: step * 18, to: step * 19)
+    guard scope.allowsScript, actsOnTCP, !restarts, let victim = random.pick(targets) else { return }
+    let step: Duration = options.timeLimit / 40
+    let fault = ScriptedFault(.recreate, of: [options.nodes[victim]], from: step * 3, to: step * 4)
     options.script.append(fault)
   }
 

@@ -1,0 +1,64 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+import EddyVirtualProcesses
+import Foundation
+import Skipping
+import Testing
+
+extension ProgramTests {
+  @Suite(.needsNamespaces) struct NewContainerTests {
+    private func recreate(in run: ServiceRun) {
+      run.host.carryOut(.recreate, on: 0, at: .zero)
+      run.restart()
+    }
+
+    @Test func `a new container keeps only its volumes`() {
+      let run = ServiceRun([.shell("a", ServiceFiles.Mount(.volume("v"), at: "/srv/state"))])
+      run.run("echo layer > /etc/note; echo volume > /srv/state/note; chmod 700 /srv/state")
+      recreate(in: run)
+      #expect(run.run("cat /etc/note /srv/state/note 2>/dev/null; stat -c %a /srv/state") == "volume|700")
+    }
+
+    @Test func `names lead to the new address, and the old one is unreachable`() {
+      var service = ServiceDefinition.shell()
+      service.host.qualifiedNames = ["a.lan"]
+      let run = ServiceRun([service, .shell("b")])
+      let lookup = "getent hosts a a.lan | cut -d' ' -f1"
+      #expect(run.run(lookup, on: 1) == "10.0.0.1|10.0.0.1")
+      recreate(in: run)
+      #expect(run.run(lookup, on: 1) == "10.0.0.3|10.0.0.3")
+      #expect(run.run("bash -c ': </dev/tcp/a/1'", on: 1).contains("Connection refused"))
+      #expect(run.run("bash -c ': </dev/tcp/10.0.0.1/1'", on: 1) == "")
+      run.wait(.seconds(3))
+      #expect(run.lines[1].last?.contains("No route to host") == true)
+    }
+
+    @Test func `a static address stays across versions`() {
+      var service = ServiceDefinition.shell()
+      service.host.address = 0x0A01_0203
+      service.previous = PreviousVersion(program: service.program)
+      service.program.environment = ["VERSION=new"]
+      let run = ServiceRun([service])
+      let line = "echo ${VERSION:-old} $(getent hosts a)"
+      #expect(run.run(line) == "old 10.1.2.3 a")
+      run.host.setVersion(1, of: 0)
+      run.restart()
+      #expect(run.run(line) == "new 10.1.2.3 a")
+    }
+
+    @Test(arguments: [true, false]) func `a wipe empties the declared volumes, or else all`(isDeclared: Bool)
+    {
+      var service = ServiceDefinition.shell(
+        "a", ServiceFiles.Mount(.volume("v"), at: "/srv/state"),
+        ServiceFiles.Mount(.volume("w"), at: "/srv/state/in"))
+      if isDeclared { service.disposableVolumes = ["v"] }
+      let run = ServiceRun([service], disks: DiskConditions())
+      run.run("echo outer > /srv/state/note; echo inner > /srv/state/in/note")
+      run.restart(by: .wipe)
+      let text = run.run("echo new >> /srv/state/note; cat /srv/state/note /srv/state/in/note 2>/dev/null")
+      #expect(text == (isDeclared ? "new|inner" : "new"))
+    }
+  }
+}
