@@ -18,8 +18,29 @@ package struct Composition: Sendable, Equatable {
   package var knownFailures: [String] = []
   /// Where each service is defined, by its name.
   package var places: [String: SourcePlace] = [:]
+  /// The services as the file names them, including those of inactive profiles.
+  package var groups: [ServiceGroup] = []
+  /// The numbers of the services that only `eddy-ctl` starts.
+  package var onDemand: [Int] = []
+  /// Whether the tests may cause a power loss with `eddy-ctl`, so that a run needs simulated disks.
+  package var mayCutPower = false
 
   package init(name: String, services: [ServiceDefinition]) { (self.name, self.services) = (name, services) }
+}
+
+/// A service of a Compose file, with its replicas.
+package struct ServiceGroup: Sendable, Equatable {
+  package var name: String
+  package var nodes: [Int]
+  package var profiles: [String]
+  /// Why a service of an inactive profile cannot be started.
+  package var problem: String?
+
+  package init(name: String, nodes: [Int], profiles: [String] = []) {
+    self.name = name
+    self.nodes = nodes
+    self.profiles = profiles
+  }
 }
 
 /// A line of a file on the host.

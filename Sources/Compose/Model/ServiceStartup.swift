@@ -65,7 +65,10 @@ package struct ServiceStartup {
   }
   package func isUnhealthy(_ service: Int) -> Bool { states[service].health == .unhealthy }
   /// The first service whose health is not known yet.
-  package var unchecked: Int? { states.firstIndex { ![nil, .healthy, .unhealthy].contains($0.health) } }
+  package var unchecked: Int? { states.indices.first(where: isChecking) }
+  package func isChecking(_ service: Int) -> Bool {
+    ![nil, .healthy, .unhealthy].contains(states[service].health)
+  }
   package func isHealthy(_ service: Int) -> Bool { states[service].health == .healthy }
   package func hasCompleted(_ service: Int) -> Bool { states[service].hasCompleted }
 
@@ -103,6 +106,9 @@ package struct ServiceStartup {
     states[service] = State(start: now)
     awaitCheck(of: service, at: now)
   }
+
+  /// Leaves a service to the test, which has stopped or started it: it is neither started nor checked.
+  package mutating func reset(_ service: Int, at now: Instant) { states[service] = State(start: now) }
 
   /// Checks a service now, and then until it passes. The intervals grow with the time, because each check starts a program.
   package mutating func checkUntilHealthy(_ service: Int, at now: Instant) {

@@ -38,6 +38,8 @@ package struct ComposeFile {
   package var variables: [String: String] = [:]
   /// The variables of a service that has the machine's own files, before those of the file: `NAME=VALUE`.
   package var machineEnvironment: [String] = []
+  /// The values of `--env`.
+  package var addedEnvironment: [String] = []
 
   package init(path: String) { self.path = path }
 
@@ -57,11 +59,51 @@ package struct ComposeFile {
   ///
   /// - Parameter findImage: Returns a service's image. Throws ``MissingImage``, or a sentence.
   package func read(findImage: (ImageRequest) throws -> Image) throws(Problem) -> Composition {
+    var composition = try read(onDemand: [], findImage: findImage)
+    let sources = TestSources(composition, until: until, environment: addedEnvironment)
+    let inactive: [String] = composition.groups.filter { $0.nodes.isEmpty && !$0.profiles.isEmpty }.map(
+      \.name)
+    let unnoticed =
+      "its profile is inactive, and Eddy did not see that the test uses eddy-ctl. Pass --env COMPOSE=eddy-ctl"
+    var problems: [String: String] = [:]
+    for name in inactive { problems[name] = unnoticed }
+    // A service with a problem, such as a missing image, only fails the test that starts it. A service that depends on a
+    // later one is added in a later round.
+    var added: [String] = []
+    var isGrowing = !inactive.isEmpty && sources.mention([ControlCommand.program], byteLimit: 256 << 20)
+    while isGrowing {
+      isGrowing = false
+      for name in inactive where !added.contains(name) {
+        do throws(Problem) {
+          composition = try read(onDemand: added + [name], findImage: findImage)
+          added.append(name)
+          problems[name] = nil
+          isGrowing = true
+        } catch {
+          let advice = ". Run eddy image sync with its profile in COMPOSE_PROFILES"
+          problems[name] = error.missingImages.isEmpty ? error.description : error.description + advice
+        }
+      }
+    }
+    for (index, group) in composition.groups.enumerated() {
+      composition.groups[index].problem = problems[group.name]
+    }
+    let services: [ServiceDefinition] = composition.services
+    if services.indices.contains(where: { !services.ownVolumes(of: $0).isEmpty }) {
+      composition.mayCutPower = sources.mention([ControlCommand.program, "power-loss"], byteLimit: 1 << 20)
+    }
+    return composition
+  }
+
+  private func read(onDemand: [String], findImage: (ImageRequest) throws -> Image) throws(Problem)
+    -> Composition
+  {
     try withProject { project, notes in
       let suite = try run.map(SuiteCommand.init)
       let targets = tests.map { $0.cut(at: ":").head } + [suite?.service, until].compactMap(\.self)
       let cluster = try Cluster(
-        project, targets: targets, machineEnvironment: machineEnvironment, findImage: findImage)
+        project, targets: targets, onDemand: onDemand, machineEnvironment: machineEnvironment,
+        findImage: findImage)
       // Test commands are searched for in the services' files, which may be missing.
       try notes.problems.throwAll()
       let search = try TemplateSearch(project, cluster, tests: tests)
@@ -72,6 +114,7 @@ package struct ComposeFile {
       composition.variables = notes.used.sorted().filter { variables[$0] != nil }
       (composition.files, composition.places) = (project.files, cluster.places)
       composition.knownFailures = project.knownFailures
+      (composition.groups, composition.onDemand) = (cluster.groups, cluster.onDemandNumbers)
       return composition
     }
   }

@@ -230,6 +230,7 @@ extension TracedNodes {
 
   package func send(signal: Int32, to node: Int) { tell(node, .signal(signal)) }
   package func kill(_ purpose: SideProgram.Purpose, on node: Int) { tell(node, .killSide(purpose)) }
+  package func allowRestart(of node: Int) { tell(node, .allowRestart) }
   package func nextDeadline(of node: Int) -> Instant? { nodes[node].state.nextDeadline }
 }
 

@@ -43,9 +43,11 @@ extension TestRun {
   }
 
   func makeNemesis() {
+    let earlier = nemesis
     nemesis = FaultInjector(
       options, profile: driver.faultProfile, random: context.random.split(), start: now, origin: origin,
       disks: diskProbe)
+    if let earlier { nemesis?.adoptFaults(of: earlier) }
     let earlyEvents = context.raft.takeEvents(at: now)
     nemesis?.eventFaults.events = earlyEvents
   }

@@ -41,6 +41,10 @@ public final class TestRun {
   var terminating: [Int: (timer: TimerID, restarts: Bool, isIgnored: Bool)] = [:]
   /// The `stop_grace_period` of each service; empty if the nodes are not services.
   package var gracePeriods: [Duration] = []
+  /// The `--timeout` of each stop by the test that is in progress.
+  var stopTimeouts: [Int: Duration] = [:]
+  /// When the test first started each service of an inactive profile; the latest instant until it has.
+  package var firstStarts: [String: Instant] = [:]
   /// When connections were reset and writes were split, on the clock of the history.
   var tcpFaultTimes: [MessageFate: [Instant]] = [:]
   /// The history entries for the ends of those faults.

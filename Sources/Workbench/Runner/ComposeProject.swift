@@ -29,6 +29,7 @@ package struct ComposeProject {
   /// - Parameter environment: The values of `--env`.
   package init(_ file: ComposeFile, environment: [String]) throws(ComposeFile.Problem) {
     var file = file
+    file.addedEnvironment = environment
     path = file.path
     words =
       [path] + file.overrides.flatMap { ["-f", $0] } + file.environmentFiles.flatMap { ["--env-file", $0] }

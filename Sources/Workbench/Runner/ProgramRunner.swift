@@ -84,6 +84,8 @@ struct ProgramRunner {
   ) throws(Runner.Problem) -> (
     outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine])
   )? {
+    var plan = plan
+    if test?.composition.mayCutPower == true { plan.giveDisks() }
     System.raiseDescriptorLimit()
     // A node that ends while it is written to must not end this process.
     System.ignoreBrokenPipes()

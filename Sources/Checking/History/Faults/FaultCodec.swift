@@ -17,7 +17,7 @@ package struct FaultCodec: Sendable {
 
   /// The entry for the start of a fault.
   package static func start(of record: FaultRecord, at time: Instant) -> Operation {
-    entry(record.fault.entries.start, record.value, at: time)
+    entry(marker(of: record) + record.fault.entries.start, record.value, at: time)
   }
 
   /// The entry for the end of a fault.
@@ -27,8 +27,15 @@ package struct FaultCodec: Sendable {
     of record: FaultRecord, isAlone: Bool = true, at time: Instant
   ) -> Operation {
     let value = if case .nodes = record.fault.effect { record.value } else { isAlone ? nil : record.value }
-    return entry(record.fault.entries.stop, value, at: time)
+    return entry(marker(of: record) + record.fault.entries.stop, value, at: time)
   }
+
+  /// Precedes the functions of the test's own faults.
+  private static let testMarker = "ctl-"
+
+  private static func marker(of record: FaultRecord) -> String { record.isByTest ? testMarker : "" }
+
+  static func isByTest(_ entry: Operation) -> Bool { entry.function.hasPrefix(testMarker) }
 
   /// The entry that precedes the start of a fault at a system call.
   package static func trigger(call: String, in node: String, at time: Instant) -> Operation {
@@ -52,11 +59,15 @@ package struct FaultCodec: Sendable {
   /// The meaning of an entry; nil if it belongs to none of the faults.
   package func decode(_ entry: Operation) -> Entry? {
     guard !entry.isClient else { return nil }
+    let isByTest = Self.isByTest(entry)
+    let function = String(entry.function.dropFirst(isByTest ? Self.testMarker.count : 0))
     for fault in faults {
-      if entry.function == fault.entries.start {
-        return .start(FaultRecord(fault, started: entry.value?.decoded()))
+      if function == fault.entries.start {
+        var record = FaultRecord(fault, started: entry.value?.decoded())
+        record.isByTest = isByTest
+        return .start(record)
       }
-      if entry.function == fault.entries.stop { return .stop(fault, entry.value?.decoded()) }
+      if function == fault.entries.stop { return .stop(fault, entry.value?.decoded()) }
     }
     return nil
   }

@@ -38,7 +38,8 @@ extension History {
         intervals.append(FaultInterval(record: record, start: entry.time))
       case .stop(let fault, let value):
         // Of several in force, the entry's value names the one that ends; else all do.
-        let ending = open[fault, default: []]
+        let isByTest = FaultCodec.isByTest(entry)
+        let ending = open[fault, default: []].filter { intervals[$0].record.isByTest == isByTest }
         let named = ending.filter { value != nil && intervals[$0].record.value == value }
         let ended = named.isEmpty ? ending : named
         for index in ended { intervals[index].end = entry.time }

@@ -24,6 +24,7 @@ extension FaultRecord {
   /// end of a sentence such as "From 1 s to 2 s n0 was paused". Nil if it had no effect on them.
   package func effect(on nodes: [String]) -> String? {
     guard let text = effectWithoutCall(on: nodes) else { return nil }
+    if isByTest { return text.hasSuffix(")") ? "\(text.dropLast()), by eddy-ctl)" : "\(text) (by eddy-ctl)" }
     guard let call else { return text }
     return "\(text) \(fault == .stall ? "before" : "after") `\(call)`"
   }

@@ -14,10 +14,15 @@ package struct FaultRecord: Equatable, Sendable {
   package var delay: ClosedRange<Duration>?
   /// The system call that started it, such as `unlink /data/journal`. A stall comes before its call, any other fault after it.
   package var call: String?
+  /// Whether the test has caused it with `eddy-ctl`. Such a fault is independent of the injected faults of its kind.
+  package var isByTest = false
 
   package init(_ fault: Fault, links: CutLinks = CutLinks(), victims: [String] = [], share: Double? = nil) {
     (self.fault, self.links, self.victims, self.share) = (fault, links, victims, share)
   }
+
+  /// Whether Eddy has chosen it or a flag has asked for it, so that a rerun can omit it.
+  package var isInjected: Bool { !isByTest && fault != .givingUp }
 
   /// Whether it affects any node. A partition that separates no nodes does not.
   package var isEffective: Bool { fault.effect != .links || !links.isolated.isEmpty }
@@ -25,7 +30,7 @@ package struct FaultRecord: Equatable, Sendable {
   /// Whether the other fault cannot be in force beside this one: it is of the same kind, and neither about other nodes nor
   /// another partition or `late` of a script.
   package func excludes(_ other: FaultRecord) -> Bool {
-    guard fault == other.fault else { return false }
+    guard fault == other.fault, isByTest == other.isByTest else { return false }
     if fault == .late { return self == other }
     if links.kind == CutLinks.scripted, other.links.kind == CutLinks.scripted { return self == other }
     return victims.isEmpty || other.victims.isEmpty || !Set(victims).isDisjoint(with: other.victims)

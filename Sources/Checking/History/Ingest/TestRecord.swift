@@ -65,6 +65,15 @@ package struct CommandRun: Sendable, Equatable {
     /// A service exited, and the services that wait for it do not require it. That is no failure.
     case optional(code: Int)
 
+    /// The code that Docker reports for an exit, or for a death by a signal; nil for other endings.
+    package var exitCode: Int? {
+      switch self {
+      case .exited(let code): return code
+      case .broken(_, let signal): return signal.map { 128 + $0 }
+      default: return nil
+      }
+    }
+
     /// The form that digests hash, which must not change.
     package var digestText: String {
       guard case .broken(let words, _) = self else { return "\(self)" }
@@ -104,6 +113,16 @@ package struct Observation: Sendable {
 
   package init(_ kind: Kind, time: Instant, node: Int, command: Int? = nil) {
     (self.kind, self.time, self.node, self.command) = (kind, time, node, command)
+  }
+
+  /// The name of the event for a call of `eddy-ctl`. Its value is the command line.
+  package static let actionName = "eddy_control"
+
+  /// The command line of such an event; nil for other observations.
+  package var action: String? {
+    guard case .event(let name, let raw) = kind, name == Self.actionName else { return nil }
+    let value: JSONValue = raw.decoded()
+    return value.text
   }
 }
 

@@ -33,6 +33,8 @@ extension Cluster {
         if waits.updateValue(wait, forKey: wait.entry.key) == nil { order.append(wait.entry.key) }
       }
       for wait in order.compactMap({ waits[$0] }) {
+        // An optional dependency stays disabled.
+        if onDemand.contains(wait.entry.key), !wait.isRequired { continue }
         graph[service.name, default: []].append(wait.entry)
         for other in numbers[wait.entry.key] ?? 0..<0 {
           let dependency = ServiceDefinition.Dependency(

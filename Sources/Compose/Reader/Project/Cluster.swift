@@ -10,6 +10,7 @@ struct Cluster {
   private static let hostGateway = "172.17.0.1"
 
   let project: Project
+  let onDemand: [String]
   /// Those that a profile or `scale: 0` does not leave out.
   private(set) var active: [Project.Service] = []
   var definitions: [ServiceDefinition] = []
@@ -22,14 +23,26 @@ struct Cluster {
 
   var notes: Notes { project.variables.notes }
 
+  var groups: [ServiceGroup] {
+    project.services.map { (service: Project.Service) -> ServiceGroup in
+      let nodes: Range<Int> = numbers[service.name] ?? 0..<0
+      return ServiceGroup(name: service.name, nodes: Array(nodes), profiles: (try? service.profiles) ?? [])
+    }
+  }
+
+  var onDemandNumbers: [Int] { groups.filter { onDemand.contains($0.name) }.flatMap { $0.nodes } }
+
   /// Records the problems that it finds, and continues.
   ///
-  /// - Parameter targets: The services that run whatever their profiles are.
+  /// - Parameters:
+  ///   - targets: The services that run whatever their profiles are.
+  ///   - onDemand: The services of inactive profiles that a test may start.
   init(
-    _ project: Project, targets: [String], machineEnvironment: [String],
+    _ project: Project, targets: [String], onDemand: [String], machineEnvironment: [String],
     findImage: (ImageRequest) throws -> Image
   ) throws {
     self.project = project
+    self.onDemand = onDemand
     var mounts = MountReader(project)
     for service in try project.enabledServices(targets: targets) {
       try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
@@ -37,6 +50,9 @@ struct Cluster {
     guard !active.isEmpty else {
       throw project.start.problem(
         "no services to start: every service has scale 0 or a profile that COMPOSE_PROFILES does not enable")
+    }
+    for service in project.services where onDemand.contains(service.name) {
+      try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
     }
     if !mounts.missing.isEmpty {
       notes.add("missing bind mount sources were replaced with new volumes: \(mounts.missing.listed)")

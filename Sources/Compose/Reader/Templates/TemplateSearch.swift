@@ -18,7 +18,8 @@ struct TemplateSearch {
   init(_ project: Project, _ cluster: Cluster, tests: [String]) throws {
     (self.project, numbers, services) = (project, cluster.numbers, cluster.definitions)
     for test in tests.uniqued() { try add(test) }
-    for number in services.indices where tests.isEmpty {
+    let onDemand: [Int] = cluster.onDemandNumbers
+    for number in services.indices where tests.isEmpty && !onDemand.contains(number) {
       found += try TemplateFolder.all(
         in: TemplateFolder.root, of: number, view: FileView(services[number].files))
     }

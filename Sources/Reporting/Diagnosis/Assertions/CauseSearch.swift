@@ -24,6 +24,9 @@ struct CauseSearch {
   private let suspects: [Int]
   private var faults: [FaultInterval] { attribution.faults }
 
+  /// Reruns keep the faults that the test causes itself.
+  private var noun: String { faults.contains { $0.record.isByTest } ? "injected fault" : "fault" }
+
   /// The most faults that are tried alone before the bisection, and that are described without evidence.
   private static let limit = (favorites: 2, guesses: 3)
   private static let withoutAll = "The failure disappears in a rerun without faults."
@@ -50,7 +53,7 @@ struct CauseSearch {
       return guess(among: suspects, ["It is unknown whether the failure depends on a fault."])
     }
     if needsNoFault {
-      return Finding(sentences: ["This failure also occurs without faults."], cause: causeWithoutFaults())
+      return Finding(sentences: ["This failure also occurs without \(noun)s."], cause: causeWithoutFaults())
     }
     let favorites = Array(harmful(among: candidates).prefix(Self.limit.favorites))
     let found = attribution.bisect(candidates, favorites: favorites)
@@ -147,11 +150,11 @@ struct CauseSearch {
       let open: [Int] =
         search.map { $0.deciding + $0.undecided } ?? Array(attribution.trials.conditions.indices)
       return FailureCause(
-        "The failure needs no fault, but may need \(words(ofConditions: open, conjunction: "or")).",
+        "The failure needs no \(noun), but may need \(words(ofConditions: open, conjunction: "or")).",
         isConfirmed: false)
     }
     let needed = found.deciding.isEmpty ? "" : ", only \(words(ofConditions: found.deciding))"
-    return FailureCause("The failure needs no fault\(needed).", isConfirmed: true)
+    return FailureCause("The failure needs no \(noun)\(needed).", isConfirmed: true)
   }
 
   private func words(ofConditions indices: [Int], conjunction: String = "and") -> String {

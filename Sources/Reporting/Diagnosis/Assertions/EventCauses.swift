@@ -18,6 +18,7 @@ struct EventCauses {
 
   /// The maximum number of pairs of nodes in sentences.
   private static let pairLimit = 2
+  private static let actionLimit = 4
 
   init(_ recording: Recording, _ trials: Trials) {
     (self.recording, self.trials, marks) = (recording, trials, recording.recordMarks)
@@ -37,14 +38,26 @@ struct EventCauses {
     let (named, findings) = (finding.faults, finding.sentences)
     anomaly.examples[0].cause = finding.cause
     let losses = hinderedMessages(by: named.map { faults[$0] }, until: time)
-    let effects =
+    var effects: [Sentence] =
       losses.map(\.sentence) + diskLosses(to: named.map { faults[$0] }, until: time, output)
       + (prelude?.eventSentences ?? [])
+    effects += actions(until: time)
     anomaly.examples[0].circumstances =
       named.compactMap { faults[$0].sentence(concerning: recording.nodes, number: numbers[$0]) }
       + effects.sorted { $0.time < $1.time }.map(\.text) + (prelude?.commandSentences ?? []) + findings
     anomaly.examples[0].messages = losses.flatMap(\.messages)
     return anomaly
+  }
+
+  /// The test's last calls of eddy-ctl.
+  private func actions(until time: Instant) -> [Sentence] {
+    var sentences: [Sentence] = []
+    for observation in recording.testRecord.observations where observation.time <= time {
+      guard let line = observation.action else { continue }
+      let text = "At \(observation.time.seconds), the test ran `\(line.visible(limit: 120))`."
+      sentences.append((time: observation.time, text: text))
+    }
+    return Array(sentences.suffix(Self.actionLimit))
   }
 
   /// What some faults have lost, and what had to wait at a paused node. O(messages).

@@ -39,7 +39,7 @@ extension RecordMark {
     let style: Style
     var label: String
     switch observation.kind {
-    case .event(let name, _): (style, label) = (.event, name)
+    case .event(let name, _): (style, label) = (.event, observation.action ?? name)
     case .assertion(let assertion):
       guard let condition = assertion.condition else { return nil }
       style = assertion.fails ? .failed : condition ? .passed : .event

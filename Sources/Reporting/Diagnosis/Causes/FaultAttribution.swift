@@ -30,8 +30,8 @@ struct FaultAttribution {
   /// Whether the anomaly occurs in a variant of the run; nil if that is not known.
   func occurs(in variant: RunVariant) -> Bool? { trials.ofVariant(variant)?.contain(example, of: name) }
 
-  /// The candidates that a rerun can leave out, which a node's exit after a disk error is not.
-  func removable(_ candidates: [Int]) -> [Int] { candidates.filter { faults[$0].fault != .givingUp } }
+  /// The candidates that a rerun can leave out, unlike a node's exit after a disk error or an action of the test.
+  func removable(_ candidates: [Int]) -> [Int] { candidates.filter { faults[$0].record.isInjected } }
 
   /// Finds a few candidates that are enough for the anomaly, which must need some fault.
   func bisect(_ candidates: [Int], favorites: [Int] = []) -> Bisection {
@@ -42,8 +42,7 @@ struct FaultAttribution {
   func examine(_ candidates: [Int]) -> Findings {
     var findings = Findings()
     for fault in candidates {
-      // A node's exit after a disk error cannot be left out of a run.
-      let isSkipped = faults[fault].fault == .givingUp
+      let isSkipped = !faults[fault].record.isInjected
       switch isSkipped ? nil : needs([fault]) {
       case true?: findings.needed.append(fault)
       case false?: break

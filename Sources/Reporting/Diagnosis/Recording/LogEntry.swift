@@ -47,7 +47,8 @@ extension Recording {
   /// Such as `partition a | b` or `kill db`.
   package func label(of fault: FaultInterval) -> String {
     let name = fault.fault.effect == .links ? fault.fault.rawValue : fault.record.title
-    return "\(name) \(fault.record.scope(among: nodes))"
+    let source: String = fault.record.isByTest ? " (eddy-ctl)" : ""
+    return "\(name) \(fault.record.scope(among: nodes))\(source)"
   }
 
   private var faultEntries: [LogEntry] {
@@ -87,6 +88,7 @@ extension Recording {
     case .endedService: kind = .service
     case .observation(let index):
       switch testRecord.observations[index].kind {
+      case .event(Observation.actionName, _): kind = .event
       case .event(_, let value):
         (kind, text) = (.event, "event \(text) \(value.description.visible(limit: 300))")
       case .assertion(let assertion):

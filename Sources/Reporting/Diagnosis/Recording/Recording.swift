@@ -74,7 +74,7 @@ public struct Recording: Sendable {
   /// The numbers for a history that was stored without them.
   private var numbersByPosition: [Int?] {
     var numbers = (0...).lazy.filter { !skippedFaults.contains($0) }.makeIterator()
-    return history.faults.map { $0.fault == .givingUp ? nil : numbers.next() }
+    return history.faults.map { $0.record.isInjected ? numbers.next() : nil }
   }
 
   /// The index in ``messages`` of the message with this `id`; nil if the recording lacks it. O(log n).

@@ -30,8 +30,9 @@ extension ReportPage {
       }
       section.table(["number", "from", "to", "fault", "\(report.recording.nodeNoun)s"]) { table in
         for (fault, number) in zip(faults.prefix(limit), report.recording.faultNumbers) {
+          let title: String = fault.record.title + (fault.record.isByTest ? " (eddy-ctl)" : "")
           table.row([
-            "\(number)", fault.start.clock, fault.end?.clock ?? "the end", fault.record.title,
+            "\(number)", fault.start.clock, fault.end?.clock ?? "the end", title,
             fault.record.scope(among: report.recording.nodes),
           ])
         }

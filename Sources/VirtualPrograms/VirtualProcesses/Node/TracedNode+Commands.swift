@@ -47,6 +47,7 @@ extension TracedNode {
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
     case .killSide(let purpose): kill(purpose)
+    case .allowRestart: if state == .completed { state = .down }
     case .reply(let id, let code):
       var message = IPCMessage(command.bytes)
       let (text, errors) = (message.takeBytes(), message.takeBytes())

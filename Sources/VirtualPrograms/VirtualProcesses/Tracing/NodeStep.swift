@@ -40,6 +40,7 @@ struct NodeCommand {
     /// The bytes are a message with the arguments of a program to start beside the node's own.
     case startSide(SideProgram.Purpose)
     case killSide(SideProgram.Purpose)
+    case allowRestart
     /// The bytes are a message with the standard output and the standard error of a call of `eddy-ctl`.
     case reply(id: Int, exitCode: UInt8)
     /// A signal for its main program.

@@ -26,6 +26,11 @@ extension ScriptedFault {
 
   /// Reads a fault. Any number of spaces may be between words and beside `,`, `|` and `>`.
   public init(parsing text: String) throws(Refusal) {
+    try self.init(parsing: text, hasTimes: true)
+  }
+
+  /// - Parameter hasTimes: False for a fault that the test starts and ends.
+  init(parsing text: String, hasTimes: Bool) throws(Refusal) {
     var (trigger, words) = try Self.splitTrigger(from: text)
     guard let kind = words.first else {
       throw Refusal(
@@ -41,6 +46,9 @@ extension ScriptedFault {
     self.trigger = trigger
     try takeParameters(from: &words, in: text)
     if let first = Self.firstWordOfTimes(words) {
+      guard hasTimes else {
+        throw Refusal("\"\(text)\" must have no time: it starts now, and lasts until eddy-ctl heal")
+      }
       guard trigger == nil else {
         throw Refusal(
           "\"\(text)\" has both an event and a time. For a duration, write for \(words[words.count - 1])")
@@ -48,7 +56,7 @@ extension ScriptedFault {
       let times = try FaultTimes(parsing: Array(words[first...]), of: fault)
       (start, end) = (times.start, times.end)
       words.removeSubrange(first...)
-    } else if trigger == nil, fault != .late {
+    } else if hasTimes, trigger == nil, fault != .late {
       throw Refusal("\"\(text)\" has no time. Add when the \(fault) happens, such as 2..5 or at 2")
     }
     let subject = try Self.joined(words[...])

@@ -17,6 +17,13 @@ extension TestRun {
     for item in scriptItems + ruleItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
       all.add(item)
     }
+    for fault in history.faults
+    where fault.record.isByTest && (!fault.fault.hitsNodes || fault.fault == .powerLoss) {
+      guard let reason = reasonForNoEffect(of: fault) else { continue }
+      let text = "`eddy-ctl fault \(fault.fault)` had no effect: \(reason.text)."
+      let warning = Diagnostic.warning(.failedControlCall, text, about: fault.fault.rawValue, reason.cause)
+      if !all.warnings.contains(warning) { all.warnings.append(warning) }
+    }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
     for node in history.faults.filter({ hasPrograms && $0.fault == .givingUp }).flatMap(\.record.victims)
       .uniqued()
@@ -39,9 +46,9 @@ extension TestRun {
 
   package var effectiveFaultCount: Int { effectiveFaults.count }
 
-  /// The faults in the history that had an effect.
+  /// The injected faults that had an effect.
   package var effectiveFaults: [FaultInterval] {
-    history.faults.filter { $0.fault != .givingUp && reasonForNoEffect(of: $0) == nil }
+    history.faults.filter { $0.record.isInjected && reasonForNoEffect(of: $0) == nil }
   }
 
   private struct Reason {
@@ -95,6 +102,9 @@ extension TestRun {
       let running = victims.filter { victim in !ended.contains { options.nodes[$0.node] == victim } }
       if running.isEmpty {
         return Reason(cause: "exited", text: "\(victims.enumerated(limit: 4)) had already exited")
+      }
+      if !interval.record.isByTest, running.allSatisfy({ wasStoppedByTest($0, during: interval) }) {
+        return Reason(cause: "stopped", text: "the test kept \(running.enumerated(limit: 4)) stopped")
       }
       if interval.fault.has(.endsGracefully), running.allSatisfy({ wasKilled($0, before: interval) }) {
         return Reason(
@@ -249,7 +259,7 @@ extension TestRun {
     // These options take faults away on purpose.
     let isThinned = !options.skippedFaults.isEmpty || options.faultLimit < .max
     return options.faults.uniqued().map { kind in
-      let reasons = history.faults.filter { $0.fault == kind }.map(reasonForNoEffect)
+      let reasons = history.faults.filter { $0.fault == kind && $0.record.isInjected }.map(reasonForNoEffect)
       let count = reasons.count { $0 == nil }
       let name = "--nemesis \(kind)"
       if isThinned {

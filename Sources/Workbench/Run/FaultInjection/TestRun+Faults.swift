@@ -98,6 +98,7 @@ extension TestRun {
 
   private func noteEnd(of node: Int) {
     if let timer = terminating.removeValue(forKey: node)?.timer { context.cancel(timer) }
+    stopTimeouts[node] = nil
     context.raft.noteStop(of: node, at: now)
     context.network.kill(node, at: context.now)
     workloadDriver?.setup.abandon(node, in: &context)
@@ -117,7 +118,7 @@ extension TestRun {
   }
 
   private func gracePeriod(of node: Int) -> Duration {
-    gracePeriods.isEmpty ? Fault.gracePeriod : gracePeriods[node]
+    stopTimeouts[node] ?? (gracePeriods.isEmpty ? Fault.gracePeriod : gracePeriods[node])
   }
 
   /// Kills the services that have ignored their stop signal now, so that the kill does not fall into a quiet period.
@@ -137,7 +138,9 @@ extension TestRun {
         """
     }
     let warning = Diagnostic.warning(.slowShutdown, text, about: name)
-    if nemesis?.isPaused(node) != true, !evidence.warnings.contains(warning) {
+    if nemesis?.isPaused(node) != true, stopTimeouts[node] != Duration.zero,
+      !evidence.warnings.contains(warning)
+    {
       evidence.warnings.append(warning)
     }
     context.perform(.order(.kill, node: node))

@@ -59,7 +59,7 @@ extension TestRun {
   var checksTimes: Bool { options.check.name.flatMap(CheckerRegistry.entry)?.timeUse == .always }
 
   /// The time on the history's clock. It has no negative times, so it stands still during the set-up, unless times are judged.
-  private var timeOfOperations: Instant {
+  var timeOfOperations: Instant {
     (phase == .initializing || phase == .setup) && !checksTimes ? .zero : context.relativeNow
   }
 

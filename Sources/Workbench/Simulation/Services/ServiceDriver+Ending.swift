@@ -44,7 +44,9 @@ extension ServiceDriver {
       return false
     }
     // Before an `eventually_` the other commands are killed. A slow command may hang, and gets time to show that.
-    if lastCommand?.kind == .eventually { kill(running.filter { !isUnusuallySlow($0.index) }) }
+    if lastCommand?.kind == .eventually {
+      kill(running.filter { !isUnusuallySlow($0.index) && !isControlling($0.index) })
+    }
     return enter(.settling, for: patience)
   }
 
@@ -99,10 +101,11 @@ extension ServiceDriver {
       abandon(running, after: patience, raise: "--liveness")
       return false
     }
+    endTestActions()
     if let length = pendingPause { return beginLongPause(for: length, at: now) }
     guard let last = chooseLastCommand() else { return beginHealthChecks() }
     for service in services.indices where restarted.contains(service) || starts[service] == nil {
-      if !startup.hasCompleted(service) { startup.noteStart(of: service, at: now) }
+      if !startup.hasCompleted(service), !isHeldByTest(service) { startup.noteStart(of: service, at: now) }
     }
     return enter(.recovering(last), for: Self.recoveryTime)
   }
@@ -179,7 +182,13 @@ extension ServiceDriver {
     }
   }
 
-  private var liveServices: [Int] { services.indices.filter { !startup.hasCompleted($0) } }
+  /// A service need not be healthy while the test keeps it or one of its dependencies stopped.
+  private var liveServices: [Int] {
+    let live: [Int] = services.indices.filter { !startup.hasCompleted($0) }
+    let held = Set(services.indices.filter { isHeldByTest($0) })
+    return held.isEmpty
+      ? live : live.filter { held.isDisjoint(with: test.composition.withDependencies([$0])) }
+  }
 
   private var checkedServices: [Int] {
     liveServices.filter {
@@ -193,6 +202,7 @@ extension ServiceDriver {
       let name = CheckTally(.command, id: command.title(among: options.nodes)).failureName
       guard let name, test.composition.knownFailures.contains(name) else { return end() }
     }
+    healTestFaults()
     for service in checkedServices { startup.checkUntilHealthy(service, at: run.now) }
 
     return enter(.checkingHealth, for: max(patience, Self.startTime))

@@ -5,11 +5,11 @@ import EddyServices
 import EddyTiming
 
 // The exits of services that do not fail a run by themselves: those under a restart policy, and those of optional
-// dependencies. A crash by a signal always fails, and so does a service that never stays up.
+// dependencies. A crash, such as SIGSEGV, always fails, and so does a service that never stays up.
 
 extension ServiceDriver {
   /// The exit codes by which a shell reports that SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV or SIGSYS killed its child.
-  private static let crashCodes = [4, 5, 6, 7, 8, 11, 31].map { 128 + $0 }
+  static let crashCodes = [4, 5, 6, 7, 8, 11, 31].map { 128 + $0 }
 
   /// When a restart policy next starts a service. A service that a fault holds waits for the end of the fault.
   var nextRestart: Instant? {
@@ -27,14 +27,14 @@ extension ServiceDriver {
     services.indices.filter { service in
       let probation = restarts.probation(of: service)
       return probation > .zero && lastChance?.services.contains(service) != false
-        && !startup.hasCompleted(service)
+        && !startup.hasCompleted(service) && !isHeldByTest(service)
         && starts[service].map { run.now < $0 + probation } ?? true
     }
   }
 
   /// Records the exit of a service that its policy restarts. Returns false, and does nothing, for any other exit.
   func scheduleRestart(of node: Int, after ending: CommandRun.Ending) -> Bool {
-    guard case .exited(let code) = ending, !Self.crashCodes.contains(code),
+    guard let code = ending.exitCode, !Self.crashCodes.contains(code),
       restarts.noteExit(of: node, code: code, after: run.now - (starts[node] ?? run.now), at: run.now)
     else { return false }
     run.testRecord.endedServices.append(record(of: node, .restarted(code: code)))

@@ -25,7 +25,9 @@ extension ServiceDriver {
   }
 
   /// Whether a service has been told to start, and has not reported that it has.
-  var isAnyStarting: Bool { services.indices.contains { starts[$0] == nil && !startup.hasCompleted($0) } }
+  var isAnyStarting: Bool {
+    services.indices.contains { starts[$0] == nil && !startup.hasCompleted($0) && !run.isStoppedByTest($0) }
+  }
 
   /// When the stage next needs a look, in addition to its deadline.
   func stageDeadline(after last: Instant) -> Instant? {
@@ -198,7 +200,7 @@ extension ServiceDriver {
     let clients: [Int] = test.composition.templates.flatMap(\.commands).map(\.service)
     let unchecked: [Int] = services.indices.filter { services[$0].healthCheck == nil }
     guard unchecked.count < services.count else { return false }
-    return unchecked.allSatisfy { clients.contains($0) || startup.hasCompleted($0) }
+    return unchecked.allSatisfy { clients.contains($0) || startup.hasCompleted($0) || run.isIdle($0) }
   }
 
   private func beginFirst() -> Bool {

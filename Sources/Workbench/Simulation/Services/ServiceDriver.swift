@@ -37,6 +37,7 @@ final class ServiceDriver {
   var deadline: Instant
   var startup: ServiceStartup
   var restarts: ServiceRestarts
+  var control = ControlState()
   /// How the health checks failed during startup, of the services that no other service had to wait for.
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
@@ -146,6 +147,7 @@ extension ServiceDriver {
   func take(_ event: HostEvent, from node: Int, _ run: TestRun) {
     switch event {
     case .started: noteStart(of: node)
+    case .control(let id, let arguments): noteCall(id, arguments, from: node)
     case .ended(nil, let ending, _): noteEnd(of: node, ending)
     case .ended(.command(let index)?, let ending, let output):
       running.removeAll { $0.index == index }
@@ -156,13 +158,18 @@ extension ServiceDriver {
     case .ended(.exec?, _, _), .ignoredStop, .tcpFault: break
     case .ended(.healthCheck?, let ending, let output):
       lastChecks[node] = HealthCheckResult(ending: ending, lastLine: output.last?.excerpt(limit: 300))
-      if ending == .exited(code: 0) { onceHealthy.insert(node) }
+      if ending == .exited(code: 0) {
+        onceHealthy.insert(node)
+        control.healthy.insert(node)
+      }
       if ending != .killed { startup.noteCheck(of: node, hasPassed: ending == .exited(code: 0), at: run.now) }
     }
   }
 
   private func noteStart(of node: Int) {
     starts[node] = run.now
+    control.startCounts[node, default: 0] += 1
+    control.signals[node] = nil
     noteRestart(of: node)
     let isRestart = run.phase != .setup
     if isRestart, !restarted.contains(node) { restarted.append(node) }
@@ -182,7 +189,8 @@ extension ServiceDriver {
     defer { starts[node] = nil }
     stopping.remove(node)
     run.abandonOperations { $0.node == node }
-    guard ending != .killed, !run.isFinished else { return }
+    control.healthy.remove(node)
+    guard ending != .killed, !run.isFinished, !holdIfSignaled(node, ending) else { return }
     guard !scheduleRestart(of: node, after: ending), !excuseOptional(node, ending) else { return }
     if ending == .exited(code: 0) {
       startup.noteCompletion(of: node)
@@ -241,7 +249,9 @@ extension ServiceDriver: LoadDriver {
 
   var nextDeadline: Instant? {
     guard let lastInstant else { return .zero }
-    return [startup.nextDeadline, nextRestart, deadline, stageDeadline(after: lastInstant)].reduce(
+    return [
+      startup.nextDeadline, nextRestart, nextControlDeadline, deadline, stageDeadline(after: lastInstant),
+    ].reduce(
       nil, Instant.earliest)
   }
 
@@ -250,6 +260,7 @@ extension ServiceDriver: LoadDriver {
     run.hasServices = !test.usesMessages
     if !test.usesMessages { run.gracePeriods = services.map(\.stop.gracePeriod) }
     run.beginSetup()
+    holdOnDemandServices()
     run.evidence = test.evidence
     run.testRecord.observations = test.declarations
     run.testRecord.knownCommands = test.composition.templates.flatMap(\.commands).map {
@@ -262,6 +273,7 @@ extension ServiceDriver: LoadDriver {
     lastInstant = run.now
     for node in starts.indices where starts[node] != nil && run.isTerminating(node) { stopping.insert(node) }
     while !run.isFinished, advanceStage(at: run.now) {}
+    if !run.isFinished { advanceCalls() }
     if let watch, !run.isFinished, !watch(awaited) { finish() }
   }
 
@@ -299,6 +311,7 @@ extension ServiceDriver: LoadDriver {
   func nodeRestarted(_ node: Int, _ run: TestRun) {
     run.network.admit(node)
     restarts.noteStart(of: node)
+    if run.isPausedByTest(node) { run.perform(.order(.pause, node: node)) }
   }
 
   func discardsMessages(to destination: String) -> Bool { destination == Self.client }

@@ -21,6 +21,8 @@ package protocol ServiceHosts: VirtualNodes {
   /// Makes a service's next start use a new container at the same address, and new volumes with these names. They must be
   /// among `ownVolumes(of:)`. The order `wipe` kills a service and does this for its `disposableVolumes`, or else for all.
   func wipe(volumes: [String], of node: Int)
+  /// Lets the next start run a service that has exited with code 0, which the end of a fault must not do.
+  func allowRestart(of node: Int)
   /// When a node next runs by itself; nil if it waits for other nodes.
   func nextDeadline(of node: Int) -> Instant?
   /// The setup is over. `origin` is time 0 of the test.
@@ -34,6 +36,7 @@ package protocol ServiceHosts: VirtualNodes {
 }
 
 extension ServiceHosts {
+  package func allowRestart(of node: Int) {}
   package func setVersion(_ index: Int, of node: Int) {}
   package func wipe(volumes: [String], of node: Int) {}
   package func testDidStart(origin: Instant) {}

@@ -1,0 +1,122 @@
+/// A part of a call of `eddy-ctl`. It acts on its services at once, and is complete before the next step begins.
+package struct ControlStep: Equatable {
+  package enum Action: Equatable {
+    case stop, kill, pause, unpause, start
+    case signal(Int32)
+    /// Stops a service, and discards its container and these of its volumes.
+    case remove(Volumes)
+    case awaitHealth(isRequired: Bool)
+    case awaitStart, awaitStop, awaitCompletion
+  }
+
+  package enum Volumes { case kept, anonymous, all }
+
+  package let action: Action
+  package let nodes: [Int]
+
+  package init(_ action: Action, _ nodes: [Int]) {
+    self.action = action
+    self.nodes = nodes
+  }
+}
+
+extension Composition {
+  /// The services that a command names. Without names, all except the caller and those of inactive profiles.
+  package func targets(of command: ControlCommand, caller: Int) throws(ControlCommand.Problem) -> [Int] {
+    var names: [String] = command.operands
+    var found: Set<Int> = []
+    if names.isEmpty {
+      found = Set(services.indices).subtracting(onDemand)
+      for group in groups {
+        let isChosen = group.profiles.contains {
+          command.profiles.contains($0) || command.profiles.contains("*")
+        }
+        if isChosen { names.append(group.name) }
+      }
+    }
+    for name in names {
+      if let group = groups.first(where: { $0.name == name }) {
+        if let problem = group.problem { throw ControlCommand.Problem("\(name) is unavailable: \(problem)") }
+        found.formUnion(group.nodes)
+      } else if let node = services.firstIndex(where: { $0.name == name }) {
+        found.insert(node)
+      } else {
+        let all: String = services.map(\.name).joined(separator: ", ")
+        throw ControlCommand.Problem("no such service: \(name). The services are \(all)")
+      }
+    }
+    if command.operands.isEmpty { found.remove(caller) }
+    if found.isEmpty { throw ControlCommand.Problem("there is no service to act on") }
+    return found.sorted()
+  }
+
+  /// What a command of Docker Compose does to its targets. Services start after their dependencies, and stop before them.
+  package func steps(of command: ControlCommand, on targets: [Int]) -> [ControlStep] {
+    func stopping(_ action: ControlStep.Action) -> [ControlStep] {
+      levels(of: targets).reversed().map { ControlStep(action, $0) }
+    }
+    switch command.verb {
+    case .stop: return stopping(.stop)
+    case .down: return stopping(.remove(command.has(.volumes) ? .all : .anonymous))
+    // A new container never gets the anonymous volumes of a removed one, with or without -v.
+    case .rm: return stopping(.remove(.anonymous))
+    case .kill: return [ControlStep(command.signal == 9 ? .kill : .signal(command.signal), targets)]
+    case .pause: return [ControlStep(.pause, targets)]
+    case .unpause: return [ControlStep(.unpause, targets)]
+    case .restart:
+      var all: [ControlStep] = []
+      for level in levels(of: targets) { all += [ControlStep(.stop, level), ControlStep(.start, level)] }
+      return all
+    case .start, .up:
+      let renews = command.has(.renewAnonymousVolumes)
+      let removal: [ControlStep] = stopping(.remove(renews ? .anonymous : .kept))
+      let start: [ControlStep] = starting(targets, command)
+      return renews || command.has(.forceRecreate) ? removal + start : start
+    case .ps, .fault, .heal, .upgrade, .rollback, .help: return []
+    }
+  }
+
+  /// These services, and all that they depend on, directly or not.
+  package func withDependencies(_ nodes: [Int]) -> [Int] {
+    var found: Set<Int> = []
+    var open: [Int] = nodes
+    while let node = open.popLast() {
+      if found.insert(node).inserted { open += services[node].dependencies.compactMap { number(of: $0) } }
+    }
+    return found.sorted()
+  }
+
+  private func starting(_ targets: [Int], _ command: ControlCommand) -> [ControlStep] {
+    let nodes: [Int] = command.has(.noDependencies) ? targets : withDependencies(targets)
+    var all: [ControlStep] = []
+    for level in levels(of: nodes) {
+      for node in level {
+        for dependency in services[node].dependencies where dependency.condition != .started {
+          guard let other = number(of: dependency), nodes.contains(other) else { continue }
+          let health = ControlStep.Action.awaitHealth(isRequired: dependency.isRequired)
+          all.append(ControlStep(dependency.condition == .healthy ? health : .awaitCompletion, [other]))
+        }
+      }
+      all.append(ControlStep(.start, level))
+    }
+    if command.has(.wait) { all.append(ControlStep(.awaitHealth(isRequired: true), nodes)) }
+    return all
+  }
+
+  /// Splits services into groups, each of which depends only on earlier groups.
+  private func levels(of nodes: [Int]) -> [[Int]] {
+    var found: [[Int]] = []
+    var rest = Set(nodes)
+    while !rest.isEmpty {
+      let ready: [Int] = rest.sorted().filter { rest.intersection(withDependencies([$0])).count == 1 }
+      precondition(!ready.isEmpty, "the reader rejects dependency cycles")
+      found.append(ready)
+      rest.subtract(ready)
+    }
+    return found
+  }
+
+  private func number(of dependency: ServiceDefinition.Dependency) -> Int? {
+    services.firstIndex { $0.name == dependency.service }
+  }
+}

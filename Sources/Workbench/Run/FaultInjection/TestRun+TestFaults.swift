@@ -1,0 +1,99 @@
+package import EddyHistory
+import EddyTiming
+import EddyWire
+
+// The faults that a test causes with eddy-ctl. They combine with all other faults, so a node that the test holds down stays
+// down when a random fault ends. They have no number and draw nothing, and the end of the nemesis does not end them.
+
+extension TestRun {
+  /// The test's active faults. One that acts on nodes has a single victim.
+  package var testFaults: [FaultRecord] { nemesis?.testFaults ?? [] }
+
+  package var hasSimulatedDisks: Bool { diskProbe != nil }
+
+  /// Whether a node stays down until the test starts it.
+  package func isStoppedByTest(_ node: Int) -> Bool {
+    isIdle(node) || testFaults.contains { $0.fault.endsNodes && $0.victims == [options.nodes[node]] }
+  }
+
+  package func isPausedByTest(_ node: Int) -> Bool {
+    testFaults.contains { $0.fault == .pause && $0.victims == [options.nodes[node]] }
+  }
+
+  package func isIdle(_ node: Int) -> Bool { nemesis?.idleNodes.contains(node) ?? false }
+
+  /// Holds a node that is not running down without an entry in the history, or starts it unless a fault holds it.
+  package func setIdle(_ isIdle: Bool, _ node: Int) {
+    prepareNemesis()
+    apply(nemesis?.setIdle(isIdle, node) ?? [])
+  }
+
+  /// Starts a fault, unless it is active. It replaces those of the test that it excludes.
+  ///
+  /// - Parameter timeout: Replaces the grace period of a stop.
+  package func beginTestFault(_ fault: FaultRecord, timeout: Duration? = nil) {
+    var record = fault
+    record.isByTest = true
+    guard !testFaults.contains(record) else { return }
+    endTestFaults { $0.excludes(record) }
+    prepareNemesis()
+    let nodes: [Int] = record.victims.compactMap { options.nodes.firstIndex(of: $0) }
+    for node in nodes where !isTerminating(node) { stopTimeouts[node] = timeout }
+    let directives: [FaultDirective] = nemesis?.enforce(record, number: nil, at: timeOfAction).1 ?? []
+    apply(directives)
+    for node in nodes where !isTerminating(node) { stopTimeouts[node] = nil }
+  }
+
+  package func endTestFaults(where isEnding: (FaultRecord) -> Bool) {
+    for record in testFaults where isEnding(record) {
+      let started = FaultInjector.StartedFault(fault: record, isInForce: true)
+      apply(nemesis?.stop(started, at: timeOfAction) ?? [])
+    }
+  }
+
+  /// Reads a fault in the notation of `--fault`, without times. Returns a record for each victim.
+  package func readTestFault(_ text: String) throws(ScriptedFault.Refusal) -> [FaultRecord] {
+    let scripted = try ScriptedFault(parsing: text, hasTimes: false)
+    guard !scripted.isTriggered, scripted.release == nil, scripted.fault != .stall else {
+      throw ScriptedFault.Refusal("\"\(text)\" needs an event. Pass such a fault to --fault")
+    }
+    let nodes: [String] = options.nodes
+    if let name = scripted.nodes.first(where: { !ScriptedFault.isName($0, among: nodes) }) {
+      throw ScriptedFault.Refusal("no such service: \(name). Choose from \(nodes.enumerated(limit: 10))")
+    }
+    guard Set(scripted.nodes).count == scripted.nodes.count else {
+      throw ScriptedFault.Refusal("\"\(text)\" lists a service twice")
+    }
+    let leader: String? = context.raft.leader.map { nodes[$0] }
+    guard let record = scripted.record(among: nodes, leader: leader, seed: options.seed), record.isEffective
+    else {
+      throw ScriptedFault.Refusal("a name in \"\(text)\" stands for no service at this time")
+    }
+    var records: [FaultRecord] = [record]
+    if record.fault.hitsNodes { records = record.victims.map { FaultRecord(record.fault, victims: [$0]) } }
+    for index in records.indices { records[index].isByTest = true }
+    return records
+  }
+
+  /// Whether the test kept a node down for the whole of another fault.
+  func wasStoppedByTest(_ name: String, during fault: FaultInterval) -> Bool {
+    let never = Instant(nanoseconds: .max)
+    let end: Instant = fault.end ?? never
+    if let first = firstStarts[name], first == never || Instant.zero + (first - origin) >= end { return true }
+    // These faults also change a stopped service.
+    if fault.fault.storage != nil || fault.fault.has(.replacesContainer) { return false }
+    return history.faults.contains { (other: FaultInterval) -> Bool in
+      guard other.record.isByTest, other.fault.endsNodes, other.record.victims == [name] else { return false }
+      return other.start <= fault.start && (other.end ?? never) >= end
+    }
+  }
+
+  /// The clock of the history can stand still during the setup.
+  private var timeOfAction: Instant { origin + (timeOfOperations - Instant.zero) }
+
+  /// During the setup, an injector that is never scheduled holds the test's faults. The real one takes them over.
+  private func prepareNemesis() {
+    guard nemesis == nil else { return }
+    nemesis = FaultInjector(options, random: SeededGenerator(seed: 0), start: now, origin: origin)
+  }
+}

@@ -1,0 +1,156 @@
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddyTiming
+import EddyWire
+
+// The calls of eddy-ctl, from their arguments to their replies.
+
+extension ServiceDriver {
+  var nextControlDeadline: Instant? { control.calls.compactMap(\.deadline).min() }
+
+  func noteCall(_ id: Int, _ arguments: [String], from node: Int) {
+    let own = running.filter { $0.command.service == node }
+    let drivers = own.filter { $0.command.kind != .anytime }
+    let commands: [Int] = (drivers.isEmpty ? own : drivers).map { $0.index }
+    control.calls.append(ControlCall(id: id, node: node, arguments: arguments, commands: commands))
+  }
+
+  /// Takes each call as far as it can go at this instant. Calls wait until the project is up.
+  func advanceCalls() {
+    if case .starting = stage { return }
+    for call in control.calls {
+      var reply = ControlReply()
+      do {
+        if call.command == nil { try plan(call) }
+        guard try advanceSteps(of: call) else { continue }
+        reply.stdout = call.output
+      } catch {
+        reply = ControlReply(code: 1, stderr: "\(ControlCommand.program): \(error)\n")
+        // A script may ignore the exit code, and then pass without having tested anything.
+        let line: String = commandLine(of: call).excerpt(limit: 200)
+        let warning = Diagnostic.warning(.failedControlCall, "`\(line)` failed: \(error).", about: line)
+        if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
+      }
+      control.calls.removeAll { $0 === call }
+      hosts.reply(reply, to: call.id, on: call.node)
+    }
+  }
+
+  private func commandLine(of call: ControlCall) -> String {
+    let words: [String] = [ControlCommand.program] + call.arguments
+    return words.map(\.shellQuoted).joined(separator: " ")
+  }
+
+  private func plan(_ call: ControlCall) throws {
+    let command = try ControlCommand(call.arguments)
+    call.command = command
+    call.deadline = command.waitTimeout.map { run.now + $0 }
+    switch command.verb {
+    case .help:
+      call.output = ControlCommand.usage
+      return
+    case .ps:
+      call.output = try listing(command, caller: call.node)
+      return
+    case .fault: try inject(command.operands.joined(separator: " "), for: call)
+    case .heal: call.steps = [ControlStep(.awaitStart, healTestFaults())]
+    default:
+      var targets: [Int] = try test.composition.targets(of: command, caller: call.node)
+      if command.verb == .rm, !command.has(.stop) { targets = targets.filter { status(of: $0) == "exited" } }
+      if command.verb == .restart { targets = targets.filter { !run.isIdle($0) } }
+      call.steps = test.composition.steps(of: command, on: targets)
+      for step in call.steps where step.nodes.contains(call.node) {
+        switch step.action {
+        case .stop, .kill, .pause, .remove: throw problem(withCaller: call.node)
+        default: break
+        }
+      }
+    }
+    let kind = Observation.Kind.event(name: Observation.actionName, RawJSON(string: commandLine(of: call)))
+    let index: Int? = call.commands.count == 1 ? call.commands[0] : nil
+    let observation = Observation(kind, time: run.now, node: call.node, command: index)
+    run.testRecord.observations.append(observation)
+  }
+
+  private func problem(withCaller node: Int) -> ControlCommand.Problem {
+    ControlCommand.Problem(
+      "this command runs in \(services[node].name), and would stop with it. Run the test in another service")
+  }
+
+  // MARK: Faults
+
+  private func inject(_ text: String, for call: ControlCall) throws {
+    let records: [FaultRecord] = try run.readTestFault(text)
+    for record in records {
+      if record.victims == [services[call.node].name], record.fault.endsNodes || record.fault == .pause {
+        throw problem(withCaller: call.node)
+      }
+      if record.fault == .powerLoss, !run.hasSimulatedDisks {
+        throw ControlCommand.Problem(
+          "power-loss requires a simulated disk. Mount a volume, and pass --disk to eddy simulate")
+      }
+    }
+    for record in records where !run.testFaults.contains(record) {
+      control.injected.append(record)
+      run.beginTestFault(record)
+    }
+    call.steps = [ControlStep(.awaitStop, nodes(endedBy: records))]
+  }
+
+  /// Ends the faults of `eddy-ctl fault`. Returns the services that they have held down.
+  @discardableResult
+  func healTestFaults() -> [Int] {
+    let records: [FaultRecord] = control.injected
+    control.injected = []
+    run.endTestFaults { records.contains($0) }
+    return nodes(endedBy: records)
+  }
+
+  private func nodes(endedBy records: [FaultRecord]) -> [Int] {
+    let names: [String] = records.filter { $0.fault.endsNodes }.flatMap { $0.victims }
+    return services.indices.filter { names.contains(services[$0].name) }
+  }
+
+  /// Whether a test command may be about to start a service that it has stopped.
+  func isControlling(_ command: Int) -> Bool {
+    control.owners.values.contains { $0.contains(command) }
+  }
+
+  /// Ends the test's faults before the final checks, and starts what a command would have started had it not been killed.
+  func endTestActions() {
+    func wasKilled(_ commands: [Int]) -> Bool {
+      commands.contains { run.testRecord.commands[$0].ending == .killed }
+    }
+    healTestFaults()
+    control.calls = control.calls.filter { !wasKilled($0.commands) }
+    for node in control.owners.keys.sorted() where wasKilled(control.owners[node] ?? []) {
+      unpauseByTest(node)
+      if run.isStoppedByTest(node) { startByTest(node) }
+    }
+  }
+
+  // MARK: ps
+
+  /// The state in Docker's words.
+  private func status(of node: Int) -> String {
+    if starts[node] != nil { return run.isPausedByTest(node) ? "paused" : "running" }
+    return run.isStoppedByTest(node) || startup.hasCompleted(node) ? "exited" : "restarting"
+  }
+
+  private func listing(_ command: ControlCommand, caller: Int) throws -> String {
+    var shown = Array(services.indices)
+    if !command.operands.isEmpty { shown = try test.composition.targets(of: command, caller: caller) }
+    var lines: [String] = command.has(.quiet) || command.has(.services) ? [] : ["NAME\tSERVICE\tSTATE"]
+    for node in shown where !run.isIdle(node) {
+      let state: String = status(of: node)
+      let isListed: Bool = command.has(.all) || state != "exited"
+      guard command.statuses.isEmpty ? isListed : command.statuses.contains(state) else { continue }
+      let name: String = services[node].name
+      let service: String = test.composition.groups.first(where: { $0.nodes.contains(node) })?.name ?? name
+      let row: String = command.has(.quiet) ? name : "\(name)\t\(service)\t\(state)"
+      lines.append(command.has(.services) ? service : row)
+    }
+    return lines.uniqued().map { "\($0)\n" }.joined()
+  }
+}
