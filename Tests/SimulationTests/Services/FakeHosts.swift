@@ -12,6 +12,10 @@ struct FakeProgram {
   var output: [String] = []
   /// Lines for the test, by the seconds since its start.
   var lines: [(seconds: Double, text: String)] = []
+  /// The arguments of its calls of eddy-ctl, one call after each second.
+  var calls: [String] = []
+  /// The signal that ends it, instead of ``code``.
+  var signal: Int?
 
   static let endless = FakeProgram()
 
@@ -40,6 +44,8 @@ final class FakeHosts: ServiceHosts {
   var failed: (RunFailure.Cause, Int, RunFailure.Termination?) -> Void = { _, _, _ in }
   var hostReported: (HostEvent, Int) -> Void = { _, _ in }
   let log: [LogLine] = []
+  private(set) var replies: [ControlReply] = []
+  private(set) var startTimes: [Int: [Instant]] = [:]
 
   private let services: [ServiceDefinition]
   /// By name: the program of each start. The last entry also stands for all later starts.
@@ -67,9 +73,13 @@ final class FakeHosts: ServiceHosts {
     self.now = now
     switch order {
     case .start:
+      startTimes[node, default: []].append(now)
       schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
       launch(services[node].program.arguments[0], as: nil, on: node)
-    case .terminate, .wipe, .kill, .cutPower: end(nil, on: node, .killed)
+    case .terminate:
+      end(nil, on: node, .killed)
+      schedule(after: 0, -1, nil) { [self] in terminated(node) }
+    case .wipe, .kill, .cutPower: end(nil, on: node, .killed)
     case .recreate, .pause, .resume: break
     }
   }
@@ -78,6 +88,9 @@ final class FakeHosts: ServiceHosts {
     launch(program.arguments[0], as: program.purpose, on: node)
   }
   func kill(_ purpose: SideProgram.Purpose, on node: Int) { end(purpose, on: node, .killed) }
+
+  func reply(_ reply: ControlReply, to id: Int, on node: Int) { replies.append(reply) }
+  func send(signal: Int32, to node: Int) { end(nil, on: node, .broken("signal", signal: Int(signal))) }
 
   private func launch(_ name: String, as purpose: SideProgram.Purpose?, on node: Int) {
     running[node].append(purpose)
@@ -91,9 +104,16 @@ final class FakeHosts: ServiceHosts {
         Array(text.utf8).withUnsafeBytes { wrote($0, writer) }
       }
     }
+    for (index, call) in program.calls.enumerated() {
+      let arguments: [String] = call.split(separator: " ").map { String($0) }
+      schedule(after: Double(index + 1), node, purpose) { [self] in
+        hostReported(.control(id: index, arguments: arguments), node)
+      }
+    }
     guard let seconds = program.seconds else { return }
+    let death: CommandRun.Ending? = program.signal.map { CommandRun.Ending.broken("signal", signal: $0) }
     schedule(after: seconds, node, purpose) { [self] in
-      end(purpose, on: node, .exited(code: program.code), program.output)
+      end(purpose, on: node, death ?? .exited(code: program.code), program.output)
     }
   }
 

@@ -1,0 +1,142 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import Testing
+
+/// What eddy-ctl does, on fake hosts.
+@Suite struct ControlTests {
+  private typealias Run = (outcome: SimulationOutcome, hosts: FakeHosts)
+
+  /// The driver makes one call each second from time 1 on, and exits at time 9.
+  private func makeProject(_ calls: String...) -> FakeProject {
+    var driver = FakeProgram.exits(after: 9)
+    driver.calls = calls
+    return FakeProject(
+      services: ["client", "db", "api"], ["check-db": [.exits(after: 0)], "singleton_driver_a": [driver]])
+  }
+
+  private func run(_ project: FakeProject, faults: [String] = []) throws -> Run {
+    var plan = try project.plan(["time-limit": "20"])
+    plan.options.script = try faults.map { try ScriptedFault(parsing: $0) }
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    return (plan.run(project.test, on: hosts), hosts)
+  }
+
+  /// The seconds of the test at which a service started.
+  private func starts(of node: Int, in result: Run) -> [Int] {
+    let times: [Instant] = result.hosts.startTimes[node] ?? []
+    let offsets: [Int] = times.map { ($0 - result.outcome.run.origin).nanoseconds }
+    return offsets.filter { $0 > 0 }.map { $0 / 1_000_000_000 }
+  }
+
+  @Test(arguments: ["stop db", "kill db", "kill -s TERM db", "down db"])
+  func aStoppedServiceStaysDownAndIsNoFailure(call: String) throws {
+    var project = makeProject(call, "ps --services")
+    project.test.composition.services[1].restart = .always
+    let result = try run(project, faults: ["kill db 0.1..0.2", "kill db,api 3..4"])
+    #expect(starts(of: 1, in: result) == [0])
+    #expect(result.hosts.replies == [ControlReply(), ControlReply(stdout: "client\napi\n")])
+    #expect(result.outcome.results.validity == .valid)
+    #expect(result.outcome.run.faultNumbers == [0, nil, 1])
+  }
+
+  @Test func anActionAndAFaultOfTheSameKindKeepTheirOwnIntervals() throws {
+    let result = try run(makeProject("kill db", "start db"), faults: ["kill db 0.5..5"])
+    let faults = result.outcome.run.history.faults
+    let ends: [Instant?] = [Instant.zero + .seconds(5), Instant.zero + .seconds(2)]
+    #expect(faults.map(\.record.isByTest) == [false, true])
+    #expect(faults.map(\.end) == ends)
+    #expect(starts(of: 1, in: result) == [5])
+    let actions: [String] = result.outcome.run.testRecord.observations.compactMap(\.action)
+    #expect(actions == ["eddy-ctl kill db", "eddy-ctl start db"])
+  }
+
+  @Test func aFaultOnAStoppedServiceIsNoEvidence() throws {
+    let result = try run(makeProject("stop db"), faults: ["kill db 3..4"])
+    #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
+  }
+
+  @Test func upStartsAnInactiveServiceAfterItsDependency() throws {
+    var project = makeProject("up -d --wait api")
+    project.test.composition.onDemand = [1, 2]
+    project.test.composition.services[2].dependencies = [.init(on: "db", .healthy)]
+    let result = try run(project)
+    #expect(result.hosts.startTimes[1]?.count == 1)
+    #expect(starts(of: 1, in: result) == [1])
+    #expect(starts(of: 2, in: result) == [2])
+    #expect(result.hosts.replies == [ControlReply()])
+  }
+
+  @Test(arguments: [("up --wait db", "db is unhealthy"), ("up --wait --wait-timeout 1 db", "--wait-timeout")])
+  func waitingForAnUnhealthyServiceFails(call: String, words: String) throws {
+    var project = makeProject("restart db", call)
+    project.programs["check-db"] = [.exits(), .exits(1)]
+    let reply = try #require(try run(project).hosts.replies.last)
+    #expect(reply.code == 1 && reply.stderr.contains(words))
+  }
+
+  @Test func aStopDuringTheSetupLastsIntoTheTest() throws {
+    var first = FakeProgram.exits(after: 2)
+    first.calls = ["stop db"]
+    var project = makeProject("start db")
+    project.programs["first_a"] = [first]
+    project.test.composition.templates[0].commands.append(.init(.first, service: 0, path: "first_a"))
+    let result = try run(project)
+    #expect(starts(of: 1, in: result) == [1])
+    #expect(result.outcome.run.history.faults.map(\.start) == [Instant.zero])
+  }
+
+  @Test func healEndsFaultsButStartsNoStoppedService() throws {
+    let result = try run(makeProject("stop api", "fault partition db|client", "fault kill db", "heal"))
+    let healed = Instant.zero + .seconds(4)
+    #expect(result.outcome.run.history.faults.map(\.end) == [nil, healed, healed])
+    #expect(starts(of: 1, in: result) == [4])
+  }
+
+  @Test func aKilledCommandLeavesNoServiceStopped() throws {
+    let result = try run(makeProject("stop db"), faults: ["kill client 2..3"])
+    #expect(starts(of: 1, in: result) == [2])
+  }
+
+  @Test(arguments: [
+    ("stop dbb", "no such service: dbb"), ("stop client", "would stop with it"),
+    ("halt db", "unknown command"),
+    ("stop --wait db", "unknown flag --wait"), ("kill -s NOPE db", "unknown signal"), ("up db", "Add -d"),
+    ("stop -t", "requires a value"), ("fault kill db 1..2", "no time"), ("fault kill x", "no such service"),
+    ("fault power-loss db", "simulated disk"),
+  ])
+  func aWrongCallFailsAndChangesNothing(call: String, words: String) throws {
+    let result = try run(makeProject(call))
+    #expect(result.hosts.replies.map(\.code) == [1])
+    #expect(result.outcome.warns(of: words))
+    #expect(result.outcome.run.history.faults.isEmpty)
+  }
+
+  @Test(arguments: [9, 15, 11]) func aPolicyRestartsAfterASignalThatIsNoCrash(signal: Int) throws {
+    var dying = FakeProgram.exits(after: 0.5)
+    dying.signal = signal
+    var project = makeProject()
+    project.programs["api"] = [dying, .endless]
+    project.test.composition.services[2].restart = .onFailure(limit: nil)
+    let result = try run(project)
+    #expect(result.hosts.startTimes[2]?.count == (signal == 11 ? 1 : 2))
+  }
+
+  @Test func flagsAreReadAsByDockerCompose() throws {
+    let removal = try ControlCommand(["-f", "a.yaml", "--profile=x", "rm", "db", "-fsv"])
+    #expect(removal.operands == ["db"] && removal.profiles == ["x"] && removal.has(.stop))
+    #expect(try ControlCommand(["stop", "-t5"]).timeout == Duration.seconds(5))
+    #expect(try ControlCommand(["up", "--help"]).verb == .help)
+  }
+
+  @Test func servicesStopBeforeTheirDependencies() throws {
+    var composition = makeProject().test.composition
+    composition.services[2].dependencies = [.init(on: "db", .started)]
+    let command = try ControlCommand(["stop"])
+    let steps = composition.steps(of: command, on: try composition.targets(of: command, caller: 0))
+    #expect(steps == [ControlStep(.stop, [2]), ControlStep(.stop, [1])])
+  }
+}
