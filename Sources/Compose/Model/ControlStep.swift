@@ -5,6 +5,8 @@ package struct ControlStep: Equatable {
     case signal(Int32)
     /// Stops a service, and discards its container and these of its volumes.
     case remove(Volumes)
+    /// Stops a service, which then starts in a new container of its new or previous version.
+    case changeVersion(isUpgrade: Bool)
     case awaitHealth(isRequired: Bool)
     case awaitStart, awaitStop, awaitCompletion
   }

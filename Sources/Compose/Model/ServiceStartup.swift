@@ -30,7 +30,7 @@ package struct ServiceStartup {
     var insistence: Instant?
   }
 
-  private let services: [ServiceDefinition]
+  private var services: [ServiceDefinition]
   private let numbers: [String: Int]
   private var states: [State]
 
@@ -109,6 +109,12 @@ package struct ServiceStartup {
 
   /// Leaves a service to the test, which has stopped or started it: it is neither started nor checked.
   package mutating func reset(_ service: Int, at now: Instant) { states[service] = State(start: now) }
+
+  /// A service has started in another version, which may have another health check, or none.
+  package mutating func replace(_ service: Int, with version: ServiceDefinition, at now: Instant) {
+    services[service] = version
+    if version.healthCheck == nil { reset(service, at: now) }
+  }
 
   /// Checks a service now, and then until it passes. The intervals grow with the time, because each check starts a program.
   package mutating func checkUntilHealthy(_ service: Int, at now: Instant) {

@@ -119,6 +119,7 @@ extension Diagnostic {
     case unusedCapacity = "unused-capacity"
     case unusedFlag = "unused-flag"
     case unusedNumber = "unused-number"
+    case versions
     case virtualTime = "virtual-time"
     case waitingClients = "waiting-clients"
   }

@@ -122,6 +122,11 @@ package struct ComposeProject {
   /// The exit of the `--until` service is the result of the test, and a setup job that has succeeded is done.
   private static func limitRestarts(in composition: inout Composition, until: String?) {
     let jobs = composition.services.setupJobs
+    // A migration that runs under faults may fail through no bug of its own, and a deployment would retry it.
+    for (index, service) in composition.services.enumerated() where service.previous != nil {
+      guard service.restart == .no, jobs.contains(service.name) else { continue }
+      composition.services[index].restart = .onFailure(limit: nil)
+    }
     for (index, service) in composition.services.enumerated() where service.restart != .no {
       if service.name == until {
         composition.services[index].restart = .no

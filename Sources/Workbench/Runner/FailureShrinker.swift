@@ -49,6 +49,10 @@ package struct FailureShrinker {
       attempt { reproduce(plan, with: need) } != nil
     }
     shrinker.hasLoad = runner.target.project?.test.composition.templates.isEmpty != true
+    for (interval, number) in zip(original.run.history.faults, original.run.faultNumbers) {
+      guard let number, interval.fault == Fault.upgrade || interval.fault == Fault.rollback else { continue }
+      shrinker.rolloutSteps.append(number)
+    }
     return shrinker.shrink(original.plan)
   }
 

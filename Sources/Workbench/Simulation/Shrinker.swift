@@ -14,6 +14,8 @@ public struct Shrinker {
   private var attempts: Int
   /// Whether Eddy generates any load. A Compose project without test commands has none to shrink.
   package var hasLoad = true
+  /// The fault numbers of the run's upgrades and rollbacks.
+  package var rolloutSteps: [Int] = []
 
   /// - Parameters:
   ///   - attempts: The largest number of runs.
@@ -98,6 +100,9 @@ extension Shrinker {
   private mutating func shrinkFaults(_ plan: inout SimulationPlan) {
     for fault in plan.options.faults { _ = attempt(&plan) { $0.options.faults.removeAll { $0 == fault } } }
     for fault in plan.options.script { _ = attempt(&plan) { $0.options.script.removeAll { $0 == fault } } }
+    for number in rolloutSteps.reversed() {
+      _ = attempt(&plan) { $0.options.skippedFaults.formUnion([number]) }
+    }
     _ = attempt(&plan) { $0.options.callFaultChance = 0 }
     if plan.options.has(.powerLoss) { _ = attempt(&plan) { $0.replacePowerLossWithKills() } }
     if !plan.options.faults.isEmpty || plan.options.script.contains(where: \.isTriggered) {

@@ -51,6 +51,7 @@ final class FakeHosts: ServiceHosts {
   /// By name: the program of each start. The last entry also stands for all later starts.
   private var programs: [String: [FakeProgram]]
   private var now = Instant.zero
+  private var versions: [Int: Int] = [:]
   private var events: [Event] = []
   /// The programs that run on each node. Nil is the main program.
   private var running: [[SideProgram.Purpose?]]
@@ -75,7 +76,7 @@ final class FakeHosts: ServiceHosts {
     case .start:
       startTimes[node, default: []].append(now)
       schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
-      launch(services[node].program.arguments[0], as: nil, on: node)
+      launch(services[node].versions[versions[node] ?? 0].program.arguments[0], as: nil, on: node)
     case .terminate:
       end(nil, on: node, .killed)
       schedule(after: 0, -1, nil) { [self] in terminated(node) }
@@ -135,6 +136,7 @@ final class FakeHosts: ServiceHosts {
       Event(time: now + .nanoseconds(Int(seconds * 1e9)), node: node, purpose: purpose, action: action))
   }
 
+  func setVersion(_ index: Int, of node: Int) { versions[node] = index }
   func deliver(_ line: [UInt8], to node: Int, at now: Instant) {}
   func setClock(_ clock: SkewedClock, of node: Int) {}
   func setProcessingDelay(_ delay: Duration, of node: Int) {}

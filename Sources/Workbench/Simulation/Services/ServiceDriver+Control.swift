@@ -60,9 +60,12 @@ extension ServiceDriver {
       if command.verb == .rm, !command.has(.stop) { targets = targets.filter { status(of: $0) == "exited" } }
       if command.verb == .restart { targets = targets.filter { !run.isIdle($0) } }
       call.steps = test.composition.steps(of: command, on: targets)
+      if command.verb == .upgrade || command.verb == .rollback {
+        call.steps = try rolloutSteps(of: command, on: targets)
+      }
       for step in call.steps where step.nodes.contains(call.node) {
         switch step.action {
-        case .stop, .kill, .pause, .remove: throw problem(withCaller: call.node)
+        case .stop, .kill, .pause, .remove, .changeVersion: throw problem(withCaller: call.node)
         default: break
         }
       }

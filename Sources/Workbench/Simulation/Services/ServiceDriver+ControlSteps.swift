@@ -51,6 +51,10 @@ extension ServiceDriver {
       let own: [String] = volumes == .kept ? [] : services.ownVolumes(of: node)
       let lost: [String] = own.filter { volumes == .all || $0.hasPrefix(name + "@") }
       if !lost.isEmpty { hosts.wipe(volumes: lost, of: node) }
+    case .changeVersion(let isUpgrade):
+      guard rollout.upgraded.contains(node) != isUpgrade else { return }
+      selectVersion(of: node, isUpgrade: isUpgrade)
+      hold(node, by: isUpgrade ? Fault.upgrade : Fault.rollback, for: call)
     case .signal(let number):
       guard starts[node] != nil else { return }
       control.signals[node] = (number: number, time: run.now)
@@ -74,7 +78,7 @@ extension ServiceDriver {
     let isStopped: Bool = run.isStoppedByTest(node)
     switch action {
     case .signal, .pause, .unpause: return true
-    case .stop, .kill, .remove, .awaitStop:
+    case .stop, .kill, .remove, .changeVersion, .awaitStop:
       return !isStopped || (starts[node] == nil && !run.isTerminating(node))
     case .start, .awaitStart:
       if isStopped || startup.hasCompleted(node) { return true }

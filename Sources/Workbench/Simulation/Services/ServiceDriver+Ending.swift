@@ -16,18 +16,29 @@ extension ServiceDriver {
 
   func drive(at now: Instant) -> Bool {
     let isSingletonOver = schedule?.singleton != nil && !isSingletonRunning
+    if !isSingletonOver, !hasUntilEnded {
+      advanceRollout(at: now)
+      if now >= deadline, rolloutNeedsMoreTime(at: now) {
+        endFaults(at: now)
+        deadline = now + Duration.seconds(1)
+      }
+    }
     guard now >= deadline || isSingletonOver || hasUntilEnded else {
       let (nextFault, kinds) = (run.nextFault, running.map(\.command.kind))
       for command in schedule?.take(at: now, nextFault: nextFault, running: kinds) ?? [] { start(command) }
       return false
     }
-    // After a long pause, the drivers run without faults.
-    if run.phase == .running {
-      if now >= deadline { warnOfTimeLimit() }
-      run.endFaults()
-      endClockJumps()
-    }
+    rollout.cancelSteps()
+    endFaults(at: now)
     return enter(.finishingSingleton, for: Self.singletonOvertime)
+  }
+
+  private func endFaults(at now: Instant) {
+    // After a long pause, and at the end of a long rollout, the drivers run without faults.
+    guard run.phase == .running else { return }
+    if now >= deadline { warnOfTimeLimit() }
+    run.endFaults()
+    endClockJumps()
   }
 
   func awaitSingleton(at now: Instant) -> Bool {

@@ -32,7 +32,9 @@ extension ServiceDriver {
           about: names.enumerated(limit: 4)))
     }
     let singleton = running.first { $0.command.kind == .singletonDriver }?.command.name
-    if let name = singleton ?? test.until.map({ services[$0].name }), run.startedFaultCount > 0 {
+    if let name = singleton ?? test.until.map({ services[$0].name }),
+      run.startedFaultCount > rollout.stepCount
+    {
       run.evidence.warnings.append(
         .warning(
           .faultsEndedEarly,
@@ -110,6 +112,7 @@ extension ServiceDriver {
 
   /// Adds what is known only when the run is over.
   func addEvidence() {
+    addRolloutEvidence()
     warnOfRestarts()
     warnOfUnhealthyStarts()
     if pendingPause != nil { addLongPauseEvidence(count: 0) }

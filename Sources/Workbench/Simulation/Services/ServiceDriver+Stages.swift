@@ -34,7 +34,7 @@ extension ServiceDriver {
     func ifLater(_ time: Instant?) -> Instant? { time.flatMap { $0 > last ? $0 : nil } }
     return switch stage {
     case .awaitingSetup(let since): ifLater(since + Self.startTime)
-    case .driving: schedule?.nextDeadline
+    case .driving: .earliest(schedule?.nextDeadline, ifLater(nextRolloutTime))
     case .checkingHealth: .earliest(ifLater(endOfRestarts), ifLater(endOfProbations))
     default: nil
     }
@@ -228,6 +228,7 @@ extension ServiceDriver {
     guard running.isEmpty else { return killOverdue(at: now) }
     guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return end() }
     run.beginFaults()
+    beginRollout(at: now)
     beginClockJumps()
     let nextFault = run.nextFault
     schedule?.begin(at: now, nextFault: nextFault)

@@ -38,6 +38,7 @@ final class ServiceDriver {
   var startup: ServiceStartup
   var restarts: ServiceRestarts
   var control = ControlState()
+  var rollout: RolloutState
   /// How the health checks failed during startup, of the services that no other service had to wait for.
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
@@ -73,13 +74,17 @@ final class ServiceDriver {
 
   /// The run, which owns this driver. Set when the run begins.
   private(set) unowned var run: TestRun!
-  var services: [ServiceDefinition] { test.composition.services }
+  /// Each in the version that it runs.
+  var services: [ServiceDefinition]
   var options: TestOptions { run.options }
 
   init(_ test: ServiceTest, _ options: TestOptions, _ hosts: any ServiceHosts) {
     self.test = test
     self.hosts = hosts
-    startup = ServiceStartup(test.composition.services)
+    let first: [ServiceDefinition] = test.composition.services.map(\.beforeUpgrade)
+    services = first
+    startup = ServiceStartup(first)
+    rollout = RolloutState(test.composition, options)
     restarts = ServiceRestarts(test.composition.services.map(\.restart))
     schedule = test.schedule(options)
     pendingPause = options.longPause
@@ -170,6 +175,7 @@ extension ServiceDriver {
     starts[node] = run.now
     control.startCounts[node, default: 0] += 1
     control.signals[node] = nil
+    noteVersion(of: node)
     noteRestart(of: node)
     let isRestart = run.phase != .setup
     if isRestart, !restarted.contains(node) { restarted.append(node) }

@@ -1,0 +1,52 @@
+import EddyRun
+import EddyServices
+import EddyTiming
+
+/// How far the upgrade of a project has come.
+struct RolloutState {
+  let plan: RolloutPlan
+  /// The replicas that Eddy upgrades by itself.
+  let automatic: [Int]
+  /// The number of steps that the seed has drawn.
+  let stepCount: Int
+  var pending: [RolloutPlan.Step]
+  /// The replica whose health the next step waits for.
+  var current: Int?
+  /// When the pause before the next step began.
+  var lastStepEnd = Instant.zero
+  /// When a step last began or ended, or the faults ended.
+  var lastProgress = Instant.zero
+  /// The load continues at least until this instant, so that it meets the last version.
+  var endOfLoad = Instant.zero
+  /// Whether a step was still waiting long after the faults had ended.
+  var isStuck = false
+  /// Whether the test has called `eddy-ctl upgrade` or `rollback`, which ends Eddy's own steps.
+  var isLedByTest = false
+  /// The replicas that run their new version, or will at their next start.
+  var upgraded: Set<Int> = []
+  /// The replicas whose next start changes their version.
+  var changing: Set<Int> = []
+  /// The replicas whose new version has started while the test could use it.
+  var tested: Set<Int> = []
+  /// Each start in another version.
+  var changes: [(node: Int, isUpgrade: Bool, time: Instant)] = []
+
+  init(_ composition: Composition, _ options: TestOptions) {
+    let services: [ServiceDefinition] = composition.services
+    let replicas: [Int] = services.indices.filter {
+      services[$0].previous?.isManual == false && !composition.onDemand.contains($0)
+    }
+    let order = RolloutPlan(services)
+    let steps = order.draw(for: replicas, seed: options.seed, timeLimit: options.timeLimit)
+    plan = order
+    automatic = replicas
+    stepCount = steps.count
+    pending = steps
+  }
+
+  /// A replica that is being replaced still starts in its other version.
+  mutating func cancelSteps() {
+    pending = []
+    current = nil
+  }
+}

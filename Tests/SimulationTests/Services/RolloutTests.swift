@@ -1,0 +1,84 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import Testing
+
+@Suite struct RolloutTests {
+  /// `api` depends on `db`. Their previous versions run forever, and pass their health checks.
+  private func makeProject(_ programs: KeyValuePairs<String, [FakeProgram]>) -> FakeProject {
+    var project = FakeProject(services: ["client", "api", "db"], programs)
+    var previous = PreviousVersion(program: ServiceProgram(["old"]))
+    previous.healthCheck = HealthCheck(["check-old"])
+    for node in 1...2 { project.test.composition.services[node].previous = previous }
+    project.test.composition.services[1].dependencies = [.init(on: "db", .started)]
+    return project
+  }
+
+  private func labels(_ outcome: SimulationOutcome) -> [String] {
+    outcome.run.history.faults.map { $0.record.label }
+  }
+
+  @Test func aStepWaitsForHealthAndTheLoadOutlastsTheRollout() throws {
+    let project = makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(after: 25)]])
+    let outcome = try project.run(["rate": "5"])
+    try #require(labels(outcome) == ["upgrade db", "upgrade api"])
+    let faults = outcome.run.history.faults
+    let wait: Duration = faults[1].start - faults[0].start
+    #expect(wait > Duration.seconds(25))
+    let last = try #require(outcome.run.testRecord.commands.last)
+    let end = try #require(faults[1].end)
+    let lastStart: Instant = Instant.zero + (last.start - outcome.run.origin)
+    #expect(lastStart > end)
+    #expect(outcome.results.validity == .valid)
+    let text: String = outcome.notes.map(\.text).joined()
+    #expect(text.contains("api ran its previous version, then the new one from \(end.seconds)"))
+  }
+
+  @Test func anUnhealthyNewVersionStopsTheRolloutAndFails() throws {
+    let outcome = try makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(1)]]).run()
+    #expect(labels(outcome) == ["upgrade db"])
+    #expect(outcome.results.validity == .invalid)
+  }
+
+  @Test func aTestThatEndsBeforeTheUpgradeIsUnknown() throws {
+    let outcome = try makeProject(["singleton_driver_a": [.exits()]]).run()
+    #expect(labels(outcome).isEmpty)
+    #expect(outcome.results.validity == .unknown)
+  }
+
+  @Test func anOmittedStepKeepsOtherNumbersAndOmitsItsDependents() throws {
+    let project = makeProject(["parallel_driver_a": [.exits()]])
+    let outcome = try project.run(["fault": "pause db 0.1..0.2", "without-faults": "0"])
+    #expect(labels(outcome) == ["pause db"])
+    #expect(outcome.run.faultNumbers == [2])
+    #expect(outcome.results.validity == .unknown)
+  }
+
+  @Test func shrinkingKeepsOnlyTheStepThatFails() throws {
+    var project = makeProject(["parallel_driver_a": [.exits()], "db": [.exits(1, after: 2)]])
+    project.test.composition.services[1].dependencies = []
+    var shrinker = Shrinker(attempts: 2) { [project] in project.run($0).results.validity == .invalid }
+    shrinker.rolloutSteps = [0, 1]
+    var plan = try project.plan()
+    plan.options.finalReads = false
+    let shrunk = shrinker.shrink(plan)
+    #expect(shrunk.options.skippedFaults.count == 1)
+    #expect(labels(project.run(shrunk)) == ["upgrade db"])
+  }
+
+  @Test(arguments: [false, true]) func someSeedsRollBackIfThatIsAllowed(_ isAllowed: Bool) {
+    var services: [ServiceDefinition] = makeProject([:]).test.composition.services
+    for node in 1...2 { services[node].previous?.allowsRollback = isAllowed }
+    var orders: Set<[Int]> = []
+    for seed in UInt64(1)...60 {
+      let steps = RolloutPlan(services).draw(for: [1, 2], seed: seed, timeLimit: .seconds(20))
+      orders.insert(steps.map { $0.isUpgrade ? $0.service : -$0.service })
+    }
+    let all: [[Int]] = [[2, 1], [2, -2, 2, 1], [2, 1, -1, -2]]
+    let expected = Set(all.prefix(isAllowed ? 3 : 1))
+    #expect(orders == expected)
+  }
+}
