@@ -218,6 +218,19 @@ import Testing
     #expect(digests[0] != nil && digests[0] == digests[1], "\(digests)")
   }
 
+  @Test(.long, .enabled(if: etcdVersion != nil, "etcd is not installed"))
+  func etcdGrowsAndReplacesAMemberWithAWipedDisk() throws {
+    defer { remove() }
+    let project: String = TestPath.root.appending(path: "Examples/Membership").path
+    let arguments: [String] = [
+      "simulate", project, "--run", "client: /usr/bin/python3 /app/membership.py", "--check", "lin-kv",
+      "--time-limit", "60", "--seed", "1", "--verify", "--store", directory.path,
+    ]
+    let run = try output(of: Files.executable("eddy"), arguments)
+    #expect(run.code == 0, "\(run.text)")
+    #expect(run.text.contains("reproducible: yes"))
+  }
+
   private static func adapter(_ name: String) -> String {
     TestPath.root.appending(path: "Examples/Servers/\(name).py").path
   }
