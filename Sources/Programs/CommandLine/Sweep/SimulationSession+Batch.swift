@@ -72,8 +72,10 @@ extension SimulationSession {
       evidence.warnings.removeAll { $0 == gap }
       remarks.append(.note(.seedWithoutFaults, gap.text, about: gap.key.subject.joined(separator: " ")))
     }
+    // Which version ran when is true of one seed only.
+    let shared: [Diagnostic] = allNotes(on: outcome).filter { $0.key.code != .versions }
     return SeedEvidence(
-      seed: outcome.plan.options.seed, evidence: evidence, notes: allNotes(on: outcome) + remarks,
+      seed: outcome.plan.options.seed, evidence: evidence, notes: shared + remarks,
       notVaried: outcome.notVaried)
   }
 
