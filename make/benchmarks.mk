@@ -56,6 +56,11 @@ search-figures: test-long-build
 bugs: build
 	python3 Benchmarks/bugs.py --eddy $(EDDY) $(ARGS)
 
+## stacks: the reproducibility and CPU time of MySQL, MongoDB, ASP.NET Core and other servers on PATH
+.PHONY: stacks
+stacks: build
+	python3 Benchmarks/stacks.py --eddy $(EDDY) $(ARGS)
+
 ## disk-figures: tests real servers under power loss and disk faults, into Examples/Servers/README.md; COLUMN=verify selects a column
 .PHONY: disk-figures
 disk-figures: build
