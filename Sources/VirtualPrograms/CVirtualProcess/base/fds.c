@@ -63,9 +63,9 @@ int32_t eddy_descriptor_inspect(int32_t descriptor, bool is_write, eddy_open_fil
   bool is_socket = S_ISSOCK(status.st_mode);
   *file = (eddy_open_file){
       .kind = kind_of(descriptor, &status),
-      .is_nonblocking = eddy_descriptor_is_nonblocking(descriptor) == 1,
       .socket = is_socket ? (int64_t)status.st_ino : -ENOTSOCK,
   };
+  file->is_nonblocking = file->kind != EDDY_KIND_FILE && eddy_descriptor_is_nonblocking(descriptor) == 1;
   if (S_ISFIFO(status.st_mode)) file->channel = EDDY_CHANNEL_PIPE;
   if (!is_socket || file->is_nonblocking) return 0;
   file->timeout = timeout_of(descriptor, is_write);

@@ -107,8 +107,12 @@ extension SyscallNumber {
 
     // Threads, processes and signals.
     case .sched_yield: return Row(notification: [])
+    // Python and Go query all 64 signals when they start.
+    case .rt_sigaction:
+      return Row(
+        conditions: [false, true].map { [ArgumentTest(index: 1, isUpperHalf: $0, range: 1...UInt32.max)] })
     case .wait4, .waitid: return Row(interruption: .restartable)
-    case .clone, .clone3, .set_tid_address, .exit, .exit_group, .rt_sigaction, .pause, .rt_sigsuspend,
+    case .clone, .clone3, .set_tid_address, .exit, .exit_group, .pause, .rt_sigsuspend,
       .rt_sigtimedwait, .kill, .tkill, .tgkill, .rt_sigqueueinfo, .rt_tgsigqueueinfo, .pidfd_send_signal,
       .signalfd,
       .signalfd4:
