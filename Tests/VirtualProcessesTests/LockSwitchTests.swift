@@ -1,3 +1,4 @@
+import EddySimulation
 import EddyVirtualKernel
 import EddyVirtualProcesses
 import Skipping
@@ -12,6 +13,7 @@ extension ProgramTests {
       run.host.callsBeforeNotifications = notifiesAfter
       run.runToEnd()
       #expect(run.host.hasHookedLocks == switches)
+      #expect(run.host.reproducibility?.isCertain == true)
       let number: Int? = run.lines.last.flatMap { Int($0) }
       return try #require(number)
     }
@@ -28,7 +30,7 @@ extension ProgramTests {
       #expect(try count("alternate", notifiesAfter: 0) == switches)
     }
 
-    @Test(.long, .timeLimit(.minutes(1))) func aLoopThatOnlyTakesLocksIsPreempted() throws {
+    @Test func aLoopThatOnlyTakesLocksLetsTimeAdvance() throws {
       #expect(try count("poll") == 1)
     }
   }

@@ -1,5 +1,6 @@
 /// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
 #include "eddy_locks.h"
+#include "eddy_spins.h"
 #include "eddy_waits.h"
 #include "sandbox/sandbox.h"
 
@@ -20,6 +21,16 @@ int32_t eddy_trace_get_registers(int32_t thread, eddy_registers *registers) {
 int32_t eddy_trace_set_registers(int32_t thread, const eddy_registers *registers) {
   (void)thread, (void)registers;
   return -ENOSYS;
+}
+
+int32_t eddy_spin_probe(int32_t thread, int32_t limit, uint32_t turn) {
+  (void)thread, (void)limit, (void)turn;
+  return 0;
+}
+
+bool eddy_replace_random_device(int32_t process) {
+  (void)process;
+  return false;
 }
 
 int32_t eddy_plain_call(int32_t thread, eddy_call *call) {

@@ -115,6 +115,8 @@ package final class Kernel {
     if traits.readsSockets { net.flush() }
     thread.currentCall = call.number
     thread.counterReadCount = 0
+    thread.spinWait.reset()
+    resetClockCountdown(of: thread.process)
     let spinCount = thread.spinCount
     let decision = dispatch(call, thread)
     let hasSpun = thread.spinCount != spinCount

@@ -24,6 +24,8 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
   package var wall = 0
   package var limit = 0
   package var step = ClockPage.step
+  /// The number of reads until one takes a microsecond. Each intercepted call resets it.
+  package var countdown = ClockPage.slowReadInterval
 
   package init() {}
 
@@ -33,6 +35,9 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
 
   /// The nanoseconds that a read takes, so that two readings differ.
   package static let step = 1
+  /// A calibration loop doubles its work until two reads are a microsecond apart. With an even interval, the slow read might
+  /// always fall between two measurements.
+  static let slowReadInterval = 13
   /// A process whose clock is this many nanoseconds ahead of its node is busy-waiting.
   package static let loopThreshold = 10_000
   /// The nanoseconds that a read takes in a busy-waiting process. With a round number, a program that waits for the

@@ -28,6 +28,7 @@ package final class VirtualThread {
   package var hostSleepCount = 0
   /// The number of times that the thread has executed `rdtsc` since its last system call.
   var counterReadCount = 0
+  package var spinWait = SpinWait()
   /// The number of calls since the scheduler last compared the node's CPU budget with the clock.
   package var unbilledCallCount = 0
   /// A hash of the thread's last call at which a fault could start.

@@ -23,6 +23,7 @@ int main(int count, char **arguments) {
   if (count == 3 && strcmp(arguments[1], "campaign") == 0) run_campaign(strtoull(arguments[2], NULL, 10));
   if (count == 3 && strcmp(arguments[1], "turns") == 0) show_turns(arguments[2]);
   if (count == 3 && strcmp(arguments[1], "locks") == 0) show_locks(arguments[2]);
+  if (count == 3 && strcmp(arguments[1], "spins") == 0) show_spins(arguments[2]);
   if (count == 3 && strcmp(arguments[1], "alone") == 0) {
     enter_own_network();
     arguments++;

@@ -83,6 +83,9 @@ void show_turns(const char *scene);
 /// Prints what two threads have counted in a scene, and ends. See locks.c.
 void show_locks(const char *scene);
 
+/// Prints the nanoseconds that a scene has taken, and ends. See spins.c.
+void show_spins(const char *scene);
+
 /// Runs a program of several threads that a seed has made. See campaign.c.
 void run_campaign(uint64_t seed);
 

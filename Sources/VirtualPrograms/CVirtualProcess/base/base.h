@@ -21,6 +21,35 @@ bool eddy_write_file(const char *path, const char *text);
 /// The id of a thread's process.
 int32_t eddy_process_of(int32_t thread);
 
+// MARK: operands.c
+
+/// How far an instruction can write beyond an address of `eddy_operands`.
+enum { EDDY_OPERAND_REACH = 112 };
+
+typedef struct {
+  /// Includes every address at which the instruction writes.
+  uint64_t addresses[9];
+  int count;
+  /// Whether the instruction is atomic, or `pause`.
+  bool synchronizes;
+} eddy_operands;
+
+/// Returns false for an instruction that enters the kernel, would notice a single step, or writes at unknown addresses.
+bool eddy_decode_operands(const uint8_t code[32], const eddy_registers *registers, eddy_operands *operands);
+
+// MARK: symbols.c
+
+typedef struct {
+  const char *name, *path;
+  /// Its place in the process, and its offset in the file.
+  uint64_t address, size, offset;
+} eddy_function;
+
+typedef void (*eddy_function_visitor)(const eddy_function *function, void *context);
+
+/// Visits each executable mapping of a file, as a function with an empty name, and then the functions in it.
+void eddy_visit_functions(int32_t process, eddy_function_visitor visit, void *context);
+
 // MARK: cpu.c
 
 /// ARCH_SET_CPUID of arch_prctl.

@@ -238,6 +238,9 @@ int32_t eddy_trace_refuse_cpuid(int32_t thread);
 /// Whether the program of a process draws random numbers from the processor: it names std::random_device.
 bool eddy_program_asks_processor(int32_t process);
 
+/// Makes the std::random_device of libstdc++ call getrandom(2) in a process. Returns false if its symbol is missing.
+bool eddy_replace_random_device(int32_t process);
+
 /// Gives a process its action at SIGSEGV back, a struct sigaction of the kernel, and blocks the signal for the thread.
 /// The kernel takes both away when an instruction raises the signal while the thread blocks it.
 int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action);
@@ -265,6 +268,8 @@ typedef struct {
   int64_t wall;
   int64_t limit;
   int64_t step;
+  /// The number of reads until one takes a microsecond.
+  int64_t countdown;
 } eddy_clock_page;
 
 typedef enum : int32_t {

@@ -15,7 +15,7 @@ int32_t eddy_advance(int32_t thread, enum __ptrace_request request) {
     if (result < 0) return (int32_t)result;
     EDDY_UNINTERRUPTED(result, waitpid(thread, &status, __WALL));
     if (result < 0) return (int32_t)result;
-  } while (status >> 8 == (SIGTRAP | PTRACE_EVENT_SECCOMP << 8));
+  } while (status >> 8 == (SIGTRAP | PTRACE_EVENT_SECCOMP << 8) || status >> 8 == (SIGTRAP | PTRACE_EVENT_STOP << 8));
   return WIFSTOPPED(status) ? 0 : -ESRCH;
 }
 

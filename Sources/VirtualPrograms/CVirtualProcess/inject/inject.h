@@ -12,7 +12,7 @@
 
 // MARK: inject.c
 
-/// Continues by `request` to the thread's next stop that is not the one before a traced call.
+/// Continues by `request` to the thread's next stop that is neither the one before a traced call nor an interrupt.
 int32_t eddy_advance(int32_t thread, enum __ptrace_request request);
 
 /// Makes a system call in the stopped thread, by the syscall instruction at an address. Returns the call's
@@ -24,6 +24,9 @@ int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, con
 /// Makes a system call in a thread that is stopped outside of a call. The model does not decide it. The
 /// thread's clock page must be mapped. Returns the call's result.
 int64_t eddy_call_unseen(int32_t thread, int64_t number, const uint64_t arguments[6]);
+
+/// Writes to memory that the process itself may not write.
+int32_t eddy_write_code(int32_t process, uint64_t address, const void *bytes, size_t count);
 
 /// An entry of a process's auxiliary vector; 0 if it has none of this kind.
 uint64_t eddy_auxiliary_value(int32_t process, uint64_t kind);

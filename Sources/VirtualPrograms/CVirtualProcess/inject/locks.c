@@ -50,14 +50,15 @@ typedef struct {
 _Static_assert(offsetof(lock_pages, random) == 4096 && offsetof(lock_pages, visits) == 4104, "The code has these offsets.");
 
 // Each hook jumps here with the real function in r10 and its index in r8. The nth visit of a call site stops with a chance of
-// 256/n, so a million visits cost about 2,400 stops, and a billion about 4,100.
+// 256/n, so a million visits cost about 2,400 stops. Then the count ends, because a loop that waits must keep stopping.
 __asm__(
     ".pushsection .rodata\n"
     "lock_code:\n"
     "  leaq lock_code+4096(%rip), %r11\n"
     "  movl (%rsp), %eax\n"
     "  andl $4095, %eax\n"
-    "  incl 8(%r11,%rax,4)\n"
+    "  cmpl $0x100000, 8(%r11,%rax,4)\n"
+    "  adcl $0, 8(%r11,%rax,4)\n"
     "  movl 8(%r11,%rax,4), %ecx\n"
     // A linear congruential generator. Its upper 32 bits are scaled to 0..<n, and then divided by 256.
     "  movabsq $6364136223846793005, %rax\n"

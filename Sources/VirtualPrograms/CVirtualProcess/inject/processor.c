@@ -83,6 +83,25 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, const void *action) {
   return (int32_t)result;
 }
 
+typedef struct {
+  int32_t process;
+  bool is_replaced;
+} random_device;
+
+static void replace_if_random_device(const eddy_function *function, void *context) {
+  // push %rax; mov %rsp, %rdi; push $4; pop %rsi; xor %edx, %edx; mov $SYS_getrandom, %eax; syscall; pop %rax; ret
+  static const uint8_t code[] = {0x50, 0x48, 0x89, 0xE7, 0x6A, 4, 0x5E, 0x31, 0xD2, 0xB8, 0x3E, 1, 0, 0, 0x0F, 0x05, 0x58, 0xC3};
+  random_device *device = context;
+  if (function->size < sizeof code || strcmp(function->name, "_ZNSt13random_device9_M_getvalEv") != 0) return;
+  device->is_replaced = eddy_write_code(device->process, function->address, code, sizeof code) == 0;
+}
+
+bool eddy_replace_random_device(int32_t process) {
+  random_device device = {.process = process};
+  eddy_visit_functions(process, replace_if_random_device, &device);
+  return device.is_replaced;
+}
+
 #endif
 
 static bool names_random_device(const char *path) {

@@ -31,14 +31,19 @@ static const uint64_t CODE = EDDY_SCRATCH_ADDRESS(code);
 // no atomic instruction.
 // r9 is the number of the function's system call, which page_call makes when the clock must not advance any more.
 
-/// Leaves the monotonic clock's reading in rax and the page's address in r8, and advances the clock.
+/// Leaves the monotonic clock's reading in rax and the page's address in r8, and advances the clock. `ClockPage` explains
+/// the numbers.
 #define READ_CLOCK \
   "  movabsq $" TEXT_OF(EDDY_CLOCK_PAGE_ADDRESS) ", %r8\n" \
   "  movq (%r8), %rax\n" \
   "  cmpq 16(%r8), %rax\n" \
   "  jge page_call\n" \
   "  addq 24(%r8), %rax\n" \
-  "  movq %rax, (%r8)\n"
+  "  decq 32(%r8)\n" \
+  "  jg 9f\n" \
+  "  movq $13, 32(%r8)\n" \
+  "  addq $1009, %rax\n" \
+  "9: movq %rax, (%r8)\n"
 
 /// Makes the monotonic clock's reading in rax the wall clock's.
 #define ADD_WALL_CLOCK "  addq 8(%r8), %rax\n"
@@ -122,8 +127,14 @@ __asm__(
     "  movl $229, %r9d\n"
     "  jmp page_call\n"
     "page_getcpu:\n"
-    "  movl $309, %r9d\n"
-    "  jmp page_call\n"
+    "  xorl %eax, %eax\n"
+    "  testq %rdi, %rdi\n"
+    "  je 1f\n"
+    "  movl %eax, (%rdi)\n"
+    "1: testq %rsi, %rsi\n"
+    "  je 2f\n"
+    "  movl %eax, (%rsi)\n"
+    "2: ret\n"
 
     // Any other function: the C library then makes the system call.
     "page_other:\n"
@@ -228,8 +239,7 @@ uint64_t eddy_auxiliary_value(int32_t process, uint64_t kind) {
   return read_auxiliary_vector(process, &vector) < 0 ? 0 : value_of(&vector, kind);
 }
 
-/// Writes to memory that the process itself may not write.
-static int32_t write_code(int32_t process, uint64_t address, const void *bytes, size_t count) {
+int32_t eddy_write_code(int32_t process, uint64_t address, const void *bytes, size_t count) {
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/mem", process);
   int file = open(path, O_RDWR | O_CLOEXEC);
@@ -249,9 +259,9 @@ static bool map_pages(int32_t process) {
       MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
   if (eddy_trace_get_registers(process, &registers) < 0) return false;
   if (eddy_memory_read(process, registers.rip, saved, sizeof saved) != sizeof saved) return false;
-  if (write_code(process, registers.rip, instruction, sizeof instruction) < 0) return false;
+  if (eddy_write_code(process, registers.rip, instruction, sizeof instruction) < 0) return false;
   int64_t result = eddy_make_call(process, registers.rip, SYS_mmap, arguments);
-  return write_code(process, registers.rip, saved, sizeof saved) == 0 && result == (int64_t)EDDY_CLOCK_PAGE;
+  return eddy_write_code(process, registers.rip, saved, sizeof saved) == 0 && result == (int64_t)EDDY_CLOCK_PAGE;
 }
 
 static bool write_clock(int32_t process, const eddy_clock_page *page) {
@@ -303,7 +313,7 @@ static bool replace_functions(int32_t process, uint64_t base) {
     // movabs $replacement, %rax; jmp *%rax
     uint8_t jump[12] = {0x48, 0xB8, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xE0};
     memcpy(jump + 2, &functions[i].replacement, 8);
-    if (write_code(process, base + functions[i].offset, jump, sizeof jump) < 0) return false;
+    if (eddy_write_code(process, base + functions[i].offset, jump, sizeof jump) < 0) return false;
   }
   return true;
 }

@@ -83,6 +83,8 @@ typedef struct eddy_tracee {
   bool is_marked, is_stepping;
   /// Whether `eddy_trace_interrupt` waits for a stop.
   bool is_interrupted;
+  /// Whether its next stop may be one that `eddy_spin_interrupt` no longer waits for.
+  bool may_have_stale_interrupt;
   /// Whether cpuid raises a signal in it.
   bool refuses_cpuid;
   /// Its calls that notifications would have made cheaper, less those that they would have made dearer.

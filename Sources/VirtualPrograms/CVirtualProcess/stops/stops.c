@@ -142,9 +142,10 @@ static void take_over(eddy_tracee *first, int32_t thread) {
 
 /// Brings a record up to date with a stop that is not the thread's end. Returns whether the stop is one for the caller.
 static bool note_stop(eddy_tracee *tracee, const eddy_stop *stop) {
-  bool is_marked = tracee->is_marked;
-  tracee->is_marked = false;
+  bool is_marked = tracee->is_marked, is_stale = tracee->may_have_stale_interrupt && !tracee->is_interrupted;
+  tracee->is_marked = tracee->may_have_stale_interrupt = false;
   switch (stop->kind) {
+    case EDDY_STOP_PAUSED: return !is_stale;
     case EDDY_STOP_CALL: return note_call(tracee);
     case EDDY_STOP_CALL_DONE:
       if (is_marked) eddy_set_last_argument(tracee->id, tracee->call.arguments[5]);

@@ -30,6 +30,15 @@ extension Kernel {
     }
   }
 
+  /// Keeps the clock reads of a process fast, because its call shows that it is in no calibration loop.
+  func resetClockCountdown(of process: VirtualProcess) {
+    if let shared = process.sharedClock {
+      shared.page.pointee.countdown = ClockPage.slowReadInterval
+    } else if process.hasClockPage, let offset = MemoryLayout<ClockPage>.offset(of: \.countdown) {
+      host.store(ClockPage.slowReadInterval, at: ClockPage.address + UInt64(offset), of: process)
+    }
+  }
+
   func monotonicTime(of process: VirtualProcess) -> Int { max(lastReading(of: process), nodeTime) }
 
   private func lastReading(of process: VirtualProcess) -> Int {

@@ -48,6 +48,8 @@ extension Inspector {
       return cause.signal == 0 ? "about to fail" : "about to get signal \(Signal(rawValue: cause.signal))"
     }
     if let call = thread.blocked?.call.number { return "blocked in \(call)" }
+    if thread.spinWait.cycleLength != nil { return "in a spin wait" }
+    if thread.spinWait.wasPreempted { return "computing" }
     if node.scheduler.isSleeping(thread), let call = thread.currentCall { return "waiting in \(call)" }
     return node.scheduler.isPaused ? "paused by a fault" : "runnable"
   }

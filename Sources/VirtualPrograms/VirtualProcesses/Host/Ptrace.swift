@@ -83,6 +83,13 @@ enum Ptrace {
     }
   }
 
+  /// Like ``stop(_:)``, but leaves no trace if another stop comes first.
+  static func stopUnnoticed(_ thread: Int32) -> Stop? {
+    var stop = eddy_stop()
+    guard eddy_spin_interrupt(thread, &stop) else { return nil }
+    return stop.kind == EDDY_STOP_PAUSED ? nil : Stop(stop)
+  }
+
   /// Waits until a thread has exited, and ignores its other stops.
   @discardableResult
   static func reap(_ thread: Int32) -> ChildProcess.Exit? {

@@ -123,7 +123,8 @@ extension ProcessTable {
   private func prepare(_ process: VirtualProcess) {
     let page = kernel.clockPage(of: process, lastReading: 0)
     var raw = eddy_clock_page(
-      now: Int64(page.now), wall: Int64(page.wall), limit: Int64(page.limit), step: Int64(page.step))
+      now: Int64(page.now), wall: Int64(page.wall), limit: Int64(page.limit), step: Int64(page.step),
+      countdown: Int64(page.countdown))
     let shared = namespaces?.takeClock()
     shared?.clock.page.pointee = page
     let random = [process.random.generator.next(), process.random.generator.next()]

@@ -84,7 +84,7 @@ final class Scheduler {
   }
 
   /// Like ``requeue(_:_:)``, but all other runnable threads run first, whatever their priorities.
-  func yield(_ thread: VirtualThread, _ resumption: Resumption) -> Step {
+  func yield(_ thread: VirtualThread, _ resumption: Resumption?) -> Step {
     queue.yielded(thread)
     return requeue(thread, resumption)
   }

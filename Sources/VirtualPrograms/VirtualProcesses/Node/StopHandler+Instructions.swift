@@ -50,7 +50,8 @@ extension StopHandler {
   /// does not use the two instructions.
   func hideRandomInstructions(from thread: VirtualThread) {
     if thread.process.hasClockPage, eddy_trace_refuse_cpuid(thread.id) == 0 { return }
-    guard eddy_program_asks_processor(thread.process.id) else { return }
+    guard eddy_program_asks_processor(thread.process.id), !eddy_replace_random_device(thread.process.id)
+    else { return }
     kernel.didFindNondeterminism(
       "std::random_device may read random numbers from the CPU, which Eddy cannot prevent on this machine")
   }

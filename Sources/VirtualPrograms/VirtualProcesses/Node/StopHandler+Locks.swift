@@ -23,6 +23,8 @@ struct LockCall {
 }
 
 extension StopHandler {
+  private static let freeLockStopLimit = 1_000
+
   /// Hooks the locks of a process that gets a second thread. By then its C library is loaded.
   func hookLocks(of process: VirtualProcess) {
     guard setup.switchesAtLocks, process.threads.count == 1 else { return }
@@ -38,8 +40,14 @@ extension StopHandler {
   func reached(_ lock: LockCall, by thread: VirtualThread, isPreempted: Bool) -> Step {
     let point = FaultPoint(kind: .lock, object: "(\(lock.function))", site: lock.site)
     if holds(thread, at: point, resumption: .emulate(0)) { return .waits }
-    // A loop that only takes locks must still be preempted, or virtual time would stand still.
-    computingProcess = thread.process.id
+    // A loop that only takes locks must take virtual time, because it may wait for a timer.
+    thread.spinWait.lockStopCount += 1
+    if thread.spinWait.lockStopCount > Self.freeLockStopLimit {
+      scheduler.charge(CPUBudget.lockLoopCost)
+      if let delay = scheduler.charge(.sched_yield, to: thread) {
+        return scheduler.sleep(thread, .emulate(0), for: delay)
+      }
+    }
     if isPreempted || scheduler.switchesAtLock() { return scheduler.requeue(thread, .emulate(0)) }
     return emulate(0, thread)
   }

@@ -7,7 +7,7 @@ import EddyTiming
 import EddyVirtualKernel
 
 // Waiting for a thread's next stop. A thread that does not stop is computing, or sleeps in Linux for a reason that the model
-// does not know. Real time then decides what happens, so the run is reported as not reproducible.
+// does not know. Unless it is in a spin wait, real time then decides what happens, and the run is not reproducible.
 
 extension StopHandler {
   /// The number of ticks that a thread may sleep in Linux before it is interrupted for the first time.
@@ -17,15 +17,15 @@ extension StopHandler {
   func waitForStop(of thread: VirtualThread) -> Ptrace.Stop? {
     countRealTime(BusyWatch.stopTime)
     var ticks = 0
-    if computingProcess != thread.process.id { firstCPUTime = nil }
-    computingProcess = nil
+    var computation: Computation?
     while true {
       switch Ptrace.wait(for: thread.id) {
       case .stopped(let stop): return stop
       case .gone: return waitForExec(by: thread)
       case .tick: countRealTime(BusyWatch.tickTime)
       }
-      if output.drain() { ticks = 0 }
+      let hasOutput = output.drain()
+      if hasOutput { ticks = 0 }
       if output.isLoggingTooMuch { return preempt(thread) }
       guard mayRun else {
         _ = Ptrace.stop(thread.id)
@@ -41,10 +41,20 @@ extension StopHandler {
           node.fail(.memory(bytes: memory, limit: setup.limits.nodeMemory), exit: nil)
           return nil
         }
-        let cpuTime = eddy_processor_time(thread.process.id)
-        if firstCPUTime == nil { firstCPUTime = cpuTime }
+        if computation == nil { computation = Computation(of: thread.process, memory: memory) }
         let limit = scheduler.backoff.computationLimit(at: scheduler.now)
-        if cpuTime - (firstCPUTime ?? cpuTime) > Int64(limit.nanoseconds) { return preempt(thread) }
+        // A probe would cut a long write short.
+        switch computation?.check(memory: memory, limit: limit, mayProbe: !hasOutput) {
+        case .preempt: return preempt(thread)
+        case .probe(let steps):
+          if let other = Ptrace.stopUnnoticed(thread.id) { return other }
+          switch probe(thread, steps: steps) {
+          case .spins: return nil
+          case .signal(let signal): return .signal(signal)
+          case .computes: Ptrace.resume(thread.id)
+          }
+        case nil: break
+        }
       case UInt8(ascii: "Z"):
         // A signal has terminated the process. Linux reports the leader only after the other threads.
         for other in thread.process.threads where other !== thread {
@@ -84,14 +94,6 @@ extension StopHandler {
       case .tick: continue
       }
     }
-  }
-
-  /// Stops a thread that computes, and lets it sleep for about as long as it has computed.
-  private func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
-    if let other = Ptrace.stop(thread.id) { return other }
-    kernel.didFindNondeterminism("a thread was preempted because it ran for too long without a system call")
-    scheduler.sleep(thread, nil, for: scheduler.backoff.countComputation(at: scheduler.now))
-    return nil
   }
 
   /// Stops a thread that sleeps in Linux. The thread restarts its call a little later.

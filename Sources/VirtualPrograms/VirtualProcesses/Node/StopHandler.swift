@@ -26,10 +26,8 @@ final class StopHandler: SyscallHandler {
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
-  /// The CPU time of the running process when it was first seen computing, in nanoseconds.
-  var firstCPUTime: Int64?
-  /// The process whose computation continues, because the last stop was only at one of its locks.
-  var computingProcess: Int32?
+  /// When and where a thread of the node was first preempted.
+  var firstPreemption: String?
   /// Whether the turn ends because a call of poll(2) or epoll_wait(2) has just blocked.
   private var isBlockedInPoll = false
   private var hasWarnedOfSlowdown = false
@@ -65,7 +63,7 @@ final class StopHandler: SyscallHandler {
     freeCallCount = 0
     kernel.updateClock(of: thread.process)
     switch thread.resumption.take() {
-    case nil: return run(thread)
+    case nil: return continueSpinWait(of: thread) ?? run(thread)
     case .passThrough: return passThrough(thread)
     case .emulate(let result): return emulate(result, thread)
     case .restart:

@@ -1,0 +1,111 @@
+import CEddyVirtualProcess
+import EddyText
+import EddyTiming
+import EddyVirtualKernel
+
+// Threads that run without system calls. A spin wait is ended deterministically (see eddy_spins.h). Anything else is preempted.
+
+/// Watches a thread that runs without a stop. Times are nanoseconds of CPU time.
+struct Computation {
+  enum Action {
+    case probe(steps: Int32)
+    case preempt
+  }
+
+  /// The time that a thread computes for each step of a later probe, so that the probes cost little.
+  private static let timePerStep = 30_000
+
+  private let process: Int32
+  private let firstUserTime: Int64
+  private var start: Int
+  private var memory: Int
+  private var nextProbe = 0
+  private var steps: Int32 = 64
+
+  init(of process: VirtualProcess, memory: Int) {
+    self.process = process.id
+    self.memory = memory
+    firstUserTime = eddy_user_time(process.id)
+    start = Int(eddy_processor_time(process.id))
+  }
+
+  mutating func check(memory current: Int, limit: Duration, mayProbe: Bool) -> Action? {
+    let time = Int(eddy_processor_time(process))
+    // A thread that touches its heap makes progress, and the memory limit ends that.
+    if current > memory + (16 << 20) {
+      memory = current
+      start = time
+    }
+    if time - start > limit.nanoseconds { return .preempt }
+    // Time in user mode proves that the thread has left its last intercepted call.
+    guard mayProbe, time >= nextProbe, eddy_user_time(process) > firstUserTime else { return nil }
+    defer {
+      steps = min(2 * steps, EDDY_LONGEST_SPIN)
+      nextProbe = time + Int(steps) * Self.timePerStep
+    }
+    return .probe(steps: steps)
+  }
+}
+
+extension StopHandler {
+  enum ProbeResult {
+    /// The thread's turn is over.
+    case spins
+    case computes
+    case signal(Int32)
+  }
+
+  /// Single-steps a stopped thread, and ends its turn if it is in a spin wait.
+  func probe(_ thread: VirtualThread, steps: Int32) -> ProbeResult {
+    let result = eddy_spin_probe(thread.id, steps, thread.spinWait.totalCount)
+    guard result > 0 else { return result == 0 ? .computes : .signal(-result) }
+    if thread.spinWait.count == 0 { scheduler.charge(CPUBudget.spinCost) }
+    let pause = thread.spinWait.countCycle(of: result, canYield: scheduler.hasRunnableThreads)
+    if let delay = scheduler.charge(.sched_yield, to: thread) ?? pause {
+      scheduler.sleep(thread, nil, for: delay)
+    } else {
+      _ = scheduler.yield(thread, nil)
+    }
+    return .spins
+  }
+
+  /// Checks at once whether a thread is still in its cycle, instead of waiting for a tick. Nil if it is not.
+  func continueSpinWait(of thread: VirtualThread) -> Step? {
+    guard let length = thread.spinWait.cycleLength.take() else { return nil }
+    var result = probe(thread, steps: length)
+    if case .computes = result {
+      thread.spinWait.reset()
+      // Two threads that take turns soon wait again.
+      for _ in 0..<2 {
+        if case .computes = result { result = probe(thread, steps: length + 16) }
+      }
+    }
+    switch result {
+    case .spins: return .waits
+    case .computes: return nil
+    case .signal(let signal): return handle(.signal(signal), of: thread, isPreempted: false)
+    }
+  }
+
+  /// Stops a thread that computes. It sleeps for about as long as it has computed, unless it may only wait for a runnable thread.
+  func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
+    if let other = Ptrace.stop(thread.id) { return other }
+    let place =
+      firstPreemption ?? "\(node.name) after \((scheduler.now - .zero).short), in \(function(of: thread))"
+    firstPreemption = place
+    kernel.didFindNondeterminism(
+      "a thread was preempted because it ran for too long without a system call, first in \(place)")
+    let pause = scheduler.backoff.countComputation(at: scheduler.now)
+    let isBrief = scheduler.hasRunnableThreads && !thread.spinWait.wasPreempted
+    thread.spinWait.wasPreempted = true
+    scheduler.sleep(thread, nil, for: isBrief ? .milliseconds(10) : pause)
+    return nil
+  }
+
+  private func function(of thread: VirtualThread) -> String {
+    var text = [UInt8](repeating: 0, count: 256)
+    let address = UInt64(Ptrace.registers(of: thread.id).rip)
+    guard eddy_describe_code(thread.process.id, address, &text, text.count) else { return "generated code" }
+    return String(decoding: text.prefix { $0 != 0 }, as: UTF8.self)
+  }
+}
