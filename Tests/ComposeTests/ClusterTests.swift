@@ -74,6 +74,7 @@ import Testing
     let composition = try project.read()
     #expect(composition.services.map(\.name) == ["a", "b", "d"])
     #expect(composition.onDemand == [1, 2])
+    #expect(composition.notes.contains { $0.hasSuffix("their profiles: c") })
     #expect(composition.services[0].dependencies.isEmpty)
     #expect(composition.groups[2].problem?.contains("image missing not found") == true)
   }

@@ -142,6 +142,6 @@ extension Evidence.Item {
     else { return nil }
     self.init(kind, name, count: count, need: need, gap: json["gap"]?.text)
     // The stored format has the option only as a part of the name.
-    if kind == .fault { option = String(name.dropFirst(2).prefix { $0 != " " }) }
+    if kind == .fault, name.hasPrefix("--") { option = String(name.dropFirst(2).prefix { $0 != " " }) }
   }
 }

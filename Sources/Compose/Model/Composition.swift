@@ -22,6 +22,8 @@ package struct Composition: Sendable, Equatable {
   package var groups: [ServiceGroup] = []
   /// The numbers of the services that only `eddy-ctl` starts.
   package var onDemand: [Int] = []
+  /// Whether the tests mention `eddy-ctl`, which can give services new addresses.
+  package var usesControl = false
   /// Whether the tests may cause a power loss with `eddy-ctl`, so that a run needs simulated disks.
   package var mayCutPower = false
 

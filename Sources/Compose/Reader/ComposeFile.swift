@@ -70,7 +70,9 @@ package struct ComposeFile {
     // A service with a problem, such as a missing image, only fails the test that starts it. A service that depends on a
     // later one is added in a later round.
     var added: [String] = []
-    var isGrowing = !inactive.isEmpty && sources.mention([ControlCommand.program], byteLimit: 256 << 20)
+    let byteLimit: Int = inactive.isEmpty ? 1 << 20 : 256 << 20
+    let usesControl: Bool = sources.mention([ControlCommand.program], byteLimit: byteLimit)
+    var isGrowing = usesControl
     while isGrowing {
       isGrowing = false
       for name in inactive where !added.contains(name) {
@@ -89,8 +91,9 @@ package struct ComposeFile {
       composition.groups[index].problem = problems[group.name]
     }
     let services: [ServiceDefinition] = composition.services
-    if services.indices.contains(where: { !services.ownVolumes(of: $0).isEmpty }) {
-      composition.mayCutPower = sources.mention([ControlCommand.program, "power-loss"], byteLimit: 1 << 20)
+    composition.usesControl = usesControl
+    if usesControl, services.indices.contains(where: { !services.ownVolumes(of: $0).isEmpty }) {
+      composition.mayCutPower = sources.mention(["power-loss"], byteLimit: 1 << 20)
     }
     return composition
   }

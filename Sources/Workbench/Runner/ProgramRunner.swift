@@ -123,7 +123,8 @@ struct ProgramRunner {
       if target.kind == .compose {
         let services = test.composition.services
         let addressesChange: Bool = plan.options.has(.recreate) || services.contains { $0.previous != nil }
-        nodes.giveServices(services, folder: directory.path, addressesChange: addressesChange)
+        nodes.giveServices(
+          services, folder: directory.path, addressesChange: addressesChange || test.composition.usesControl)
       }
       nodes.reportExits()
     }

@@ -59,6 +59,42 @@ import Testing
     #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
   }
 
+  @Test func aFaultOfTheTestNeedsAnEffect() throws {
+    let result = try run(makeProject("fault reset", "heal"))
+    #expect(result.outcome.isUnknown(because: "`eddy-ctl fault reset` had no effect"))
+  }
+
+  @Test func onlyUnpauseEndsAPauseOfTheTest() throws {
+    let result = try run(
+      makeProject("pause", "unpause api", "ps -q --status paused"), faults: ["pause db 4..5"])
+    #expect(result.hosts.pausedNodes == [1])
+    #expect(result.hosts.replies.last == ControlReply(stdout: "db\n"))
+  }
+
+  @Test func aCallProceedsIfTheStartupWaitsForItsCaller() throws {
+    var project = makeProject()
+    var job = FakeProgram.exits(after: 5)
+    job.calls = ["restart db"]
+    project.programs["api"] = [job]
+    project.test.composition.services[0].dependencies = [
+      .init(on: "api", .completedSuccessfully), .init(on: "db", .healthy),
+    ]
+    let result = try run(project)
+    let restart: Instant = try #require(result.hosts.startTimes[1]?.dropFirst().first)
+    #expect(restart < Instant.zero + Duration.seconds(5))
+    #expect(result.outcome.results.validity == .valid)
+  }
+
+  @Test func aServiceThatNeverStartsGetsNoFaultAndNoResult() throws {
+    var project = makeProject()
+    project.test.composition.onDemand = [2]
+    let outcome = try project.run(["nemesis": "pause", "nemesis-interval": "0.2"])
+    let victims: [String] = outcome.run.history.faults.flatMap { $0.record.victims }
+    let rows: [String] = outcome.results.checks.map { $0.id }
+    #expect(victims.contains("db") && !victims.contains("api"))
+    #expect(rows.contains("db") && !rows.contains("api"))
+  }
+
   @Test func upStartsAnInactiveServiceAfterItsDependency() throws {
     var project = makeProject("up -d --wait api")
     project.test.composition.onDemand = [1, 2]

@@ -45,6 +45,7 @@ final class FakeHosts: ServiceHosts {
   var hostReported: (HostEvent, Int) -> Void = { _, _ in }
   let log: [LogLine] = []
   private(set) var replies: [ControlReply] = []
+  private(set) var pausedNodes: Set<Int> = []
   private(set) var startTimes: [Int: [Instant]] = [:]
 
   private let services: [ServiceDefinition]
@@ -81,7 +82,9 @@ final class FakeHosts: ServiceHosts {
       end(nil, on: node, .killed)
       schedule(after: 0, -1, nil) { [self] in terminated(node) }
     case .wipe, .kill, .cutPower: end(nil, on: node, .killed)
-    case .recreate, .pause, .resume: break
+    case .pause: pausedNodes.insert(node)
+    case .resume: pausedNodes.remove(node)
+    case .recreate: break
     }
   }
 

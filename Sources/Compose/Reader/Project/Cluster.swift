@@ -44,7 +44,7 @@ struct Cluster {
     self.project = project
     self.onDemand = onDemand
     var mounts = MountReader(project)
-    for service in try project.enabledServices(targets: targets) {
+    for service in try project.enabledServices(targets: targets, onDemand: onDemand) {
       try add(service, machineEnvironment: machineEnvironment, mounts: &mounts, findImage: findImage)
     }
     guard !active.isEmpty else {

@@ -80,8 +80,10 @@ struct Project {
 
   /// The services that no profile disables.
   ///
-  /// - Parameter targets: The services that run whatever their profiles are.
-  func enabledServices(targets: [String] = []) throws -> [Service] {
+  /// - Parameters:
+  ///   - targets: The services that run whatever their profiles are.
+  ///   - onDemand: The services that a test may start, which need no note.
+  func enabledServices(targets: [String] = [], onDemand: [String] = []) throws -> [Service] {
     let written = variables.use("COMPOSE_PROFILES") ?? ""
     let chosen = Set(
       written.split { $0 == "," || $0.isWhitespace }.map(String.init)
@@ -90,7 +92,7 @@ struct Project {
       let own = try variables.notes.problems.attempt { try service.profiles } ?? []
       if own.isEmpty || chosen.contains("*") || own.contains(where: chosen.contains) {
         result.0.append(service)
-      } else {
+      } else if !onDemand.contains(service.name) {
         result.1.append(service.name)
       }
     }

@@ -92,8 +92,6 @@ struct FaultInjector {
   /// The faults that have an effect now, each with that effect, and what they do together.
   private var inForce: [(record: FaultRecord, effect: ClusterState)] = []
   private var state = ClusterState()
-  /// The nodes that wait for the test to start them.
-  private(set) var idleNodes: Set<Int> = []
   /// The nodes that have given up, each with the time of its restart.
   private var ended: [(fault: StartedFault, restart: Instant)] = []
   /// What became of each scripted fault, in the order of the script.
@@ -361,8 +359,8 @@ struct FaultInjector {
   /// Makes the state that of the faults in force. Returns what leads there.
   private mutating func follow() -> [FaultDirective] {
     var next = inForce.reduce(into: ClusterState()) { $0.formUnion($1.effect) }
-    if !idleNodes.isEmpty {
-      let names: [String] = idleNodes.sorted().map { cluster.nodes[$0] }
+    if !cluster.idleNodes.isEmpty {
+      let names: [String] = cluster.idleNodes.sorted().map { cluster.nodes[$0] }
       next.formUnion(ClusterState(FaultRecord(.givingUp, victims: names), among: cluster.nodes))
     }
     defer { state = next }
@@ -385,7 +383,7 @@ extension FaultInjector {
   var testFaults: [FaultRecord] { inForce.compactMap { $0.record.isByTest ? $0.record : nil } }
 
   mutating func setIdle(_ isIdle: Bool, _ node: Int) -> [FaultDirective] {
-    if isIdle { idleNodes.insert(node) } else { idleNodes.remove(node) }
+    if isIdle { cluster.idleNodes.insert(node) } else { cluster.idleNodes.remove(node) }
     return follow()
   }
 
@@ -394,7 +392,7 @@ extension FaultInjector {
     numbers = earlier.numbers
     inForce = earlier.inForce
     state = earlier.state
-    idleNodes = earlier.idleNodes
+    cluster.idleNodes = earlier.cluster.idleNodes
   }
 }
 

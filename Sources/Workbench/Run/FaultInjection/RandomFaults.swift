@@ -19,6 +19,8 @@ package struct RandomFaults {
   package var leader: Int?
   package var spared = SparedNodes()
   var profile = FaultProfile.replicas
+  /// The nodes that wait for the test to start them. Faults avoid them if there are enough others.
+  package var idleNodes: Set<Int> = []
   private let target: NemesisTarget
 
   package init(
@@ -38,6 +40,18 @@ package struct RandomFaults {
   /// Draws a fault of a kind. Its share of messages is from 5 to 30 %.
   package func draw(_ fault: Fault, _ random: inout SeededGenerator) -> FaultRecord {
     let targets = drawTargets(of: fault, &random)
+    let active: [Int] = targets.filter { !idleNodes.contains($0) }
+    // Later faults must not depend on when the test starts a node, so the generator always advances in the same way.
+    var fork = random
+    let record = draw(fault, among: targets, &random)
+    let fewest: Int = fault.hitsNodes ? 1 : 2
+    guard active.count < targets.count else { return record }
+    if active.count >= fewest { return draw(fault, among: active, &fork) }
+    let withClients: [Int] = spared.targets(of: fault, among: nodes).filter { !idleNodes.contains($0) }
+    return withClients.count >= fewest ? draw(fault, among: withClients, &fork) : record
+  }
+
+  private func draw(_ fault: Fault, among targets: [Int], _ random: inout SeededGenerator) -> FaultRecord {
     let (names, aim) = (targets.map { nodes[$0] }, aim(of: fault).flatMap(targets.firstIndex))
     switch fault.effect {
     case .links:

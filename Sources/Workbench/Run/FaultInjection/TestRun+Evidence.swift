@@ -17,13 +17,7 @@ extension TestRun {
     for item in scriptItems + ruleItems + nemesisItems + [leaderItem, staleRestartItem].compactMap(\.self) {
       all.add(item)
     }
-    for fault in history.faults
-    where fault.record.isByTest && (!fault.fault.hitsNodes || fault.fault == .powerLoss) {
-      guard let reason = reasonForNoEffect(of: fault) else { continue }
-      let text = "`eddy-ctl fault \(fault.fault)` had no effect: \(reason.text)."
-      let warning = Diagnostic.warning(.failedControlCall, text, about: fault.fault.rawValue, reason.cause)
-      if !all.warnings.contains(warning) { all.warnings.append(warning) }
-    }
+    for item in testFaultItems { all.add(item) }
     // Built-in nodes exit only for that reason, but the exit of a program could also be a crash.
     for node in history.faults.filter({ hasPrograms && $0.fault == .givingUp }).flatMap(\.record.victims)
       .uniqued()
@@ -251,6 +245,24 @@ extension TestRun {
         ifNever: "the fault \"\(rule.fault)\" had no effect: \(reason.text).",
         cause: reason.cause)
     }
+  }
+
+  /// An item for each kind of `eddy-ctl fault` whose effect depends on what the services do.
+  private var testFaultItems: [Evidence.Item] {
+    let faults: [FaultInterval] = history.faults.filter { $0.record.isByTest }
+    let kinds: [Fault] = faults.map { $0.fault }
+    var items: [Evidence.Item] = []
+    for kind in kinds.uniqued() where !kind.hitsNodes || kind == .powerLoss || kind == .hold {
+      let own: [FaultInterval] = faults.filter { $0.fault == kind }
+      let reasons: [Reason] = own.compactMap { reasonForNoEffect(of: $0) }
+      let count: Int = own.count - reasons.count
+      let reason: Reason? = count == 0 ? reasons.first : nil
+      let name = "eddy-ctl fault \(kind)"
+      let gap: String? = reason.map { "`\(name)` had no effect: \($0.text)." }
+      let level: Evidence.Need = kind.has(.needsTCP) ? .run : need(of: kind)
+      items.append(Evidence.Item(.fault, name, count: count, need: level, gap: gap, cause: reason?.cause))
+    }
+    return items
   }
 
   // MARK: Random faults

@@ -20,7 +20,7 @@ extension TestRun {
     testFaults.contains { $0.fault == .pause && $0.victims == [options.nodes[node]] }
   }
 
-  package func isIdle(_ node: Int) -> Bool { nemesis?.idleNodes.contains(node) ?? false }
+  package func isIdle(_ node: Int) -> Bool { nemesis?.cluster.idleNodes.contains(node) ?? false }
 
   /// Holds a node that is not running down without an entry in the history, or starts it unless a fault holds it.
   package func setIdle(_ isIdle: Bool, _ node: Int) {

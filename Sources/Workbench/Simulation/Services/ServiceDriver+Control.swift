@@ -16,10 +16,9 @@ extension ServiceDriver {
     control.calls.append(ControlCall(id: id, node: node, arguments: arguments, commands: commands))
   }
 
-  /// Takes each call as far as it can go at this instant. Calls wait until the project is up.
+  /// Takes each call as far as it can go at this instant.
   func advanceCalls() {
-    if case .starting = stage { return }
-    for call in control.calls {
+    for call in control.calls where call.command != nil || mayBeginCall(from: call.node) {
       var reply = ControlReply()
       do {
         if call.command == nil { try plan(call) }
@@ -34,6 +33,17 @@ extension ServiceDriver {
       }
       control.calls.removeAll { $0 === call }
       hosts.reply(reply, to: call.id, on: call.node)
+    }
+  }
+
+  /// A call waits until the project is up, or until the startup waits for nothing but the caller.
+  private func mayBeginCall(from caller: Int) -> Bool {
+    guard case .starting = stage else { return true }
+    if startup.isSettled { return false }
+    return services.indices.allSatisfy { (node: Int) -> Bool in
+      if node == caller || startup.hasCompleted(node) || isHeldByTest(node) { return true }
+      if starts[node] == nil { return test.composition.withDependencies([node]).contains(caller) }
+      return !startup.isChecking(node) && !services.setupJobs.contains(services[node].name)
     }
   }
 

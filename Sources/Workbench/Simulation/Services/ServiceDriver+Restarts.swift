@@ -51,9 +51,12 @@ extension ServiceDriver {
 
   /// A health check that has passed says nothing about a service that has been restarted since.
   func noteRestart(of node: Int) {
+    if case .starting = stage, control.startCounts[node, default: 0] > 1 {
+      return startup.noteStart(of: node, at: run.now)
+    }
     guard restarts.count(of: node) > 0 else { return }
     switch stage {
-    case .starting, .recovering: startup.noteStart(of: node, at: run.now)
+    case .recovering: startup.noteStart(of: node, at: run.now)
     case .checkingHealth: startup.checkUntilHealthy(node, at: run.now)
     default: break
     }

@@ -119,6 +119,11 @@ extension SimulationPlan {
     }
     test.locateAssertions(in: &run.testRecord)
     var outcome = self.outcome(of: cluster, checker: CheckerRegistry.checker(options))
+    // A service that the test never started has passed nothing.
+    for node in test.composition.onDemand where driver.control.startCounts[node] == nil {
+      let key = CheckTally(.service, id: options.nodes[node]).key
+      outcome.results.checks.removeAll { $0.key == key && run.isIdle(node) }
+    }
     test.locate(&outcome.results.checks)
     outcome.notes = driver.notes
     outcome.isSetupSaid = !driver.setupReporters.isEmpty
