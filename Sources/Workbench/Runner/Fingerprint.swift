@@ -61,15 +61,19 @@ package struct Fingerprint: Equatable {
       }
     }
     guard let project = target.project else { return }
-    let composition = project.test.composition
-    let text = "\(composition.services) \(composition.templates) \(project.inputs)"
-    digests[Self.configuration] = Self.digest(of: text.replacing(directory, with: "."))
+    digests[Self.configuration] = Self.configurationDigest(of: project, in: directory)
     if !project.images.isEmpty { digests[Self.images] = Self.digest(of: "\(project.images)") }
   }
 
   /// The names of the inputs that differ, sorted.
   package func differences(from other: Fingerprint) -> [String] {
-    Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }.sorted()
+    let names: [String] = Set(digests.keys).union(other.digests.keys).sorted()
+    return names.filter { (name: String) -> Bool in
+      guard let own = digests[name], let theirs = other.digests[name] else { return true }
+      // An earlier version knew fewer parts of the configuration.
+      if own.hasPrefix("\(theirs)-") || theirs.hasPrefix("\(own)-") { return false }
+      return own != theirs
+    }
   }
 
   typealias Files = [(path: String, info: FileStatus)]

@@ -98,8 +98,11 @@ package struct SweepFile {
 
   /// Whether another file has some of the same seeds for other inputs, so that the files are not parts of one sweep.
   func contradicts(_ other: SweepFile) -> Bool {
-    title.part.missing(from: other.title.part) != other.title.part
-      && title.inputs?.digests != other.title.inputs?.digests
+    guard title.part.missing(from: other.title.part) != other.title.part else { return false }
+    guard let own = title.inputs, let theirs = other.title.inputs else {
+      return title.inputs != other.title.inputs
+    }
+    return !own.differences(from: theirs).isEmpty
   }
 }
 

@@ -1,0 +1,55 @@
+import EddyServices
+import EddySimulation
+
+extension Fingerprint {
+  /// The digests of the parts of a project's configuration, joined by hyphens.
+  ///
+  /// Findings files store it, so the text of a part must not change. Append a part for a new setting.
+  static func configurationDigest(of project: ComposeProject, in directory: String) -> String {
+    let composition: Composition = project.test.composition
+    let services: [ServiceDefinition] = composition.services
+    let basics: String = services.map { basicSettings(of: $0) }.joined(separator: ", ")
+    let parts: [String] = [
+      "[\(basics)] \(composition.templates) \(project.inputs)",
+      services.map { containerSettings(of: $0) }.joined(separator: "\n"),
+    ]
+    let digests: [String] = parts.map { (part: String) -> String in
+      digest(of: part.replacing(directory, with: "."))
+    }
+    return digests.joined(separator: "-")
+  }
+
+  /// The settings that version 0.3.0 had, as Swift described them there.
+  private static func basicSettings(of service: ServiceDefinition) -> String {
+    func field<Value>(_ name: String, _ value: Value) -> String { "\(name): \(String(reflecting: value))" }
+    func record(_ name: String, _ fields: [String]) -> String {
+      "EddyServices.\(name)(\(fields.joined(separator: ", ")))"
+    }
+    let host: HostNames = service.host
+    let names: [String] = [
+      field("name", host.name), field("aliases", host.aliases), field("address", host.address),
+      field("extraHosts", host.extraHosts),
+    ]
+    let spared: ServiceDefinition.FaultKinds = service.sparedFrom.intersection([.network, .kill, .pause])
+    let fields: [String] = [
+      field("name", service.name), "host: \(record("HostNames", names))", field("files", service.files),
+      field("program", service.program), field("healthCheck", service.healthCheck),
+      field("dependencies", service.dependencies), field("restart", service.restart),
+      field("sparedFrom", spared), field("exitIsResult", service.exitIsResult),
+    ]
+    return record("ServiceDefinition", fields)
+  }
+
+  private static func containerSettings(of service: ServiceDefinition) -> String {
+    var words: [String] = ["\(service.host.qualifiedNames)", "\(service.disposableVolumes)"]
+    words.append("\(service.memoryLimit ?? 0) \(service.sparedFrom.rawValue)")
+    for version in service.versions {
+      words.append("\(version.stop.signal) \(version.stop.gracePeriod) \(version.stop.hasInit)")
+    }
+    if let previous = service.previous {
+      words.append(
+        "\(basicSettings(of: service.beforeUpgrade)) \(previous.allowsRollback) \(previous.isManual)")
+    }
+    return words.joined(separator: " ")
+  }
+}

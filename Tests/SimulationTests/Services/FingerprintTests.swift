@@ -1,0 +1,46 @@
+import EddyServices
+import EddySimulation
+import Testing
+
+@testable import EddyRunner
+
+@Suite struct FingerprintTests {
+  private func fingerprint(_ edit: (inout ServiceDefinition) -> Void) -> Fingerprint {
+    var service = ServiceDefinition(name: "db", program: ServiceProgram(["echo"]))
+    service.program.environment = ["HOSTNAME=db", "LANG=C.UTF-8", "PATH=/usr/bin"]
+    service.host.aliases = ["fp-db-1"]
+    service.healthCheck = HealthCheck(["true"])
+    service.exitIsResult = true
+    edit(&service)
+    let project = ComposeProject(ServiceTest(Composition(name: "fp", services: [service])))
+    return Fingerprint([Fingerprint.configuration: Fingerprint.configurationDigest(of: project, in: "/fp")])
+  }
+
+  @Test func aNewSettingCountsUnlessTheFindingsAreOlderThanIt() {
+    let stored = Fingerprint([Fingerprint.configuration: "f7f2580418b971e7"])
+    let plain = fingerprint { _ in }
+    var edited: [Fingerprint] = []
+    edited.append(fingerprint { $0.stop.hasInit = true })
+    edited.append(fingerprint { $0.memoryLimit = 1 << 30 })
+    edited.append(fingerprint { $0.sparedFrom = .stop })
+    edited.append(fingerprint { $0.disposableVolumes = ["data"] })
+    edited.append(fingerprint { $0.host.qualifiedNames = ["db.back"] })
+    edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
+    for other in edited {
+      #expect(other.differences(from: stored).isEmpty)
+      #expect(other.differences(from: plain) == [Fingerprint.configuration])
+    }
+    let changed = fingerprint { $0.program.environment = [] }
+    #expect(changed.differences(from: stored) == [Fingerprint.configuration])
+  }
+
+  @Test func noSettingIsForgotten() {
+    let service = ServiceDefinition(name: "db", program: ServiceProgram([]))
+    let mount = ServiceFiles.Mount(.memory, at: "/")
+    let values: [Any] = [
+      service, service.host, service.stop, PreviousVersion(program: service.program), mount,
+    ]
+    let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
+    #expect(counts == [13, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
+  }
+}
