@@ -187,8 +187,11 @@ struct SimulateCommand: ParsableCommand {
     if logs.logStderr, flags.simulation.seeds == nil {
       settings.log = { line in console.print("(trial run) \(line)") }
     }
+    // A replay waits as the stored run did. A run that did not store this had a trial run.
+    let stored: Bool? = original == nil ? nil : earlier.first?.isReported
     let interrupted = try session.runner.prepare(
-      for: plan, awaitsSetup: awaitsSetup, maySkipTrial: maySkipTrial, earlier: earlier,
+      for: plan, awaitsSetup: awaitsSetup ?? stored, maySkipTrial: maySkipTrial && original == nil,
+      earlier: earlier,
       outputs: outputs + replayed,
       trialSettings: settings)
     if let interrupted { try session.exitIfInterrupted(interrupted, in: .trial) }

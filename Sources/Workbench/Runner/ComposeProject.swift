@@ -148,9 +148,14 @@ package struct ComposeProject {
     program.environment.sort()
   }
 
+  /// Each service in each of its versions.
+  var versions: [ServiceDefinition] { test.composition.services.flatMap(\.versions) }
+
+  var usesHostFiles: Bool { versions.contains { $0.files.image == nil } }
+
   /// A service without an image can read these directories of the project without mounting them.
   var hostDirectories: [String] {
-    guard test.composition.services.contains(where: { $0.files.image == nil }) else { return [] }
+    guard usesHostFiles else { return [] }
     let files: [String] = test.composition.files.compactMap { Paths.real($0) }
     return files.map { Paths.folder(of: $0) }
   }

@@ -31,7 +31,7 @@ package struct RunInputs {
   private let files, variables, images: [String: String]
   /// The sizes of the executables that ran.
   private let executables: [String: String]
-  /// The result of the trial run, if this run has confirmed it.
+  /// Whether the run waited for a report of the setup. It has a key only if the run has confirmed a trial run.
   package private(set) var setupTrial: SetupTrial?
   /// What a signal has interrupted; nil if the run is complete.
   package var interrupted: Stage?
@@ -61,10 +61,11 @@ package struct RunInputs {
     executables = Dictionary(
       (outcome?.reproducibility?.executables ?? []).map { ($0.path, String($0.length)) },
       uniquingKeysWith: { $1 })
-    if let outcome, let trial = target.project?.setupTrial, outcome.failure == nil,
-      outcome.isSetupSaid == trial.isReported
-    {
-      setupTrial = trial
+    if let outcome, let project = target.project {
+      let isAwaited: Bool = project.test.awaitsSetup
+      let isConfirmed: Bool = outcome.failure == nil && outcome.isSetupSaid == isAwaited
+      let key: String? = isConfirmed ? project.setupTrial?.key : nil
+      setupTrial = SetupTrial(key: key ?? "", isReported: isAwaited)
     }
   }
 
@@ -74,7 +75,7 @@ package struct RunInputs {
     let environment = System.environment
     var names =
       settings.environment.filter { !$0.contains("=") } + (target.project?.test.composition.variables ?? [])
-    if target.project?.test.composition.services.allSatisfy({ $0.files.image != nil }) != true {
+    if target.project?.usesHostFiles != false {
       let inherited = ProgramLaunch.environment(inherited: environment, given: []).map {
         String($0.prefix { $0 != "=" })
       }
@@ -136,7 +137,7 @@ extension RunInputs {
       "files": object(files), "variables": object(variables), "images": object(images),
       "executables": object(executables), "build": build.map(JSONValue.string) ?? .null,
     ]
-    if let setupTrial {
+    if let setupTrial, interrupted != Stage.trial {
       fields["setup-key"] = JSONValue.string(setupTrial.key)
       fields["setup-reported"] = JSONValue.bool(setupTrial.isReported)
     }

@@ -93,6 +93,7 @@ package struct Runner {
     let runner = ProgramRunner(target, settings)
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
+      project.setupTrial = earlier.first(where: { $0.isReported == awaitsSetup })
     } else if maySkipTrial, !earlier.contains(where: { $0.isReported }),
       !SDKSearch.mayReportSetup(target, ignoring: outputs)
     {

@@ -20,7 +20,7 @@ enum SDKSearch {
   /// - Parameter outputs: Files and directories that Eddy writes.
   static func mayReportSetup(_ target: Target, ignoring outputs: [String]) -> Bool {
     guard let project = target.project else { return false }
-    let services: [ServiceDefinition] = project.test.composition.services
+    let services: [ServiceDefinition] = project.versions
     let configuration = String(describing: services)
     if signs.contains(where: { configuration.firstRange(of: $0) != nil }) { return true }
     let ignored: [String] = outputs.compactMap { Paths.real($0) }

@@ -8,9 +8,9 @@ import EddySimulation
 
 /// The result of the trial run that finds out whether a service reports the end of its setup.
 package struct SetupTrial {
-  /// A digest of what the result depends on, from before the trial run. Empty if it must not be reused.
+  /// A digest of what the result depends on, from before the trial run. Empty if only a replay may reuse it.
   let key: String
-  let isReported: Bool
+  package let isReported: Bool
 
   /// Nil if a change of the project could go unnoticed.
   static func key(of target: Target, _ plan: SimulationPlan, ignoring outputs: [String]) -> String? {

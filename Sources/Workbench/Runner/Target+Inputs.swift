@@ -22,7 +22,7 @@ extension Target {
       // Eddy's version stands for its own nodes.
       return ThisProgram.workloads.isEmpty ? [] : ["/proc/self/exe"]
     }
-    let versions: [ServiceDefinition] = project.test.composition.services.flatMap(\.versions)
+    let versions: [ServiceDefinition] = project.versions
     return project.test.composition.files
       + versions.flatMap { service in
         let mounted = service.files.mounts.compactMap {

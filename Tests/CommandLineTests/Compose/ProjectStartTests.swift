@@ -30,6 +30,14 @@ import Testing
     #expect(restarts.count == 1 && !text.contains("after the test had begun"), "\(text)")
   }
 
+  @Test func `a replay waits for the setup only if the stored run did`() throws {
+    let project = try ProjectFolder(services: "db: {command: /start, volumes: [./start:/start]}")
+    try project.writeScript("start", #"sleep 1; say '{"antithesis_setup": "complete"}'; sleep 1"#)
+    let command = "eddy simulate compose.yaml --until db --seed 1 --awaits-setup false"
+    let text = try project.shell("\(command); eddy replay").text
+    #expect(text.contains("The replay matches the stored run."), "\(text)")
+  }
+
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {
     let project = try ProjectFolder(services: "db: {image: 'db:1', command: /app}")
     // The word spans two reads.
