@@ -57,6 +57,24 @@ import Testing
     #expect(replacedStops > 0 && scripted >= 8)
   }
 
+  @Test func aSingleRecreationPrefersABackend() {
+    var scope = everything
+    scope.allowsRecreation = true
+    scope.allowsScript = true
+    scope.backends = ["db"]
+    var script: [ScriptedFault] = []
+    for seed in UInt64(1)...400 {
+      var plan = SimulationPlan.selfDrivenDefaults
+      plan.options.nodes = ["a", "b", "c", "db"]
+      plan.options.seed = seed
+      plan.drawSelfDriven(within: scope, turn: seed)
+      script += plan.options.script
+    }
+    let hits: Int = script.filter { "\($0)".hasPrefix("recreate db ") }.count
+    #expect(hits * 2 > script.count)
+    #expect(hits < script.count)
+  }
+
   @Test func wipesHitOneDeclaredServicePerRun() {
     let nodes = ["a", "b", "c"]
     var victims: Set<[Int]> = []

@@ -80,6 +80,9 @@ extension Planner {
     scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval) && !isGiven(.operations)
     guard let test = target.project?.test, !isGiven(.nemesis), !options.servers.isEmpty else { return scope }
     let clients = options.spared.byMostPartitions
+    for service in test.composition.services where !clients.contains(service.name) {
+      for dependency in service.dependencies { scope.backends.insert(dependency.service) }
+    }
     // Without known clients, any service may be the one that measures the test's times.
     scope.allowsClockJumps = !clients.isEmpty && !isGiven(.clockJump)
     // A service that ran on would spend the hour on retries.

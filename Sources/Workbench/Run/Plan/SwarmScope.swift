@@ -17,6 +17,8 @@ package struct SwarmScope {
   package var allowsRecreation = false
   /// Whether a fault may be scripted for a fixed time.
   package var allowsScript = false
+  /// The services that a server depends on, and whose addresses it may therefore keep.
+  package var backends: Set<String> = []
 
   package init(faults: [Fault]) { self.faults = faults }
 }
@@ -72,7 +74,10 @@ extension SimulationPlan {
     let actsOnTCP: Bool = mix.faults.contains { $0.has(.needsTCP) }
     let restarts: Bool = options.faults.contains { $0.endsNodes }
     let targets: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
-    guard scope.allowsScript, actsOnTCP, !restarts, let victim = random.pick(targets) else { return }
+    guard scope.allowsScript, actsOnTCP, !restarts, var victim = random.pick(targets) else { return }
+    let nodes: [String] = options.nodes
+    let backends: [Int] = targets.filter { scope.backends.contains(nodes[$0]) }
+    if random.chance(0.75), let backend = random.pick(backends) { victim = backend }
     let step: Duration = options.timeLimit / 40
     let fault = ScriptedFault(.recreate, of: [options.nodes[victim]], from: step * 3, to: step * 4)
     options.script.append(fault)
