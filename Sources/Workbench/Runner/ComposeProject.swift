@@ -104,10 +104,12 @@ package struct ComposeProject {
     let compose =
       prefix + "docker compose" + (words[0] == "." ? "" : isDirectory ? " --project-directory" : " -f")
       + arguments
-    let fetch = [
+    var fetch: [String?] = [
       images.contains(where: \.isBuilt) ? "  \(compose) build" : nil,
-      images.contains { !$0.isBuilt } ? "  \(compose) pull --ignore-buildable" : nil,
+      images.contains { !$0.isBuilt && $0.isKnownToCompose } ? "  \(compose) pull --ignore-buildable" : nil,
     ]
+    let others: [String] = images.filter { !$0.isKnownToCompose }.map(\.name)
+    for name in others.uniqued() { fetch.append("  docker pull \(name.shellQuoted)") }
     return [
       "To build or pull the missing images with Docker, Podman, or Buildah and Skopeo, run:",
       "  \(prefix)eddy image sync\(arguments)",

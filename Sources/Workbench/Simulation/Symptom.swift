@@ -77,10 +77,14 @@ extension SimulationOutcome {
   /// The size of the run in words.
   public var size: String {
     let options = plan.options
-    let faults = [
+    let steps: Int = run.history.faults.count(where: {
+      $0.fault == Fault.upgrade || $0.fault == Fault.rollback
+    })
+    var faults: [String] = [
       options.faults.isEmpty ? nil : options.faults.count.counted("kind") + " of fault",
       options.script.isEmpty ? nil : options.script.count.counted("scripted fault"),
     ].compactMap(\.self)
+    if steps > 0 { faults.append(steps.counted("version change")) }
     let work =
       results.clients == nil
       ? [(run.testRecord.commands.count, "test command run"), (run.history.invocationCount, "operation")]

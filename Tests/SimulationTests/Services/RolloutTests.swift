@@ -81,7 +81,9 @@ import Testing
     plan.options.finalReads = false
     let shrunk = shrinker.shrink(plan)
     #expect(shrunk.options.skippedFaults.count == 1)
-    #expect(labels(project.run(shrunk)) == ["upgrade db"])
+    let outcome: SimulationOutcome = project.run(shrunk)
+    #expect(labels(outcome) == ["upgrade db"])
+    #expect(outcome.size.contains("1 version change"))
   }
 
   @Test(arguments: [false, true]) func someSeedsRollBackIfThatIsAllowed(_ isAllowed: Bool) {

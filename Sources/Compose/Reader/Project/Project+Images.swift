@@ -44,8 +44,11 @@ extension Project {
       let isBuilt = request.build != nil
       var problem = origin.keyPlace.problem(
         "image \(request.name) not found" + (isBuilt ? " (service \(service.name) builds it)" : ""))
+      let isKnown: Bool = service.value["x-eddy"]?["image"] == nil
       problem.missingImages = [
-        .init(name: request.name, isBuilt: isBuilt, profiles: (try? service.profiles) ?? [])
+        .init(
+          name: request.name, isBuilt: isBuilt, isKnownToCompose: isKnown,
+          profiles: (try? service.profiles) ?? [])
       ]
       throw problem
     } catch {

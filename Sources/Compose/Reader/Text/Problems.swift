@@ -24,6 +24,8 @@ extension ComposeFile {
   package struct MissingImageName: Sendable {
     package let name: String
     package let isBuilt: Bool
+    /// False if only `x-eddy` names it.
+    package let isKnownToCompose: Bool
     /// The profiles of its service, one of which `COMPOSE_PROFILES` must enable.
     package let profiles: [String]
   }

@@ -40,6 +40,8 @@ extension Planner {
       // --shrink may have removed all faults that the flags request.
       let areRequested =
         flags.run.nemesis != nil || !flags.run.fault.isEmpty || texts[PlanOption.diskFaults.name] != nil
+      let hasUpgrade: Bool = project.test.composition.services.contains { $0.previous != nil }
+      if areRequested, hasUpgrade { return project.test.composition.notes }
       let advice =
         areRequested
         ? "This run has no faults."

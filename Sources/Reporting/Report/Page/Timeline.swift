@@ -66,10 +66,12 @@ struct Timeline {
   }
 
   private func legend(hiddenNodes: Int) -> String {
+    let hasUpgrade: Bool = recording.history.faults.contains { $0.fault == Fault.upgrade }
     let parts: [String?] = [
       failure.map { "Red line: the failure at \($0.time.seconds)." },
       recording.history.faults.isEmpty ? nil : "Orange: faults.",
       deciding.isEmpty ? nil : "Outlined: the faults that the cause names.",
+      hasUpgrade ? "Blue: the new version runs." : nil,
       recording.testRecord.commands.isEmpty ? nil : "Bars: test commands.",
       roles.isEmpty ? nil : "Green: leader. Purple: candidate.",
       recording.marks.isEmpty ? nil : "Ticks: log lines.",
@@ -156,6 +158,7 @@ struct Timeline {
     track(name, &page) { svg in
       svg.element("line", ["x1": "1%", "x2": "98%", "y1": "11", "y2": "11"])
       let faults = recording.history.faults.filter { $0.record.victims.contains(name) }
+      writeVersions(faults, &svg)
       for fault in thinned(faults, by: \.start) {
         bar("down", fault.start, fault.end, height: 18, title: recording.label(of: fault), &svg)
       }
@@ -172,6 +175,15 @@ struct Timeline {
         bar(style, command.start, command.end, height: 6, title: "\(command.name) \(command.outcome)", &svg)
       }
       writeEvidence(on: node, &svg)
+    }
+  }
+
+  /// - Parameter faults: Those of one node.
+  private func writeVersions(_ faults: [FaultInterval], _ svg: inout Markup) {
+    for (index, upgrade) in faults.enumerated() where upgrade.fault == Fault.upgrade {
+      guard let start = upgrade.end else { continue }
+      let rollback: FaultInterval? = faults[index...].first(where: { $0.fault == Fault.rollback })
+      bar("upgraded", start, rollback?.end, height: 12, title: "new version from \(start.seconds)", &svg)
     }
   }
 

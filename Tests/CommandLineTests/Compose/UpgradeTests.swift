@@ -1,0 +1,20 @@
+import Skipping
+import Testing
+
+@Suite(.needsNamespaces) struct UpgradeTests {
+  @Test func `the timeline shows when the new version ran`() throws {
+    let project = try ProjectFolder(
+      services: "db: {command: sleep 999, init: true, x-eddy: {previous: {command: sleep 998}}}")
+    let text = try project.shell(
+      "eddy simulate compose.yaml --seed 1; grep -o 'new version from [0-9.]* s' store/latest/index.html"
+    ).text
+    #expect(text.contains("then the new one from 5.000 s"), "\(text)")
+    #expect(text.contains("new version from 5.000 s"), "\(text)")
+  }
+
+  @Test func `a missing previous image must be pulled by name`() throws {
+    let project = try ProjectFolder(services: "db: {command: sleep 9, x-eddy: {previous: {image: 'db:1'}}}")
+    let text = try project.shell("eddy simulate compose.yaml").text
+    #expect(text.contains("docker pull db:1") && !text.contains("--ignore-buildable"), "\(text)")
+  }
+}
