@@ -34,8 +34,8 @@ import Testing
     let project = try ProjectFolder(services: "db: {command: /start, volumes: [./start:/start]}")
     try project.writeScript("start", #"sleep 1; say '{"antithesis_setup": "complete"}'; sleep 1"#)
     let command = "eddy simulate compose.yaml --until db --seed 1 --awaits-setup false"
-    let text = try project.shell("\(command); eddy replay").text
-    #expect(text.contains("The replay matches the stored run."), "\(text)")
+    let text = try project.shell("\(command) > out 2>&1; eddy replay").text
+    #expect(text.contains("only after the test had begun"), "\(text)")
   }
 
   @Test(arguments: [false, true]) func `an image is searched for an SDK`(hasSDK: Bool) throws {
