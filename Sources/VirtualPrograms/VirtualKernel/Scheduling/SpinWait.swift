@@ -1,5 +1,3 @@
-package import EddyTiming
-
 /// What a thread has done since its last system call, while it may have waited in a loop for another thread.
 package struct SpinWait {
   /// The number of times that a spinning thread only yields, if other threads are runnable.
