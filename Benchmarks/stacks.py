@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Measures the servers of Benchmarks/Stacks that are on PATH, and prints a Markdown table.
+"""Measures the servers of Benchmarks/Stacks, which must be on PATH, and prints a Markdown table.
 
-Exits with 1 if a seed fails or is not reproducible. The native runs need root, for a network namespace.
+Exits with 1 if a server is missing, or a seed fails or is not reproducible.
+The native runs need root, for a network namespace.
 """
 
 import argparse
@@ -39,7 +40,7 @@ def report(stack: str, project: Path, eddy: str, seeds: int) -> bool:
     version = re.search(r"\d+\.\d+", measure(["sh", script, "version"], project, stack)[0].stdout)
     if version is None:
         print(f"Skipped {stack}, because it is not installed.", file=sys.stderr)
-        return True
+        return False
     subprocess.run(["sh", script, "build"], cwd=project, stdout=subprocess.DEVNULL, check=True)
     with tempfile.TemporaryDirectory() as data:
         isolated = ["unshare", "--net", "--pid", "--fork", "--mount-proc"]
@@ -58,7 +59,7 @@ def report(stack: str, project: Path, eddy: str, seeds: int) -> bool:
         else:
             print(f"{stack}, seed {seed}:\n{result.stdout}{result.stderr}", file=sys.stderr)
     print(f"| {stack} {version[0]} | {passed} of {seeds} | {native} | {start} | {statistics.median(times):.1f} s |", flush=True)
-    return passed == seeds
+    return passed == seeds and start != "failed"
 
 
 def main() -> int:

@@ -85,13 +85,8 @@ int32_t eddy_trace_prepare(int32_t process, const eddy_clock_page *page, int32_t
 
 void eddy_answer_cpuid(eddy_registers *registers) { (void)registers; }
 
-int32_t eddy_locks_reserve(int32_t process) {
-  (void)process;
-  return -ENOSYS;
-}
-
-int32_t eddy_locks_hook(int32_t process, uint64_t seed) {
-  (void)process, (void)seed;
+int32_t eddy_locks_hook(int32_t process, uint64_t seed, bool stops_at_random) {
+  (void)process, (void)seed, (void)stops_at_random;
   return -ENOSYS;
 }
 

@@ -116,7 +116,7 @@ package final class Kernel {
     thread.currentCall = call.number
     thread.counterReadCount = 0
     thread.spinWait.reset()
-    resetClockCountdown(of: thread.process)
+    resetCountdowns(of: thread.process)
     let spinCount = thread.spinCount
     let decision = dispatch(call, thread)
     let hasSpun = thread.spinCount != spinCount
@@ -183,7 +183,7 @@ package final class Kernel {
       .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat, .dup2, .dup3:
       .accessFile
     case .getrusage, .sysinfo, .times, .sched_setaffinity, .sched_getaffinity, .getcpu, .getrandom:
-      describeMachine(call, thread.process)
+      describeMachine(call, thread)
     case .ptrace, .rseq, .io_setup, .io_uring_setup, .futex_waitv, .futex_wake, .futex_wait, .futex_requeue:
       reject(call)
     }

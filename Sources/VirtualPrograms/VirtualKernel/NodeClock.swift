@@ -24,8 +24,16 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
   package var wall = 0
   package var limit = 0
   package var step = ClockPage.step
-  /// The number of reads until one takes a microsecond. Each intercepted call resets it.
-  package var countdown = ClockPage.slowReadInterval
+  package var countdowns = Countdowns()
+
+  /// What lets time advance in a loop without system calls. Each intercepted call resets both.
+  package struct Countdowns: BitwiseCopyable, Equatable, Sendable {
+    /// The number of reads until one takes a microsecond, and then every fifth does. A calibration loop doubles its work until
+    /// two reads are that far apart. With an even interval, the slow read might always fall between two measurements.
+    package var reads = 13
+    /// The number of calls of lock functions until the thread stops.
+    package var locks = 16_384
+  }
 
   package init() {}
 
@@ -35,9 +43,6 @@ package struct ClockPage: BitwiseCopyable, Equatable, Sendable {
 
   /// The nanoseconds that a read takes, so that two readings differ.
   package static let step = 1
-  /// A calibration loop doubles its work until two reads are a microsecond apart. With an even interval, the slow read might
-  /// always fall between two measurements.
-  static let slowReadInterval = 13
   /// A process whose clock is this many nanoseconds ahead of its node is busy-waiting.
   package static let loopThreshold = 10_000
   /// The nanoseconds that a read takes in a busy-waiting process. With a round number, a program that waits for the

@@ -27,9 +27,11 @@ static void take_turns(long side) {
   }
 }
 
+/// Like MongoDB, it counts its attempts.
 static void poll_under_mutex(long side) {
   if (side) usleep(20000);
   for (long seen = 0; seen == 0;) {
+    flag++;
     pthread_mutex_lock(&mutex);
     seen = counter += side;
     pthread_mutex_unlock(&mutex);
@@ -83,11 +85,12 @@ static void count_while_waiting(long side) {
 
 static void calibrate(long side) {
   for (int round = 0; round < 10; round++) {
-    for (long size = 1, elapsed = 0; elapsed <= 1000; size *= 2) {
-      if (size > 100000) abort();
+    // As in .NET, the second measurement starts with the size of the first.
+    for (long size = 1, passed = 0; passed < 2; size *= 2) {
+      if (size > 4000000) abort();
       const long start = nanoseconds();
       for (long i = 0; i < size; i++) counter += side ? sched_getcpu() : 1;
-      elapsed = nanoseconds() - start;
+      passed += nanoseconds() - start > 1000;
     }
   }
 }

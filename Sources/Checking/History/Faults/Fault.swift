@@ -47,7 +47,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
   /// Services are stopped, and later start in a new container, with a new address and an empty writable layer.
   package static let recreate = Fault(
     "recreate", .nodes(.removed, "recreated in a new container"), entries: ("recreate", "start-recreated"),
-    ending: "restart", help: "a service, with a new address",
+    ending: "restart", help: "a container",
     traits: [.hitsOneNode, .endsGracefully, .replacesContainer, .needsSimulation])
   /// A service is recreated in its new version. The project asks for this fault, not a flag.
   package static let upgrade = Fault(

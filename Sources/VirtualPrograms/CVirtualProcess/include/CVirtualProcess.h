@@ -189,6 +189,9 @@ int32_t eddy_trace_skip_call(int32_t thread, int64_t result);
 /// Restarts the call that a thread has stopped at, after the handlers of the thread's pending signals.
 int32_t eddy_trace_restart_call(int32_t thread);
 
+/// The signals that a thread blocks. Ptrace must have stopped the thread.
+uint64_t eddy_trace_signal_mask(int32_t thread);
+
 // MARK: Registers and memory
 
 #if EDDY_VIRTUAL_TIME
@@ -270,6 +273,8 @@ typedef struct {
   int64_t step;
   /// The number of reads until one takes a microsecond.
   int64_t countdown;
+  /// The number of calls of lock functions until one stops.
+  int64_t lock_countdown;
 } eddy_clock_page;
 
 typedef enum : int32_t {

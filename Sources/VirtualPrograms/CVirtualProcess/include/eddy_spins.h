@@ -8,10 +8,11 @@
 #include "CVirtualProcess.h"
 
 /// The most instructions that a cycle can have.
-#define EDDY_LONGEST_SPIN 4096
+#define EDDY_LONGEST_SPIN 2048
 
 /// Stops a running thread that has left its last intercepted call, and stores the stop. If another stop than
-/// `EDDY_STOP_PAUSED` comes first, the request has no effect on the thread. Returns false if the thread is gone.
+/// `EDDY_STOP_PAUSED` comes first, the request has no effect on the thread. Returns false, and stores nothing,
+/// if the thread is gone or cannot stop yet.
 bool eddy_spin_interrupt(int32_t thread, eddy_stop *stop);
 
 /// Single-steps a thread that is stopped between two instructions. Returns the length of its cycle, or 0 if it has none of at

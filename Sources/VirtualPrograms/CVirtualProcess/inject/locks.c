@@ -40,6 +40,7 @@ typedef struct {
   uint8_t code[256];
   uint8_t hooks[HOOK_CAPACITY][32];
   int32_t hook_count;
+  bool stops_at_random;
   _Alignas(4096) uint64_t random;
   /// The visits of each call site, by the lowest 12 bits of its address.
   uint32_t visits[4096];
@@ -48,17 +49,22 @@ typedef struct {
 #define ADDRESS(field) (EDDY_CLOCK_PAGE_ADDRESS + 2 * EDDY_PAGE_SIZE + offsetof(lock_pages, field))
 
 _Static_assert(offsetof(lock_pages, random) == 4096 && offsetof(lock_pages, visits) == 4104, "The code has these offsets.");
+_Static_assert(offsetof(lock_pages, stops_at_random) == 1796 && offsetof(eddy_clock_page, lock_countdown) == 40, "And these.");
+_Static_assert(sizeof(lock_pages) <= (EDDY_INJECTED_PAGES - 2) * EDDY_PAGE_SIZE, "The hooks must fit into their pages.");
 
 // Each hook jumps here with the real function in r10 and its index in r8. The nth visit of a call site stops with a chance of
-// 256/n, so a million visits cost about 2,400 stops. Then the count ends, because a loop that waits must keep stopping.
+// 256/n, so a million visits cost about 2,400 stops, and a billion about 4,100.
 __asm__(
     ".pushsection .rodata\n"
     "lock_code:\n"
+    "  decq lock_code-8192+40(%rip)\n"
+    "  jle 2f\n"
+    "  cmpb $0, lock_code+1796(%rip)\n"
+    "  je 1f\n"
     "  leaq lock_code+4096(%rip), %r11\n"
     "  movl (%rsp), %eax\n"
     "  andl $4095, %eax\n"
-    "  cmpl $0x100000, 8(%r11,%rax,4)\n"
-    "  adcl $0, 8(%r11,%rax,4)\n"
+    "  incl 8(%r11,%rax,4)\n"
     "  movl 8(%r11,%rax,4), %ecx\n"
     // A linear congruential generator. Its upper 32 bits are scaled to 0..<n, and then divided by 256.
     "  movabsq $6364136223846793005, %rax\n"
@@ -69,7 +75,7 @@ __asm__(
     "  imulq %rcx, %rax\n"
     "  shrq $40, %rax\n"
     "  jnz 1f\n"
-    "  pushq %rdi\n"
+    "2: pushq %rdi\n"
     "  pushq %rsi\n"
     "  pushq %rdx\n"
     "  movabsq $" TEXT_OF(EDDY_LOCK_MARK) ", %rdi\n"
@@ -85,14 +91,6 @@ __asm__(
     ".popsection\n");
 
 extern const uint8_t lock_code[256];
-
-int32_t eddy_locks_reserve(int32_t process) {
-  const uint64_t arguments[6] = {
-      ADDRESS(code), sizeof(lock_pages), PROT_READ | PROT_WRITE | PROT_EXEC,
-      MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
-  int64_t result = eddy_call_unseen(process, SYS_mmap, arguments);
-  return result < 0 ? (int32_t)result : 0;
-}
 
 // MARK: Reading the dynamic linker's data
 
@@ -226,15 +224,29 @@ static void redirect_definitions(target *target, const object *object) {
   }
 }
 
+/// A page of the process. A large program has thousands of relocations, and reading each one would be slow.
+typedef struct {
+  uint64_t address, words[EDDY_PAGE_SIZE / 8];
+} window;
+
+/// Returns 0 if the word cannot be read.
+static uint64_t word_at(const target *target, window *window, uint64_t address) {
+  const uint64_t offset = address % EDDY_PAGE_SIZE, page = address - offset;
+  if (offset % 8 != 0 || (window->address != page && !LOAD(target, page, window->words))) return 0;
+  window->address = page;
+  return window->words[offset / 8];
+}
+
 /// Redirects the resolved entries of the global offset table, given the tags of a relocation table and of its size.
 static void redirect_entries(const target *target, const object *object, int table_tag, int size_tag, uint64_t first) {
   const uint64_t table = relocated(object, object->values[table_tag]), count = object->values[size_tag] / sizeof(Elf64_Rela);
-  Elf64_Rela relocation;
-  for (uint64_t i = first; i < count && LOAD(target, table + i * sizeof relocation, relocation); i++) {
-    const uint64_t type = ELF64_R_TYPE(relocation.r_info), entry = object->base + relocation.r_offset;
-    uint64_t function;
-    if ((type != R_X86_64_JUMP_SLOT && type != R_X86_64_GLOB_DAT) || !LOAD(target, entry, function)) continue;
-    const uint64_t hook = find_hook(target, function);
+  window relocations = {0}, entries = {0};
+  for (uint64_t i = first; i < count; i++) {
+    const uint64_t relocation = table + i * sizeof(Elf64_Rela);
+    const uint64_t type = ELF64_R_TYPE(word_at(target, &relocations, relocation + offsetof(Elf64_Rela, r_info)));
+    if (type != R_X86_64_JUMP_SLOT && type != R_X86_64_GLOB_DAT) continue;
+    const uint64_t entry = object->base + word_at(target, &relocations, relocation);
+    const uint64_t hook = find_hook(target, word_at(target, &entries, entry));
     if (hook != 0) (void)STORE(target, entry, hook);
   }
 }
@@ -252,23 +264,24 @@ static void visit_objects(target *process, uint64_t link, void (*visit)(target *
   }
 }
 
-static int32_t install_hooks(target *target, int32_t process, uint64_t seed) {
+static int32_t install_hooks(target *target, int32_t process, uint64_t seed, bool stops_at_random) {
   // A forked child has its parent's hooks.
   if (!LOAD(target, ADDRESS(hook_count), target->hook_count)) return -EFAULT;
   if (target->hook_count != 0) return target->hook_count;
   if (!STORE(target, ADDRESS(code), lock_code) || !STORE(target, ADDRESS(random), seed)) return -EFAULT;
+  if (!STORE(target, ADDRESS(stops_at_random), stops_at_random)) return -EFAULT;
   const uint64_t link = first_link(target, process);
   visit_objects(target, link, redirect_definitions);
   visit_objects(target, link, redirect_references);
   return STORE(target, ADDRESS(hook_count), target->hook_count) ? target->hook_count : -EFAULT;
 }
 
-int32_t eddy_locks_hook(int32_t process, uint64_t seed) {
+int32_t eddy_locks_hook(int32_t process, uint64_t seed, bool stops_at_random) {
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/mem", process);
   target target = {.memory = open(path, O_RDWR | O_CLOEXEC)};
   if (target.memory < 0) return -errno;
-  int32_t result = install_hooks(&target, process, seed);
+  int32_t result = install_hooks(&target, process, seed, stops_at_random);
   close(target.memory);
   return result;
 }

@@ -41,7 +41,7 @@ static const uint64_t CODE = EDDY_SCRATCH_ADDRESS(code);
   "  addq 24(%r8), %rax\n" \
   "  decq 32(%r8)\n" \
   "  jg 9f\n" \
-  "  movq $13, 32(%r8)\n" \
+  "  movq $5, 32(%r8)\n" \
   "  addq $1009, %rax\n" \
   "9: movq %rax, (%r8)\n"
 
@@ -255,7 +255,7 @@ static bool map_pages(int32_t process) {
   uint8_t saved[2];
   static const uint8_t instruction[2] = {0x0F, 0x05};
   const uint64_t arguments[6] = {
-      EDDY_CLOCK_PAGE, 2 * EDDY_PAGE_SIZE, PROT_READ | PROT_WRITE | PROT_EXEC,
+      EDDY_CLOCK_PAGE, EDDY_INJECTED_PAGES * EDDY_PAGE_SIZE, PROT_READ | PROT_WRITE | PROT_EXEC,
       MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
   if (eddy_trace_get_registers(process, &registers) < 0) return false;
   if (eddy_memory_read(process, registers.rip, saved, sizeof saved) != sizeof saved) return false;

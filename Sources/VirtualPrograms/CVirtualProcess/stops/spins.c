@@ -21,10 +21,20 @@ int64_t eddy_user_time(int32_t process) {
 
 bool eddy_spin_interrupt(int32_t thread, eddy_stop *stop) {
   eddy_trace_interrupt(thread);
-  int32_t result = 0;
-  while (result == 0) result = eddy_trace_wait(thread, true, stop);
+  int32_t result;
+  eddy_thread_activity activity;
+  do {
+    result = eddy_trace_wait(thread, true, stop);
+  } while (result == 0 && eddy_thread_activity_of(thread, thread, &activity) == 0 && strchr("DZ", activity.state) == NULL);
   eddy_tracee *tracee = eddy_tracee_find(thread);
-  if (result < 0 || tracee == NULL || stop->kind == EDDY_STOP_PAUSED) return result > 0;
+  if (tracee == NULL) return result > 0;
+  if (result == 0) {
+    // An exec waits until the caller has reaped the other threads.
+    tracee->is_interrupted = false;
+    tracee->may_have_stale_interrupt = true;
+    return false;
+  }
+  if (stop->kind == EDDY_STOP_PAUSED) return true;
   // If the thread had already stopped, the request is still pending, and would cut its call short.
   const eddy_call call = tracee->call;
   if (stop->kind == EDDY_STOP_CALL) eddy_trace_repeat_call(thread, &call);
@@ -160,8 +170,7 @@ static int32_t choose_point(const point *points, int32_t length, uint32_t turn) 
 /// Returns whether SIGTRAP was blocked. Linux resets the handler of a blocked SIGTRAP at a single step.
 static bool block_trap(int32_t thread, bool blocks) {
   const uint64_t trap = 1 << (SIGTRAP - 1);
-  uint64_t mask = 0;
-  eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
+  const uint64_t mask = eddy_trace_signal_mask(thread);
   uint64_t changed = blocks ? mask | trap : mask & ~trap;
   if (changed != mask) eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof changed, &changed);
   return (mask & trap) != 0;

@@ -30,13 +30,19 @@ extension Kernel {
     }
   }
 
-  /// Keeps the clock reads of a process fast, because its call shows that it is in no calibration loop.
-  func resetClockCountdown(of process: VirtualProcess) {
+  package func resetCountdowns(of process: VirtualProcess) {
     if let shared = process.sharedClock {
-      shared.page.pointee.countdown = ClockPage.slowReadInterval
-    } else if process.hasClockPage, let offset = MemoryLayout<ClockPage>.offset(of: \.countdown) {
-      host.store(ClockPage.slowReadInterval, at: ClockPage.address + UInt64(offset), of: process)
+      shared.page.pointee.countdowns = ClockPage.Countdowns()
+    } else if process.hasClockPage, let offset = MemoryLayout<ClockPage>.offset(of: \.countdowns) {
+      host.store(ClockPage.Countdowns(), at: ClockPage.address + UInt64(offset), of: process)
     }
+  }
+
+  /// Whether a process has taken so many locks without a system call that it may be polling under a lock.
+  package func isInLockLoop(_ process: VirtualProcess) -> Bool {
+    let page =
+      process.sharedClock?.page.pointee ?? host.load(ClockPage.self, at: ClockPage.address, of: process)
+    return page.map { $0.countdowns.locks <= 0 } ?? false
   }
 
   func monotonicTime(of process: VirtualProcess) -> Int { max(lastReading(of: process), nodeTime) }

@@ -52,7 +52,8 @@ extension Kernel {
 // MARK: - CPU and memory
 
 extension Kernel {
-  func describeMachine(_ call: Syscall, _ process: VirtualProcess) -> Decision {
+  func describeMachine(_ call: Syscall, _ thread: VirtualThread) -> Decision {
+    let process = thread.process
     switch MachineArguments(call) {
     case .getrandom(let buffer, let length): return fillRandomly(buffer, count: length, process)
     case .sysinfo(let address):
@@ -73,7 +74,8 @@ extension Kernel {
     case .times(let address):
       let tms = (process.queryCPUTime() / SimulatedMachine.clockTick, 0, 0, 0)
       guard address == 0 || host.store(tms, at: address, of: process) else { return .fail(.EFAULT) }
-      return .emulate(monotonicTime(of: process) / SimulatedMachine.clockTick)
+      // MySQL calls it until the tick changes.
+      return spin(call, thread, returning: monotonicTime(of: process) / SimulatedMachine.clockTick)
     case .getrusage(let address):
       return host.returning(ResourceUsage(cpuTime: process.queryCPUTime()), at: address, of: process)
     case nil: return .passThrough

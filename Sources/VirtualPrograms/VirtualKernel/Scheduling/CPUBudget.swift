@@ -16,8 +16,6 @@ package struct CPUBudget {
   package static let execCost = 500_000
   /// A spin wait uses up a time slice.
   package static let spinCost = 1_000_000
-  /// The 4,096 locks between two stops of a loop under `--switch-at-locks`.
-  package static let lockLoopCost = 100_000
   package static let maximumSlowdown = 50
   /// The shortest sleep of a busy thread. A node that makes no call for this long has rested.
   private static let tick = Duration.milliseconds(1)

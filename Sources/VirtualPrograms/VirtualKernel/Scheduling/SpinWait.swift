@@ -9,19 +9,34 @@ package struct SpinWait {
   package private(set) var count = 0
   /// The same for all of the thread's cycles.
   package private(set) var totalCount: UInt32 = 0
+  private var lockLoopCount = 0
   package var lockStopCount = 0
+  /// The real CPU time of the process after the first few stops at locks, in nanoseconds.
+  package var lockStartTime: Int64?
   package var wasPreempted = false
+
+  init(totalCount: UInt32 = 0) { self.totalCount = totalCount }
 
   /// Notes that the thread has made progress.
   package mutating func reset() { self = SpinWait(totalCount: totalCount) }
 
   /// Counts a turn that ends in a cycle. Returns how long the thread sleeps, or nil if it yields.
   ///
-  /// A thread that has waited for 10 ms sleeps for 2 ms, and after 5 s for 130 ms.
+  /// A thread that has waited for 10 ms sleeps for 2 ms, and after 5 s for 130 ms. One that spins again and again
+  /// sleeps longer too, because finding a cycle takes milliseconds of real time.
   package mutating func countCycle(of length: Int32, canYield: Bool) -> Duration? {
     cycleLength = length
     count += 1
     totalCount &+= 1
-    return canYield && count <= Self.yieldLimit ? nil : .microseconds(min(500_000, 10 * count * count))
+    let level = max(count, Int(totalCount / 8))
+    return canYield && count <= Self.yieldLimit ? nil : .microseconds(min(500_000, 10 * level * level))
+  }
+
+  /// Counts the end of the lock countdown. Returns how long the thread sleeps: as long as the locks take on Linux, and after
+  /// a million locks ever longer, so that a run with an endless loop finishes.
+  package mutating func countLockLoop() -> Duration {
+    lockLoopCount += 1
+    let level = 1 + lockLoopCount / 64
+    return .microseconds(min(200_000, 500 * level * level))
   }
 }

@@ -83,11 +83,11 @@ enum Ptrace {
     }
   }
 
-  /// Like ``stop(_:)``, but leaves no trace if another stop comes first.
+  /// Like ``stop(_:)``, but leaves no trace if another stop comes first. Nil if the thread has not stopped.
   static func stopUnnoticed(_ thread: Int32) -> Stop? {
     var stop = eddy_stop()
     guard eddy_spin_interrupt(thread, &stop) else { return nil }
-    return stop.kind == EDDY_STOP_PAUSED ? nil : Stop(stop)
+    return Stop(stop)
   }
 
   /// Waits until a thread has exited, and ignores its other stops.

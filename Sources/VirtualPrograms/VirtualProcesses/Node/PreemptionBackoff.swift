@@ -7,6 +7,7 @@ struct PreemptionBackoff {
   /// The number of consecutive preemptions, and the end of the last sleep.
   private var count = 0
   private var sleepEnd = Instant.zero
+  private var remainingBriefSleeps = 100
 
   /// The CPU time without a stop after which a thread is preempted.
   func computationLimit(at now: Instant) -> Duration {
@@ -15,11 +16,15 @@ struct PreemptionBackoff {
   }
 
   /// Counts a preemption. Returns how long the thread sleeps.
-  mutating func countComputation(at now: Instant) -> Duration {
+  ///
+  /// - Parameter mayWait: Whether the thread may only be waiting for a runnable thread.
+  mutating func countComputation(at now: Instant, mayWait: Bool = false) -> Duration {
     count = isComputing(now) ? min(count + 1, 32) : 1
     let pause = Duration.milliseconds(500 * min(4, 1 + count / 8))
     sleepEnd = max(sleepEnd, now + pause)
-    return pause
+    guard mayWait, remainingBriefSleeps > 0 else { return pause }
+    remainingBriefSleeps -= 1
+    return .milliseconds(10)
   }
 
   private func isComputing(_ now: Instant) -> Bool { count > 0 && now <= sleepEnd + .seconds(1) }

@@ -124,7 +124,7 @@ extension ProcessTable {
     let page = kernel.clockPage(of: process, lastReading: 0)
     var raw = eddy_clock_page(
       now: Int64(page.now), wall: Int64(page.wall), limit: Int64(page.limit), step: Int64(page.step),
-      countdown: Int64(page.countdown))
+      countdown: Int64(page.countdowns.reads), lock_countdown: Int64(page.countdowns.locks))
     let shared = namespaces?.takeClock()
     shared?.clock.page.pointee = page
     let random = [process.random.generator.next(), process.random.generator.next()]
@@ -135,8 +135,6 @@ extension ProcessTable {
     process.hasClockPage = result > 0 && result != EDDY_CLOCK_MISSING.rawValue
     process.sharedClock = result == EDDY_CLOCK_SHARED.rawValue ? shared?.clock : nil
     process.clock = page
-    // A failure is reported when the process starts a thread.
-    if setup.switchesAtLocks, process.hasClockPage { _ = eddy_locks_reserve(process.id) }
     let executable = "/proc/\(process.id)/exe"
     if let path = try? FileSystem.targetOfLink(executable) {
       report(NodeEvent(.executed(length: FileStatus(executable, followsLink: true)?.size ?? 0), path))

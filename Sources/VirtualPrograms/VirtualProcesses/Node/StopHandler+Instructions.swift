@@ -30,6 +30,7 @@ extension StopHandler {
   }
 
   private func pass(_ signal: Int32, to thread: VirtualThread) -> Step {
+    thread.harmlessFaults.count = 0
     if breaks(atSignal: signal, to: thread) { return .waits }
     guard kernel.isStopped(thread, by: signal) else { return run(thread, signal: signal) }
     stopProcess(of: thread, by: signal)
@@ -38,9 +39,14 @@ extension StopHandler {
 
   /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.
   private func restoreSegvHandler(of thread: VirtualThread) {
-    guard var action = thread.process.segvAction, action.hasHandler,
+    guard var action = thread.process.segvAction, action.hasHandler else { return }
+    // Asking Linux for the handlers doubles the cost of an instruction, and MySQL executes rdtsc all the time.
+    let mask = eddy_trace_signal_mask(thread.id)
+    thread.harmlessFaults = (mask, mask == thread.harmlessFaults.mask ? thread.harmlessFaults.count + 1 : 0)
+    guard thread.harmlessFaults.count < 1_000,
       host.signals(of: thread).caught & SignalSets.bit(Ptrace.segmentationFault) == 0
     else { return }
+    thread.harmlessFaults.count = 0
     _ = eddy_trace_restore_fault_action(thread.id, &action)
   }
 

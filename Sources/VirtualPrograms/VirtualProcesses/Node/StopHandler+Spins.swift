@@ -13,14 +13,15 @@ struct Computation {
   }
 
   /// The time that a thread computes for each step of a later probe, so that the probes cost little.
-  private static let timePerStep = 30_000
+  private static let timePerStep = 40_000
 
   private let process: Int32
   private let firstUserTime: Int64
   private var start: Int
   private var memory: Int
   private var nextProbe = 0
-  private var steps: Int32 = 64
+  private var steps: Int32 = 32
+  private var probeStart = 0
 
   init(of process: VirtualProcess, memory: Int) {
     self.process = process.id
@@ -39,11 +40,17 @@ struct Computation {
     if time - start > limit.nanoseconds { return .preempt }
     // Time in user mode proves that the thread has left its last intercepted call.
     guard mayProbe, time >= nextProbe, eddy_user_time(process) > firstUserTime else { return nil }
-    defer {
-      steps = min(2 * steps, EDDY_LONGEST_SPIN)
-      nextProbe = time + Int(steps) * Self.timePerStep
-    }
+    probeStart = time
     return .probe(steps: steps)
+  }
+
+  /// The single steps do not count as the thread's computation. The probes start over after the longest one.
+  mutating func noteFailedProbe() {
+    let time = Int(eddy_processor_time(process))
+    start += time - probeStart
+    let wasLongest = steps == EDDY_LONGEST_SPIN
+    steps = wasLongest ? 32 : 4 * steps
+    nextProbe = time + Int(wasLongest ? 2 * EDDY_LONGEST_SPIN : steps) * Self.timePerStep
   }
 }
 
@@ -87,19 +94,31 @@ extension StopHandler {
     }
   }
 
-  /// Stops a thread that computes. It sleeps for about as long as it has computed, unless it may only wait for a runnable thread.
   func preempt(_ thread: VirtualThread) -> Ptrace.Stop? {
     if let other = Ptrace.stop(thread.id) { return other }
-    let place =
-      firstPreemption ?? "\(node.name) after \((scheduler.now - .zero).short), in \(function(of: thread))"
+    scheduler.sleep(thread, nil, for: notePreemption(of: thread, in: function(of: thread)))
+    return nil
+  }
+
+  /// Returns how long the thread sleeps: about as long as it has computed, unless it may only wait for a runnable thread.
+  func notePreemption(of thread: VirtualThread, in function: @autoclosure () -> String) -> Duration {
+    let place = firstPreemption ?? "\(node.name) after \((scheduler.now - .zero).short), in \(function())"
     firstPreemption = place
     kernel.didFindNondeterminism(
       "a thread was preempted because it ran for too long without a system call, first in \(place)")
-    let pause = scheduler.backoff.countComputation(at: scheduler.now)
-    let isBrief = scheduler.hasRunnableThreads && !thread.spinWait.wasPreempted
+    let mayWait = scheduler.hasRunnableThreads && !thread.spinWait.wasPreempted
     thread.spinWait.wasPreempted = true
-    scheduler.sleep(thread, nil, for: isBrief ? .milliseconds(10) : pause)
-    return nil
+    return scheduler.backoff.countComputation(at: scheduler.now, mayWait: mayWait)
+  }
+
+  /// A write that does not stop returns early if a probe interrupts it just as it fills its pipe.
+  func checkForShortWrite(by thread: VirtualThread) {
+    let registers = Ptrace.registers(of: thread.id)
+    guard let call = Syscall(registers), call.number.isOutput, Int64(bitPattern: registers.rax) >= 4096,
+      call.number == .writev || registers.rax < registers.rdx
+    else { return }
+    kernel.didFindNondeterminism(
+      "Eddy interrupted a long write of \(node.name) while it looked for a spin wait")
   }
 
   private func function(of thread: VirtualThread) -> String {

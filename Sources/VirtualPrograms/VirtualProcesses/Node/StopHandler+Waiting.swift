@@ -47,11 +47,15 @@ extension StopHandler {
         switch computation?.check(memory: memory, limit: limit, mayProbe: !hasOutput) {
         case .preempt: return preempt(thread)
         case .probe(let steps):
-          if let other = Ptrace.stopUnnoticed(thread.id) { return other }
+          guard let stop = Ptrace.stopUnnoticed(thread.id) else { continue }
+          guard case .interrupted = stop else { return stop }
+          checkForShortWrite(by: thread)
           switch probe(thread, steps: steps) {
           case .spins: return nil
           case .signal(let signal): return .signal(signal)
-          case .computes: Ptrace.resume(thread.id)
+          case .computes:
+            computation?.noteFailedProbe()
+            Ptrace.resume(thread.id)
           }
         case nil: break
         }
