@@ -54,7 +54,8 @@ def report(stack: str, project: Path, eddy: str, seeds: int) -> bool:
         result, seconds = measure([*simulate, "--run", test, "--swarm", "--seed", str(seed), "--verify"], project, stack)
         # --verify runs the seed twice.
         times.append(seconds / 2)
-        if result.returncode == 0 and "reproducible: yes" in result.stdout:
+        # The code 2 is Unknown, as when a power loss hits a server that stores nothing.
+        if result.returncode in (0, 2) and "reproducible: yes" in result.stdout:
             passed += 1
         else:
             print(f"{stack}, seed {seed}:\n{result.stdout}{result.stderr}", file=sys.stderr)
