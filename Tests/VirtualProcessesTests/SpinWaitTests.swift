@@ -15,7 +15,7 @@ extension ProgramTests {
       return (try #require(time), try #require(run.host.reproducibility).description)
     }
 
-    @Test(arguments: ["turns", "mutex", "spin-lock", "signal", "memory", "calibrate"])
+    @Test(arguments: ["turns", "mutex", "spin-lock", "signal", "memory", "calibrate", "rdtsc"])
     func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
       let first = try run(scene)
       #expect(first.reproducible == "yes")

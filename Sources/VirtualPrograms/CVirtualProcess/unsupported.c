@@ -28,6 +28,8 @@ int32_t eddy_spin_probe(int32_t thread, int32_t limit, uint32_t turn) {
   return 0;
 }
 
+void eddy_trace_redirect_counter(int32_t thread, uint64_t site) { (void)thread, (void)site; }
+
 bool eddy_replace_random_device(int32_t process) {
   (void)process;
   return false;

@@ -23,6 +23,8 @@ package final class VirtualProcess {
   /// Nil unless the process is `eddy-ctl`.
   var control: PendingControl?
 
+  /// The number of signals that a redirected `rdtsc` would have saved.
+  package var counterFaultCount = 0
   package var hasClockPage = false
   /// The clock page, if the tracer can access it without a system call.
   package var sharedClock: SharedClock?

@@ -28,8 +28,6 @@ package final class VirtualThread {
   package var hostSleepCount = 0
   /// The number of times that the thread has executed `rdtsc` since its last system call.
   var counterReadCount = 0
-  /// The signal mask at its last emulated instructions, and how many of them in a row have left its `SIGSEGV` handler intact.
-  package var harmlessFaults: (mask: UInt64, count: Int) = (0, 0)
   package var spinWait = SpinWait()
   /// The number of calls since the scheduler last compared the node's CPU budget with the clock.
   package var unbilledCallCount = 0

@@ -95,6 +95,20 @@ static void calibrate(long side) {
   }
 }
 
+/// Only a patched read takes so little virtual time. The counter must also end a loop that waits for it.
+static void read_counter(long side) {
+#if defined(__x86_64__)
+  uint64_t start = 0, last = 0;
+  for (int count = 0; side ? last - start < 5000000 : count < 10000; count++) {
+    uint64_t low, high;
+    __asm__ volatile("rdtsc; shlq $32, %%rdx" : "=a"(low), "=d"(high) : : "cc");
+    if ((high | low) <= last) abort();
+    last = high | low;
+    if (count == 0) start = last;
+  }
+#endif
+}
+
 static void (*body)(long side);
 
 static void *run_second_side(void *unused) {
@@ -109,6 +123,7 @@ void show_spins(const char *scene) {
   } scenes[] = {
       {"turns", take_turns},       {"mutex", poll_under_mutex}, {"spin-lock", poll_under_spin_lock}, {"signal", wait_for_signal},
       {"memory", count_in_memory}, {"calibrate", calibrate},    {"counter", count_while_waiting},
+      {"rdtsc", read_counter},
   };
   for (size_t i = 0; i < sizeof scenes / sizeof *scenes; i++) {
     if (strcmp(scene, scenes[i].name) == 0) body = scenes[i].body;

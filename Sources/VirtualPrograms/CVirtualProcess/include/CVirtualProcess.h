@@ -189,9 +189,6 @@ int32_t eddy_trace_skip_call(int32_t thread, int64_t result);
 /// Restarts the call that a thread has stopped at, after the handlers of the thread's pending signals.
 int32_t eddy_trace_restart_call(int32_t thread);
 
-/// The signals that a thread blocks. Ptrace must have stopped the thread.
-uint64_t eddy_trace_signal_mask(int32_t thread);
-
 // MARK: Registers and memory
 
 #if EDDY_VIRTUAL_TIME
@@ -223,6 +220,8 @@ typedef enum : int32_t {
   EDDY_INSTRUCTION_OTHER,
   /// Reads the time stamp counter. Two bytes long.
   EDDY_INSTRUCTION_RDTSC,
+  /// The six bytes of `rdtsc; shl $32, %rdx`, as compilers emit them.
+  EDDY_INSTRUCTION_RDTSC_SHIFT,
   /// The same, with the processor's number. Three bytes long.
   EDDY_INSTRUCTION_RDTSCP,
   /// Asks for the processor's features. Two bytes long.
@@ -237,6 +236,9 @@ void eddy_answer_cpuid(eddy_registers *registers);
 /// Makes cpuid raise a signal in a process until its next exec. The thread is stopped after a call. ENODEV if this
 /// machine's processor cannot do that.
 int32_t eddy_trace_refuse_cpuid(int32_t thread);
+
+/// Makes the `EDDY_INSTRUCTION_RDTSC_SHIFT` at an address read the clock page from now on, if that is possible.
+void eddy_trace_redirect_counter(int32_t thread, uint64_t site);
 
 /// Whether the program of a process draws random numbers from the processor: it names std::random_device.
 bool eddy_program_asks_processor(int32_t process);

@@ -28,12 +28,6 @@ int32_t eddy_trace_signal(int32_t process, int32_t thread, int32_t signal, uint6
   return (int32_t)eddy_result_of(result);
 }
 
-uint64_t eddy_trace_signal_mask(int32_t thread) {
-  uint64_t mask = 0;
-  eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
-  return mask;
-}
-
 // MARK: Calls and registers
 
 #if EDDY_VIRTUAL_TIME

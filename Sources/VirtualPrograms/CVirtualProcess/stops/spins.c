@@ -170,7 +170,8 @@ static int32_t choose_point(const point *points, int32_t length, uint32_t turn) 
 /// Returns whether SIGTRAP was blocked. Linux resets the handler of a blocked SIGTRAP at a single step.
 static bool block_trap(int32_t thread, bool blocks) {
   const uint64_t trap = 1 << (SIGTRAP - 1);
-  const uint64_t mask = eddy_trace_signal_mask(thread);
+  uint64_t mask = 0;
+  eddy_ptrace(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
   uint64_t changed = blocks ? mask | trap : mask & ~trap;
   if (changed != mask) eddy_ptrace(PTRACE_SETSIGMASK, thread, sizeof changed, &changed);
   return (mask & trap) != 0;

@@ -13,7 +13,7 @@ extension StopHandler {
     let instruction = eddy_instruction_at(thread.process.id, registers.rip)
     var delay: Duration?
     switch instruction {
-    case EDDY_INSTRUCTION_RDTSC, EDDY_INSTRUCTION_RDTSCP:
+    case EDDY_INSTRUCTION_RDTSC, EDDY_INSTRUCTION_RDTSC_SHIFT, EDDY_INSTRUCTION_RDTSCP:
       let reading = kernel.readTimeStampCounter(by: thread)
       let counter = UInt64(reading.value)
       delay = reading.delay
@@ -23,14 +23,25 @@ extension StopHandler {
     case EDDY_INSTRUCTION_CPUID: eddy_answer_cpuid(&registers)
     default: return pass(signal, to: thread)
     }
+    if instruction == EDDY_INSTRUCTION_RDTSC_SHIFT {
+      redirectCounterIfFrequent(at: UInt64(registers.rip), thread)
+      // No thread may stop between two instructions that a jump can replace.
+      registers.rdx <<= 32
+      registers.rip += 4
+    }
     registers.rip += instruction == EDDY_INSTRUCTION_RDTSCP ? 3 : 2
     _ = eddy_trace_set_registers(thread.id, &registers)
     restoreSegvHandler(of: thread)
     return delay.map { scheduler.sleep(thread, nil, for: $0) } ?? run(thread)
   }
 
+  private func redirectCounterIfFrequent(at site: UInt64, _ thread: VirtualThread) {
+    thread.process.counterFaultCount += 1
+    guard thread.process.hasClockPage, thread.process.counterFaultCount.isMultiple(of: 200) else { return }
+    eddy_trace_redirect_counter(thread.id, site)
+  }
+
   private func pass(_ signal: Int32, to thread: VirtualThread) -> Step {
-    thread.harmlessFaults.count = 0
     if breaks(atSignal: signal, to: thread) { return .waits }
     guard kernel.isStopped(thread, by: signal) else { return run(thread, signal: signal) }
     stopProcess(of: thread, by: signal)
@@ -39,14 +50,9 @@ extension StopHandler {
 
   /// Linux resets the handler of `SIGSEGV` if an instruction raises the signal while the thread blocks it.
   private func restoreSegvHandler(of thread: VirtualThread) {
-    guard var action = thread.process.segvAction, action.hasHandler else { return }
-    // Asking Linux for the handlers doubles the cost of an instruction, and MySQL executes rdtsc all the time.
-    let mask = eddy_trace_signal_mask(thread.id)
-    thread.harmlessFaults = (mask, mask == thread.harmlessFaults.mask ? thread.harmlessFaults.count + 1 : 0)
-    guard thread.harmlessFaults.count < 1_000,
+    guard var action = thread.process.segvAction, action.hasHandler,
       host.signals(of: thread).caught & SignalSets.bit(Ptrace.segmentationFault) == 0
     else { return }
-    thread.harmlessFaults.count = 0
     _ = eddy_trace_restore_fault_action(thread.id, &action)
   }
 

@@ -1,0 +1,51 @@
+/// Redirects a frequently executed rdtsc to the clock page, so that it needs no signal.
+#define _GNU_SOURCE
+#include "inject.h"
+
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#if EDDY_VIRTUAL_TIME
+
+// Does what `rdtsc; shl $32, %rdx` does. A loop without system calls uses up the countdown of the locks, and then gets the signal.
+__asm__(
+    ".pushsection .rodata\n"
+    "counter_code:\n"
+    "  movabsq $" TEXT_OF(EDDY_CLOCK_PAGE_ADDRESS) ", %rdx\n"
+    "  decq 40(%rdx)\n"
+    "  jg 1f\n"
+    "  rdtsc\n"
+    "  jmp 2f\n"
+    "1: addq $101, (%rdx)\n"
+    "  movl (%rdx), %eax\n"
+    "  movl 4(%rdx), %edx\n"
+    "2: shlq $32, %rdx\n"
+    ".org counter_code + 40, 0x90\n"
+    ".popsection\n");
+
+extern const uint8_t counter_code[40] __attribute__((visibility("hidden")));
+
+static bool write_jump(int32_t thread, uint64_t from, uint64_t to) {
+  uint8_t code[5] = {0xE9};
+  const uint32_t distance = (uint32_t)(to - from - sizeof code);
+  memcpy(code + 1, &distance, sizeof distance);
+  return eddy_write_code(thread, from, code, sizeof code) == 0;
+}
+
+void eddy_trace_redirect_counter(int32_t thread, uint64_t site) {
+  // A jump reaches 2 GiB.
+  const uint64_t first = site - site % EDDY_PAGE_SIZE - (1 << 30);
+  for (uint64_t attempt = 0; attempt < 8; attempt++) {
+    const uint64_t page = first - (attempt << 26);
+    const uint64_t arguments[6] = {
+        page, EDDY_PAGE_SIZE, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
+    if (eddy_call_unseen(thread, SYS_mmap, arguments) != (int64_t)page) continue;
+    const bool is_redirected = eddy_write_code(thread, page, counter_code, sizeof counter_code) == 0 &&
+                               write_jump(thread, page + sizeof counter_code, site + 6) && write_jump(thread, site, page);
+    if (!is_redirected) eddy_call_unseen(thread, SYS_munmap, arguments);
+    return;
+  }
+}
+
+#endif
