@@ -9,6 +9,14 @@ package import EddyVirtualKernel
 /// file, and a mount point still has another device than its parent. Pipes, sockets and devices keep their real numbers,
 /// because tools such as lsof match those against the files in `/proc`.
 package final class FileNumbers {
+  private struct Entry: Hashable {
+    let directory: FileID
+    let inode: UInt64
+    let name: String
+  }
+
+  /// The regular files that listings have shown. Each start of an interpreter lists the same directories.
+  private var listed: [Entry: FileID] = [:]
   private var inodes: [FileID: UInt64] = [:]
   private var devices: [UInt64: UInt64] = [:]
   /// Lower numbers are reserved in ext4.
@@ -38,13 +46,16 @@ package final class FileNumbers {
   package func replace(in call: Syscall, length: Int, on host: any DiskHost, _ process: VirtualProcess) {
     _ = host.withDuplicate(of: call.fd, in: process) { duplicate in
       guard let directory = try? Descriptor(duplicating: duplicate),
-        let device = FileStatus(of: duplicate)?.device
+        let status = FileStatus(of: duplicate)
       else { return }
       DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name in
+        let entry = Entry(directory: status.id, inode: real, name: String(decoding: name, as: UTF8.self))
+        if let file = listed[entry] { return inode(of: file) }
         // On overlayfs, a file can have another device than its directory.
-        guard let file = FileStatus(String(decoding: name, as: UTF8.self), in: directory) else {
-          return inode(of: FileID(device: device, number: real))
+        guard let file = FileStatus(entry.name, in: directory) else {
+          return inode(of: FileID(device: status.device, number: real))
         }
+        if file.isRegular, file.id.number == real { listed[entry] = file.id }
         return file.kind == .fifo || file.kind == .device ? real : inode(of: file.id)
       }
     }

@@ -94,17 +94,42 @@ extern const uint8_t lock_code[256];
 
 // MARK: Reading the dynamic linker's data
 
+enum { CACHED_PAGES = 16 };
+
+/// A program has thousands of symbols and relocations, and reading each one would be slow.
+typedef struct {
+  uint64_t address;
+  uint8_t bytes[EDDY_PAGE_SIZE];
+} cached_page;
+
 /// A process that is being hooked.
 typedef struct {
   /// Its /proc/PID/mem, through which read-only pages can be written.
   int memory;
+  cached_page *cache;
   int32_t hook_count;
   /// The real function of each hook.
   uint64_t functions[HOOK_CAPACITY];
 } target;
 
-#define LOAD(target, address, value) (pread((target)->memory, &(value), sizeof(value), (off_t)(address)) == sizeof(value))
-#define STORE(target, address, value) (pwrite((target)->memory, &(value), sizeof(value), (off_t)(address)) == sizeof(value))
+static bool load(const target *target, uint64_t address, void *value, size_t size) {
+  const uint64_t offset = address % EDDY_PAGE_SIZE, start = address - offset;
+  if (offset + size > EDDY_PAGE_SIZE) return pread(target->memory, value, size, (off_t)address) == (ssize_t)size;
+  cached_page *page = &target->cache[start / EDDY_PAGE_SIZE % CACHED_PAGES];
+  if (start == 0 || (page->address != start && pread(target->memory, page->bytes, EDDY_PAGE_SIZE, (off_t)start) <= 0)) return false;
+  page->address = start;
+  memcpy(value, page->bytes + offset, size);
+  return true;
+}
+
+static bool store(const target *target, uint64_t address, const void *value, size_t size) {
+  target->cache[address / EDDY_PAGE_SIZE % CACHED_PAGES].address = 0;
+  target->cache[(address + size) / EDDY_PAGE_SIZE % CACHED_PAGES].address = 0;
+  return pwrite(target->memory, value, size, (off_t)address) == (ssize_t)size;
+}
+
+#define LOAD(target, address, value) load(target, address, &(value), sizeof(value))
+#define STORE(target, address, value) store(target, address, &(value), sizeof(value))
 
 /// Ends the walk of a list that the program has damaged.
 enum { LIST_LIMIT = 4096 };
@@ -224,29 +249,15 @@ static void redirect_definitions(target *target, const object *object) {
   }
 }
 
-/// A page of the process. A large program has thousands of relocations, and reading each one would be slow.
-typedef struct {
-  uint64_t address, words[EDDY_PAGE_SIZE / 8];
-} window;
-
-/// Returns 0 if the word cannot be read.
-static uint64_t word_at(const target *target, window *window, uint64_t address) {
-  const uint64_t offset = address % EDDY_PAGE_SIZE, page = address - offset;
-  if (offset % 8 != 0 || (window->address != page && !LOAD(target, page, window->words))) return 0;
-  window->address = page;
-  return window->words[offset / 8];
-}
-
 /// Redirects the resolved entries of the global offset table, given the tags of a relocation table and of its size.
 static void redirect_entries(const target *target, const object *object, int table_tag, int size_tag, uint64_t first) {
   const uint64_t table = relocated(object, object->values[table_tag]), count = object->values[size_tag] / sizeof(Elf64_Rela);
-  window relocations = {0}, entries = {0};
-  for (uint64_t i = first; i < count; i++) {
-    const uint64_t relocation = table + i * sizeof(Elf64_Rela);
-    const uint64_t type = ELF64_R_TYPE(word_at(target, &relocations, relocation + offsetof(Elf64_Rela, r_info)));
-    if (type != R_X86_64_JUMP_SLOT && type != R_X86_64_GLOB_DAT) continue;
-    const uint64_t entry = object->base + word_at(target, &relocations, relocation);
-    const uint64_t hook = find_hook(target, word_at(target, &entries, entry));
+  Elf64_Rela relocation;
+  for (uint64_t i = first; i < count && LOAD(target, table + i * sizeof relocation, relocation); i++) {
+    const uint64_t type = ELF64_R_TYPE(relocation.r_info), entry = object->base + relocation.r_offset;
+    uint64_t function;
+    if ((type != R_X86_64_JUMP_SLOT && type != R_X86_64_GLOB_DAT) || !LOAD(target, entry, function)) continue;
+    const uint64_t hook = find_hook(target, function);
     if (hook != 0) (void)STORE(target, entry, hook);
   }
 }
@@ -279,7 +290,8 @@ static int32_t install_hooks(target *target, int32_t process, uint64_t seed, boo
 int32_t eddy_locks_hook(int32_t process, uint64_t seed, bool stops_at_random) {
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/mem", process);
-  target target = {.memory = open(path, O_RDWR | O_CLOEXEC)};
+  cached_page cache[CACHED_PAGES] = {0};
+  target target = {.memory = open(path, O_RDWR | O_CLOEXEC), .cache = cache};
   if (target.memory < 0) return -errno;
   int32_t result = install_hooks(&target, process, seed, stops_at_random);
   close(target.memory);
