@@ -8,6 +8,8 @@ final class LazyNode: Handler {
     /// Answers a type of request with an error: everywhere, or except on the first node.
     case rejects(String)
     case onlyFirstServes(String)
+    /// The other nodes reject read-only transactions.
+    case onlyFirstServesReads
     /// Answers a type of request without doing the work.
     case ignores(String)
     /// Has its own memory, and tells the other nodes nothing, or tells them without retries.
@@ -47,6 +49,10 @@ final class LazyNode: Handler {
     }
     if shortcut == .rejects(type) { throw RPCError.temporarilyUnavailable() }
     if shortcut == .onlyFirstServes(type), node.index > 0 { throw RPCError.temporarilyUnavailable() }
+    if shortcut == .onlyFirstServesReads, node.index > 0, let steps = body["txn"] {
+      let isReadOnly: Bool = steps.elements.allSatisfy { $0.elements.first == JSONValue.string("r") }
+      if isReadOnly { throw RPCError.temporarilyUnavailable() }
+    }
     if shortcut == .asksFirst, node.index > 0 { return node.forward(message, to: node.cluster[0]) }
     if shortcut == .sendsOnce, type != "topology" {
       for peer in node.peers { node.send(to: peer, type: "copy") { $0.field("request", body) } }

@@ -105,6 +105,20 @@ import Testing
     #expect(result.reason?.contains("no final read") == true)
   }
 
+  @Test func aNodeThatFailsAllFinalReadsIsUnknown() throws {
+    let plan = try SimulationPlan([
+      "workload": "txn-rw-register", "seed": "1", "time-limit": "2", "rate": "30", "node-count": "2",
+      "challenge-rules": "yes",
+    ])
+    let shared = LazyNode.State()
+    let shortcut = LazyNode.Shortcut.onlyFirstServesReads
+    let outcome = plan.run(makeHandler: { _ in LazyNode("txn-rw-register", shortcut, shared) })
+    let history = try #require(outcome).run.history
+    let result = CheckResult(.valid).includingChallengeRules(history, plan.options)
+    #expect(result.validity == .unknown)
+    #expect(result.reason?.contains("no final `txn` succeeded on n1") == true)
+  }
+
   /// Applies the rules to a short history that has none of their final operations.
   private func checkRules(afterPlainRunOf workload: String, _ shortcut: LazyNode.Shortcut) throws
     -> CheckResult

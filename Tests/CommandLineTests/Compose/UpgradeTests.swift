@@ -12,6 +12,14 @@ import Testing
     #expect(text.contains("new version from 5.000 s"), "\(text)")
   }
 
+  @Test(arguments: [("--run 'db: true'", "would kill the command"), ("--until db", "would restart the test")])
+  func `the service of the test cannot be upgraded`(flags: String, words: String) throws {
+    let project = try ProjectFolder(
+      services: "db: {command: sleep 9, x-eddy: {previous: {command: sleep 8}}}")
+    let result = try project.eddy("simulate compose.yaml \(flags)")
+    #expect(result.code != 0 && result.text.contains(words), "\(result.text)")
+  }
+
   @Test func `a missing previous image must be pulled by name`() throws {
     let project = try ProjectFolder(services: "db: {command: sleep 9, x-eddy: {previous: {image: 'db:1'}}}")
     let text = try project.shell("eddy simulate compose.yaml").text

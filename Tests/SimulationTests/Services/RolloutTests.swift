@@ -37,6 +37,22 @@ import Testing
     #expect(text.contains("api ran its previous version, then the new one from \(end.seconds)"))
   }
 
+  @Test(arguments: [0, 1]) func aMigrationMustSucceedBeforeItsDependentIsUpgraded(code: Int) throws {
+    var project = makeProject([
+      "parallel_driver_a": [.exits()], "old-job": [.exits()], "db": [.exits(code, after: 25)],
+    ])
+    project.test.composition.services[2].previous = PreviousVersion(program: ServiceProgram(["old-job"]))
+    project.test.composition.services[1].dependencies = [.init(on: "db", .completedSuccessfully)]
+    let outcome = try project.run(["rate": "5"])
+    let steps: [String] = code == 0 ? ["upgrade db", "upgrade api"] : ["upgrade db"]
+    try #require(labels(outcome) == steps)
+    #expect(outcome.results.validity == (code == 0 ? .valid : .invalid))
+    guard code == 0 else { return }
+    let faults = outcome.run.history.faults
+    let wait: Duration = faults[1].start - faults[0].start
+    #expect(wait >= Duration.seconds(25))
+  }
+
   @Test func anUnhealthyNewVersionStopsTheRolloutAndFails() throws {
     let outcome = try makeProject(["parallel_driver_a": [.exits()], "check-db": [.exits(1)]]).run()
     #expect(labels(outcome) == ["upgrade db"])
