@@ -31,6 +31,7 @@ import Testing
 
   @Test(arguments: [
     ("{rollback: true}", "an upgrade requires"), ("{previous: old}", "previous must be a map"),
+    ("{previous: {}}", "an upgrade requires"),
     ("{previous: {ports: []}}", "unknown key \"ports\""),
     ("{previous: {command: old}, upgrade: later}", "auto or manual"),
   ])

@@ -48,6 +48,15 @@ extension Composition {
       }
     }
     if command.operands.isEmpty { found.remove(caller) }
+    if command.verb == .restart, !command.has(.noDependencies) {
+      var open: [Int] = found.sorted()
+      while let node = open.popLast() {
+        let name: String = services[node].name
+        for other in services.indices where other != caller && services[other].restartsWith.contains(name) {
+          if found.insert(other).inserted { open.append(other) }
+        }
+      }
+    }
     if found.isEmpty { throw ControlCommand.Problem("there is no service to act on") }
     return found.sorted()
   }
@@ -67,7 +76,13 @@ extension Composition {
     case .unpause: return [ControlStep(.unpause, targets)]
     case .restart:
       var all: [ControlStep] = []
-      for level in levels(of: targets) { all += [ControlStep(.stop, level), ControlStep(.start, level)] }
+      for level in levels(of: targets) {
+        for node in level {
+          let followed: [Int] = targets.filter { services[node].restartsWith.contains(services[$0].name) }
+          all += waits(of: node, among: followed)
+        }
+        all += [ControlStep(.stop, level), ControlStep(.start, level)]
+      }
       return all
     case .start, .up:
       let renews = command.has(.renewAnonymousVolumes)
@@ -92,16 +107,21 @@ extension Composition {
     let nodes: [Int] = command.has(.noDependencies) ? targets : withDependencies(targets)
     var all: [ControlStep] = []
     for level in levels(of: nodes) {
-      for node in level {
-        for dependency in services[node].dependencies where dependency.condition != .started {
-          guard let other = number(of: dependency), nodes.contains(other) else { continue }
-          let health = ControlStep.Action.awaitHealth(isRequired: dependency.isRequired)
-          all.append(ControlStep(dependency.condition == .healthy ? health : .awaitCompletion, [other]))
-        }
-      }
+      for node in level { all += waits(of: node, among: nodes) }
       all.append(ControlStep(.start, level))
     }
     if command.has(.wait) { all.append(ControlStep(.awaitHealth(isRequired: true), nodes)) }
+    return all
+  }
+
+  /// The steps that wait for the conditions of a service's dependencies.
+  private func waits(of node: Int, among nodes: [Int]) -> [ControlStep] {
+    var all: [ControlStep] = []
+    for dependency in services[node].dependencies where dependency.condition != .started {
+      guard let other = number(of: dependency), nodes.contains(other) else { continue }
+      let health = ControlStep.Action.awaitHealth(isRequired: dependency.isRequired)
+      all.append(ControlStep(dependency.condition == .healthy ? health : .awaitCompletion, [other]))
+    }
     return all
   }
 

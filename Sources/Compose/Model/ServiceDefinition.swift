@@ -8,6 +8,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   package var healthCheck: HealthCheck?
   /// What it waits for before its first start.
   package var dependencies: [Dependency] = []
+  /// The names of the dependencies whose `eddy-ctl restart` also restarts it.
+  package var restartsWith: [String] = []
   package var restart = RestartPolicy.no
   package var stop = StopPolicy()
   /// The limit that its cgroup shows, in bytes.

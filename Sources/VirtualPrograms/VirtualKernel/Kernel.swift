@@ -41,6 +41,8 @@ package final class Kernel {
   package var didFindNondeterminism: (String) -> Void = { _ in }
   /// Called when a program runs `eddy-ctl`. Nil if the node is not a service.
   package var didRequestControl: ((_ id: Int, _ arguments: [String]) -> Void)?
+  /// Called when `eddy-ctl` dies before its reply.
+  package var didAbandonControl: (_ id: Int) -> Void = { _ in }
   /// Whether the node has a simulated disk, which handles fsync.
   package var hasDisk = false
   /// Whether data has moved between sockets or pipes since the driver last reset this flag.

@@ -420,6 +420,7 @@ extension TracedNodes {
       var message = IPCMessage(event.bytes)
       let arguments: [String] = message.takeList { $0.takeText() }
       hostReported(.control(id: id, arguments: arguments), node)
+    case .abandonedControl(let id): hostReported(.abandonedControl(id: id), node)
     case .ignoredStop: hostReported(.ignoredStop, node)
     case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
     case .gaveUp: diskObserver?.gaveUp(node)
@@ -433,6 +434,8 @@ extension TracedNodes {
       audit.add(remark: String(decoding: event.bytes[length...], as: UTF8.self), about: subject)
     case .executed(let length):
       let path = event.text
+      // This program is a part of Eddy.
+      if path.hasSuffix("/eddy-ctl") { return }
       guard !audit.executables.contains(where: { $0.path == path }) else { return }
       audit.executables.append((path, length))
     }

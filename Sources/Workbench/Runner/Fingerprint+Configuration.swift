@@ -12,6 +12,7 @@ extension Fingerprint {
     let parts: [String] = [
       "[\(basics)] \(composition.templates) \(project.inputs)",
       services.map { containerSettings(of: $0) }.joined(separator: "\n"),
+      services.map { $0.restartsWith.description }.joined(separator: "\n"),
     ]
     let digests: [String] = parts.map { (part: String) -> String in
       digest(of: part.replacing(directory, with: "."))

@@ -37,6 +37,34 @@ import Testing
     }
   }
 
+  @Test func `a killed call only completes the restart that it has begun`() throws {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: sleep infinity}
+        api: {command: sleep infinity, depends_on: {db: {condition: service_started, restart: true}}}
+        sick: {command: sleep infinity, profiles: [x], healthcheck: {test: 'false', interval: 1s}}
+        client: {command: sleep infinity, volumes: ['./run:/run.sh:ro']}
+        """)
+    try project.writeScript(
+      "run",
+      """
+      timeout 1 eddy-ctl up --wait sick
+      timeout 1 eddy-ctl restart -t 2 db
+      sleep 6
+      echo "running=$(eddy-ctl ps -q db)"
+      eddy-ctl restart -t 0 db
+      exit 7
+      """)
+    let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh'").text
+    #expect(text.contains("running=db") && text.contains("depends on:"), "\(text)")
+    for words in ["sick is unhealthy", "No faults were requested", "/eddy-ctl ("] {
+      #expect(!text.contains(words), "\(text)")
+    }
+    let log = try project.shell("eddy logs | grep -oE 'eddy-ctl restart|starts: stop [a-z]+' | xargs").text
+    let order = "eddy-ctl restart starts: stop db eddy-ctl restart starts: stop db starts: stop api"
+    #expect(log.contains(order), "\(log)")
+  }
+
   @Test func `a power loss by the test conflicts with --no-disk`() throws {
     let project = try makeProject()
     try project.writeScript("run", "eddy-ctl fault power-loss db")

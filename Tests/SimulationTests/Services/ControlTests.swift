@@ -59,6 +59,25 @@ import Testing
     #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
   }
 
+  @Test(arguments: [("db|api,client", true), ("db,api|client", false)])
+  func aPartitionMustSeparateRunningServices(groups: String, isUnknown: Bool) throws {
+    let result = try run(makeProject("stop db"), faults: ["partition \(groups) 3..4"])
+    #expect(result.outcome.isUnknown(because: "that the test kept stopped") == isUnknown)
+  }
+
+  @Test(arguments: ["restart db", "restart --no-deps db"])
+  func aRestartReachesDependentsExceptTheCaller(call: String) throws {
+    var project = makeProject(call)
+    for node in [0, 2] {
+      project.test.composition.services[node].dependencies = [.init(on: "db", .healthy)]
+      project.test.composition.services[node].restartsWith = ["db"]
+    }
+    let result = try run(project)
+    let expected: [Int] = call == "restart db" ? [2] : []
+    #expect(starts(of: 2, in: result) == expected)
+    #expect(result.hosts.replies == [ControlReply()])
+  }
+
   @Test func aFaultOfTheTestNeedsAnEffect() throws {
     let result = try run(makeProject("fault reset", "heal"))
     #expect(result.outcome.isUnknown(because: "`eddy-ctl fault reset` had no effect"))

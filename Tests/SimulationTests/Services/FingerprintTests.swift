@@ -23,6 +23,7 @@ import Testing
     edited.append(fingerprint { $0.stop.hasInit = true })
     edited.append(fingerprint { $0.memoryLimit = 1 << 30 })
     edited.append(fingerprint { $0.sparedFrom = .stop })
+    edited.append(fingerprint { $0.restartsWith = ["api"] })
     edited.append(fingerprint { $0.disposableVolumes = ["data"] })
     edited.append(fingerprint { $0.host.qualifiedNames = ["db.back"] })
     edited.append(fingerprint { $0.previous = PreviousVersion(program: ServiceProgram(["old"])) })
@@ -41,6 +42,6 @@ import Testing
       service, service.host, service.stop, PreviousVersion(program: service.program), mount,
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
-    #expect(counts == [13, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
+    #expect(counts == [14, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

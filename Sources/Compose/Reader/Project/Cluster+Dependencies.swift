@@ -9,6 +9,7 @@ extension Cluster {
     var entry: Value
     var condition = ServiceDefinition.Dependency.Condition.started
     var isRequired = true
+    var restarts = false
   }
 
   private static let conditions: KeyValuePairs<String, ServiceDefinition.Dependency.Condition> = [
@@ -39,7 +40,10 @@ extension Cluster {
         for other in numbers[wait.entry.key] ?? 0..<0 {
           let dependency = ServiceDefinition.Dependency(
             on: definitions[other].name, wait.condition, isRequired: wait.isRequired)
-          for own in numbers[service.name] ?? 0..<0 { definitions[own].dependencies.append(dependency) }
+          for own in numbers[service.name] ?? 0..<0 {
+            definitions[own].dependencies.append(dependency)
+            if wait.restarts { definitions[own].restartsWith.append(dependency.service) }
+          }
         }
       }
     }
@@ -125,6 +129,7 @@ extension Cluster {
   private func wait(for entry: Value, of service: Project.Service) throws -> Wait? {
     try entry.allow(["condition", "required", "restart"])
     var wait = Wait(entry: entry, isRequired: try entry["required"]?.flag() ?? true)
+    wait.restarts = try entry["restart"]?.flag() ?? false
     let others = try target(of: entry, isRequired: wait.isRequired)
     guard let written = entry["condition"] else { return wait }
     guard let condition = Self.conditions.first(where: { $0.key == written.scalar })?.value else {

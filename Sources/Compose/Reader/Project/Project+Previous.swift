@@ -6,7 +6,7 @@ extension Project.Service {
   /// The service with the keys of `previous` laid over it, as by an override file. Nil if it declares no upgrade.
   func previous() throws -> Project.Service? {
     guard let settings = value["x-eddy"], settings.isMap else { return nil }
-    guard let written = settings["previous"] else {
+    guard let written = settings["previous"], try !written.isMap || !written.entries().isEmpty else {
       let keys: [String] = ["previous", "rollback", "upgrade"]
       guard let entry = try settings.entries().first(where: { keys.contains($0.key) }) else { return nil }
       throw entry.keyPlace.problem("an upgrade requires an image, a command or an environment under previous")

@@ -34,6 +34,8 @@ extension Planner {
     case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     case .program, .selfDrivenProgram: return []
     case .compose(let project, _):
+      // Such a test causes its own faults.
+      if project.test.composition.usesControl { return project.test.composition.notes }
       let hasFaults =
         !plan.options.faults.isEmpty || !plan.options.script.isEmpty
         || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil

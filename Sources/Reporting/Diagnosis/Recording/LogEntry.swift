@@ -25,13 +25,21 @@ extension Recording {
   /// The logs of all nodes in the order of time, with the faults, test commands, assertions and events between the lines.
   ///
   /// At one instant, faults and starts come before log lines, and assertions and exits come after log lines.
+  /// Calls of `eddy-ctl` come before the faults, and after the start of their command.
   ///
   /// - Complexity: O(n log n).
   package func mergedLog(failure: FailurePoint?) -> [LogEntry] {
     let records = recordMarks
     let lines = marks.map { LogEntry(time: $0.time, node: $0.node, kind: .log, text: $0.text) }
-    var entries = faultEntries + records.filter { $0.style == .start }.map(entry) + lines
-    entries += records.filter { $0.style != .start }.map(entry)
+    let starts: [LogEntry] = records.filter { $0.style == .start }.map(entry)
+    let actions: [LogEntry] = records.filter { isAction($0) }.map(entry)
+    let actionTimes = Set<Instant>(actions.map { $0.time })
+    var entries: [LogEntry] = starts.filter { actionTimes.contains($0.time) }
+    entries += actions
+    entries += faultEntries
+    entries += starts.filter { !actionTimes.contains($0.time) }
+    entries += lines
+    entries += records.filter { $0.style != .start && !isAction($0) }.map(entry)
     if let failure, failure.kind == .raftState || !records.contains(where: { $0.style == .failed }) {
       let text = failure.isExit ? failure.label : "the anomaly shows in \(failure.label)"
       entries.append(
@@ -49,6 +57,11 @@ extension Recording {
     let name = fault.fault.effect == .links ? fault.fault.rawValue : fault.record.title
     let source: String = fault.record.isByTest ? " (eddy-ctl)" : ""
     return "\(name) \(fault.record.scope(among: nodes))\(source)"
+  }
+
+  private func isAction(_ mark: RecordMark) -> Bool {
+    guard case .observation(let index) = mark.entry else { return false }
+    return testRecord.observations[index].action != nil
   }
 
   private var faultEntries: [LogEntry] {

@@ -94,6 +94,7 @@ extension Kernel {
   }
 
   package func processExited(_ process: VirtualProcess) {
+    if let pending = process.control, pending.exitCode == nil { didAbandonControl(pending.id) }
     for thread in process.threads {
       endCall(of: thread)
       // With CLONE_VM, another process may wait for the thread.

@@ -33,6 +33,7 @@ struct NodeEvent {
     case ignoredStop
     /// The bytes are a message with the arguments of a call of `eddy-ctl`.
     case control(id: Int)
+    case abandonedControl(id: Int)
     /// A TCP write has had this fate.
     case tcpFault(MessageFate)
     /// The bytes are lines with assertions, operations or other events.

@@ -128,6 +128,7 @@ final class TracedNode {
     kernel.didWarn = { [report] in report(NodeEvent(warning: $0, about: $1)) }
     kernel.didFindNondeterminism = { [report] in report(NodeEvent(.nondeterminism, $0)) }
     if setup.services != nil {
+      kernel.didAbandonControl = { [report] id in report(NodeEvent(.abandonedControl(id: id))) }
       kernel.didRequestControl = { [report] id, arguments in
         var message = IPCMessage()
         message.put(list: arguments) { $0.put(bytes: Array($1.utf8)) }

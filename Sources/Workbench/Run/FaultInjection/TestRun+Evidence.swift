@@ -56,7 +56,10 @@ extension TestRun {
     let victims = interval.record.victims
     switch interval.fault.effect {
     case .links:
-      if interval.record.isEffective { return nil }
+      if interval.record.isEffective {
+        if !options.isSelfDriven || separatesRunningNodes(interval) { return nil }
+        return Reason(cause: "stopped", text: "it cut off only services that the test kept stopped")
+      }
       if options.nodes.count > 1 {
         return Reason(
           cause: "not-separated", text: "it did not separate any nodes. Use more nodes or --partitions one")
@@ -127,6 +130,13 @@ extension TestRun {
           \(storage). \(diskAdvice)
           """)
     }
+  }
+
+  private func separatesRunningNodes(_ partition: FaultInterval) -> Bool {
+    for cut in partition.record.links.isolated where !wasStoppedByTest(cut.node, during: partition) {
+      if cut.unheard.contains(where: { !wasStoppedByTest($0, during: partition) }) { return true }
+    }
+    return false
   }
 
   private func tcpFaultCount(_ fate: MessageFate, during interval: FaultInterval) -> Int {

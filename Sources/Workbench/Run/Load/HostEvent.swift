@@ -34,6 +34,8 @@ package enum HostEvent {
   /// A program of the node has run `eddy-ctl` with these arguments, which exclude the program's name, and waits for a
   /// ``ControlReply``. No other call of the node has this ID.
   case control(id: Int, arguments: [String])
+  /// The process that made this call has died before its reply.
+  case abandonedControl(id: Int)
 }
 
 /// What `eddy-ctl` prints, exactly and with newlines, and its exit code.

@@ -27,6 +27,8 @@ final class ControlCall {
   /// Nil until the call has begun.
   var command: ControlCommand?
   var steps: [ControlStep] = []
+  /// The services that it has stopped so far.
+  var stopped: Set<Int> = []
   /// The start counts of the services when the current step began; nil until it has.
   var startCounts: [Int: Int]?
   /// When the call began to check the health of each service.

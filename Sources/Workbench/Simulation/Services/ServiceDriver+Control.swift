@@ -16,6 +16,19 @@ extension ServiceDriver {
     control.calls.append(ControlCall(id: id, node: node, arguments: arguments, commands: commands))
   }
 
+  /// Cancels the rest of a call whose process has died. A restart that has begun is completed.
+  func abandonCall(_ id: Int, from node: Int) {
+    guard let call = control.calls.first(where: { $0.id == id && $0.node == node }) else { return }
+    var restarting: [Int] = []
+    for step in call.steps where step.action == .start {
+      restarting += step.nodes.filter { call.stopped.contains($0) }
+    }
+    call.steps = [ControlStep(.awaitStop, restarting), ControlStep(.start, restarting)]
+    call.startCounts = nil
+    call.deadline = nil
+    if restarting.isEmpty { control.calls.removeAll { $0 === call } }
+  }
+
   /// Takes each call as far as it can go at this instant.
   func advanceCalls() {
     for call in control.calls where call.command != nil || mayBeginCall(from: call.node) {

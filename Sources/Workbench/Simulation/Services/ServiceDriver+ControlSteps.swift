@@ -128,6 +128,7 @@ extension ServiceDriver {
     run.beginTestFault(FaultRecord(fault, victims: victims), timeout: call?.command?.timeout)
     control.injected.removeAll { $0.fault == fault && $0.victims == victims }
     if fault.endsNodes {
+      call?.stopped.insert(node)
       // Docker resumes a paused container, so that it can handle its stop signal.
       unpauseByTest(node)
       if !startup.hasCompleted(node) { startup.reset(node, at: run.now) }
