@@ -15,7 +15,9 @@ extension ProgramTests {
       return (try #require(time), try #require(run.host.reproducibility).description)
     }
 
-    @Test(arguments: ["turns", "mutex", "spin-lock", "signal", "memory", "calibrate", "rdtsc"])
+    @Test(arguments: [
+      "turns", "mutex", "spin-lock", "signal", "memory", "calibrate", "rdtsc", "low-rdtsc", "nested",
+    ])
     func aLoopEndsSoonAndReproducibly(_ scene: String) throws {
       let first = try run(scene)
       #expect(first.reproducible == "yes")

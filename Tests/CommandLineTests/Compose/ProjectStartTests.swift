@@ -18,6 +18,14 @@ import Testing
     #expect(text.contains("\ndb: one") && !text.contains("(trial run)"), "\(text)")
   }
 
+  @Test func `a failed start says why it may not be reproducible`() throws {
+    let project = try ProjectFolder(
+      services:
+        "db: {command: sh -c 'cat /proc/interrupts > /dev/null; exit 1', healthcheck: {test: 'false'}}")
+    let text = try project.shell("eddy simulate compose.yaml --run 'db: true'").text
+    #expect(text.contains("could not be started") && text.contains("db read /proc/interrupts"), "\(text)")
+  }
+
   @Test func `a report that the search misses gives the same run`() throws {
     let project = try ProjectFolder(services: "db: {command: /start, volumes: [./start:/start]}")
     try project.writeScript("start", #"sleep 1; say '{"anti''thesis_setup": "complete"}'; sleep 1"#)

@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <time.h>
 
 static atomic_long flag;
@@ -34,6 +35,19 @@ static void poll_under_mutex(long side) {
     flag++;
     pthread_mutex_lock(&mutex);
     seen = counter += side;
+    pthread_mutex_unlock(&mutex);
+  }
+}
+
+static void poll_under_two_mutexes(long side) {
+  static pthread_mutex_t inner = PTHREAD_MUTEX_INITIALIZER;
+  if (side) usleep(2000);
+  for (long seen = 0; seen == 0;) {
+    if (flag++ > 2000000) abort();
+    pthread_mutex_lock(&mutex);
+    pthread_mutex_lock(&inner);
+    seen = counter += side;
+    pthread_mutex_unlock(&inner);
     pthread_mutex_unlock(&mutex);
   }
 }
@@ -109,6 +123,16 @@ static void read_counter(long side) {
 #endif
 }
 
+/// The code is where a program has it that is not position-independent.
+static void read_counter_at_low_address(long side) {
+  if (side) return;
+  void *page = mmap((void *)0x300000, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (page != (void *)0x300000) abort();
+  // rdtsc; shl $32, %rdx; ret
+  memcpy(page, "\x0F\x31\x48\xC1\xE2\x20\xC3", 7);
+  for (int count = 0; count < 10000; count++) ((void (*)(void))page)();
+}
+
 static void (*body)(long side);
 
 static void *run_second_side(void *unused) {
@@ -123,7 +147,7 @@ void show_spins(const char *scene) {
   } scenes[] = {
       {"turns", take_turns},       {"mutex", poll_under_mutex}, {"spin-lock", poll_under_spin_lock}, {"signal", wait_for_signal},
       {"memory", count_in_memory}, {"calibrate", calibrate},    {"counter", count_while_waiting},
-      {"rdtsc", read_counter},
+      {"rdtsc", read_counter},     {"low-rdtsc", read_counter_at_low_address}, {"nested", poll_under_two_mutexes},
   };
   for (size_t i = 0; i < sizeof scenes / sizeof *scenes; i++) {
     if (strcmp(scene, scenes[i].name) == 0) body = scenes[i].body;

@@ -107,9 +107,10 @@ struct RunConclusion {
       return conclusion.judge()
     }
     var (files, recording) = writeRun()
-    let reason = ([reason, recording.storm].compactMap(\.self) + (reproducibility?.notes.map(\.text) ?? []))
-      .joined(
-        separator: "\n")
+    // A failed start has no line on reproducibility, but a preemption may be its cause.
+    let remarks: [String] =
+      run.hasNotStarted ? noteOnReproducibility : reproducibility?.notes.map(\.text) ?? []
+    let reason = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
     console.print(code == .notCarriedOut ? Anomaly.failureLabel + reason.hanging : reason)
     for warning in run.evidence.warnings { console.print(warning) }
     for line in nextSteps { console.report(line) }

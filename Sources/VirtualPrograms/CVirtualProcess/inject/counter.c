@@ -33,11 +33,16 @@ static bool write_jump(int32_t thread, uint64_t from, uint64_t to) {
   return eddy_write_code(thread, from, code, sizeof code) == 0;
 }
 
+/// A page that may be free, within the 2 GiB that a jump reaches.
+static uint64_t page_near(uint64_t site, uint64_t attempt) {
+  // A program that is not position-independent starts at 2 or 4 MiB, and its heap needs the addresses above it.
+  if (site < 3 << 29) return (1 << 20) + (site + attempt) % 256 * EDDY_PAGE_SIZE;
+  return site - site % EDDY_PAGE_SIZE - (1 << 30) - (attempt << 26);
+}
+
 void eddy_trace_redirect_counter(int32_t thread, uint64_t site) {
-  // A jump reaches 2 GiB.
-  const uint64_t first = site - site % EDDY_PAGE_SIZE - (1 << 30);
   for (uint64_t attempt = 0; attempt < 8; attempt++) {
-    const uint64_t page = first - (attempt << 26);
+    const uint64_t page = page_near(site, attempt);
     const uint64_t arguments[6] = {
         page, EDDY_PAGE_SIZE, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
     if (eddy_call_unseen(thread, SYS_mmap, arguments) != (int64_t)page) continue;

@@ -15,7 +15,19 @@ extension Kernel {
     page.limit = nodeTime + (isInClockLoop(process) ? ClockPage.maximumLead : ClockPage.loopThreshold)
     page.step = clockStep(of: process)
     page.wall = clock.wall
+    page.countdowns = freshCountdowns
     return page
+  }
+
+  /// The number of locks varies with the time. Otherwise a loop with nested locks might always stop while it holds one.
+  private var freshCountdowns: ClockPage.Countdowns {
+    let multiplier: UInt64 = 0x9E37_79B9_7F4A_7C15
+    var hash: UInt64 = UInt64(truncatingIfNeeded: now.nanoseconds) &* multiplier
+    hash ^= hash >> 32
+    hash &*= multiplier
+    var countdowns = ClockPage.Countdowns()
+    countdowns.locks += Int(hash >> 52)
+    return countdowns
   }
 
   /// Writes the current time into a process's clock page.
@@ -32,9 +44,9 @@ extension Kernel {
 
   package func resetCountdowns(of process: VirtualProcess) {
     if let shared = process.sharedClock {
-      shared.page.pointee.countdowns = ClockPage.Countdowns()
+      shared.page.pointee.countdowns = freshCountdowns
     } else if process.hasClockPage, let offset = MemoryLayout<ClockPage>.offset(of: \.countdowns) {
-      host.store(ClockPage.Countdowns(), at: ClockPage.address + UInt64(offset), of: process)
+      host.store(freshCountdowns, at: ClockPage.address + UInt64(offset), of: process)
     }
   }
 

@@ -33,10 +33,10 @@ package struct SpinWait {
   }
 
   /// Counts the end of the lock countdown. Returns how long the thread sleeps: as long as the locks take on Linux, and after
-  /// a million locks ever longer, so that a run with an endless loop finishes.
+  /// 20 million locks ever longer, so that a run with an endless loop finishes.
   package mutating func countLockLoop() -> Duration {
     lockLoopCount += 1
-    let level = 1 + lockLoopCount / 64
+    let level = max(1, lockLoopCount / 64 - 15)
     return .microseconds(min(200_000, 500 * level * level))
   }
 }

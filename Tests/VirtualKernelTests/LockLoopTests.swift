@@ -1,0 +1,14 @@
+import Testing
+
+@testable import EddyVirtualKernel
+
+@Suite struct LockLoopTests {
+  @Test func onlyAVeryLongLoopIsSlowerThanOnLinux() {
+    var wait = SpinWait()
+    var total = Duration.zero
+    for _ in 0..<1_000 { total += wait.countLockLoop() }
+    #expect(total < Duration.seconds(1))
+    for _ in 0..<1_500 { total += wait.countLockLoop() }
+    #expect(total > Duration.seconds(60))
+  }
+}
