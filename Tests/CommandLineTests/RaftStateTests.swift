@@ -13,6 +13,15 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(at: directory) }
 
+  @Test func aSeedWhoseFaultsPreventAllWritesCanBeMadeUpFor() throws {
+    let flags =
+      "-w txn-list-append --node-count 3 --concurrency 15 --raft elections --max-txn-length 1 --rate 100"
+    let text = try ProjectFolder(services: "").eddy(
+      "simulate \(flags) --operations 15 --time-limit 3 --fault 'kill n0,n1,n2 0..1' --disk --seeds 1 --batch"
+    ).text
+    #expect(text.contains(#""kind":"incomplete","text":"no read saw"#), "\(text)")
+  }
+
   private func expect(_ command: String, _ code: Int32, _ words: String) throws {
     let result = try output(
       of: Files.executable("eddy"), command.split(separator: " ").map(String.init), in: directory)

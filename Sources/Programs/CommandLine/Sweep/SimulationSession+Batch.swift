@@ -79,6 +79,17 @@ extension SimulationSession {
       notVaried: outcome.notVaried)
   }
 
+  /// Whether faults have left a correct Raft cluster hardly any operation but the final ones. Another seed can make up for that.
+  private func isStarvedRaftRun(_ outcome: SimulationOutcome) -> Bool {
+    var results = outcome.results
+    guard results.raft != nil, results.workload.validity == .unknown, !outcome.run.history.faults.isEmpty
+    else { return false }
+    results.workload.validity = .valid
+    let successCount = outcome.run.history.count(where: { $0.isClient && $0.kind == .ok })
+    return (results.validity == .valid || results.isIncomplete)
+      && successCount <= 4 * outcome.plan.options.nodes.count
+  }
+
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.
   private func report(on outcome: SimulationOutcome) -> Bool {
     let failures = outcome.failures(known: knownFailures)
@@ -99,7 +110,8 @@ extension SimulationSession {
     }
     let results = failures.areAllKnown ? failures.rest : outcome.results
     if let doubt = failures.areAllKnown ? results.reason : outcome.doubt {
-      let kind: SweepFinding.Kind = results.isIncomplete ? .incomplete : .undecided
+      let kind: SweepFinding.Kind =
+        results.isIncomplete || isStarvedRaftRun(outcome) ? .incomplete : .undecided
       var finding = SweepFinding(seed: seed, kind: kind, text: doubt, command: outcome.plan.command)
       finding.cause = results.causeOfReason
       console.send(.finding(finding))
