@@ -24,7 +24,8 @@ extension ProgramTests {
     }
 
     @Test func aHotLockSwitchesRarelyAndReproducibly() throws {
-      #expect(try count("alternate", switches: false) == 1)
+      // Without the flag, the 400,000 locks switch only when their countdown ends.
+      #expect(try (24...25).contains(count("alternate", switches: false)))
       let switches = try count("alternate")
       #expect((100...2_500).contains(switches))
       #expect(try count("alternate", notifiesAfter: 0) == switches)
