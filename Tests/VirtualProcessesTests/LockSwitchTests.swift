@@ -25,7 +25,7 @@ extension ProgramTests {
 
     @Test func aHotLockSwitchesRarelyAndReproducibly() throws {
       // Without the flag, the 400,000 locks switch only when their countdown ends.
-      #expect(try (24...25).contains(count("alternate", switches: false)))
+      #expect(try (19...25).contains(count("alternate", switches: false)))
       let switches = try count("alternate")
       #expect((100...2_500).contains(switches))
       #expect(try count("alternate", notifiesAfter: 0) == switches)

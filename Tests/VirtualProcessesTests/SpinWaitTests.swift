@@ -27,7 +27,7 @@ extension ProgramTests {
 
     @Test func aPreemptionNamesTheNodeTheTimeAndTheFunction() throws {
       let result = try run("counter")
-      #expect(result.reproducible.contains("first in n0 after 0 ms, in count_while_waiting ("))
+      #expect(result.reproducible.contains("first in n0, 0 ms after the run began, in count_while_waiting ("))
       #expect(result.nanoseconds < 50_000_000)
     }
 

@@ -81,13 +81,11 @@ extension SimulationSession {
 
   /// Whether faults have left a correct Raft cluster hardly any operation but the final ones. Another seed can make up for that.
   private func isStarvedRaftRun(_ outcome: SimulationOutcome) -> Bool {
-    var results = outcome.results
-    guard results.raft != nil, results.workload.validity == .unknown, !outcome.run.history.faults.isEmpty
+    let (results, history) = (outcome.results, outcome.run.history)
+    guard results.raft?.validity == .valid, results.workload.validity == .unknown, !history.faults.isEmpty,
+      !results.evidence.items.contains(where: { $0.leavesRunUnknown && $0.need == .everyRun })
     else { return false }
-    results.workload.validity = .valid
-    let successCount = outcome.run.history.count(where: { $0.isClient && $0.kind == .ok })
-    return (results.validity == .valid || results.isIncomplete)
-      && successCount <= 4 * outcome.plan.options.nodes.count
+    return history.count(where: { $0.isClient && $0.kind == .ok }) <= 4 * outcome.plan.options.nodes.count
   }
 
   /// Prints the findings of a seed's run. Returns whether it has a failure that is not known.

@@ -102,7 +102,9 @@ extension StopHandler {
 
   /// Returns how long the thread sleeps: about as long as it has computed, unless it may only wait for a runnable thread.
   func notePreemption(of thread: VirtualThread, in function: @autoclosure () -> String) -> Duration {
-    let place = firstPreemption ?? "\(node.name) after \((scheduler.now - .zero).short), in \(function())"
+    let place =
+      firstPreemption
+      ?? "\(node.name), \((scheduler.now - .zero).short) after the run began, in \(function())"
     firstPreemption = place
     kernel.didFindNondeterminism(
       "a thread was preempted because it ran for too long without a system call, first in \(place)")
