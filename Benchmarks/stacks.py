@@ -19,7 +19,10 @@ from bugs import child_cpu_seconds
 
 STACKS = Path(__file__).resolve().parent / "Stacks"
 # Checks as often as the Compose file does. As process 1, the shell reaps the server, and so gets its CPU time.
-NATIVE_START = 'ip link set lo up; sh "$0" serve & for _ in $(seq 60); do sleep 2; sh "$0" ready && kill -9 -1 && wait && exit; done; exit 1'
+NATIVE_START = """ip link set lo up
+sh "$0" serve &
+for _ in $(seq 60); do sleep 2; sh "$0" ready && kill -9 -1 && wait && exit; done
+exit 1"""
 
 
 def measure(command: list[str], directory: Path, stack: str) -> tuple[subprocess.CompletedProcess[str], float]:

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
+from typing import Any
 
 KEY = base64.b64encode(b"x").decode()
 ERRORS = (OSError, http.client.HTTPException)
@@ -20,13 +21,13 @@ values = itertools.count(1)
 finished = threading.Event()
 
 
-def call(host: str, method: str, **request: object) -> dict:
+def call(host: str, method: str, **request: object) -> dict[str, Any]:
     with closing(http.client.HTTPConnection(host, 2379, timeout=2)) as connection:
         connection.request("POST", f"/v3/{method}", json.dumps(request))
         with connection.getresponse() as response:
             if response.status != 200:
                 raise OSError(response.read().decode())
-            return json.load(response)
+            return dict(json.load(response))
 
 
 def record(process: str, kind: str, function: str, value: int | None) -> None:
