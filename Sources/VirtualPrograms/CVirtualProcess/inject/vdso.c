@@ -32,14 +32,21 @@ static const uint64_t CODE = EDDY_SCRATCH_ADDRESS(code);
 // r9 is the number of the function's system call, which page_call makes when the clock must not advance any more.
 
 /// Leaves the monotonic clock's reading in rax and the page's address in r8, and advances the clock. `ClockPage` explains
-/// the numbers.
+/// the countdown. It starts over unless the stack pointer is that of the read before last, as in a loop that measures
+/// something. The two words after `eddy_clock_page` hold those pointers.
 #define READ_CLOCK \
   "  movabsq $" TEXT_OF(EDDY_CLOCK_PAGE_ADDRESS) ", %r8\n" \
   "  movq (%r8), %rax\n" \
   "  cmpq 16(%r8), %rax\n" \
   "  jge page_call\n" \
   "  addq 24(%r8), %rax\n" \
-  "  decq 32(%r8)\n" \
+  "  movq 48(%r8), %rcx\n" \
+  "  cmpq 56(%r8), %rsp\n" \
+  "  movq %rsp, 48(%r8)\n" \
+  "  movq %rcx, 56(%r8)\n" \
+  "  je 8f\n" \
+  "  movq $11, 32(%r8)\n" \
+  "8: decq 32(%r8)\n" \
   "  jg 9f\n" \
   "  movq $5, 32(%r8)\n" \
   "  addq $1009, %rax\n" \

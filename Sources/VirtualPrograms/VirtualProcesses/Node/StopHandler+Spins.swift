@@ -65,6 +65,7 @@ extension StopHandler {
   /// Single-steps a stopped thread, and ends its turn if it is in a spin wait.
   func probe(_ thread: VirtualThread, steps: Int32) -> ProbeResult {
     let result = eddy_spin_probe(thread.id, steps, thread.spinWait.totalCount)
+    countRealTime(BusyWatch.stopTime * Int(5 + (result > 0 ? result : steps)))
     guard result > 0 else { return result == 0 ? .computes : .signal(-result) }
     if thread.spinWait.count == 0 { scheduler.charge(CPUBudget.spinCost) }
     let pause = thread.spinWait.countCycle(of: result, canYield: scheduler.hasRunnableThreads)

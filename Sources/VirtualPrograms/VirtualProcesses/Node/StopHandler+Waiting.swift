@@ -81,7 +81,7 @@ extension StopHandler {
     }
   }
 
-  private func countRealTime(_ microseconds: Int) {
+  func countRealTime(_ microseconds: Int) {
     guard busyWatch.add(microseconds), let observer = BusyWatch.observer else { return }
     observer(node.name, output.streams?.lastLineRead())
   }
