@@ -87,6 +87,15 @@ import Testing
     #expect(fixture.kernel.now > .zero + .milliseconds(4))
   }
 
+  @Test(arguments: [-100, 100]) func aWaitUntilTheEndOfTimeBlocksUnderClockDrift(drift: Int) {
+    fixture.kernel.clock.monotonic.drift = drift
+    fixture.setTime(.max, 0, at: 0x3000)
+    #expect(fixture.call(.clock_nanosleep, 1, 1, 0x3000) == .block)
+    #expect(fixture.call(.clock_nanosleep, 0, 1, 0x3000, by: fixture.addThread(1)) == .block)
+    fixture.advance(to: 1_000_000)
+    #expect(fixture.takeWoken().isEmpty)
+  }
+
   /// POSIX: an absolute time of the wall clock is one that this clock shows, and a relative one does not change.
   @Test func aJumpOfTheWallClockMovesWhatWaitsForIt() {
     fixture.setTime(NodeClock.defaultDate / 1_000_000_000, 300_000_000, at: 0x3000)

@@ -106,7 +106,9 @@ extension Kernel {
 
   /// The virtual time at which a clock of the node shows `reading`.
   func deadline(at reading: Int, isWallClock: Bool) -> Instant {
-    clock.monotonic.virtual(Instant(nanoseconds: isWallClock ? max(0, reading - clock.wall) : reading))
+    let local = Instant(nanoseconds: isWallClock ? max(0, reading - clock.wall) : reading)
+    // A drifting clock maps a distant reading to the last instant, to which nothing can be added.
+    return min(clock.monotonic.virtual(local), Instant(nanoseconds: 2 * TimeValue.longest))
   }
 
   func nanoseconds(until deadline: Instant, _ process: VirtualProcess) -> Int {
