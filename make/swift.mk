@@ -6,11 +6,14 @@
 #                 Package.swift lists under EDDY_TEST_BUILD.
 QUICK_DIR = $(SCRATCH)/tests
 
+# The compiler's checks of its own output take 6% of an unoptimized build.
+NO_SELF_CHECKS = -Xfrontend -disable-llvm-verify -Xfrontend -sil-verify-none
 # Debug information slows the build, and `make package` strips it. For a debugger or a profiler, set DEBUG_INFO=dwarf.
 DEBUG_INFO ?= none
 
 RELEASE = -c release -debug-info-format $(DEBUG_INFO) --scratch-path $(SCRATCH)
-QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing
+QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing \
+  $(addprefix -Xswiftc ,$(NO_SELF_CHECKS))
 
 # The programs contain the runtimes of Swift and C++, so that they start quickly and run without a toolchain.
 # CCC_OVERRIDE_OPTIONS edits the link command in two ways for which SwiftPM has no setting:
