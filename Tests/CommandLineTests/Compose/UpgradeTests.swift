@@ -20,6 +20,21 @@ import Testing
     #expect(result.code != 0 && result.text.contains(words), "\(result.text)")
   }
 
+  @Test(arguments: ["kill", "stop"]) func `a restart before an upgrade runs the previous version`(
+    fault: String
+  ) throws {
+    let project = try ProjectFolder(
+      services:
+        "db: {command: sh -c 'echo new; sleep 99', x-eddy: {previous: {command: sh -c 'echo old; sleep 99'}}}"
+    )
+    let text = try project.shell(
+      "eddy simulate compose.yaml --seed 1 --log-stderr --fault '\(fault) db 1..8'"
+    ).text
+    #expect(
+      text.split(separator: "\n").filter { $0.hasPrefix("db: ") } == ["db: old", "db: old", "db: new"],
+      "\(text)")
+  }
+
   @Test func `a missing previous image must be pulled by name`() throws {
     let project = try ProjectFolder(services: "db: {command: sleep 9, x-eddy: {previous: {image: 'db:1'}}}")
     let text = try project.shell("eddy simulate compose.yaml").text

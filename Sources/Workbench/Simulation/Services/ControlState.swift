@@ -13,6 +13,8 @@ struct ControlState {
   /// The last signal that the test has sent to each running service.
   var signals: [Int: (number: Int32, time: Instant)] = [:]
   var startCounts: [Int: Int] = [:]
+  /// When each service was told to restart, until it has.
+  var orderedStarts: [Int: Instant] = [:]
   /// The services that have passed a health check since their last start.
   var healthy: Set<Int> = []
 }

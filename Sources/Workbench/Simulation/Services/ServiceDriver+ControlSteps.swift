@@ -25,6 +25,10 @@ extension ServiceDriver {
   func advanceSteps(of call: ControlCall) throws -> Bool {
     while let step = call.steps.first {
       if call.startCounts == nil {
+        switch step.action {
+        case .changeVersion, .remove: if step.nodes.contains(where: isAboutToStart) { return false }
+        default: break
+        }
         call.startCounts = control.startCounts
         for node in step.nodes { try beginStep(step.action, on: node, for: call) }
       }

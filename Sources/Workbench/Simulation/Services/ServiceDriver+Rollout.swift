@@ -36,7 +36,7 @@ extension ServiceDriver {
         rollout.lastStepEnd = now
         continue
       }
-      if !run.isHeldByFault(step.service), !run.isTerminating(step.service) {
+      if !run.isHeldByFault(step.service), !run.isTerminating(step.service), !isAboutToStart(step.service) {
         beginRolloutStep(step, at: now)
       }
       return
@@ -96,6 +96,9 @@ extension ServiceDriver {
   }
 
   // MARK: Versions
+
+  /// Whether a start is on its way to the host. A new version or a wipe would apply to that start, and not to the next one.
+  func isAboutToStart(_ node: Int) -> Bool { control.orderedStarts[node] == run.now }
 
   /// Sets the version of a replica's next start.
   func selectVersion(of node: Int, isUpgrade: Bool) {

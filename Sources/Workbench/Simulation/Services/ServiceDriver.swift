@@ -176,6 +176,7 @@ extension ServiceDriver {
     starts[node] = run.now
     control.startCounts[node, default: 0] += 1
     control.signals[node] = nil
+    control.orderedStarts[node] = nil
     noteVersion(of: node)
     noteRestart(of: node)
     let isRestart = run.phase != .setup
@@ -318,6 +319,7 @@ extension ServiceDriver: LoadDriver {
   func nodeRestarted(_ node: Int, _ run: TestRun) {
     run.network.admit(node)
     restarts.noteStart(of: node)
+    if !startup.hasCompleted(node) { control.orderedStarts[node] = run.now }
     if run.isPausedByTest(node) { run.perform(.order(.pause, node: node)) }
   }
 
