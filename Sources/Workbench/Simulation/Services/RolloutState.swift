@@ -20,7 +20,7 @@ struct RolloutState {
   var endOfLoad = Instant.zero
   /// Whether a step was still waiting long after the faults had ended.
   var isStuck = false
-  /// Whether the test has called `eddy-ctl upgrade` or `rollback`, which ends Eddy's own steps.
+  /// Whether the test has called `eddy-ctl upgrade` or `rollback`, which ends the automatic steps.
   var isLedByTest = false
   /// The replicas that run their new version, or will at their next start.
   var upgraded: Set<Int> = []

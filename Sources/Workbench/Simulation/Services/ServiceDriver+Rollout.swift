@@ -4,7 +4,7 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// Rolling upgrades: Eddy's own steps, those of eddy-ctl, and what the report says about them.
+// Rolling upgrades: the automatic steps, those of eddy-ctl, and what the report says about them.
 
 extension ServiceDriver {
   /// The default time for a step to become healthy after the faults. It is less than ``patience``, because drivers cost CPU time.
