@@ -41,6 +41,8 @@ package struct ControlCommand: Equatable {
   package private(set) var waitTimeout: Duration?
   package private(set) var signal: Int32 = 9
   package private(set) var statuses: [String] = []
+  /// The given flags that select a project, of which a simulation has only one.
+  package private(set) var projectFlags: [Flag] = []
   private var switches: Set<Flag> = []
 
   package init(_ arguments: [String]) throws(Problem) {
@@ -181,7 +183,8 @@ extension ControlCommand {
         throw Problem("--status must be one of \(Self.states.joined(separator: ", "))")
       }
       statuses.append(value)
-    // The others select the project, of which a simulation has one, or style output that eddy-ctl does not print.
+    case .file, .projectName, .projectDirectory, .environmentFile: projectFlags.append(flag)
+    // The others style output that eddy-ctl does not print.
     default: break
     }
   }

@@ -161,13 +161,30 @@ import Testing
     ("halt db", "unknown command"),
     ("stop --wait db", "unknown flag --wait"), ("kill -s NOPE db", "unknown signal"), ("up db", "Add -d"),
     ("stop -t", "requires a value"), ("fault kill db 1..2", "no time"), ("fault kill x", "no such service"),
-    ("fault power-loss db", "simulated disk"),
+    ("fault power-loss db", "simulated disk"), ("upgrade db", "declares no previous version"),
   ])
   func aWrongCallFailsAndChangesNothing(call: String, words: String) throws {
     let result = try run(makeProject(call))
     #expect(result.hosts.replies.map(\.code) == [1])
-    #expect(result.outcome.warns(of: words))
+    #expect(result.outcome.isUnknown(because: words))
     #expect(result.outcome.run.history.faults.isEmpty)
+  }
+
+  @Test func otherSeedsMakeUpOnlyForAFaultWithoutATarget() throws {
+    let result = try run(makeProject("fault kill leader", "exec db true"))
+    let gaps: [Evidence.Item] = result.outcome.results.evidence.items.filter { $0.leavesRunUnknown }
+    let needs: [String] = gaps.map { $0.need.rawValue }
+    #expect(needs == ["run", "every-run"])
+  }
+
+  @Test func signalsAndFlagsWithoutAnEffectGetAWarning() throws {
+    let result = try run(makeProject("-f a -p b --env-file c stop db", "kill -s HUP db", "kill db"))
+    let lost = ControlReply(stderr: "eddy-ctl: db is not running\n")
+    #expect(result.hosts.replies == [ControlReply(), lost, lost])
+    for words in ["--file has no", "--project-name has no", "--env-file has no", "HUP db` had no effect"] {
+      #expect(result.outcome.warns(of: words))
+    }
+    #expect(result.outcome.results.validity == .valid)
   }
 
   @Test(arguments: [9, 15, 11]) func aPolicyRestartsAfterASignalThatIsNoCrash(signal: Int) throws {

@@ -67,7 +67,7 @@ import Testing
 
   @Test func aTestUpgradesAndRollsBackWithoutFaultNumbers() throws {
     var driver = FakeProgram.exits(after: 40)
-    driver.calls = ["upgrade client", "upgrade", "rollback api"]
+    driver.calls = ["upgrade", "rollback api"]
     var project = makeProject(["singleton_driver_a": [driver]])
     for node in 1...2 { project.test.composition.services[node].previous?.isManual = true }
     let hosts = FakeHosts(project.test.composition.services, project.programs)
@@ -75,7 +75,7 @@ import Testing
     let steps: [String] = outcome.run.history.faults.map { "\($0.fault) \($0.record.victims[0])" }
     let codes: [Int] = hosts.replies.map(\.code)
     #expect(steps == ["upgrade db", "upgrade api", "rollback api"])
-    #expect(codes == [1, 0, 0])
+    #expect(codes == [0, 0])
     #expect(outcome.run.faultNumbers == [nil, nil, nil])
     #expect(outcome.results.validity == .valid)
   }

@@ -51,7 +51,8 @@ extension TestRun {
     }
   }
 
-  /// Reads a fault in the notation of `--fault`, without times. Returns a record for each victim.
+  /// Reads a fault in the notation of `--fault`, without times. Returns a record for each victim, or none if a name such
+  /// as `leader` stands for no service at this time.
   package func readTestFault(_ text: String) throws(ScriptedFault.Refusal) -> [FaultRecord] {
     let scripted = try ScriptedFault(parsing: text, hasTimes: false)
     guard !scripted.isTriggered, scripted.release == nil, scripted.fault != .stall else {
@@ -66,9 +67,7 @@ extension TestRun {
     }
     let leader: String? = context.raft.leader.map { nodes[$0] }
     guard let record = scripted.record(among: nodes, leader: leader, seed: options.seed), record.isEffective
-    else {
-      throw ScriptedFault.Refusal("a name in \"\(text)\" stands for no service at this time")
-    }
+    else { return [] }
     var records: [FaultRecord] = [record]
     if record.fault.hitsNodes { records = record.victims.map { FaultRecord(record.fault, victims: [$0]) } }
     for index in records.indices { records[index].isByTest = true }

@@ -38,6 +38,7 @@ final class ControlCall {
   /// The end of `--wait-timeout`.
   var deadline: Instant?
   var output = ""
+  var errors = ""
 
   init(id: Int, node: Int, arguments: [String], commands: [Int]) {
     self.id = id

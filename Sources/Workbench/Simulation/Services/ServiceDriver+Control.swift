@@ -34,16 +34,16 @@ extension ServiceDriver {
     for call in control.calls where call.command != nil || mayBeginCall(from: call.node) {
       var reply = ControlReply()
       do {
-        if call.command == nil { try plan(call) }
+        if call.command == nil { try accept(call) }
         guard try advanceSteps(of: call) else { continue }
         reply.stdout = call.output
       } catch {
-        reply = ControlReply(code: 1, stderr: "\(ControlCommand.program): \(error)\n")
-        // A script may ignore the exit code, and then pass without having tested anything.
-        let line: String = commandLine(of: call).excerpt(limit: 200)
-        let warning = Diagnostic.warning(.failedControlCall, "`\(line)` failed: \(error).", about: line)
-        if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
+        reply.code = 1
+        call.errors += "\(ControlCommand.program): \(error)\n"
+        let line: String = quoted(call)
+        warnOnce(Diagnostic.warning(.failedControlCall, "\(line) failed: \(error).", about: line))
       }
+      reply.stderr = call.errors
       control.calls.removeAll { $0 === call }
       hosts.reply(reply, to: call.id, on: call.node)
     }
@@ -65,9 +65,48 @@ extension ServiceDriver {
     return words.map(\.shellQuoted).joined(separator: " ")
   }
 
+  private func quoted(_ call: ControlCall) -> String { "`\(commandLine(of: call).excerpt(limit: 200))`" }
+
+  private func warnOnce(_ warning: Diagnostic) {
+    if !run.evidence.warnings.contains(warning) { run.evidence.warnings.append(warning) }
+  }
+
+  /// The call succeeds, because a test cannot know whether a random fault has the service down.
+  func warnOfLostSignal(to node: Int, by call: ControlCall) {
+    // Without names, the call means the running services.
+    let targets: [Int] = call.steps.flatMap { $0.nodes }
+    if call.command?.operands.isEmpty == true, targets.contains(where: { starts[$0] != nil }) { return }
+    let name: String = services[node].name
+    call.errors += "\(ControlCommand.program): \(name) is not running\n"
+    let text = "\(quoted(call)) had no effect on \(name), which was not running."
+    warnOnce(Diagnostic.warning(.failedControlCall, text, about: quoted(call), name))
+  }
+
+  /// A rejected call is a gap in the evidence: a script may ignore the exit code, and pass without having tested anything.
+  /// A later failure is none, because a test may expect that a service does not become healthy.
+  private func accept(_ call: ControlCall) throws {
+    let line: String = quoted(call)
+    do {
+      try plan(call)
+    } catch {
+      // As with --fault, another attempt or seed can make up for a fault without a target.
+      let need: Evidence.Need = error is NoFaultTarget ? .run : .everyRun
+      run.evidence.add(Evidence.Item(.fault, line, count: 0, need: need, gap: "\(line) failed: \(error)."))
+      throw error
+    }
+    guard call.command?.verb == ControlCommand.Verb.fault else { return }
+    run.evidence.items.removeAll { $0.name == line && $0.need == Evidence.Need.run }
+    run.evidence.add(Evidence.Item(.fault, line, count: 1, need: .run))
+  }
+
   private func plan(_ call: ControlCall) throws {
     let command = try ControlCommand(call.arguments)
     call.command = command
+    for flag in command.projectFlags {
+      let name = "\(ControlCommand.program) --\(flag.rawValue)"
+      let text = "\(name) has no effect: the call acts on the project that eddy simulate has loaded."
+      warnOnce(Diagnostic.warning(.unusedFlag, text, about: name))
+    }
     call.deadline = command.waitTimeout.map { run.now + $0 }
     switch command.verb {
     case .help:
@@ -106,8 +145,14 @@ extension ServiceDriver {
 
   // MARK: Faults
 
+  private struct NoFaultTarget: Error, CustomStringConvertible {
+    let fault: String
+    var description: String { "a name in \"\(fault)\" stands for no service at this time" }
+  }
+
   private func inject(_ text: String, for call: ControlCall) throws {
     let records: [FaultRecord] = try run.readTestFault(text)
+    if records.isEmpty { throw NoFaultTarget(fault: text) }
     for record in records {
       if record.victims == [services[call.node].name], record.fault.endsNodes || record.fault == .pause {
         throw problem(withCaller: call.node)

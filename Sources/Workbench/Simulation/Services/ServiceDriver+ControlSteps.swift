@@ -48,7 +48,9 @@ extension ServiceDriver {
     let hasEnded: Bool = run.isIdle(node) || startup.hasCompleted(node)
     switch action {
     case .stop: if !hasEnded { hold(node, by: .stop, for: call) }
-    case .kill: if !hasEnded { hold(node, by: .kill, for: call) }
+    case .kill:
+      if starts[node] == nil, hasEnded || run.isStoppedByTest(node) { warnOfLostSignal(to: node, by: call) }
+      if !hasEnded { hold(node, by: .kill, for: call) }
     case .remove(let volumes):
       guard !run.isIdle(node) else { return }
       hold(node, by: .recreate, for: call)
@@ -60,7 +62,7 @@ extension ServiceDriver {
       selectVersion(of: node, isUpgrade: isUpgrade)
       hold(node, by: isUpgrade ? Fault.upgrade : Fault.rollback, for: call)
     case .signal(let number):
-      guard starts[node] != nil else { return }
+      guard starts[node] != nil else { return warnOfLostSignal(to: node, by: call) }
       control.signals[node] = (number: number, time: run.now)
       hosts.send(signal: number, to: node)
     case .pause:
