@@ -40,6 +40,8 @@ package final class SeedSweep {
   private var guide: SweepGuide?
   /// The signal that interrupted the sweep; nil if none did.
   package private(set) var interruption: Signal?
+  /// The lowest seed that was running when its batch was stopped.
+  package private(set) var stoppedSeed: UInt64?
 
   /// Why a batch could not run its seeds, for a reason that is not theirs; nil if all could.
   package var abortReason: String? { tally.abortReason }
@@ -220,7 +222,10 @@ package final class SeedSweep {
     if let last, last == rest.seeds.upperBound || endsAtFailure && last == firstFailure[rest.batch] {
       // A resumed sweep retries a seed whose process has ended.
       if rest.seeds == rest.batch { recorder?.append(.done(rest.batch.lowerBound...last)) }
-    } else if !end.wasStopped, abortReason == nil {
+    } else if end.wasStopped {
+      let seed: UInt64 = rest.seeds.lowerBound + UInt64(count)
+      stoppedSeed = min(seed, stoppedSeed ?? seed)
+    } else if abortReason == nil {
       let seed = last.map { $0 + 1 } ?? rest.seeds.lowerBound
       let replay = command(seed, plans(for: seed))
       let text = ["seed \(seed)", "its process exited early (\(end.exit))", replay].compactMap(\.self)

@@ -75,4 +75,24 @@ import Testing
       """)
     #expect(code == 0 && text.contains("code=143") && text.contains("db | rebuilding"), "\(text)")
   }
+
+  @Test func `an interrupted sweep says how to watch its running seed`() throws {
+    let project = try ProjectFolder(
+      services: """
+        db:
+          command: sh -c 'while sleep 0.001; do true; done'
+          healthcheck: {test: 'false', interval: 200s}
+        """)
+    let text = try project.shell(
+      """
+      '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 &
+      for _ in $(seq 600); do
+        for child in $(cat /proc/$!/task/$!/children); do grep -qsF 4..4 /proc/$child/cmdline && break 2; done
+        sleep 0.1
+      done
+      kill $!; wait $!
+      """
+    ).text
+    #expect(text.contains("Seed 4 was still running") && text.contains("--seed 4"), "\(text)")
+  }
 }

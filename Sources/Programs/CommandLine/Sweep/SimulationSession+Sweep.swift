@@ -47,6 +47,10 @@ extension SimulationSession {
     }
     if let signal = sweep.interruption {
       console.print("The sweep was interrupted by signal \(signal).")
+      if hasPrograms, let seed = sweep.stoppedSeed, let line = sweep.command(seed, sweep.plans(for: seed)) {
+        console.print("Seed \(seed) was still running. To see its progress and keep its logs, run it alone:")
+        console.print("  \(line)")
+      }
       throw ExitCode(interruptedBy: signal)
     }
     if let reason = sweep.abortReason {
