@@ -175,7 +175,8 @@ import Testing
   ]
 
   @Test(arguments: policies) func `the restart policy is read`(keys: String, policy: RestartPolicy) throws {
-    #expect(try withImage(keys).service().restart == policy)
+    let service = try withImage(keys).service()
+    #expect(service.restart == policy && service.hasExplicitRestart)
   }
 
   @Test(arguments: [

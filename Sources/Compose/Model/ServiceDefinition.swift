@@ -11,6 +11,8 @@ package struct ServiceDefinition: Sendable, Equatable {
   /// The names of the dependencies whose `eddy-ctl restart` also restarts it.
   package var restartsWith: [String] = []
   package var restart = RestartPolicy.no
+  /// Whether the file states the policy, as it often does for a one-shot job.
+  package var hasExplicitRestart = false
   package var stop = StopPolicy()
   /// The limit that its cgroup shows, in bytes.
   package var memoryLimit: Int?

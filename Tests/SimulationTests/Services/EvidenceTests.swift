@@ -35,6 +35,9 @@ import Testing
       ])
     project.test.awaitsSetup = true
     #expect(try project.run().warns(of: "worker exited with code 0 \(time)"))
+    project.test.composition.services[1].hasExplicitRestart = true
+    let stillWarns: Bool = try project.run().warns(of: "worker exited")
+    #expect(stillWarns == (seconds > 0))
   }
 
   @Test(arguments: [true, false]) func aServiceThatIsNeverHealthyAgainFails(hasTemplate: Bool) throws {

@@ -94,6 +94,7 @@ struct Cluster {
       try problems.attempt { definition.files = try mounts.files(of: service, node: node, image: image) }
       try problems.attempt { definition.healthCheck = try service.healthCheck(image: image) }
       try problems.attempt { definition.restart = try service.restartPolicy() }
+      definition.hasExplicitRestart = service.hasExplicitRestart
       try problems.attempt { definition.memoryLimit = try service.memoryLimit() }
       try problems.attempt { definition.stop = try service.stopPolicy(image: image) }
       try problems.attempt { definition.sparedFrom = try service.sparedFrom() }

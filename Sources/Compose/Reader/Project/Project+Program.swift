@@ -46,6 +46,8 @@ extension Project.Service {
     return program
   }
 
+  var hasExplicitRestart: Bool { value["deploy"]?["restart_policy"] != nil || given("restart") != nil }
+
   /// As in Docker Compose, `deploy.restart_policy` overrides `restart`.
   func restartPolicy() throws -> RestartPolicy {
     let deployed = value["deploy"]?["restart_policy"]

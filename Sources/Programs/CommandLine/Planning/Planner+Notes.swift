@@ -36,6 +36,9 @@ extension Planner {
     case .compose(let project, _):
       // Such a test causes its own faults.
       if project.test.composition.usesControl { return project.test.composition.notes }
+      let conditions: Conditions = plan.conditions
+      let clockFaults: [Int] = [conditions.clockJump, conditions.clockSkew, conditions.clockDrift]
+      if clockFaults.contains(where: { $0 > 0 }) { return project.test.composition.notes }
       let hasFaults =
         !plan.options.faults.isEmpty || !plan.options.script.isEmpty
         || plan.disks?.faultNames.isEmpty == false || plan.options.longPause != nil

@@ -54,10 +54,13 @@ extension ServiceDriver {
     let isInSetup = run.phase == .setup
     // Without commands and --until, the service may be the workload.
     guard schedule != nil || test.until != nil || isInSetup && services.count > 1 else { return }
+    let mayBeJob: Bool = isInSetup && services[node].healthCheck == nil
+    if mayBeJob, services[node].hasExplicitRestart { return }
+    let advice: String = mayBeJob ? " If it is a one-shot job, give it restart: \"no\"." : ""
     let time = isInSetup ? "during setup" : "at \((Instant.zero + (run.now - run.origin)).seconds)"
     run.evidence.warnings.append(
       .warning(
-        .earlyExit, "\(name) exited with code 0 \(time) and was not restarted.", about: name,
+        .earlyExit, "\(name) exited with code 0 \(time) and was not restarted.\(advice)", about: name,
         isInSetup ? "setup" : "test"))
   }
 
