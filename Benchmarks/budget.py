@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from bench import EDDY, LOOP, NODE, write_messages
-from counted import instructions_and_allocations, without_debug_information
+from counted import build_allocation_counter, instructions_and_allocations, without_debug_information
 
 BUDGET = Path(__file__).resolve().parent / "budget.json"
 # The share by which a count may exceed its budget, and by which one below it asks for a lower budget.
@@ -23,27 +23,24 @@ WORKLOADS = [
     "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "kafka", "txn-rw-register", "lin-kv", "txn-list-append",
 ]
 RUN = "--node-count 3 --concurrency 2n --rate 100 --latency 10 --seed 1".split()
-# The lengths of two runs in seconds: what both have, such as the start, is left out.
-SHORT, LONG = 2, 12
+# In seconds. One short run of echo measures what all runs have, such as the start, because valgrind starts slowly.
+SHORT, LONG = 0.1, 12
 
 
-def message(command, directory):
+def message(command, counter, directory):
     """The instructions and allocations of each further message."""
     counts = []
     for lines in (2_000, 12_000):
         with open(write_messages(directory / f"messages-{command[-1]}-{lines}", lines)) as file:
-            counts.append((lines, *instructions_and_allocations(command, file)[:2]))
+            counts.append((lines, *instructions_and_allocations(command, counter, file)[:2]))
     return each_further(*counts)
 
 
-def operation(eddy, workload, directory):
-    """The instructions and allocations of each further operation of a run, with its checks and files."""
-    counts = []
-    for seconds in (SHORT, LONG):
-        *figures, output = instructions_and_allocations(
-            [eddy, "simulate", "-w", workload, *RUN, "--time-limit", str(seconds), "--store", directory / workload])
-        counts.append((int(re.search(r"([\d,]+) operations", output).group(1).replace(",", "")), *figures))
-    return each_further(*counts)
+def simulation(eddy: Path, workload: str, seconds: float, counter: Path, store: Path) -> tuple[int, ...]:
+    """The operations, instructions and allocations of a run, with its checks and files."""
+    *figures, output = instructions_and_allocations(
+        [eddy, "simulate", "-w", workload, *RUN, "--time-limit", str(seconds), "--store", store], counter)
+    return int(re.search(r"([\d,]+) operations", output).group(1).replace(",", "")), *figures
 
 
 def each_further(few, many):
@@ -56,13 +53,16 @@ def measure():
     with tempfile.TemporaryDirectory() as name, ThreadPoolExecutor(2) as pool:
         directory = Path(name)
         node, eddy, loop = (without_debug_information(program, directory) for program in (NODE, EDDY, LOOP))
+        counter = build_allocation_counter(directory)
         counts = {
-            "a message through the daemon": pool.submit(message, [node, "echo"], directory),
-            "a message through a Codable type": pool.submit(message, [loop, "echo", "codable"], directory),
+            "a message through the daemon": pool.submit(message, [node, "echo"], counter, directory),
+            "a message through a Codable type": pool.submit(message, [loop, "echo", "codable"], counter, directory),
         }
-        for workload in WORKLOADS:
-            counts[f"a simulated operation of {workload}"] = pool.submit(operation, eddy, workload, directory)
-        return {name: count.result() for name, count in counts.items()}
+        start = pool.submit(simulation, eddy, "echo", SHORT, counter, directory / "start")
+        runs = {name: pool.submit(simulation, eddy, name, LONG, counter, directory / name) for name in WORKLOADS}
+        return {name: count.result() for name, count in counts.items()} | {
+            f"a simulated operation of {name}": each_further(start.result(), run.result()) for name, run in runs.items()
+        }
 
 
 def main():

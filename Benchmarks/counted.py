@@ -1,12 +1,11 @@
 """Counts the instructions and allocations of a program with valgrind: other work on the machine does not change them."""
 
+import os
 import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
-
-ALLOCATORS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
 
 
 def without_debug_information(program, directory):
@@ -16,11 +15,11 @@ def without_debug_information(program, directory):
     return copy
 
 
-def under_valgrind(tool, command, pattern, stdin=None):
+def under_valgrind(tool, command, pattern, stdin=None, env=None):
     """The number that a valgrind tool prints after a run, found by a pattern, and the run's standard output."""
     # Not a pipe: a program writes once more whenever one is full, which depends on its reader.
     with tempfile.TemporaryFile("w+") as output:
-        run = subprocess.run(["valgrind", *tool, *command], stdin=stdin, stdout=output, stderr=subprocess.PIPE, text=True)
+        run = subprocess.run(["valgrind", *tool, *command], stdin=stdin, stdout=output, stderr=subprocess.PIPE, text=True, env=env)
         output.seek(0)
         text = output.read()
     found = re.search(pattern, run.stderr)
@@ -34,21 +33,27 @@ def instructions(command, stdin=None):
     return under_valgrind(["--tool=callgrind", "--callgrind-out-file=/dev/null"], command, r"Collected : (\d+)", stdin)
 
 
-def instructions_and_allocations(command, stdin=None):
+def build_allocation_counter(directory: Path) -> Path:
+    """The library with which cachegrind counts allocations. callgrind needs none, but takes twice as long."""
+    source, library = Path(__file__).with_name("count_allocations.c"), directory / "count_allocations.so"
+    subprocess.run(["clang", "-O2", "-fno-builtin", "-shared", "-fPIC", "-o", library, source], check=True)
+    return library
+
+
+def instructions_and_allocations(command, counter, stdin=None):
     """The instructions of a run, its calls of the allocator, and its standard output. Processes that it forks included."""
     with tempfile.TemporaryDirectory() as directory:
-        tool = ["--tool=callgrind", f"--callgrind-out-file={directory}/%p"]
-        output = under_valgrind(tool, command, r"Collected : (\d+)", stdin)[1]
+        tool = ["--tool=cachegrind", "--cache-sim=no", "--vex-guest-chase=no", f"--cachegrind-out-file={directory}/%p"]
+        output = under_valgrind(tool, command, r"I +refs: +([\d,]+)", stdin, os.environ | {"LD_PRELOAD": str(counter)})[1]
         profiles = [path.read_text() for path in Path(directory).iterdir()]
-    counts = [int(re.search(r"^totals: (\d+)", profile, re.MULTILINE).group(1)) for profile in profiles]
+    counts = [int(re.search(r"^summary: (\d+)", profile, re.MULTILINE).group(1)) for profile in profiles]
     return sum(counts), sum(map(allocations, profiles)), output
 
 
 def allocations(profile):
-    """The calls of the allocator in a profile. It says a function's name only once, then its number."""
-    callees = re.findall(r"^cfn=\((\d+)\)(?: (.*))?\n(?:cfi=.*\n|cfl=.*\n|cob=.*\n)*calls=(\d+)", profile, re.MULTILINE)
-    names = dict(re.findall(r"^c?fn=\((\d+)\) (.*)$", profile, re.MULTILINE))
-    return sum(int(calls) for number, _, calls in callees if names[number] in ALLOCATORS)
+    """The calls of the allocator in a profile."""
+    found = re.search(r"^fn=count_allocation\n0 (\d+)$", profile, re.MULTILINE)
+    return int(found.group(1)) if found else sys.exit("The program has not called the allocator of count_allocations.c.")
 
 
 def instructions_per_line(command, few, many):
