@@ -20,17 +20,18 @@ EXAMPLES = Bank Greeter Lock Register Tickets
 examples:
 	@$(forget_plan) && $(quick_build) --product eddy
 	@elsewhere=$$(mktemp -d) && trap 'rm -rf "$$elsewhere"' EXIT && \
-	  Tests/Starters/swift-package.sh $(QUICK_DIR)/release/eddy "$$elsewhere" && $(call test_package,"$$elsewhere/1")
-	@for example in $(EXAMPLES); do $(call test_package,Examples/$$example) || exit; done
+	  Tests/Starters/swift-package.sh $(QUICK_DIR)/release/eddy "$$elsewhere" && $(call test_package,"$$elsewhere/1",starter)
+	@for example in $(EXAMPLES); do $(call test_package,Examples/$$example,$$(echo $$example | tr A-Z a-z)) || exit; done
 	@$(forget_plan)
 
-# Tests a package. All packages share the build of Eddy that `make test` has made.
+# Tests a package. All packages share the build of Eddy that `make test` has made. `swift test` would plan it again.
 test_package = echo "== "$(1) && $(forget_plan) && $(quick_build) --build-tests --package-path $(1) && \
   python3 Tests/run.py --log $(SCRATCH)/examples.log --filter . -- \
-  env $(STATIC) EDDY_TEST_BUILD=1 swift test $(QUICK) --skip-build --package-path $(1)
+  $(QUICK_DIR)/release/$(2)PackageTests.xctest --testing-library swift-testing
 
-# The build plan of the last package would be taken for the plan of the next. What is compiled stays.
-forget_plan = rm -f $(addprefix $(QUICK_DIR)/,release.yaml workspace-state.json */release/description.json)
+# The build plan of the last package would be taken for the plan of the next. What is compiled stays. So does
+# workspace-state.json, without which SwiftPM would check out and compile the dependencies again.
+forget_plan = rm -f $(addprefix $(QUICK_DIR)/,release.yaml */release/description.json)
 
 ## page-tests: tests the scripts of the HTML reports in Node.js, and in headless Chromium if it is installed
 .PHONY: page-tests
