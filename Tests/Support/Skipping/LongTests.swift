@@ -26,9 +26,15 @@ extension Trait where Self == ConditionTrait {
   package static var long: Self { .enabled(if: isLongRun, "only for make test-long") }
 }
 
+/// Whether this test program has run the first cases already, under `make test`. CI says so.
+private let hasRunSamples =
+  environment["EDDY_AFTER_SHORT_TESTS"] != nil && environment["EDDY_TEST_BUILD"] != nil
+
 /// The first few seeds or cases, or all of them under `make test-long`.
 package func sample<Cases: Sequence>(_ cases: Cases, first count: Int = 1) -> [Cases.Element] {
-  isLongRun ? Array(cases) : Array(cases.prefix(count))
+  guard isLongRun else { return Array(cases.prefix(count)) }
+  let all = Array(cases)
+  return hasRunSamples && all.count > count ? Array(all[count...]) : all
 }
 
 /// The path of one of the package's executables.
