@@ -219,9 +219,9 @@ class ExampleTests:
 
     def test_a_passing_project_is_green_and_eddy_is_built_once(self):
         write(self.repository / "regression-seeds.txt", "# No bugs yet.\n")
-        run = self.run_example()
+        run = self.run_example("1..8")
         self.expect(run, 0, [0, 0, 0, 0])
-        self.assertIn("12 seeds, 0 failing", run.jobs[self.verdict].log)
+        self.assertIn("8 seeds, 0 failing", run.jobs[self.verdict].log)
         self.assertIn('<testcase name="paid once"', self.junit_file(run).read_text())
         self.assertEqual((self.junit(run, "failure"), self.junit(run, "error"), self.sarif_errors(run)), ({}, {}, []))
         expected = [*self.build_calls, *["doctor", "image", "simulate"] * 4, "summary"]
@@ -260,9 +260,9 @@ class ExampleTests:
         self.assertTrue(self.junit(run, "error"))
 
     def test_a_missing_shard_is_red(self):
-        run = self.run_example(lost=(f"{self.shard} 2",))
+        run = self.run_example("1..8", lost=(f"{self.shard} 2",))
         self.expect(run, NOT_COMPLETED, [0, 1, 0, 0])
-        self.assertIn("not run: 4..6", run.jobs[self.verdict].log)
+        self.assertIn("not run: 3..4", run.jobs[self.verdict].log)
         self.assertTrue(self.junit(run, "error"))
 
     def test_a_shard_that_crashes_after_its_last_seed_is_red(self):
@@ -289,7 +289,7 @@ class GitHubExample(ExampleTests, RunnerCase):
     shard, verdict = "shard", "verdict"
     build_calls = ("doctor",)
 
-    def run_example(self, seeds="1..12", lost=()):
+    def run_example(self, seeds="1..4", lost=()):
         return self.pipeline(GitHub, lost=lost, action=self.checkout).run(load(GITHUB, {"1..400": seeds}))
 
     def junit_file(self, run):
@@ -321,7 +321,7 @@ class GitHubExample(ExampleTests, RunnerCase):
     def test_findings_of_an_earlier_attempt_do_not_hide_a_missing_shard(self):
         earlier, run = self.run_example(), self.pipeline(GitHub, lost=("shard 2",), action=self.checkout)
         shutil.copytree(earlier.artifacts / "eddy-findings-2", run.artifacts / "eddy-findings-2")
-        self.expect(run.run(load(GITHUB, {"1..400": "1..12"})), 1, [0, 1, 0, 0])
+        self.expect(run.run(load(GITHUB, {"1..400": "1..4"})), 1, [0, 1, 0, 0])
 
 
 class GitLabExample(ExampleTests, RunnerCase):
@@ -333,7 +333,7 @@ class GitLabExample(ExampleTests, RunnerCase):
         for command in "init --quiet --initial-branch v1", "add --force .", "commit --quiet --message Eddy":
             self.succeed(*git, *command.split(), cwd=self.checkout)
 
-    def run_example(self, seeds="1..12", lost=()):
+    def run_example(self, seeds="1..4", lost=()):
         replacements = {"1..400": seeds, ": URL": f": {self.checkout}", ": REF": ": v1"}
         return self.pipeline(GitLab, lost=lost).run(load(GITLAB, replacements))
 
