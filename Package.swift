@@ -259,7 +259,11 @@ let package = Package(
       exclude: ["Transcripts"]),
     tests("HistoryTests", simulator, ["EddyStore", "HistoryScripts"]),
     tests(
-      "CheckersTests", simulator, ["EddyLinearizability", "EddyStore", "GoldenFiles", "HistoryScripts"],
+      "CheckersTests", simulator, ["EddyLinearizability", "GoldenFiles", "HistoryScripts"],
+      exclude: ["Transcripts"]),
+    tests(
+      "TransactionsTests", histories,
+      ["EddyCheckers", "EddyNode", "EddyStore", "GoldenFiles", "HistoryScripts"],
       exclude: ["Transcripts"]),
     tests("JudgesTests", histories, ["EddyJudges", "EddyVerdicts", "GoldenFiles"], exclude: ["Transcripts"]),
     tests("RaftLabTests", simulator, ["EddyWorkloads", "HistoryScripts"]),

@@ -24,7 +24,7 @@ QUICK   = -c release --scratch-path "$(abspath $(QUICK_DIR))" -debug-info-format
 STATIC = EDDY_STATIC_RUNTIME=1 CCC_OVERRIDE_OPTIONS='\# s/^-lstdc[+][+]/-l:libstdc++.a/ s/^.*.Yams[.]build..*[.]o//'
 
 # These tests spend their time in the simulator and the checkers, so `make test-long` links them with the release build.
-RELEASE_TESTS = PropertyTests ParityTests
+RELEASE_TESTS = PropertyTests ParityTests TransactionsTests JudgesTests
 LONG          = EDDY_LONG_TESTS="$(abspath $(BUILD_DIR))"
 
 release_build = env $(STATIC) EDDY_TEST_TARGETS='$(RELEASE_TESTS)' make/swift-build $(RELEASE)

@@ -1,5 +1,6 @@
 import EddyCheckers
 import GoldenFiles
+import HistoryScripts
 import Testing
 
 /// The wording of the transaction checkers. `make transcripts` updates the golden files.

@@ -1,19 +1,19 @@
-import EddyCheckers
+package import EddyCheckers
 
 /// An anomaly without its wording, which the golden files cover.
-struct ProofOutline: Equatable {
-  var name: String
-  var count: Int
+package struct ProofOutline: Equatable {
+  package var name: String
+  package var count: Int
   /// The operations that each example cites.
-  var operations: [[Int]]
+  package var operations: [[Int]]
 
-  init(_ name: String, count: Int = 1, citing operations: [Int]...) {
+  package init(_ name: String, count: Int = 1, citing operations: [Int]...) {
     self.name = name
     self.count = count
     self.operations = operations
   }
 
-  init(_ anomaly: Anomaly) {
+  package init(_ anomaly: Anomaly) {
     name = anomaly.name
     count = anomaly.count
     operations = anomaly.examples.map { $0.operations }
@@ -21,16 +21,18 @@ struct ProofOutline: Equatable {
 }
 
 extension CheckResult {
-  var proofOutlines: [ProofOutline] { anomalies.map { ProofOutline($0) } }
+  package var proofOutlines: [ProofOutline] { anomalies.map { ProofOutline($0) } }
 }
 
 /// The text of a golden file: everything that a checker says about some histories.
-struct ProofTranscript {
+package struct ProofTranscript {
   private var lines: [String] = []
 
-  var text: String { lines.joined(separator: "\n") }
+  package init() {}
 
-  mutating func add(_ title: String, _ result: CheckResult) {
+  package var text: String { lines.joined(separator: "\n") }
+
+  package mutating func add(_ title: String, _ result: CheckResult) {
     lines.append("# \(title)")
     for anomaly in result.anomalies {
       lines.append(anomaly.isOneCase ? "\(anomaly.name):" : "\(anomaly.name): \(anomaly.explanation)")
