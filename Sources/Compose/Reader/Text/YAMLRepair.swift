@@ -45,6 +45,8 @@ enum YAMLRepair {
       while yaml_parser_scan(parser, &token) == 1 {
         defer { yaml_token_delete(&token) }
         if token.type == YAML_STREAM_END_TOKEN { return nil }
+        // libyaml needs quadratic time for deep nesting, which the reader rejects anyway.
+        if parser.pointee.flow_level > 1024 { return nil }
       }
       let state = parser.pointee
       guard state.error == YAML_SCANNER_ERROR, let message = state.problem else { return nil }
