@@ -11,7 +11,7 @@ import EddyTiming
 struct DiagramCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "diagram",
-    abstract: "Draw a run's messages as a sequence diagram.",
+    abstract: "Draw a run's messages as a Lamport diagram.",
     discussion: """
       By default, the diagram shows the messages around the first anomaly of an invalid run, the end of an \
       aborted run, or the start of any other run. Select another part with --around, --from or --to.

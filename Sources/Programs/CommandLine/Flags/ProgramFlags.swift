@@ -20,7 +20,7 @@ struct ProgramFlags: ParsableArguments {
     help: ArgumentHelp(
       """
       Set an environment variable for the program. A name alone copies your value. Only PATH, HOME, USER, \
-      LANG, TZ and runtime variables such as PYTHONPATH are inherited. Can be repeated.
+      TZ and runtime variables such as PYTHONPATH are inherited. Can be repeated.
       """, valueName: "name=value"))
   var env: [String] = []
 

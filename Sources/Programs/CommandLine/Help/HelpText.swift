@@ -151,6 +151,7 @@ extension PlanOption {
   /// A sentence on the targets of `eddy simulate` that the option is not for; nil if it is for all of them.
   fileprivate var scopeSentence: String? {
     if scope.targets == [.builtIn] { return "Only for the built-in nodes." }
+    if scope.targets == [.compose] { return "Only for Compose tests." }
     if !scope.targets.contains(.builtIn) { return "Not for the built-in nodes." }
     return scope.targets.contains(.compose) ? nil : "Not for Compose tests."
   }

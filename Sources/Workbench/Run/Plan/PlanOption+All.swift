@@ -134,7 +134,8 @@ extension PlanOption {
   }
 
   private static var faultsLikeKill: String {
-    Fault.inHelpOrder.filter { $0.hitsNodes && $0 != .kill }.map(\.rawValue).enumerated(limit: .max)
+    Fault.inHelpOrder.filter { $0.hitsNodes && $0 != .kill && $0 != .stall }.map(\.rawValue).enumerated(
+      limit: .max)
   }
 
   public static let nemesis = PlanOption(
