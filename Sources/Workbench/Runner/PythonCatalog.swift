@@ -16,7 +16,7 @@ struct PythonCatalog {
   /// Python files that mention the SDK, by their paths below the mount.
   private struct Sources {
     var files: [String] = []
-    /// Whether a file imports the package. Otherwise the files only write its JSON by hand.
+    /// Whether a file imports the package.
     var importsPackage = false
     /// Whether the mount has Python files, and more entries than were searched.
     var isTooLarge = false
@@ -115,6 +115,14 @@ struct PythonCatalog {
     return words.contains("import") && words.contains("antithesis")
   }
 
+  /// Whether a file mentions the SDK, other than in a key of its JSON such as `"antithesis_assert"`.
+  private static func namesPackage(_ bytes: [UInt8]) -> Bool {
+    bytes.ranges(of: "antithesis".utf8).contains { range in
+      let isQuoted = bytes[..<range.lowerBound].last.map("\"'".utf8.contains) ?? false
+      return !isQuoted || bytes[range.upperBound...].first != UInt8(ascii: "_")
+    }
+  }
+
   private static func sources(in root: String) -> Sources {
     let (files, isComplete) = FileSystem.files(below: root, limit: entryLimit) { name, entries in
       name.hasPrefix(".") || dependencyDirectories.contains(name) || entries.contains("pyvenv.cfg")
@@ -123,7 +131,7 @@ struct PythonCatalog {
     var sources = Sources(isTooLarge: !isComplete && files.contains { $0.path.hasSuffix(".py") })
     for (path, _) in files where path.hasSuffix(".py") {
       guard let bytes = try? FileSystem.bytes(of: path, limit: 64 << 20) else { continue }
-      guard bytes.firstRange(of: "antithesis".utf8) != nil else { continue }
+      guard namesPackage(bytes) else { continue }
       sources.files.append(String(decoding: path.utf8.dropFirst(root.utf8.count), as: UTF8.self))
       sources.importsPackage =
         sources.importsPackage || bytes.split(separator: UInt8(ascii: "\n")).contains(where: isImport)
