@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -37,12 +39,6 @@ const char *eddy_trace_failed_step(void) {
 }
 
 // MARK: The child
-
-/// Installs the filter with the command's rules. 32-bit calls, which have other numbers, fail.
-static int install_filter(const eddy_traced_command *command) {
-  const eddy_filter filter = {.rules = command->rules, .rule_count = command->rule_count, .checks_architecture = true};
-  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ? -1 : eddy_filter_install(&filter);
-}
 
 /// Sets the usual limit of the stack: the kernel places a program's memory, and threads their stacks, by it.
 static void limit_stack(void) {
@@ -83,10 +79,31 @@ static step execute(const eddy_traced_command *command) {
   // Containers forbid it: see `eddy_trace_fixes_addresses`.
   (void)personality(ADDR_NO_RANDOMIZE);
   if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0) return STEP_PRCTL;
-  if (install_filter(command) < 0 || eddy_install_exposure_filter() < 0) return STEP_SECCOMP;
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return STEP_SECCOMP;
+  if (eddy_install_first_filter(command->rules, command->rule_count) < 0) return STEP_SECCOMP;
   if (user != NULL && user->is_pretended && eddy_install_user_filter() < 0) return STEP_SECCOMP;
   execve(command->path, (char *const *)command->arguments, (char *const *)command->environment);
   return STEP_EXEC;
+}
+
+typedef struct {
+  const eddy_traced_command *command;
+  /// The pipe on which it waits until it is traced, and the descriptor for its failure.
+  int32_t go[2], report;
+} child;
+
+static int run_child(void *argument) {
+  const child *own = argument;
+  // Among the standard three they would be overwritten.
+  int begin = fcntl(own->go[0], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+  int out = fcntl(own->report, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+  syscall(SYS_close, own->go[1]);
+  char byte;
+  // Without a byte the tracer has ended, or could not attach.
+  if (begin < 0 || out < 0 || syscall(SYS_read, begin, &byte, 1) != 1) _exit(127);
+  failure report = {.step = execute(own->command), .error = errno};
+  syscall(SYS_write, out, &report, sizeof report);
+  _exit(127);
 }
 
 // MARK: The tracer
@@ -153,27 +170,16 @@ int32_t eddy_trace_try(void) {
   return pid < 0 ? pid : 0;
 }
 
-int32_t eddy_trace_spawn(const eddy_traced_command *command) {
-  if (!eddy_trace_is_supported()) return -ENOSYS;
+/// Returns when the child has executed the program or has ended.
+static int32_t spawn(const eddy_traced_command *command, void *stack_end) {
   int32_t go[2], reports[2];
   int32_t result = eddy_pipe(&go[0], &go[1]);
   if (result < 0) return result;
   result = eddy_pipe(&reports[0], &reports[1]);
   if (result < 0) return eddy_close(go[0]), eddy_close(go[1]), result;
   failed_step = STEP_EXEC;
-  pid_t pid = eddy_fork_undisturbed();
-  if (pid == 0) {
-    // Among the standard three they would be overwritten.
-    int begin = fcntl(go[0], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-    int out = fcntl(reports[1], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-    eddy_close(go[1]);
-    char byte;
-    // Without a byte the tracer has ended, or could not attach.
-    if (begin < 0 || out < 0 || eddy_read(begin, &byte, 1) != 1) _exit(127);
-    failure report = {.step = execute(command), .error = errno};
-    eddy_write(out, &report, sizeof report);
-    _exit(127);
-  }
+  child own = {command, {go[0], go[1]}, reports[1]};
+  pid_t pid = clone(run_child, stack_end, CLONE_VM | SIGCHLD, &own);
   result = (int32_t)eddy_result_of(pid);
   eddy_close(go[0]);
   eddy_close(reports[1]);
@@ -195,6 +201,22 @@ int32_t eddy_trace_spawn(const eddy_traced_command *command) {
   if (go[1] >= 0) eddy_close(go[1]);
   eddy_close(reports[0]);
   return result < 0 ? result : pid;
+}
+
+/// As in posix_spawn(3), the child uses this process's memory until its exec, because a fork would cost more than a health check.
+/// It shares errno too, so no signal may interrupt the tracer's calls meanwhile.
+int32_t eddy_trace_spawn(const eddy_traced_command *command) {
+  if (!eddy_trace_is_supported()) return -ENOSYS;
+  _Alignas(16) char stack[128 << 10];
+  sigset_t all, before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, &before);
+  // Linux clears this flag of the shared memory if the child changes its user.
+  const int is_dumpable = prctl(PR_GET_DUMPABLE);
+  const int32_t result = spawn(command, stack + sizeof stack);
+  prctl(PR_SET_DUMPABLE, is_dumpable);
+  pthread_sigmask(SIG_SETMASK, &before, NULL);
+  return result;
 }
 
 #if EDDY_VIRTUAL_TIME

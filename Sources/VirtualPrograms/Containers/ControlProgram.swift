@@ -23,7 +23,9 @@ package enum ControlProgram {
   package static func addingToPath(of environment: [String], in root: RootFolder) -> [String] {
     let prefix = "PATH="
     let entry: String = environment.first { $0.hasPrefix(prefix) } ?? (prefix + ServiceLaunch.usualPath)
-    for directory in entry.dropFirst(prefix.count).split(separator: ":") where directory.hasPrefix("/") {
+    let directories = entry.dropFirst(prefix.count).split(separator: ":")
+    for directory in directories.filter({ $0 == usualDirectory }) + directories where directory.hasPrefix("/")
+    {
       if root.status(of: "\(directory)/\(name)")?.isRegular == true { return environment }
     }
     return environment.filter { !$0.hasPrefix(prefix) } + ["\(entry):\(EDDY_CONTROL_DIRECTORY)"]

@@ -10,6 +10,8 @@ final class StagingMount {
   /// Eddy's folders for the data of runs, which come and go while a run lasts.
   private static let dataPrefix = "eddy-data"
   private static let dataFolderCount = 1000
+  /// The number of further runs that can start during a run, and stay hidden from it.
+  private static let laterRunCount = 128
   private static let hiding = "hidden"
 
   /// The folder for what the services write, without links.
@@ -108,7 +110,11 @@ extension StagingMount {
     let start = "\(temporary)/\(Self.dataPrefix)-"
     let first = Self.hiding + start + "failed"
     try hide(start + "failed")
-    for number in 0..<Self.dataFolderCount {
+    // A run takes the lowest free number. Hiding all numbers would take longer than the rest of the root.
+    let numbers: [Int] = ((try? FileSystem.entries(of: temporary)) ?? []).compactMap { name in
+      name.hasPrefix(Self.dataPrefix) ? Int(name.dropFirst(Self.dataPrefix.count + 1).prefix(3)) : nil
+    }
+    for number in 0..<min(Self.dataFolderCount, max(0, numbers.max() ?? 0) + 1 + Self.laterRunCount) {
       let name = Self.hiding + start + String(Self.dataFolderCount + number).dropFirst()
       for name in [name, name + ".lock"] { try FileSystem.hardLink(name, to: first) }
     }

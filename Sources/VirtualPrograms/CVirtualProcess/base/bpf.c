@@ -76,7 +76,7 @@ static int32_t resolve(assembler *a) {
 // MARK: From rules to code
 
 /// The rules are assembled in blocks: the comparisons of the call numbers, then the bodies. A block is short enough for
-/// conditional jumps, and a call with another number falls through the comparisons without a jump.
+/// conditional jumps, and a call with a higher number skips it.
 enum { RULES_PER_BLOCK = 16 };
 
 typedef struct {
@@ -131,18 +131,30 @@ static void append_body(assembler *a, const eddy_filter *filter, int index, cons
   jump(a, next < filter->rule_count ? labels->bodies[next] : labels->allow);
 }
 
+static bool always_stops(const eddy_rule *rule) { return rule->test_count == 0 && rule->error == 0; }
+
 /// A call that has no rule must not load an argument: the kernel then caches the verdict, and skips the filter for that call.
 static void append_rules(assembler *a, const eddy_filter *filter, const rule_labels *labels) {
   load(a, offsetof(struct seccomp_data, nr));
   for (int start = 0, end; start < filter->rule_count; start = end) {
     end = start + RULES_PER_BLOCK < filter->rule_count ? start + RULES_PER_BLOCK : filter->rule_count;
+    label next_block = new_label(a);
+    uint32_t highest = 0;
+    for (int i = start; i < end; i++) highest = filter->rules[i].number > highest ? filter->rules[i].number : highest;
+    branch(a, BPF_JGT, highest, next_block, NEXT);
     for (int i = start; i < end; i++) {
       uint32_t number = filter->rules[i].number;
       if (find_rule(filter, number, 0) == i) branch(a, BPF_JEQ, number, labels->bodies[i], NEXT);
     }
-    label next_block = new_label(a);
     jump(a, next_block);
-    for (int i = start; i < end; i++) append_body(a, filter, i, labels);
+    for (int i = start; i < end; i++) {
+      if (!always_stops(&filter->rules[i])) append_body(a, filter, i, labels);
+    }
+    // These share one instruction, because the kernel compiles the filter for each program that the tracer starts.
+    for (int i = start; i < end; i++) {
+      if (always_stops(&filter->rules[i])) place(a, labels->bodies[i]);
+    }
+    jump(a, labels->stop);
     place(a, next_block);
   }
   jump(a, labels->allow);

@@ -50,20 +50,38 @@ static void visit_symbols(const mapping *file, eddy_function_visitor visit, void
   }
 }
 
+static bool map_file(const char *path, int flags, mapping *file) {
+  const int descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
+  if (descriptor < 0) return false;
+  struct stat status;
+  file->size = fstat(descriptor, &status) < 0 ? 0 : (uint64_t)status.st_size;
+  file->bytes = mmap(NULL, file->size, PROT_READ, MAP_PRIVATE, descriptor, 0);
+  close(descriptor);
+  return file->bytes != MAP_FAILED;
+}
+
 static void visit_file(int32_t process, mapping *file, eddy_function_visitor visit, void *context) {
   visit(&(eddy_function){"", file->path, file->start, file->end - file->start, file->offset}, context);
   char path[PATH_MAX + 32];
   snprintf(path, sizeof path, "/proc/%d/root%s", process, file->path);
-  const int descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-  if (descriptor < 0) return;
-  struct stat status;
-  file->size = fstat(descriptor, &status) < 0 ? 0 : (uint64_t)status.st_size;
-  void *bytes = mmap(NULL, file->size, PROT_READ, MAP_PRIVATE, descriptor, 0);
-  close(descriptor);
-  if (bytes == MAP_FAILED) return;
-  file->bytes = bytes;
+  if (!map_file(path, O_NOFOLLOW, file)) return;
   visit_symbols(file, visit, context);
-  munmap(bytes, file->size);
+  munmap((void *)file->bytes, file->size);
+}
+
+bool eddy_file_has_symbol(const char *path, const char *prefix) {
+  mapping file;
+  if (!map_file(path, 0, &file)) return false;
+  const Elf64_Ehdr *header = part_of(&file, 0, sizeof *header);
+  const int count = header != NULL ? header->e_shnum : 0;
+  const Elf64_Shdr *sections = count > 0 ? part_of(&file, header->e_shoff, count * sizeof *sections) : NULL;
+  bool is_found = sections == NULL && memmem(file.bytes, file.size, prefix, strlen(prefix)) != NULL;
+  for (int i = 0; sections != NULL && i < count && !is_found; i++) {
+    const char *names = sections[i].sh_type == SHT_STRTAB ? part_of(&file, sections[i].sh_offset, sections[i].sh_size) : NULL;
+    is_found = names != NULL && memmem(names, sections[i].sh_size, prefix, strlen(prefix)) != NULL;
+  }
+  munmap((void *)file.bytes, file.size);
+  return is_found;
 }
 
 void eddy_visit_functions(int32_t process, eddy_function_visitor visit, void *context) {

@@ -94,7 +94,7 @@ extern const uint8_t lock_code[256];
 
 // MARK: Reading the dynamic linker's data
 
-enum { CACHED_PAGES = 16 };
+enum { CACHED_PAGES = 37 };
 
 /// A program has thousands of symbols and relocations, and reading each one would be slow.
 typedef struct {
@@ -104,6 +104,7 @@ typedef struct {
 
 /// A process that is being hooked.
 typedef struct {
+  int32_t id;
   /// Its /proc/PID/mem, through which read-only pages can be written.
   int memory;
   cached_page *cache;
@@ -116,15 +117,17 @@ static bool load(const target *target, uint64_t address, void *value, size_t siz
   const uint64_t offset = address % EDDY_PAGE_SIZE, start = address - offset;
   if (offset + size > EDDY_PAGE_SIZE) return pread(target->memory, value, size, (off_t)address) == (ssize_t)size;
   cached_page *page = &target->cache[start / EDDY_PAGE_SIZE % CACHED_PAGES];
-  if (start == 0 || (page->address != start && pread(target->memory, page->bytes, EDDY_PAGE_SIZE, (off_t)start) <= 0)) return false;
+  if (start == 0 || (page->address != start && eddy_memory_read(target->id, start, page->bytes, EDDY_PAGE_SIZE) <= 0)) return false;
   page->address = start;
   memcpy(value, page->bytes + offset, size);
   return true;
 }
 
 static bool store(const target *target, uint64_t address, const void *value, size_t size) {
-  target->cache[address / EDDY_PAGE_SIZE % CACHED_PAGES].address = 0;
-  target->cache[(address + size) / EDDY_PAGE_SIZE % CACHED_PAGES].address = 0;
+  for (uint64_t place = address; place < address + size; place++) {
+    cached_page *page = &target->cache[place / EDDY_PAGE_SIZE % CACHED_PAGES];
+    if (place - page->address < EDDY_PAGE_SIZE) page->bytes[place - page->address] = ((const uint8_t *)value)[place - address];
+  }
   return pwrite(target->memory, value, size, (off_t)address) == (ssize_t)size;
 }
 
@@ -276,9 +279,6 @@ static void visit_objects(target *process, uint64_t link, void (*visit)(target *
 }
 
 static int32_t install_hooks(target *target, int32_t process, uint64_t seed, bool stops_at_random) {
-  // A forked child has its parent's hooks.
-  if (!LOAD(target, ADDRESS(hook_count), target->hook_count)) return -EFAULT;
-  if (target->hook_count != 0) return target->hook_count;
   if (!STORE(target, ADDRESS(code), lock_code) || !STORE(target, ADDRESS(random), seed)) return -EFAULT;
   if (!STORE(target, ADDRESS(stops_at_random), stops_at_random)) return -EFAULT;
   const uint64_t link = first_link(target, process);
@@ -288,10 +288,15 @@ static int32_t install_hooks(target *target, int32_t process, uint64_t seed, boo
 }
 
 int32_t eddy_locks_hook(int32_t process, uint64_t seed, bool stops_at_random) {
+  // A forked child has its parent's hooks, and a server may get a second thread for each request.
+  int32_t count;
+  if (eddy_memory_read(process, ADDRESS(hook_count), &count, sizeof count) != sizeof count) return -EFAULT;
+  if (count != 0) return count;
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/mem", process);
-  cached_page cache[CACHED_PAGES] = {0};
-  target target = {.memory = open(path, O_RDWR | O_CLOEXEC), .cache = cache};
+  cached_page cache[CACHED_PAGES];
+  for (int i = 0; i < CACHED_PAGES; i++) cache[i].address = 0;
+  target target = {.id = process, .memory = open(path, O_RDWR | O_CLOEXEC), .cache = cache};
   if (target.memory < 0) return -errno;
   int32_t result = install_hooks(&target, process, seed, stops_at_random);
   close(target.memory);

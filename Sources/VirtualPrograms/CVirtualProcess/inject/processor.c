@@ -3,11 +3,9 @@
 #include "eddy_result.h"
 #include "inject.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -63,8 +61,11 @@ void eddy_answer_cpuid(eddy_registers *registers) {
 }
 
 int32_t eddy_trace_refuse_cpuid(int32_t thread) {
+  static _Thread_local bool is_unsupported;
+  if (is_unsupported) return -ENODEV;
   const uint64_t arguments[6] = {SET_CPUID, 0};
   int32_t result = (int32_t)eddy_call_unseen(thread, SYS_arch_prctl, arguments);
+  is_unsupported = result == -ENODEV;
   eddy_tracee *tracee = eddy_tracee_find(thread);
   if (result == 0 && tracee != NULL) tracee->refuses_cpuid = true;
   return result;
@@ -104,24 +105,8 @@ bool eddy_replace_random_device(int32_t process) {
 
 #endif
 
-static bool names_random_device(const char *path) {
-  int file = open(path, O_RDONLY | O_CLOEXEC);
-  if (file < 0) return false;
-  struct stat status;
-  void *bytes = MAP_FAILED;
-  size_t size = fstat(file, &status) < 0 ? 0 : (size_t)status.st_size;
-  if (size > 0) bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, file, 0);
-  close(file);
-  if (bytes == MAP_FAILED) return false;
-  // The name of one of its functions in a table of symbols.
-  static const char name[] = "_ZNSt13random_device";
-  bool is_found = memmem(bytes, size, name, sizeof name - 1) != NULL;
-  munmap(bytes, size);
-  return is_found;
-}
-
 bool eddy_program_asks_processor(int32_t process) {
-  // The search reads the whole executable, and a run starts the same few executables many times.
+  // The search reads all symbols of the executable, and a run starts the same few executables many times.
   enum { CAPACITY = 16 };
   static _Thread_local struct {
     struct stat status;
@@ -141,5 +126,5 @@ bool eddy_program_asks_processor(int32_t process) {
   }
   const unsigned slot = count++ % CAPACITY;
   known[slot].status = status;
-  return known[slot].asks = names_random_device(path);
+  return known[slot].asks = eddy_file_has_symbol(path, "_ZNSt13random_device");
 }

@@ -316,13 +316,19 @@ static eddy_clock_kind map_clock(int32_t process, const eddy_clock_page *page, i
 
 /// Makes each function of the vDSO jump to its replacement.
 static bool replace_functions(int32_t process, uint64_t base) {
+  // One write for all functions, because each write opens a file in /proc.
+  uint8_t code[4 * EDDY_PAGE_SIZE];
+  size_t size = 0;
+  for (int i = 0; i < function_count; i++) size = functions[i].offset + 12 > size ? functions[i].offset + 12 : size;
+  if (size > sizeof code) return false;
+  memcpy(code, (const void *)getauxval(AT_SYSINFO_EHDR), size);
   for (int i = 0; i < function_count; i++) {
     // movabs $replacement, %rax; jmp *%rax
     uint8_t jump[12] = {0x48, 0xB8, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xE0};
     memcpy(jump + 2, &functions[i].replacement, 8);
-    if (eddy_write_code(process, base + functions[i].offset, jump, sizeof jump) < 0) return false;
+    memcpy(code + functions[i].offset, jump, sizeof jump);
   }
-  return true;
+  return eddy_write_code(process, base, code, size) == 0;
 }
 
 /// Hides the vDSO: the program makes system calls instead.

@@ -27,8 +27,10 @@ static const eddy_rule exposing[] = {
 
 enum { EXPOSING = sizeof exposing / sizeof *exposing };
 
-int eddy_install_exposure_filter(void) {
-  return eddy_filter_install(&(eddy_filter){.rules = exposing, .rule_count = EXPOSING});
+int eddy_install_first_filter(const eddy_rule *rules, int32_t count) {
+  eddy_rule all[count + EXPOSING];
+  for (int32_t i = 0; i < count + EXPOSING; i++) all[i] = i < count ? rules[i] : exposing[i - count];
+  return eddy_filter_install(&(eddy_filter){.rules = all, .rule_count = count + EXPOSING, .checks_architecture = true});
 }
 
 bool eddy_exposes(const eddy_call *call) { return eddy_rules_have(exposing, EXPOSING, call); }

@@ -83,14 +83,27 @@ static void end_wait(int signal) {
   received.flags = 1;
 }
 
+/// Blocks SIGCHLD while a thread without a listener runs. Each of its stops would call the handler for nothing.
+static void block_child_signal(bool blocks) {
+  static _Thread_local bool is_blocked;
+  if (blocks == is_blocked) return;
+  is_blocked = blocks;
+  sigset_t child;
+  sigemptyset(&child);
+  sigaddset(&child, SIGCHLD);
+  pthread_sigmask(blocks ? SIG_BLOCK : SIG_UNBLOCK, &child, NULL);
+}
+
 /// The number of listeners, and the action at SIGCHLD before the first.
 static atomic_int listener_count;
 static struct sigaction usual_action;
+static _Thread_local int own_listener_count;
 
 static void eddy_listener_release(eddy_listener *listener) {
   if (--listener->references > 0) return;
   close(listener->descriptor);
   free(listener);
+  if (--own_listener_count == 0) block_child_signal(false);
   if (--listener_count == 0) sigaction(SIGCHLD, &usual_action, NULL);
 }
 
@@ -101,14 +114,17 @@ static eddy_listener *make_listener(int32_t descriptor) {
   (void)ioctl(descriptor, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP);
   struct sigaction action = {.sa_handler = end_wait, .sa_flags = SA_RESTART};
   sigaction(SIGCHLD, &action, listener_count++ == 0 ? &usual_action : NULL);
-  sigset_t child;
-  sigemptyset(&child);
-  sigaddset(&child, SIGCHLD);
-  pthread_sigmask(SIG_UNBLOCK, &child, NULL);
+  own_listener_count++;
+  // This thread may have had the signal blocked from its start.
+  block_child_signal(true);
   return listener;
 }
 
-void eddy_listener_expect(int32_t thread) { running = thread; }
+void eddy_listener_expect(int32_t thread) {
+  const eddy_tracee *tracee = own_listener_count > 0 ? eddy_tracee_find(thread) : NULL;
+  if (tracee != NULL) block_child_signal(tracee->listener == NULL);
+  running = thread;
+}
 
 /// Notes the notification that was received. Returns its thread's id.
 static int32_t take_notification(void) {
@@ -123,6 +139,7 @@ static int32_t take_notification(void) {
 }
 
 int32_t eddy_listener_wait(eddy_tracee *tracee, eddy_stop *stop) {
+  block_child_signal(false);
   while (true) {
     received = (struct seccomp_notif){0};
     atomic_signal_fence(memory_order_seq_cst);

@@ -37,8 +37,9 @@ bool eddy_has_pidfd_getfd(void);
 
 // MARK: exposure.c
 
-/// Installs a filter that stops at the calls which expose a family. Returns -1 with errno set if that is not possible.
-int eddy_install_exposure_filter(void);
+/// Installs a filter with these rules, which also stops at the calls that expose a family. 32-bit calls, which have other
+/// numbers, fail. Returns -1 with errno set if that is not possible.
+int eddy_install_first_filter(const eddy_rule *rules, int32_t count);
 
 /// Whether signals may come unannounced after this call, or the program has a filter of its own then.
 bool eddy_exposes(const eddy_call *call);
