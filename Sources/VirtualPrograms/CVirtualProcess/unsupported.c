@@ -1,6 +1,7 @@
 /// Stubs for CPUs other than x86-64, on which no program can be traced. They stand in for functions of every layer.
 #include "eddy_locks.h"
 #include "eddy_spins.h"
+#include "eddy_status.h"
 #include "eddy_waits.h"
 #include "sandbox/sandbox.h"
 
@@ -29,6 +30,8 @@ int32_t eddy_spin_probe(int32_t thread, int32_t limit, uint32_t turn) {
 }
 
 void eddy_trace_redirect_counter(int32_t thread, uint64_t site) { (void)thread, (void)site; }
+
+void eddy_status_redirect(int32_t thread, int64_t distance) { (void)thread, (void)distance; }
 
 bool eddy_replace_random_device(int32_t process) {
   (void)process;

@@ -9,20 +9,15 @@ package import EddyVirtualKernel
 /// file, and a mount point still has another device than its parent. Pipes, sockets and devices keep their real numbers,
 /// because tools such as lsof match those against the files in `/proc`.
 package final class FileNumbers {
-  private struct Entry: Hashable {
-    let directory: FileID
-    let inode: UInt64
-    let name: String
-  }
-
-  /// The regular files that listings have shown. Each start of an interpreter lists the same directories.
-  private var listed: [Entry: FileID] = [:]
+  private let realStartTime: Int
   private var inodes: [FileID: UInt64] = [:]
   private var devices: [UInt64: UInt64] = [:]
   /// Lower numbers are reserved in ext4.
   private var nextInode: UInt64 = 11
   /// 8:1, the root device in `/proc/PID/mountinfo`.
   private static let firstDevice: UInt64 = 0x801
+
+  init(realStartTime: Int) { self.realStartTime = realStartTime }
 
   func inode(of file: FileID) -> UInt64 {
     if let known = inodes[file] { return known }
@@ -48,14 +43,16 @@ package final class FileNumbers {
       guard let directory = try? Descriptor(duplicating: duplicate),
         let status = FileStatus(of: duplicate)
       else { return }
-      DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name in
-        let entry = Entry(directory: status.id, inode: real, name: String(decoding: name, as: UTF8.self))
-        if let file = listed[entry] { return inode(of: file) }
-        // On overlayfs, a file can have another device than its directory.
-        guard let file = FileStatus(entry.name, in: directory) else {
+      // On overlayfs, a file has the device of its layer. A directory that merges layers has one link. In any other that the
+      // run has not changed, one lookup is enough.
+      let hasOneLayer = status.links > 1 && status.changed < realStartTime
+      var device: UInt64?
+      DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name, isRegular in
+        if isRegular, let device { return inode(of: FileID(device: device, number: real)) }
+        guard let file = FileStatus(String(decoding: name, as: UTF8.self), in: directory) else {
           return inode(of: FileID(device: status.device, number: real))
         }
-        if file.isRegular, file.id.number == real { listed[entry] = file.id }
+        if hasOneLayer, file.isRegular, file.inode == real { device = file.device }
         return file.kind == .fifo || file.kind == .device ? real : inode(of: file.id)
       }
     }

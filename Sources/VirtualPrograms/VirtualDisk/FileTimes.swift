@@ -12,9 +12,13 @@ package import EddyVirtualKernel
 /// A file that the run has not changed keeps its modification time, because Python and Java validate caches by it. Its
 /// other timestamps depend on when the file was unpacked, so they are replaced with the modification time.
 package final class FileTimes {
+  private struct WeakCache { weak var cache: StatusCache? }
+
   private var table: [FileID: StatusResult.Times] = [:]
   /// Replaced in the same results as the timestamps.
-  package let numbers = FileNumbers()
+  package let numbers: FileNumbers
+  /// The caches that hold results from this table.
+  private var caches: [WeakCache] = []
   private var newFiles = NewFiles()
   /// The virtual date at which the run starts, in nanoseconds since 1970.
   private let startTime: Int
@@ -33,6 +37,7 @@ package final class FileTimes {
       case .some(let file): FileStatus(of: file.number)?.modificationTime ?? .max
       case .none: .max
       }
+    numbers = FileNumbers(realStartTime: realStartTime)
   }
 
   /// Handles a call that Linux is about to run. Returns a function that takes the call's result, if the result is needed.
@@ -121,7 +126,7 @@ package final class FileTimes {
   /// - Parameter kept: The files that were there before the copies.
   package func noteCopies(below directory: String, except kept: Set<FileID>) {
     for file in Self.files(below: directory) where !kept.contains(file) {
-      table[file] = nil
+      set(nil, of: file)
       numbers.forget(file)
     }
   }
@@ -138,7 +143,7 @@ package final class FileTimes {
   }
 
   private func add(_ file: FileStatus, at now: Int) {
-    table[file.id] = StatusResult.Times(now)
+    set(StatusResult.Times(now), of: file.id)
     numbers.forget(file.id)
   }
 
@@ -155,15 +160,25 @@ package final class FileTimes {
     times.access = access ?? times.access
     times.modification = modification ?? times.modification
     times.change = now
-    table[file.id] = times
+    set(times, of: file.id)
+  }
+
+  private func set(_ times: StatusResult.Times?, of file: FileID) {
+    table[file] = times
+    // Real timestamps are too coarse to show every change.
+    for known in caches { known.cache?.remove(file) }
   }
 
   private func initialTimes(modified real: Int) -> StatusResult.Times {
     StatusResult.Times(real < realStartTime ? real : startTime)
   }
 
-  private func replaceStatus(in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess) {
+  /// Replaces the real result of stat(2) or one of its variants.
+  package func replaceStatus(
+    in call: Syscall, _ host: any DiskHost, _ process: VirtualProcess, addingTo cache: StatusCache? = nil
+  ) {
     guard var result = StatusResult(call, host, process) else { return }
+    let real = result.bytes
     let file = FileID(device: result.device, number: result.inode)
     result.setTimes(table[file] ?? initialTimes(modified: result.isSpecial ? .max : result.modificationTime))
     result.hideFileSystem()
@@ -172,6 +187,11 @@ package final class FileTimes {
       result.inode = numbers.inode(of: file)
     }
     result.store(host, process)
+    guard let cache else { return }
+    if !caches.contains(where: { $0.cache === cache }) {
+      caches = caches.filter { $0.cache != nil } + [WeakCache(cache: cache)]
+    }
+    cache.insert(real: real, shown: result.bytes, of: file)
   }
 }
 

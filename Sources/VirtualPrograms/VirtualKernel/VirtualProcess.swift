@@ -25,6 +25,8 @@ package final class VirtualProcess {
 
   /// The number of signals that a redirected `rdtsc` would have saved.
   package var counterFaultCount = 0
+  /// The number of stops that a redirected stat(2) could have saved.
+  package var statusStopCount = 0
   package var hasClockPage = false
   /// The clock page, if the tracer can access it without a system call.
   package var sharedClock: SharedClock?

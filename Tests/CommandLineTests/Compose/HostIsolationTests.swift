@@ -231,7 +231,7 @@ import Testing
       ln a link
       stat -c '%n=%d:%i' . a link c d /tmp/a /proc /etc/passwd
       find . -printf 'found=%p:%i\n'
-      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in [*os.scandir(), *os.scandir("/etc")] if e.is_file(follow_symlinks=False))))'
+      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in [*os.scandir(), *os.scandir("/etc"), *os.scandir(os.path.dirname(os.__file__))] if e.is_file(follow_symlinks=False))))'
       (echo x >> /dev/stdout) >> a
       stat -c again=%d:%i a
       """#

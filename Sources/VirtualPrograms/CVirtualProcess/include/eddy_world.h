@@ -17,7 +17,7 @@ typedef struct {
   /// The network, the names of the host, the mounted files, and the objects of System V; -1 if these are the machine's.
   int32_t network, host, files, memory;
   int32_t clock_count;
-  /// Memory for clock pages, which programs of the namespace can have in common with this process; null if there is none.
+  /// The clock pages and the cache of eddy_status.h, which programs of the namespace share with this process; null if there is none.
   void *_Nullable clocks;
 } eddy_world;
 

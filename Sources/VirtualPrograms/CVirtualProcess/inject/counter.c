@@ -3,8 +3,6 @@
 #include "inject.h"
 
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/syscall.h>
 
 #if EDDY_VIRTUAL_TIME
 
@@ -21,36 +19,19 @@ __asm__(
     "  movl (%rdx), %eax\n"
     "  movl 4(%rdx), %edx\n"
     "2: shlq $32, %rdx\n"
-    ".org counter_code + 40, 0x90\n"
+    "  jmp *counter_code+48(%rip)\n"
+    ".org counter_code + 48\n"
     ".popsection\n");
 
-extern const uint8_t counter_code[40] __attribute__((visibility("hidden")));
-
-static bool write_jump(int32_t thread, uint64_t from, uint64_t to) {
-  uint8_t code[5] = {0xE9};
-  const uint32_t distance = (uint32_t)(to - from - sizeof code);
-  memcpy(code + 1, &distance, sizeof distance);
-  return eddy_write_code(thread, from, code, sizeof code) == 0;
-}
-
-/// A page that may be free, within the 2 GiB that a jump reaches.
-static uint64_t page_near(uint64_t site, uint64_t attempt) {
-  // A program that is not position-independent starts at 2 or 4 MiB, and its heap needs the addresses above it.
-  if (site < 3 << 29) return (1 << 20) + (site + attempt) % 256 * EDDY_PAGE_SIZE;
-  return site - site % EDDY_PAGE_SIZE - (1 << 30) - (attempt << 26);
-}
+extern const uint8_t counter_code[48] __attribute__((visibility("hidden")));
 
 void eddy_trace_redirect_counter(int32_t thread, uint64_t site) {
-  for (uint64_t attempt = 0; attempt < 8; attempt++) {
-    const uint64_t page = page_near(site, attempt);
-    const uint64_t arguments[6] = {
-        page, EDDY_PAGE_SIZE, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, (uint64_t)-1, 0};
-    if (eddy_call_unseen(thread, SYS_mmap, arguments) != (int64_t)page) continue;
-    const bool is_redirected = eddy_write_code(thread, page, counter_code, sizeof counter_code) == 0 &&
-                               write_jump(thread, page + sizeof counter_code, site + 6) && write_jump(thread, site, page);
-    if (!is_redirected) eddy_call_unseen(thread, SYS_munmap, arguments);
-    return;
-  }
+  struct {
+    uint8_t code[sizeof counter_code];
+    uint64_t continuation;
+  } page = {.continuation = site + 6};
+  memcpy(page.code, counter_code, sizeof page.code);
+  eddy_redirect_code(thread, site, &page, sizeof page);
 }
 
 #endif

@@ -30,7 +30,8 @@ int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, con
   registers.rdi = arguments[0], registers.rsi = arguments[1], registers.rdx = arguments[2];
   registers.r10 = arguments[3], registers.r8 = arguments[4], registers.r9 = arguments[5];
   result = eddy_trace_set_registers(thread, &registers);
-  if (result == 0) result = eddy_advance(thread, PTRACE_SINGLESTEP);
+  // To the call's entry and to its end. The trap of a single step would reset a blocked or ignored SIGTRAP.
+  for (int stop = 0; stop < 2 && result == 0; stop++) result = eddy_advance(thread, PTRACE_SYSCALL);
   if (result == 0) result = eddy_trace_get_registers(thread, &registers);
   if (result == 0) result = eddy_trace_set_registers(thread, &before);
   return result < 0 ? result : (int64_t)registers.rax;

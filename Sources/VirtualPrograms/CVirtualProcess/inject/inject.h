@@ -19,6 +19,11 @@ int32_t eddy_advance(int32_t thread, enum __ptrace_request request);
 /// result.
 int64_t eddy_make_call(int32_t thread, uint64_t instruction, int64_t number, const uint64_t arguments[6]);
 
+// MARK: redirect.c
+
+/// Copies code into a new page, and overwrites the five bytes at `site` with a jump to it. Does nothing if no page is free.
+void eddy_redirect_code(int32_t thread, uint64_t site, const void *code, size_t size);
+
 // MARK: vdso.c
 
 /// Makes a system call in a thread that is stopped outside of a call. The model does not decide it. The

@@ -3,6 +3,7 @@
 #include "CVirtualProcess.h"
 #include "eddy_child.h"
 #include "eddy_result.h"
+#include "eddy_status.h"
 #include "sandbox.h"
 
 #include <fcntl.h>
@@ -43,9 +44,11 @@ static int32_t unshare_next_child(void) {
 
 bool eddy_world_is_permitted(void) { return unshare_next_child() == 0 && eddy_world_enter(NULL) == 0; }
 
+static size_t shared_size(const eddy_world *world) { return (size_t)world->clock_count * EDDY_PAGE_SIZE + EDDY_STATUS_CACHE_SIZE; }
+
 /// Makes the memory of clocks. Returns its descriptor, or -1.
 static int make_clocks(eddy_world *world, const eddy_root *root) {
-  size_t size = (size_t)world->clock_count * EDDY_PAGE_SIZE;
+  size_t size = shared_size(world);
   int memory = root != NULL ? fcntl(root->clocks, F_DUPFD_CLOEXEC, 0) : memfd_create("eddy-clocks", MFD_CLOEXEC);
   if (memory < 0) return -1;
   void *address = ftruncate(memory, (off_t)size) < 0
@@ -156,7 +159,7 @@ void eddy_world_retire(eddy_world *world) {
 }
 
 void eddy_world_end(eddy_world *world) {
-  if (world->clocks != NULL) munmap(world->clocks, (size_t)world->clock_count * EDDY_PAGE_SIZE);
+  if (world->clocks != NULL) munmap(world->clocks, shared_size(world));
   if (world->name_space >= 0) close(world->name_space);
   if (world->network >= 0) close(world->network);
   if (world->host >= 0) close(world->host);

@@ -2,22 +2,25 @@
 ///
 /// The order of the entries depends on the file system and its hash seed, so it differs between machines.
 package struct DirectoryEntries {
+  /// Ranges of ``bytes``.
   private struct Entry {
-    var bytes: ArraySlice<UInt8>
-    var name: ArraySlice<UInt8>
+    var whole, name: Range<Int>
   }
 
-  /// The fields `d_ino`, `d_off` and `d_reclen`.
-  private static let inodeField = 0..<8
+  /// The fields `d_off` and `d_reclen`, which follow `d_ino`.
   private static let offsetField = 8..<16
   private static let lengthField = 16..<18
+  /// `DT_REG`.
+  private static let regularType: UInt8 = 8
 
+  private let bytes: [UInt8]
   private var entries: [Entry] = []
 
   /// Nil if the last entry is incomplete.
   ///
   /// - Parameter hasType: Whether `d_type` precedes the name, as in getdents64(2).
   init?(_ bytes: [UInt8], hasType: Bool) {
+    self.bytes = bytes
     let nameStart = Self.lengthField.upperBound + (hasType ? 1 : 0)
     var start = 0
     while start < bytes.count {
@@ -25,21 +28,26 @@ package struct DirectoryEntries {
       let field = start + Self.lengthField.lowerBound
       let length = Int(bytes[field]) | Int(bytes[field + 1]) << 8
       guard length > nameStart, start + length <= bytes.count else { return nil }
-      let entry = bytes[start..<start + length]
-      entries.append(Entry(bytes: entry, name: entry.dropFirst(nameStart).prefix { $0 != 0 }))
+      var nameEnd = start + nameStart
+      while nameEnd < start + length, bytes[nameEnd] != 0 { nameEnd += 1 }
+      entries.append(Entry(whole: start..<start + length, name: start + nameStart..<nameEnd))
       start += length
     }
   }
 
   /// The entries sorted by name. The `d_off` values keep their order, because the next call continues at the last value.
   var sorted: [UInt8] {
-    let field = Self.offsetField
-    let offsets = entries.map { $0.bytes.dropFirst(field.lowerBound).prefix(field.count) }
-    var result: [UInt8] = []
-    for (entry, offset) in zip(entries.sorted { $0.name.lexicographicallyPrecedes($1.name) }, offsets) {
-      result += entry.bytes.prefix(field.lowerBound) + offset + entry.bytes.dropFirst(field.upperBound)
+    bytes.withUnsafeBufferPointer { bytes in
+      var result: [UInt8] = []
+      result.reserveCapacity(bytes.count)
+      let byName = entries.sorted { bytes[$0.name].lexicographicallyPrecedes(bytes[$1.name]) }
+      for (entry, former) in zip(byName, entries) {
+        let start = result.count
+        result += UnsafeBufferPointer(rebasing: bytes[entry.whole])
+        for index in Self.offsetField { result[start + index] = bytes[former.whole.lowerBound + index] }
+      }
+      return result
     }
-    return result
   }
 }
 
@@ -53,14 +61,17 @@ extension DirectoryEntries {
   /// Maps each `d_ino` in the result of a call, in the order of the entries.
   package static func replaceInodes(
     in call: Syscall, length: Int, _ host: any HostKernel, _ process: VirtualProcess,
-    with transform: (_ inode: UInt64, _ name: ArraySlice<UInt8>) -> UInt64
+    with transform: (_ inode: UInt64, _ name: ArraySlice<UInt8>, _ isRegular: Bool) -> UInt64
   ) {
     guard let listing = DirectoryEntries(call, length: length, host, process) else { return }
-    var result: [UInt8] = []
-    for entry in listing.entries {
-      let real = entry.bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
-      withUnsafeBytes(of: transform(real, entry.name)) { result += $0 }
-      result += entry.bytes.dropFirst(inodeField.upperBound)
+    var result = listing.bytes
+    result.withUnsafeMutableBytes { result in
+      for entry in listing.entries {
+        let real = result.loadUnaligned(fromByteOffset: entry.whole.lowerBound, as: UInt64.self)
+        let type = result[(call.number == .getdents64 ? entry.name.lowerBound : entry.whole.upperBound) - 1]
+        let shown = transform(real, listing.bytes[entry.name], type == regularType)
+        result.storeBytes(of: shown, toByteOffset: entry.whole.lowerBound, as: UInt64.self)
+      }
     }
     host.store(bytes: result[...], at: call.resultBuffer, of: process)
   }

@@ -29,7 +29,7 @@ package struct StatusResult {
 
   private let address: UInt64
   private let isStatx: Bool
-  private var bytes: [UInt8]
+  package private(set) var bytes: [UInt8]
   private var layout: Layout { isStatx ? .statx : .stat }
 
   /// The address of a call's result. Nil if the call is not stat(2) or one of its variants.
@@ -84,7 +84,7 @@ package struct StatusResult {
   private var type: UInt32 { UInt32(self[layout.mode, as: UInt16.self]) & S_IFMT }
 
   /// Whether the file is a device, a FIFO or a socket.
-  package var isSpecial: Bool { ![S_IFREG, S_IFDIR, S_IFLNK].contains(type) }
+  package var isSpecial: Bool { type != S_IFREG && type != S_IFDIR && type != S_IFLNK }
 
   package var modificationTime: Int {
     let time = self[layout.modification, as: TimeValue.self]

@@ -139,7 +139,14 @@ extension SyscallNumber {
       .unlinkat, .rmdir:
       return Row(scope: .fileChange, usesDisk: true)
 
-    case .stat, .fstat, .lstat, .newfstatat, .statx, .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat:
+    case .stat, .fstat, .lstat, .newfstatat:
+      // The upper half of `EDDY_STATUS_PASSES`.
+      let mark: UInt32 = 0x6EDD_57A7
+      let others: [ClosedRange<UInt32>] = [0...(mark - 1), (mark + 1)...UInt32.max]
+      return Row(
+        scope: .query, conditions: others.map { [ArgumentTest(index: 5, isUpperHalf: true, range: $0)] },
+        cost: 2_000)
+    case .statx, .utimensat, .utimes, .utime, .chmod, .fchmod, .fchmodat:
       return Row(scope: .query, cost: 2_000)
     case .pread64, .preadv, .preadv2: return Row(scope: .query)
     case .dup2, .dup3: return Row(scope: .query, conditions: [[.argument(1, isIn: 1...STDERR_FILENO)]])

@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyContainers
 import EddyEventLoop
 import EddyProcess
+import EddyVirtualDisk
 import EddyVirtualKernel
 
 /// The namespaces that a node's programs run in, with memory for their clocks.
@@ -16,6 +17,10 @@ final class Namespaces {
   private let isShared: Bool
   /// The files of its service, or why it has none; nil if it is no service's.
   private(set) var root: Result<ServiceRoot, ContainerError>?
+
+  private(set) lazy var statusCache: StatusCache? = world.clocks.map {
+    StatusCache(memory: $0 + Int(Self.clockCount) * Int(EDDY_PAGE_SIZE))
+  }
 
   /// Nil if no namespace may be made here.
   ///

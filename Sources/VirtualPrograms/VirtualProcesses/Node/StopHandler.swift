@@ -22,7 +22,7 @@ final class StopHandler: SyscallHandler {
   let output: OutputCollector
   let wakeUps: WakeUps
   private let disk: ProgramDisk?
-  private let fileTimes: FileTimes
+  let fileTimes: FileTimes
   private var freeCallCount = 0
   var points = FaultPoints()
   var busyWatch = BusyWatch()
@@ -83,9 +83,12 @@ final class StopHandler: SyscallHandler {
     while true {
       wakeUps.noteProgress()
       guard let stop = waitForStop(of: thread) else { return nil }
+      var call: Syscall?
+      if case .call = stop { call = Ptrace.call(of: thread.id) }
+      if let call, answersCacheMiss(call, of: thread) { continue }
+      freeCallCount += chargeCachedCalls(to: thread)
       if setup.trapsCalls, case .call = stop, holdsAtCall(thread) { return nil }
-      guard case .call = stop, freeCallCount < Self.freeCallLimit, let call = Ptrace.call(of: thread.id),
-        let step = handleFreeCall(call, of: thread)
+      guard let call, freeCallCount < Self.freeCallLimit, let step = handleFreeCall(call, of: thread)
       else { return stop }
       freeCallCount += 1
       guard step == .runs, mayRun else { return nil }
@@ -199,7 +202,8 @@ extension StopHandler {
   }
 
   private func applyToFreeCall(_ decision: Decision, _ call: Syscall, _ thread: VirtualThread) -> Step {
-    decision == .accessFile ? passThrough(call, of: thread) : apply(decision, to: thread, isPreempted: false)
+    decision == .accessFile
+      ? passThrough(call, of: thread, isFree: true) : apply(decision, to: thread, isPreempted: false)
   }
 
   private func passThrough(_ thread: VirtualThread) -> Step {
@@ -210,7 +214,7 @@ extension StopHandler {
   }
 
   /// Lets Linux run a call that may concern files, unless the disk decides otherwise.
-  private func passThrough(_ call: Syscall, of thread: VirtualThread) -> Step {
+  private func passThrough(_ call: Syscall, of thread: VirtualThread, isFree: Bool = false) -> Step {
     if let fd = call.duplicationTarget { return redirect(fd, by: call, thread) }
     if breaks(at: call, of: thread) { return .waits }
     let disk = call.number.traits.usesDisk ? disk : nil
@@ -228,6 +232,8 @@ extension StopHandler {
     guard updateTimes != nil || decision != .passThrough else { return run(thread) }
     return step(thread, through: call, as: replacement) { result in
       updateTimes?(result)
+      // Otherwise the thread may have waited, and a signal may be pending.
+      if isFree { redirectStatusIfFrequent(call, thread) }
       // A file that is opened after close(1) takes the place of standard output.
       if [.open, .openat, .creat].contains(call.number), (1...2).contains(result),
         !table.redirected.contains(thread.process.id)
@@ -257,7 +263,10 @@ extension StopHandler {
     if call.sentSignal != nil { return sendJobSignal(call, by: thread) }
     return step(thread, through: call, as: replacement) { result in
       kernel.returned(call, result, by: thread)
-      if call.number == .set_tid_address { hideRandomInstructions(from: thread) }
+      if call.number == .set_tid_address {
+        hideRandomInstructions(from: thread)
+        expectStatusCalls(of: thread.process)
+      }
       if call.number == .getdents64 || call.number == .getdents {
         if result > 0 { fileTimes.numbers.replace(in: call, length: result, on: host, thread.process) }
         scheduler.exemptListing()

@@ -1,0 +1,30 @@
+import CEddyVirtualProcess
+
+/// The results of stat(2) that the processes of a node can replace without a stop. See `eddy_status.h`.
+package final class StatusCache {
+  package let memory: UnsafeMutableRawPointer
+
+  /// - Parameter memory: Must stay mapped while the cache exists.
+  package init(memory: UnsafeMutableRawPointer) { self.memory = memory }
+
+  /// The number of calls that have used the cache since the last time, with or without a hit.
+  package func takeCallCount() -> Int {
+    let count = memory.load(as: UInt8.self)
+    if count > 0 { memory.storeBytes(of: 0, as: Int.self) }
+    return Int(count)
+  }
+
+  func insert(real: [UInt8], shown: [UInt8], of file: FileID) {
+    entry(of: file).copyMemory(from: real, byteCount: real.count)
+    (entry(of: file) + Int(EDDY_STATUS_ENTRY_SIZE) / 2).copyMemory(from: shown, byteCount: shown.count)
+  }
+
+  /// No real result has the device -1.
+  func remove(_ file: FileID) { entry(of: file).storeBytes(of: -1, as: Int.self) }
+
+  private func entry(of file: FileID) -> UnsafeMutableRawPointer {
+    let hash: UInt64 = file.device &* UInt64(EDDY_STATUS_DEVICE_FACTOR) &+ file.number
+    return memory + Int(EDDY_PAGE_SIZE) + Int(hash % UInt64(EDDY_STATUS_ENTRY_COUNT))
+      * Int(EDDY_STATUS_ENTRY_SIZE)
+  }
+}
