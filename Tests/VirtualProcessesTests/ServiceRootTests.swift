@@ -50,11 +50,21 @@ extension ProgramTests {
       #expect(run.run("echo a > /dev/stdout; echo b > /tmp/eddy-output/x; cat /tmp/eddy-output/x") == "a|b")
       #expect(run.run("echo c > /dev/stderr") == "c")
       #expect(run.run("cat /proc/1/comm; xargs -0 < /proc/1/cmdline") == "init|init")
-      #expect(run.run("grep -c eddy-clocks /proc/self/maps") == "1")
+      #expect(run.run("grep -c '^550000000000-.*eddy-clocks' /proc/self/maps") == "1")
       #expect(
         run.run(
           "touch -c /proc/sys /sys /dev/null 2>&1 | grep -c Read-only")
           == "3")
+    }
+
+    @Test func aListingHasTheNumberOfAMountedFile() throws {
+      let project = try FilledFolder(by: "mkdir -p in/d; touch in/d/a in/d/b over; sleep 0.02")
+      let over = ServiceFiles.Mount(.path(project.path + "/over"), at: "/in/d/b", isReadOnly: true)
+      let run = ServiceRun([
+        .shell("a", .init(.path(project.path + "/in"), at: "/in", isReadOnly: true), over)
+      ])
+      let script = "import os; print(*[e.inode() == e.stat().st_ino for e in os.scandir()])"
+      #expect(run.run("cd /in/d; /usr/bin/python3 -Sc '\(script)'") == "True True")
     }
 
     @Test func mountedFilesAreCopiesThatServicesShare() throws {

@@ -1,4 +1,6 @@
+import EddySimulation
 import EddyTiming
+import EddyVirtualProcesses
 import Foundation
 import Skipping
 import Testing
@@ -56,6 +58,22 @@ extension ProgramTests {
         print(round(time.time() - start, 1))
         """
       #expect(lines(of: script) == ["0.1"])
+    }
+
+    /// The loop takes longer than a thread may compute without a call.
+    @Test(.long) func aThreadThatComputesBetweenCallsIsNotPreempted() throws {
+      let run = ProgramRun(
+        "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(1500000)), os.fstat(0)"])
+      run.runToEnd()
+      #expect(try #require(run.host.reproducibility).description.hasSuffix("yes"))
+    }
+
+    @Test func theCacheAddsLittleToTheMappedMemory() {
+      let script = """
+        ranges = [line.split()[0].split('-') for line in open('/proc/self/maps') if 'eddy-clocks' in line]
+        print(sum(int(end, 16) - int(start, 16) for start, end in ranges) // 1024)
+        """
+      #expect(lines(of: script) == ["520"])
     }
 
     @Test func injectedCallsLeaveSIGTRAPAsItIs() {

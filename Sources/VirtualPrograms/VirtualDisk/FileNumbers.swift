@@ -38,21 +38,25 @@ package final class FileNumbers {
   func forget(_ file: FileID) { inodes[file] = nil }
 
   /// Replaces the inode numbers in the result of getdents(2).
-  package func replace(in call: Syscall, length: Int, on host: any DiskHost, _ process: VirtualProcess) {
+  package func replace(
+    in call: Syscall, length: Int, mounts: [MountEntry], on host: any DiskHost, _ process: VirtualProcess
+  ) {
     _ = host.withDuplicate(of: call.fd, in: process) { duplicate in
       guard let directory = try? Descriptor(duplicating: duplicate),
         let status = FileStatus(of: duplicate)
       else { return }
       // On overlayfs, a file has the device of its layer. A directory that merges layers has one link. In any other that the
-      // run has not changed, one lookup is enough.
+      // run has not changed, one lookup is enough, except for a file that is mounted there.
       let hasOneLayer = status.links > 1 && status.changed < realStartTime
       var device: UInt64?
+      let mounted: [ArraySlice<UInt8>] = mounts.map { $0.name[...] }
       DirectoryEntries.replaceInodes(in: call, length: length, host, process) { real, name, isRegular in
-        if isRegular, let device { return inode(of: FileID(device: device, number: real)) }
+        let isInLayer = hasOneLayer && isRegular && !mounted.contains(name)
+        if isInLayer, let device { return inode(of: FileID(device: device, number: real)) }
         guard let file = FileStatus(String(decoding: name, as: UTF8.self), in: directory) else {
           return inode(of: FileID(device: status.device, number: real))
         }
-        if hasOneLayer, file.isRegular, file.inode == real { device = file.device }
+        if isInLayer, file.inode == real { device = file.device }
         return file.kind == .fifo || file.kind == .device ? real : inode(of: file.id)
       }
     }

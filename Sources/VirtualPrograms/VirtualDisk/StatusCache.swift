@@ -7,11 +7,10 @@ package final class StatusCache {
   /// - Parameter memory: Must stay mapped while the cache exists.
   package init(memory: UnsafeMutableRawPointer) { self.memory = memory }
 
-  /// The number of calls that have used the cache since the last time, with or without a hit.
-  package func takeCallCount() -> Int {
-    let count = memory.load(as: UInt8.self)
-    if count > 0 { memory.storeBytes(of: 0, as: Int.self) }
-    return Int(count)
+  /// The number of calls that have used the cache, with or without a hit. They stop when it reaches 63.
+  package var callCount: Int {
+    get { Int(memory.load(as: UInt8.self)) }
+    set { memory.storeBytes(of: newValue, as: Int.self) }
   }
 
   func insert(real: [UInt8], shown: [UInt8], of file: FileID) {

@@ -42,6 +42,7 @@ import Testing
       service, service.host, service.stop, PreviousVersion(program: service.program), mount,
     ]
     let counts: [Int] = values.map { Mirror(reflecting: $0).children.count }
-    #expect(counts == [14, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
+    // `hasExplicitRestart` has no part, because it changes only a warning.
+    #expect(counts == [15, 5, 3, 6, 5], "Give the new field a new part in Fingerprint.configurationDigest")
   }
 }

@@ -78,7 +78,9 @@ extern const uint8_t status_code[256] __attribute__((visibility("hidden")));
 static bool map_cache(int32_t thread, uint64_t distance) {
   const uint64_t start = CACHE_ADDRESS - distance;
   const uint64_t arguments[6] = {EDDY_CLOCK_PAGE, 0, distance + EDDY_STATUS_CACHE_SIZE, MREMAP_MAYMOVE | MREMAP_FIXED, start};
-  return eddy_call_unseen(thread, SYS_mremap, arguments) == (int64_t)start;
+  if (eddy_call_unseen(thread, SYS_mremap, arguments) != (int64_t)start) return false;
+  // The clock pages would count against the limit of mlockall(2).
+  return eddy_call_unseen(thread, SYS_munmap, (uint64_t[6]){start, distance}) == 0;
 }
 
 void eddy_status_redirect(int32_t thread, int64_t distance) {

@@ -54,6 +54,8 @@ static int make_clocks(eddy_world *world, const eddy_root *root) {
   void *address = ftruncate(memory, (off_t)size) < 0
                       ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
   if (address == MAP_FAILED) return close(memory), -1;
+  // Otherwise the file's block count would show which entries the host's inode numbers have selected.
+  if (root != NULL) (void)fallocate(memory, 0, (off_t)(size - EDDY_STATUS_CACHE_SIZE), EDDY_STATUS_CACHE_SIZE);
   world->clocks = address;
   return memory;
 }

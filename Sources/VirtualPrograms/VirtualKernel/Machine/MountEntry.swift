@@ -9,6 +9,9 @@ package struct MountEntry: Sendable {
     (self.target, self.type, self.options) = (target, type, options)
   }
 
+  /// The last component of its path.
+  package var name: [UInt8] { Array(target.utf8.reversed().prefix { $0 != UInt8(ascii: "/") }.reversed()) }
+
   /// The mounts of a node.
   ///
   /// - Parameter serviceMounts: The mounts in the Compose file; nil if the node is no service.

@@ -34,9 +34,13 @@ extension StopHandler {
     return true
   }
 
+  var cachedCallCount: Int { table.namespaces?.statusCache?.callCount ?? 0 }
+
   /// Charges the calls that a thread has made without a stop. Returns their number.
   func chargeCachedCalls(to thread: VirtualThread) -> Int {
-    guard let count = table.namespaces?.statusCache?.takeCallCount(), count > 0 else { return 0 }
+    let count = cachedCallCount
+    guard count > 0 else { return 0 }
+    table.namespaces?.statusCache?.callCount = 0
     scheduler.charge(count * SyscallNumber.stat.traits.cost)
     thread.unbilledCallCount += count
     return count

@@ -18,12 +18,15 @@ extension StopHandler {
     countRealTime(BusyWatch.stopTime)
     var ticks = 0
     var computation: Computation?
+    var knownCallCount = 0
     while true {
       switch Ptrace.wait(for: thread.id) {
       case .stopped(let stop): return stop
       case .gone: return waitForExec(by: thread)
       case .tick: countRealTime(BusyWatch.tickTime)
       }
+      // A call without a stop ends a computation too.
+      if cachedCallCount != knownCallCount { (knownCallCount, computation) = (cachedCallCount, nil) }
       let hasOutput = output.drain()
       if hasOutput { ticks = 0 }
       if output.isLoggingTooMuch { return preempt(thread) }

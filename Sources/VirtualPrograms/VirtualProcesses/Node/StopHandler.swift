@@ -268,7 +268,10 @@ extension StopHandler {
         expectStatusCalls(of: thread.process)
       }
       if call.number == .getdents64 || call.number == .getdents {
-        if result > 0 { fileTimes.numbers.replace(in: call, length: result, on: host, thread.process) }
+        if result > 0 {
+          fileTimes.numbers.replace(
+            in: call, length: result, mounts: kernel.serviceMounts ?? [], on: host, thread.process)
+        }
         scheduler.exemptListing()
       }
       return run(thread)
