@@ -147,6 +147,17 @@ import Testing
       ])
   }
 
+  @Test func aSnapshotMayDelayTheLineOfACommit() {
+    let history = History(op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...350))
+    func findings(after line: String) -> [String] {
+      let lines = "n1 log=2:1\n200 n0 log=2:1 commit=1\n" + line
+      return names(TraceScript(TraceScript.election + lines, end: 1000).results(history: history))
+    }
+    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2") == [])
+    #expect(findings(after: "390 n0 commit=2") == ["acknowledged-without-commit"])
+    #expect(findings(after: "500 n0 snapshot=2:1 log=- commit=2") == ["acknowledged-without-commit"])
+  }
+
   @Test func onlyTheFirstWriteMayBeAtIndexZero() {
     let script = TraceScript(TraceScript.election, end: 1000)
     let writes = [op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...400)]

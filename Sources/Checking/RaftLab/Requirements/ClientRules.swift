@@ -16,6 +16,9 @@ struct ClientRules {
 
   /// Checks that some node committed something during each successful write. This catches state lines that are made up.
   func checkAcknowledgements() throws(RaftFinding) {
+    // Storing a snapshot takes several fsyncs.
+    let hasSnapshots = trace.changes.contains { ($0.state?.log?.snapshot ?? .zero) != LogPosition.zero }
+    let slack: Duration = hasSnapshots ? Self.slack * 5 : Self.slack
     var commits = trace.nodes.map { _ in 0 }
     let rises = trace.changes.compactMap { change -> Instant? in
       guard let commit = change.state?.commit else { return nil }
@@ -31,11 +34,11 @@ struct ClientRules {
       // Writing a value again may change nothing, and then needs no entry.
       guard let effect = request.effect, written.insert(effect).inserted, span.outcome == .ok,
         let end = span.end,
-        end + Self.slack <= trace.end,
+        end + slack <= trace.end,
         let node = history[span.completion ?? span.invocation].node.flatMap(trace.nodes.firstIndex)
       else { continue }
       func overlap(_ times: [Instant]) -> Bool {
-        times[times.partitioningIndex { $0 >= span.start }...].first.map { $0 <= end + Self.slack } ?? false
+        times[times.partitioningIndex { $0 >= span.start }...].first.map { $0 <= end + slack } ?? false
       }
       // A crash may come between a reply and its state line.
       guard !overlap(rises), !overlap(crashes) else { continue }
