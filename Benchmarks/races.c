@@ -1,14 +1,15 @@
 // A node for the workload echo whose threads race. Each request starts two threads; if their race is lost, the node answers
-// with another value. What a thread logs is a system call, where it may be interrupted.
+// with another value. Each step of work is a system call at which threads can switch, which a log line is not.
 #include "message.h"
 
 #include <err.h>
 #include <pthread.h>
-#include <unistd.h>
+#include <sys/random.h>
 
 static void work(int steps) {
   while (steps-- > 0) {
-    if (write(STDERR_FILENO, "work\n", 5) < 0) err(1, "write");
+    char byte;
+    if (getrandom(&byte, 1, 0) < 0) err(1, "getrandom");
   }
 }
 
