@@ -30,13 +30,14 @@ planted bugs. `make raft-lab-figures` generates the page. It takes each schedule
 `eddy challenge raft-N --list`, and runs them on `Tests/RaftLab/reference.py`. All seeds count up from {first_seed}, and
 none of them was used to tune the schedules.
 
-Measured with Eddy {version} and Python {python} on {cpu}.
+Measured with Eddy {version} and Python {python} on {cpu}, with
+`--attempts {attempts} --variant-seeds {variant_seeds} --daemon-seeds {daemon_seeds}`.
 
 ## Correct nodes
 
 Each cell counts the runs that passed. The CPU time is for the reference node with the step's own number of seeds,
 including Eddy's share. `eddy-node` runs {daemon_seeds} seeds of each schedule. The reference and its variants run
-{variant_seeds} seeds:
+{variant_seeds}:
 
 - `pre-vote` adds pre-vote, check-quorum and an empty entry at the start of each term.
 - `heartbeat-only` sends entries only with heartbeats.
@@ -51,8 +52,8 @@ because it needs each fault and situation in only one seed.
 
 ## Planted bugs
 
-Each bug is a switch of the reference node. The whole step runs {attempts} times, each time with other seeds, and stops
-at its first failure.
+Each bug is a switch of the reference node. An attempt runs the whole step with its own seeds, and stops at its first
+failure.
 
 - **Failed** counts the attempts in which the step failed.
 - **Named** counts the attempts in which the expected anomaly was reported first. Other findings are in parentheses.
