@@ -1,5 +1,6 @@
 import EddyCheckers
 import EddyHistory
+import EddyTiming
 import HistoryScripts
 import Testing
 
@@ -147,15 +148,24 @@ import Testing
       ])
   }
 
-  @Test func aSnapshotMayDelayTheLineOfACommit() {
+  @Test func fsyncsMayDelayTheLineOfACommit() {
     let history = History(op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...350))
-    func findings(after line: String) -> [String] {
-      let lines = "n1 log=2:1\n200 n0 log=2:1 commit=1\n" + line
-      return names(TraceScript(TraceScript.election + lines, end: 1000).results(history: history))
+    func findings(after line: String, fsync: Int?) -> [String] {
+      let script = TraceScript(
+        TraceScript.election + "n1 log=2:1\n200 n0 log=2:1 commit=1\n" + line, end: 1000)
+      var disks = DiskRecord()
+      if let fsync {
+        let end = Instant.zero + Duration.milliseconds(fsync)
+        disks.append(DiskEvent(node: 0, time: end, .sync(file: "log", start: .zero, outcome: .done)))
+      }
+      return names(script.results(history: history, disks: disks))
     }
-    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2") == [])
-    #expect(findings(after: "390 n0 commit=2") == ["acknowledged-without-commit"])
-    #expect(findings(after: "500 n0 snapshot=2:1 log=- commit=2") == ["acknowledged-without-commit"])
+    #expect(findings(after: "390 n0 commit=2", fsync: nil) == ["acknowledged-without-commit"])
+    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2", fsync: nil) == [])
+    #expect(findings(after: "390 n0 commit=2", fsync: 10) == [])
+    #expect(findings(after: "600 n0 snapshot=2:1 log=- commit=2", fsync: 50) == [])
+    #expect(
+      findings(after: "390 n0 snapshot=2:1 log=- commit=2", fsync: 1) == ["acknowledged-without-commit"])
   }
 
   @Test func onlyTheFirstWriteMayBeAtIndexZero() {

@@ -38,7 +38,7 @@ struct TraceScript {
   var violation: RaftFinding? { InvariantChecker.firstViolation(in: trace) }
 
   func results(
-    _ requirements: RaftRequirement..., history: History = History(),
+    _ requirements: RaftRequirement..., history: History = History(), disks: DiskRecord = DiskRecord(),
     change: (inout RaftTrace) -> Void = { _ in }
   ) -> Results {
     var options = RaftLabOptions()
@@ -47,7 +47,7 @@ struct TraceScript {
     change(&trace)
     var results = Results(history: History(), workload: NoChecker())
     results.acceptEmptyHistory()
-    return RaftChecker(trace, history, options).adding(to: results, hasClients: false)
+    return RaftChecker(trace, history, options, disks: disks).adding(to: results, hasClients: false)
   }
 
   /// n0 leads term 1 from 40 ms on.

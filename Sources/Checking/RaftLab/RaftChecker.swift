@@ -8,12 +8,14 @@ package struct RaftChecker {
   private let trace: RaftTrace
   private let history: History
   private let options: RaftLabOptions
+  private let disks: DiskRecord
 
   /// - Parameter trace: With times on the history's clock.
-  package init(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions) {
+  package init(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions, disks: DiskRecord) {
     self.trace = trace
     self.history = history
     self.options = options
+    self.disks = disks
   }
 
   /// The results with the verdict on Raft. They are unchanged if no node logs its state and no flag asks for a check.
@@ -88,7 +90,7 @@ package struct RaftChecker {
   private func brokenRule(_ coverage: RaftCoverage) -> RaftFinding? {
     var finding = InvariantChecker.firstViolation(in: trace, faults: history.faults)
     if finding == nil, coverage.hasAllCommits {
-      do { try clients.checkAcknowledgements() } catch { finding = error }
+      do { try clients.checkAcknowledgements(disks: disks) } catch { finding = error }
     }
     if !coverage.hasVotes, !options.isLab {
       finding?.facts.append("If the nodes are not a single Raft group, pass --raft off.")

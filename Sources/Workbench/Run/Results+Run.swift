@@ -19,7 +19,7 @@ extension Results {
   /// Judges a run that is over, with the workload's own checker.
   public init(of run: TestRun, checker: some Checker) {
     self = run.driver.results(of: run, checker: checker).includingRaft(
-      run.raftTrace, run.history, run.options)
+      run.raftTrace, run.history, run.options, disks: run.disks)
     if case .failed(let failure) = run.phase, brokenRaftRule != nil {
       self = ofInterruptedRun(because: "\(failure)")
     }
@@ -38,8 +38,10 @@ extension Results {
   package var raftCause: Anomaly? { raft?.anomalies.first { RaftLimit(rawValue: $0.name) == nil } }
 
   /// The results with the verdict on the Raft states that the nodes logged.
-  package func includingRaft(_ trace: RaftTrace, _ history: History, _ options: TestOptions) -> Results {
-    RaftChecker(trace, history, options.raft).adding(to: self, hasClients: options.rate > 0)
+  package func includingRaft(
+    _ trace: RaftTrace, _ history: History, _ options: TestOptions, disks: DiskRecord
+  ) -> Results {
+    RaftChecker(trace, history, options.raft, disks: disks).adding(to: self, hasClients: options.rate > 0)
   }
 
   /// Checks a self-driven test, whose programs wrote the history and the record.

@@ -11,14 +11,22 @@ struct ClientRules {
   static let questionOnLeading =
     "Before a leader answers, has a majority replied to a message that it sent after the request arrived?"
 
-  /// The time by which a state line may follow a reply, as when an fsync comes between them.
-  private static let slack = Duration.milliseconds(20)
+  /// The time by which a state line may follow a reply. A handler that stores a snapshot in between needs up to six fsyncs:
+  /// a file and its directory for each of the snapshot, the log and the state.
+  private func slack(on disks: DiskRecord) -> Duration {
+    // A run in real time does not record its fsyncs.
+    let hasSnapshots = trace.changes.contains { ($0.state?.log?.snapshot ?? .zero) != LogPosition.zero }
+    if hasSnapshots, disks.events.isEmpty { return Duration.milliseconds(100) }
+    var longestSync = Duration.zero
+    for event in disks.events {
+      if case .sync(_, let start, _) = event.kind { longestSync = max(longestSync, event.time - start) }
+    }
+    return max(Duration.milliseconds(20), longestSync * 6)
+  }
 
   /// Checks that some node committed something during each successful write. This catches state lines that are made up.
-  func checkAcknowledgements() throws(RaftFinding) {
-    // Storing a snapshot takes several fsyncs.
-    let hasSnapshots = trace.changes.contains { ($0.state?.log?.snapshot ?? .zero) != LogPosition.zero }
-    let slack: Duration = hasSnapshots ? Self.slack * 5 : Self.slack
+  func checkAcknowledgements(disks: DiskRecord) throws(RaftFinding) {
+    let slack = slack(on: disks)
     var commits = trace.nodes.map { _ in 0 }
     let rises = trace.changes.compactMap { change -> Instant? in
       guard let commit = change.state?.commit else { return nil }

@@ -18,7 +18,7 @@ extension StoredRun {
         availability: options.availability, checker: checker)
       : resultsOfClients(options, checker.check(history).includingChallengeRules(history, options))
         .including(recording.testRecord, nodes: nodes, evidence: recording.evidence, history)
-    results = results.includingRaft(recording.raft, history, options)
+    results = results.includingRaft(recording.raft, history, options, disks: recording.disks)
     results.statesCoverage = true
     // A run that has a verdict has come to its end, but its history may have been cut since.
     let isWhole = verdict != nil && (isMaelstroms || history.last(where: \.isClient)?.isFinal == true)

@@ -28,7 +28,7 @@ extension Results {
     }
     // A finding on Raft is its own explanation. Guesses from the pattern of messages would only distract from it.
     if anomalies.first?.category == .raft { return withObviousCauses(in: recording, mistakes: mistakes) }
-    let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions())
+    let raft = RaftChecker(recording.raft, recording.history, RaftLabOptions(), disks: recording.disks)
     var explainer = Explainer(recording, anomalies.flatMap(\.examples))
     var faults = FaultCauses(recording, trials)
     var disks = DiskCauses(recording.disks, recording.history, nodes: recording.nodes)
