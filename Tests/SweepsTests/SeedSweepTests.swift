@@ -125,4 +125,16 @@ import Testing
     #expect(conclusion.verdict == .valid)
     #expect(conclusion.table.arguments == ["simulate", "--bin", "my node", "--swarm"])
   }
+
+  @Test func theProgressNamesASlowSeedUntilItEnds() throws {
+    let sweep = try makeSweep()
+    let jobs = startJobs(of: sweep)
+    jobs[1].reported(.stage(.slow(progress: "seed 4: waiting for cache")))
+    jobs[0].reported(.stage(.slow(progress: "seed 1: waiting for db")))
+    #expect(sweep.progress == "0/12 seeds done, 0 failing; seed 1: waiting for db")
+    play(jobs[0])
+    #expect(sweep.progress == "3/12 seeds done, 0 failing; seed 4: waiting for cache")
+    jobs[1].reported(.ran(4))
+    #expect(sweep.progress == "4/12 seeds done, 0 failing")
+  }
 }

@@ -32,6 +32,8 @@ package final class SeedSweep {
   private var finished = 0
   /// The seeds that running batches have finished. They count only for the progress line until their batch ends.
   private var finishedInBatches = 0
+  /// The latest progress of each running seed that is slow, by the first seed of its batch.
+  private var slowSeeds: [UInt64: String] = [:]
   /// With ``endsAtFailure``, the failing seed at which each batch stops.
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
   private var findings: FindingQueue
@@ -137,9 +139,11 @@ package final class SeedSweep {
     return "\(count)\(seeds.count) \(noun), \(tally.summary)\(rest)"
   }
 
-  /// Such as `20/50 seeds done, 3 failing`.
+  /// Such as `20/50 seeds done, 3 failing`, followed by the progress of the lowest slow seed.
   package var progress: String {
-    "\(finished + finishedInBatches)/\(seeds.count) seeds done, \(tally.summary)"
+    let counts = "\(finished + finishedInBatches)/\(seeds.count) seeds done, \(tally.summary)"
+    guard let batch = slowSeeds.keys.min(), let slow = slowSeeds[batch] else { return counts }
+    return "\(counts); \(slow)"
   }
 
   /// Takes the findings that may be shown now, in the order of the seeds.
@@ -206,7 +210,9 @@ package final class SeedSweep {
     case .aborted:
       waiting = SeedRanges()
       rests = []
-    case .explained, .ran, .done, .stage, .stored, .created: break
+    case .stage(.slow(let progress)): slowSeeds[batch.lowerBound] = progress
+    case .ran: slowSeeds[batch.lowerBound] = nil
+    case .explained, .done, .stage, .stored, .created: break
     }
     changed(self)
   }
@@ -219,6 +225,7 @@ package final class SeedSweep {
     let count = last.map { (rest.seeds.lowerBound...$0).count } ?? 0
     finished += count
     finishedInBatches -= count
+    slowSeeds[rest.batch.lowerBound] = nil
     if let last, last == rest.seeds.upperBound || endsAtFailure && last == firstFailure[rest.batch] {
       // A resumed sweep retries a seed whose process has ended.
       if rest.seeds == rest.batch { recorder?.append(.done(rest.batch.lowerBound...last)) }

@@ -95,4 +95,22 @@ import Testing
     ).text
     #expect(text.contains("Seed 4 was still running") && text.contains("--seed 4"), "\(text)")
   }
+
+  @Test(.long) func `a sweep names the service that a slow seed waits for`() throws {
+    let project = try ProjectFolder(
+      services: """
+        db:
+          command: sh -c 'while sleep 0.001; do true; done'
+          healthcheck: {test: 'false', interval: 200s}
+        """)
+    let text = try project.shell(
+      """
+      : > out
+      '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 > out 2>&1 &
+      for _ in $(seq 300); do grep -q sweeping out && break; sleep 0.1; done
+      kill $!; wait $!; cat out
+      """
+    ).text
+    #expect(text.contains("sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db"), "\(text)")
+  }
 }

@@ -41,7 +41,9 @@ extension SimulationSession {
     for seed in seeds {
       TrapGuard.shared.seed = seed
       do {
-        if try report(on: run(plan(of: seed, among: command.keptPlan))) { code = ExitCode(1) }
+        if try report(on: run(plan(of: seed, among: command.keptPlan), reportingProgress(of: seed))) {
+          code = ExitCode(1)
+        }
       } catch let error as ValidationError {
         // The flags may not fit the plan that this seed draws.
         console.send(.finding(SweepFinding(seed: seed, kind: .undecided, text: "not run: \(error).")))
@@ -50,6 +52,17 @@ extension SimulationSession {
       if code != .success, flags.simulation.untilFailure { break }
     }
     return code
+  }
+
+  /// The sweep's progress line has room for either what a slow seed waits for, or how far it has come.
+  private func reportingProgress(of seed: UInt64) -> RunSettings {
+    var settings = RunSettings()
+    var waiting: String?
+    settings.status = { waiting = $0 }
+    settings.progress = { [console] line in
+      console.send(.stage(.slow(progress: "seed \(seed): \(waiting ?? line)")))
+    }
+    return settings
   }
 
   /// What the sweep adds up of a run. Faults that only the seed has chosen are not required of the sweep.

@@ -71,6 +71,9 @@ package enum JobMessage {
       writer.field("stage", "busy")
       writer.field("node", node.name)
       if let message = node.lastMessage { writer.field("message", message) }
+    case .stage(.slow(let progress)):
+      writer.field("stage", "slow")
+      writer.field("text", progress)
     case .stage(.repeating(let finding)):
       writer.field("stage", "repeating")
       writer.field("explanation", finding.explanation)
@@ -140,6 +143,9 @@ package enum JobMessage {
       case "busy":
         guard let name = fields.text("node") else { return nil }
         self = .stage(.busy(RunStage.BusyNode(name: name, lastMessage: fields.text("message"))))
+      case "slow":
+        guard let progress = fields.text("text") else { return nil }
+        self = .stage(.slow(progress: progress))
       case "repeating":
         guard let explanation = fields.text("explanation") else { return nil }
         self = .stage(.repeating(RunStage.Finding(explanation: explanation, command: command)))

@@ -1,4 +1,4 @@
-/// What a job with a single run reports while it runs: whether its nodes do. Only their time is bounded.
+/// What a job reports while it runs: whether its nodes do. Only their time is bounded.
 package enum RunStage {
   case nodesStarted
   case nodesEnded
@@ -8,6 +8,8 @@ package enum RunStage {
   case notStarted
   /// A node has taken another slice of real time.
   case busy(BusyNode)
+  /// How far a slow seed of a sweep has come, or what it waits for.
+  case slow(progress: String)
 
   package struct BusyNode: Sendable {
     var name: String
