@@ -67,6 +67,8 @@ extension ProgramTests {
       #expect(run.run("echo late") == "")
       run.host.send(signal: resume, to: 0)
       #expect(run.run("") == "late")
+      let remarks = run.host.reproducibility?.remarks ?? []
+      #expect(remarks.count == 1 && remarks[0].contains("ignored signal 10"), "\(remarks)")
     }
 
     @Test func aSleepKeepsItsDeadlineWhileItsProcessIsStopped() {

@@ -117,7 +117,11 @@ extension TracedNode {
       state = .exiting(isTerminating ? .terminated : .exited(ending))
       return stop(losingPower: false)
     }
-    guard stopPolicy?.hasInit != false || kernel.reachesInit(signal, main) else { return }
+    guard stopPolicy?.hasInit != false || kernel.reachesInit(signal, main) else {
+      return kernel.warn(
+        "\(name) ignored signal \(signal), because PID 1 of a container gets only the signals that it handles. "
+          + "Add a handler, or set init: true", about: "ignored signal \(signal) \(name)")
+    }
     handler.host.send(TimerSignal(number: signal), to: main)
     handler.continueProcesses()
     handler.stopIfSignalled(main)
