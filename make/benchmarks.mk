@@ -71,10 +71,10 @@ disk-figures: build
 page-figures: build
 	node Benchmarks/page.mjs
 
-## raft-lab-figures: measures how often the Raft lab finds each planted bug, into Benchmarks/Results/raft-lab.md
+## raft-lab-figures: measures how often the Raft lab finds each planted bug, into Benchmarks/Results/raft-lab.md; takes ARGS
 .PHONY: raft-lab-figures
 raft-lab-figures: build
-	$(with_programs) python3 Benchmarks/raft_lab.py
+	$(with_programs) python3 Benchmarks/raft_lab.py $(ARGS)
 
 ## raft-lab-variants: runs correct Raft nodes on 100 seeds of each schedule; ARGS='--step 3 --seeds 5' selects a part
 .PHONY: raft-lab-variants

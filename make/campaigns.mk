@@ -53,7 +53,7 @@ soak: build
 
 FUZZ_BUILD = .build/fuzz
 FUZZ_FLAGS =
-fuzz_build = swift build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
+fuzz_build = make/swift-build -c release --package-path Fuzz --scratch-path $(FUZZ_BUILD) -Xswiftc -sanitize=fuzzer,address $(FUZZ_FLAGS)
 ## fuzz-build: the fuzzers, with the address sanitizer
 .PHONY: fuzz-build
 fuzz-build:
@@ -64,7 +64,7 @@ fuzz-build:
 .PHONY: fuzz-build-quick
 fuzz-build-quick:
 	@for fuzzer in FuzzCodec FuzzStorage FuzzNode; do \
-	  $(fuzz_build) -Xswiftc -Onone -debug-info-format none --product $$fuzzer || exit; done
+	  $(fuzz_build) $(addprefix -Xswiftc ,-Onone $(NO_SELF_CHECKS)) -debug-info-format none --product $$fuzzer || exit; done
 	@$(forget_plan) && trap '$(forget_plan)' EXIT && \
 	  EDDY_TEST_BUILD=1 make/swift-build $(QUICK) --package-path Fuzz --product FuzzRun
 	@cp -f $(QUICK_DIR)/release/FuzzRun $(FUZZ_BUILD)/release
