@@ -150,22 +150,23 @@ import Testing
 
   @Test func fsyncsMayDelayTheLineOfACommit() {
     let history = History(op("write", "[0,1]", 100...200), op("write", "[0,2]", 300...350))
-    func findings(after line: String, fsync: Int?) -> [String] {
+    func findings(after line: String, fsyncs: ClosedRange<Int>...) -> [String] {
       let script = TraceScript(
         TraceScript.election + "n1 log=2:1\n200 n0 log=2:1 commit=1\n" + line, end: 1000)
       var disks = DiskRecord()
-      if let fsync {
-        let end = Instant.zero + Duration.milliseconds(fsync)
-        disks.append(DiskEvent(node: 0, time: end, .sync(file: "log", start: .zero, outcome: .done)))
+      for fsync in fsyncs {
+        let start = Instant.zero + Duration.milliseconds(fsync.lowerBound)
+        let end = Instant.zero + Duration.milliseconds(fsync.upperBound)
+        disks.append(DiskEvent(node: 0, time: end, .sync(file: "log", start: start, outcome: .done)))
       }
       return names(script.results(history: history, disks: disks))
     }
-    #expect(findings(after: "390 n0 commit=2", fsync: nil) == ["acknowledged-without-commit"])
-    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2", fsync: nil) == [])
-    #expect(findings(after: "390 n0 commit=2", fsync: 10) == [])
-    #expect(findings(after: "600 n0 snapshot=2:1 log=- commit=2", fsync: 50) == [])
-    #expect(
-      findings(after: "390 n0 snapshot=2:1 log=- commit=2", fsync: 1) == ["acknowledged-without-commit"])
+    let late = ["acknowledged-without-commit"]
+    #expect(findings(after: "390 n0 commit=2") == late)
+    #expect(findings(after: "390 n0 snapshot=2:1 log=- commit=2") == [])
+    #expect(findings(after: "500 n0 snapshot=2:1 log=- commit=2") == late)
+    #expect(findings(after: "600 n0 commit=2", fsyncs: 340...450, 455...595) == [])
+    #expect(findings(after: "600 n0 commit=2", fsyncs: 0...340, 400...600) == late)
   }
 
   @Test func onlyTheFirstWriteMayBeAtIndexZero() {

@@ -10,7 +10,7 @@ package struct RaftChecker {
   private let options: RaftLabOptions
   private let disks: DiskRecord
 
-  /// - Parameter trace: With times on the history's clock.
+  /// The times of the trace and the disks must be on the history's clock.
   package init(_ trace: RaftTrace, _ history: History, _ options: RaftLabOptions, disks: DiskRecord) {
     self.trace = trace
     self.history = history

@@ -18,8 +18,10 @@ extension Results {
 
   /// Judges a run that is over, with the workload's own checker.
   public init(of run: TestRun, checker: some Checker) {
+    let trace: RaftTrace = run.raftTrace
+    let disks: DiskRecord = trace.changes.isEmpty ? DiskRecord() : run.disks.since(run.origin)
     self = run.driver.results(of: run, checker: checker).includingRaft(
-      run.raftTrace, run.history, run.options, disks: run.disks)
+      trace, run.history, run.options, disks: disks)
     if case .failed(let failure) = run.phase, brokenRaftRule != nil {
       self = ofInterruptedRun(because: "\(failure)")
     }

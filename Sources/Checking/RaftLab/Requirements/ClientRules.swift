@@ -11,22 +11,30 @@ struct ClientRules {
   static let questionOnLeading =
     "Before a leader answers, has a majority replied to a message that it sent after the request arrived?"
 
-  /// The time by which a state line may follow a reply. A handler that stores a snapshot in between needs up to six fsyncs:
-  /// a file and its directory for each of the snapshot, the log and the state.
-  private func slack(on disks: DiskRecord) -> Duration {
-    // A run in real time does not record its fsyncs.
-    let hasSnapshots = trace.changes.contains { ($0.state?.log?.snapshot ?? .zero) != LogPosition.zero }
-    if hasSnapshots, disks.events.isEmpty { return Duration.milliseconds(100) }
-    var longestSync = Duration.zero
-    for event in disks.events {
-      if case .sync(_, let start, _) = event.kind { longestSync = max(longestSync, event.time - start) }
+  /// The time by which a state line may follow a reply, apart from the fsyncs between them.
+  private static let slack = Duration.milliseconds(20)
+
+  /// The latest time of the state line that belongs to a reply. Any node may be the leader that has committed the entry.
+  private func deadline(after reply: Instant, disks: DiskRecord) -> Instant {
+    let usual: Instant = reply + Self.slack
+    var deadlines: [Int: Instant] = [:]
+    let first: Int = disks.events.partitioningIndex { $0.time > reply }
+    // The limit keeps the check linear if a node never stops syncing.
+    for event in disks.events[first...].prefix(16 * trace.nodes.count) {
+      let deadline: Instant = deadlines[event.node] ?? usual
+      guard case .sync(_, let start, _) = event.kind, start < deadline else { continue }
+      let wait: Duration = event.time - max(start, reply)
+      deadlines[event.node] = deadline + wait
     }
-    return max(Duration.milliseconds(20), longestSync * 6)
+    return deadlines.values.max() ?? usual
   }
 
   /// Checks that some node committed something during each successful write. This catches state lines that are made up.
   func checkAcknowledgements(disks: DiskRecord) throws(RaftFinding) {
-    let slack = slack(on: disks)
+    // A snapshot takes several fsyncs. They are not recorded in real time, and a very long run drops the oldest.
+    let hasSnapshots = trace.changes.contains { ($0.state?.log?.snapshot ?? .zero) != LogPosition.zero }
+    let lacksSyncs: Bool = disks.events.isEmpty || disks.lastDroppedSync != nil
+    let unrecorded = Duration.milliseconds(hasSnapshots && lacksSyncs ? 80 : 0)
     var commits = trace.nodes.map { _ in 0 }
     let rises = trace.changes.compactMap { change -> Instant? in
       guard let commit = change.state?.commit else { return nil }
@@ -42,14 +50,14 @@ struct ClientRules {
       // Writing a value again may change nothing, and then needs no entry.
       guard let effect = request.effect, written.insert(effect).inserted, span.outcome == .ok,
         let end = span.end,
-        end + slack <= trace.end,
         let node = history[span.completion ?? span.invocation].node.flatMap(trace.nodes.firstIndex)
       else { continue }
+      let latest: Instant = deadline(after: end, disks: disks) + unrecorded
       func overlap(_ times: [Instant]) -> Bool {
-        times[times.partitioningIndex { $0 >= span.start }...].first.map { $0 <= end + slack } ?? false
+        times[times.partitioningIndex { $0 >= span.start }...].first.map { $0 <= latest } ?? false
       }
       // A crash may come between a reply and its state line.
-      guard !overlap(rises), !overlap(crashes) else { continue }
+      guard latest <= trace.end, !overlap(rises), !overlap(crashes) else { continue }
       if mayBeFirstEntry, rises.first.map({ $0 > end }) ?? true {
         mayBeFirstEntry = false
         continue
