@@ -11,6 +11,7 @@ import Testing
     #"{"ran":18446744073709551615}"#, #"{"done":[1,50]}"#, #"{"aborted":"why"}"#,
     #"{"seed":1,"kind":"undecided","text":"why","cause":"workload too-few"}"#,
     #"{"stage":"started"}"#, #"{"stage":"ended"}"#, #"{"stage":"repeating","explanation":"e","command":"c"}"#,
+    #"{"stage":"slow","text":"t"}"#,
     #"{"directory":"d","command":"c"}"#, #"{"created":"a","inode":7,"replaces":true,"origin":"b"}"#,
   ])
   func aMessageIsWrittenAsItWasRead(line: String) throws {

@@ -162,7 +162,7 @@ struct SimulateCommand: ParsableCommand {
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
     var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
-    // The batches of a sweep cannot revise the answer.
+    // A sweep always makes the trial run, because its batches must agree on whether to wait for the setup.
     try prepareRunner(
       of: &session, for: plan, original: original, maySkipTrial: flags.simulation.seeds == nil)
     return session

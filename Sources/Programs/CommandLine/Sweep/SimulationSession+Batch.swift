@@ -58,9 +58,15 @@ extension SimulationSession {
   private func reportingProgress(of seed: UInt64) -> RunSettings {
     var settings = RunSettings()
     var waiting: String?
-    settings.status = { waiting = $0 }
-    settings.progress = { [console] line in
-      console.send(.stage(.slow(progress: "seed \(seed): \(waiting ?? line)")))
+    var isSlow = false
+    let send: (String) -> Void = { [console] progress in
+      isSlow = true
+      console.send(.stage(.slow(progress: "seed \(seed): \(waiting ?? progress)")))
+    }
+    settings.progress = send
+    settings.status = { status in
+      waiting = status
+      if isSlow { send("running") }
     }
     return settings
   }

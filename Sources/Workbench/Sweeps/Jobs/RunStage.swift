@@ -1,4 +1,4 @@
-/// What a job reports while it runs: whether its nodes do. Only their time is bounded.
+/// What a job reports while it runs. Only the time in which its nodes run is limited.
 package enum RunStage {
   case nodesStarted
   case nodesEnded
