@@ -7,7 +7,7 @@ package final class StatusCache {
   /// - Parameter memory: Must stay mapped while the cache exists.
   package init(memory: UnsafeMutableRawPointer) { self.memory = memory }
 
-  /// The number of calls that have used the cache, with or without a hit. They stop when it reaches 63.
+  /// The number of calls that have used the cache, with or without a hit. At 63, the next call stops in the tracer.
   package var callCount: Int {
     get { Int(memory.load(as: UInt8.self)) }
     set { memory.storeBytes(of: newValue, as: Int.self) }
