@@ -9,9 +9,11 @@ import Testing
 private final class ControlLog {
   var ids: [Int] = []
   var arguments: [[String]] = []
+  var ignoredSignals: [Int32] = []
 
   init(_ run: ServiceRun) {
     run.host.hostReported = { [self] event, _ in
+      if case .ignoredSignal(let signal) = event { ignoredSignals.append(signal) }
       if case .control(let id, let words) = event {
         ids.append(id)
         arguments.append(words)
@@ -59,6 +61,7 @@ extension ProgramTests {
     @Test func theMainProgramGetsSignalsAsPID1() {
       let (hangUp, user, resume, stop): (Int32, Int32, Int32, Int32) = (1, 10, 18, 19)
       let run = ServiceRun([.shell()])
+      let log = ControlLog(run)
       run.run("trap 'echo reloaded' HUP")
       run.host.send(signal: user, to: 0)
       run.host.send(signal: hangUp, to: 0)
@@ -67,8 +70,7 @@ extension ProgramTests {
       #expect(run.run("echo late") == "")
       run.host.send(signal: resume, to: 0)
       #expect(run.run("") == "late")
-      let remarks = run.host.reproducibility?.remarks ?? []
-      #expect(remarks.count == 1 && remarks[0].contains("ignored signal 10"), "\(remarks)")
+      #expect(log.ignoredSignals == [user])
     }
 
     @Test func aSleepKeepsItsDeadlineWhileItsProcessIsStopped() {

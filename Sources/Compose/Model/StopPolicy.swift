@@ -18,6 +18,12 @@ package struct StopPolicy: Sendable, Equatable {
     "IOT": 6, "CLD": 17, "POLL": 29, "RTMIN": 34, "RTMAX": 64,
   ]
 
+  /// Such as `SIGINT` or `signal 40`.
+  package static func signalName(_ number: Int32) -> String {
+    let index = Int(number) - 1
+    return names.indices.contains(index) ? "SIG\(names[index])" : "signal \(number)"
+  }
+
   /// The number of a signal such as `SIGINT`, `quit`, `SIGRTMIN+3` or `15`; nil if there is no such signal.
   package static func signalNumber(_ text: String) -> Int32? {
     if let number = Int32(text) { return (1...64).contains(number) ? number : nil }

@@ -422,6 +422,7 @@ extension TracedNodes {
       hostReported(.control(id: id, arguments: arguments), node)
     case .abandonedControl(let id): hostReported(.abandonedControl(id: id), node)
     case .ignoredStop: hostReported(.ignoredStop, node)
+    case .ignoredSignal(let signal): hostReported(.ignoredSignal(signal), node)
     case .tcpFault(let fate): hostReported(.tcpFault(fate), node)
     case .gaveUp: diskObserver?.gaveUp(node)
     case .nondeterminism: audit.add(reason: event.text)

@@ -187,6 +187,10 @@ import Testing
     #expect(result.outcome.results.validity == .valid)
   }
 
+  @Test func aSignalThatPID1IgnoresGetsAWarning() throws {
+    #expect(try run(makeProject("kill -s USR2 db")).outcome.warns(of: "db ignored SIGUSR2"))
+  }
+
   @Test(arguments: [9, 15, 11]) func aPolicyRestartsAfterASignalThatIsNoCrash(signal: Int) throws {
     var dying = FakeProgram.exits(after: 0.5)
     dying.signal = signal

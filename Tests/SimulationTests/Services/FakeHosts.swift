@@ -94,7 +94,14 @@ final class FakeHosts: ServiceHosts {
   func kill(_ purpose: SideProgram.Purpose, on node: Int) { end(purpose, on: node, .killed) }
 
   func reply(_ reply: ControlReply, to id: Int, on node: Int) { replies.append(reply) }
-  func send(signal: Int32, to node: Int) { end(nil, on: node, .broken("signal", signal: Int(signal))) }
+
+  /// The programs have no handler for SIGUSR2, and every other signal ends them.
+  func send(signal: Int32, to node: Int) {
+    if signal == 12 {
+      return schedule(after: 0, node, nil) { [self] in hostReported(.ignoredSignal(signal), node) }
+    }
+    end(nil, on: node, .broken("signal", signal: Int(signal)))
+  }
 
   private func launch(_ name: String, as purpose: SideProgram.Purpose?, on node: Int) {
     running[node].append(purpose)

@@ -31,6 +31,7 @@ struct NodeEvent {
     case terminated
     /// A service has no handler for its stop signal, and runs on.
     case ignoredStop
+    case ignoredSignal(Int32)
     /// The bytes are a message with the arguments of a call of `eddy-ctl`.
     case control(id: Int)
     case abandonedControl(id: Int)

@@ -118,9 +118,7 @@ extension TracedNode {
       return stop(losingPower: false)
     }
     guard stopPolicy?.hasInit != false || kernel.reachesInit(signal, main) else {
-      return kernel.warn(
-        "\(name) ignored signal \(signal), because PID 1 of a container gets only the signals that it handles. "
-          + "Add a handler, or set init: true", about: "ignored signal \(signal) \(name)")
+      return report(NodeEvent(.ignoredSignal(signal)))
     }
     handler.host.send(TimerSignal(number: signal), to: main)
     handler.continueProcesses()

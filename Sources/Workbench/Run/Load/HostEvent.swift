@@ -27,6 +27,8 @@ package enum HostEvent {
   case started
   /// The node's own program has no handler for its stop signal, and runs on.
   case ignoredStop
+  /// The same for a signal from `eddy-ctl kill`.
+  case ignoredSignal(Int32)
   /// A TCP write of the node has had this fate.
   case tcpFault(MessageFate)
   /// A program has ended: the node's own if there is no purpose. The others of the node have ended before that one.

@@ -82,6 +82,13 @@ extension ServiceDriver {
     warnOnce(Diagnostic.warning(.failedControlCall, text, about: quoted(call), name))
   }
 
+  func warnOfIgnoredSignal(_ signal: Int32, to node: Int) {
+    let subject = "\(services[node].name) ignored \(StopPolicy.signalName(signal))"
+    let text: String =
+      "\(subject), because PID 1 of a container gets only the signals that it handles. Add a handler, or set init: true."
+    warnOnce(Diagnostic.warning(.failedControlCall, text, about: subject))
+  }
+
   /// A rejected call is a gap in the evidence: a script may ignore the exit code, and pass without having tested anything.
   /// A later failure is none, because a test may expect that a service does not become healthy.
   private func accept(_ call: ControlCall) throws {

@@ -153,6 +153,7 @@ extension ServiceDriver {
     switch event {
     case .started: noteStart(of: node)
     case .control(let id, let arguments): noteCall(id, arguments, from: node)
+    case .ignoredSignal(let signal): warnOfIgnoredSignal(signal, to: node)
     case .abandonedControl(let id): abandonCall(id, from: node)
     case .ended(nil, let ending, _): noteEnd(of: node, ending)
     case .ended(.command(let index)?, let ending, let output):
