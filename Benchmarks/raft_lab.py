@@ -36,8 +36,7 @@ Measured with Eddy {version} and Python {python} on {cpu}, with
 ## Correct nodes
 
 Each cell counts the runs that passed. The CPU time is for the reference node with the step's own number of seeds,
-including Eddy's share. `eddy-node` runs {daemon_seeds} seeds of each schedule. The reference and its variants run
-{variant_seeds}:
+including Eddy's share. The variants of the reference are:
 
 - `pre-vote` adds pre-vote, check-quorum and an empty entry at the start of each term.
 - `heartbeat-only` sends entries only with heartbeats.
@@ -65,7 +64,7 @@ failure.
 
 ## Limits
 
-- For larger samples, pass `--attempts`, `--variant-seeds` and `--daemon-seeds` to `Benchmarks/raft_lab.py`.
+- For larger samples, pass `--attempts`, `--variant-seeds` and `--daemon-seeds` in `ARGS`.
 - The schedules were tuned on these bugs in this node. The same bug in another node can be harder to find. For
   example, `crossing-snapshots` chooses the leader by pausing its voters, which does not work with pre-vote.
 """
