@@ -33,7 +33,7 @@ class Bug(NamedTuple):
 
 
 BUGS = [
-    Bug("Redis", "a partitioned master loses writes", "/usr/bin/redis-sentinel",
+    Bug("Redis", "a failover or a power loss loses writes", "/usr/bin/redis-sentinel",
         "-w lin-kv --bin redis.py", "nonlinearizable", 20),
     Bug("ZooKeeper", "reads without `sync` are stale", "/usr/share/java/zookeeper.jar",
         "-w lin-kv --bin zookeeper.py --env SYNC=no", "nonlinearizable", 10),
