@@ -76,13 +76,17 @@ import Testing
     #expect(code == 0 && text.contains("code=143") && text.contains("db | rebuilding"), "\(text)")
   }
 
-  @Test func `an interrupted sweep says how to watch its running seed`() throws {
-    let project = try ProjectFolder(
+  private func neverHealthyProject() throws -> ProjectFolder {
+    try ProjectFolder(
       services: """
         db:
           command: sh -c 'while sleep 0.001; do true; done'
           healthcheck: {test: 'false', interval: 200s}
         """)
+  }
+
+  @Test func `an interrupted sweep says how to watch its running seed`() throws {
+    let project = try neverHealthyProject()
     let text = try project.shell(
       """
       '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 &
@@ -97,12 +101,7 @@ import Testing
   }
 
   @Test(.long) func `a sweep names the service that a slow seed waits for`() throws {
-    let project = try ProjectFolder(
-      services: """
-        db:
-          command: sh -c 'while sleep 0.001; do true; done'
-          healthcheck: {test: 'false', interval: 200s}
-        """)
+    let project = try neverHealthyProject()
     let text = try project.shell(
       """
       : > out
