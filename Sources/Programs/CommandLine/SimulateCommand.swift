@@ -162,7 +162,7 @@ struct SimulateCommand: ParsableCommand {
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
     var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
-    // A sweep always makes the trial run, because its batches must agree on whether to wait for the setup.
+    // A sweep must know in advance whether to wait for the setup, so that its batches agree.
     try prepareRunner(
       of: &session, for: plan, original: original, maySkipTrial: flags.simulation.seeds == nil)
     return session
