@@ -51,14 +51,14 @@ build-quick: | $(QUICK_DIR)/checkouts
 FILTER =
 .PHONY: test
 test: test-build
-	@$(if $(value FILTER),,EDDY_SHORT_TESTS=1) exec python3 Tests/run.py --log $(SCRATCH)/tests.log $(test_filter) \
-	  -- $(quick_test)
+	@$(if $(value FILTER),$(if $(EDDY_SHORT_TESTS),,EDDY_LONG_TESTS=1)) exec python3 Tests/run.py $(SCRATCH)/tests.log \
+	  -- $(quick_test) $(test_filter)
 
 ## test-long: the slow tests, campaigns of many seeds and tests with real servers; runs `make build` first
 .PHONY: test-long
 test-long: test-build test-long-build
-	@$(LONG) exec python3 Tests/run.py --log $(SCRATCH)/long-tests.log $(test_filter) \
-	  --long $(BUILD_DIR)/$(TEST_PROGRAM) $(RELEASE_TESTS) -- $(quick_test)
+	@$(LONG) exec python3 Tests/run.py $(SCRATCH)/long-tests.log -- $(release_test) $(test_filter) \
+	  -- $(quick_test) $(or $(test_filter),--filter /Long/) $(RELEASE_TESTS:%=--skip '^%[.]')
 
 ## test-build: compiles the tests without running them
 .PHONY: test-build

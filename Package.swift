@@ -45,7 +45,8 @@ func program(_ name: String, folder: String, _ dependencies: Dependencies) -> Ta
 
 func tests(_ name: String, _ dependencies: Dependencies..., exclude: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies.joined() + ["Skipping", "TestPaths"], exclude: exclude,
+    name: name, dependencies: dependencies.joined() + ["Skipping", "TestPaths", "TestThreads"],
+    exclude: exclude,
     swiftSettings: unoptimized)
 }
 
@@ -233,6 +234,8 @@ let package = Package(
     testHelper("Skipping"),
     // The repository's root, and temporary paths.
     testHelper("TestPaths"),
+    // Runs a few tests at a time, on threads that they may block.
+    testHelper("TestThreads"),
     // A node with a disk as a program, for tests that kill it.
     program(
       "DurableNode", folder: "Tests/Support/DurableNode", ["EddyDaemon", "EddyNode", "StorageTesting"]),

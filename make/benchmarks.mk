@@ -91,4 +91,4 @@ build-times:
 ## test-times: the CPU time of the slowest suites and tests of `make test`; FILTER selects tests
 .PHONY: test-times
 test-times: test-build
-	@EDDY_SHORT_TESTS=1 python3 Benchmarks/test_times.py $(quick_test) $(test_filter)
+	@python3 Benchmarks/test_times.py $(quick_test) $(test_filter)

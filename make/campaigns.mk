@@ -94,5 +94,5 @@ SANITIZED = ASAN_OPTIONS=symbolize=0 SWIFT_BACKTRACE=symbolicate=off
 ## asan: all tests, and all programs that they start, under the address sanitizer
 .PHONY: asan
 asan:
-	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_LONG_TESTS="$(CURDIR)/.build/asan/debug" \
+	ASAN_OPTIONS=symbolize=0:detect_leaks=0 SWIFT_BACKTRACE=enable=no EDDY_LONG_TESTS=1 \
 	  swift test --sanitize address --scratch-path .build/asan

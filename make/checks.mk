@@ -26,7 +26,7 @@ examples:
 
 # Tests a package. All packages share the build of Eddy that `make test` has made. `swift test` would plan it again.
 test_package = echo "== "$(1) && $(forget_plan) && $(quick_build) --build-tests --package-path $(1) && \
-  python3 Tests/run.py --log $(SCRATCH)/examples.log --filter . -- \
+  python3 Tests/run.py $(SCRATCH)/examples.log -- \
   $(QUICK_DIR)/release/$(2)PackageTests.xctest --testing-library swift-testing
 
 # The build plan of the last package would be taken for the plan of the next. What is compiled stays. So does

@@ -25,14 +25,14 @@ STATIC = EDDY_STATIC_RUNTIME=1 CCC_OVERRIDE_OPTIONS='\# s/^-lstdc[+][+]/-l:libst
 
 # These tests spend their time in the simulator and the checkers, so `make test-long` links them with the release build.
 RELEASE_TESTS = PropertyTests ParityTests TransactionsTests JudgesTests
-LONG          = EDDY_LONG_TESTS="$(abspath $(BUILD_DIR))"
+LONG          = EDDY_LONG_TESTS=1 EDDY_OPTIMIZED_PROGRAMS="$(abspath $(BUILD_DIR))"
 
 release_build = env $(STATIC) EDDY_TEST_TARGETS='$(RELEASE_TESTS)' make/swift-build $(RELEASE)
 quick_build   = env $(STATIC) EDDY_TEST_BUILD=1 make/swift-build $(QUICK)
 
 # The test executables, which take --filter and --skip as `swift test` does.
 TEST_PROGRAM = eddyPackageTests.xctest
-release_test = $(LONG) $(BUILD_DIR)/$(TEST_PROGRAM) --testing-library swift-testing
+release_test = env $(LONG) $(BUILD_DIR)/$(TEST_PROGRAM) --testing-library swift-testing
 quick_test   = env EDDY_TEST_BUILD=1 $(QUICK_DIR)/release/$(TEST_PROGRAM) --testing-library swift-testing
 
 test_filter   = $(if $(value FILTER),--filter='$(subst ','\'',$(value FILTER))')

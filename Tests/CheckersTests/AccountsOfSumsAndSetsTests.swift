@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The explanations of counters, sets and ids against their histories.
-@Suite struct AccountsOfSumsAndSetsTests {
+@Suite(.threaded) struct AccountsOfSumsAndSetsTests {
   /// The terms of each line can be added up, and give what the history has.
   @Test(arguments: [4, 40, 400])
   func aWrongSumListsItsAdds(count: Int) throws {

@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories after Maelstrom's `workload/pn_counter.clj`.
-struct CounterCheckerTests {
+@Suite(.threaded) struct CounterCheckerTests {
   private func check(_ spans: Span...) -> CheckResult { CounterChecker().check(History(spans)) }
 
   @Test func finalReadsOfTheSumAreValid() {

@@ -3,9 +3,10 @@ import EddyHistory
 import EddyNode
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct EchoCheckerTests {
+@Suite(.threaded) struct EchoCheckerTests {
   private func echo(_ payload: String, _ reply: String) -> CheckResult {
     EchoChecker().check(History(op("echo", payload, result: reply, 0...5, on: "n1")))
   }

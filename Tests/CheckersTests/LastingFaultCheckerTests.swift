@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories of runs with `--no-heal`, in which n0 and n1 are connected, n2 is cut off and n3 is down.
-@Suite struct LastingFaultCheckerTests {
+@Suite(.threaded) struct LastingFaultCheckerTests {
   private func history(components: String = #"[["n0","n1"],["n2"]]"#, _ spans: Span...) -> History {
     let entry = Operation.nemesis(
       "no-heal", 100, #"{"components":\#(components),"down":["n3"],"cut-links":2}"#)

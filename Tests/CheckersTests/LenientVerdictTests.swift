@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Stale, local and malformed reads, which only some rules forbid.
-struct LenientVerdictTests {
+@Suite(.threaded) struct LenientVerdictTests {
   @Test(arguments: ["2", "-2"]) func aStaleCounterReadIsCountedOrForbidden(amount: String) {
     let stale = History(add(amount, 0...1), read("0", 2...3), finalRead(amount, 8...9))
     let concurrent = History(add(amount, 0...4), read("0", 2...5), finalRead(amount, 8...9))

@@ -4,10 +4,11 @@ import EddyNode
 import EddyTiming
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// What is demanded of nodes when all faults have healed.
-@Suite struct LivenessCheckerTests {
+@Suite(.threaded) struct LivenessCheckerTests {
   /// A history that demands an answer of two nodes from 100 ms on, within two seconds.
   private func check(_ spans: [Span], bound: String = "2.0") throws -> CheckResult? {
     let demand =

@@ -3,10 +3,11 @@ import EddyHistory
 import EddyLinearizability
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The wording of the linearizability checkers. `make transcripts` updates the golden files.
-struct RegisterTranscriptTests {
+@Suite(.threaded) struct RegisterTranscriptTests {
   @Test func registerTranscript() throws {
     var transcript = ProofTranscript()
     transcript.add("A stale read", RegisterCases.staleRead)

@@ -4,9 +4,10 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct ResultsTests {
+@Suite(.threaded) struct ResultsTests {
   private func results(_ spans: Span..., availability: Availability? = nil) -> Results {
     var network = NetworkStatistics()
     network.sent(involvingClient: false)

@@ -6,10 +6,11 @@ import EddyRun
 import EddyTiming
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The checkers that every run goes through, whatever its workload.
-struct StatsCheckerTests {
+@Suite(.threaded) struct StatsCheckerTests {
   @Test func operationsAreCountedByOutcomeAndFunction() {
     let result = StatsChecker().check(
       History(
@@ -142,7 +143,7 @@ struct StatsCheckerTests {
   }
 }
 
-struct AvailabilityCheckerTests {
+@Suite(.threaded) struct AvailabilityCheckerTests {
   private let history = History(
     add("1", 0...1), add("2", 2...3, .info), add("3", 4...5), add("4", 6...7, on: "n3", .fail))
 
@@ -181,7 +182,7 @@ struct AvailabilityCheckerTests {
   }
 }
 
-struct LatencyCheckerTests {
+@Suite(.threaded) struct LatencyCheckerTests {
   @Test func latenciesAreGivenByFunctionAndOutcome() {
     let adds = (1...20).map { add("\($0)", 0...$0 * 10) }
     let result = LatencyChecker().check(
@@ -198,7 +199,7 @@ struct LatencyCheckerTests {
   }
 }
 
-struct QuantilesTests {
+@Suite(.threaded) struct QuantilesTests {
   @Test func eachIsAMeasuredValueAtTheRankBelow() {
     let quantiles = Quantiles((0..<100).reversed())
     #expect(quantiles?.minimum == 0)
@@ -216,7 +217,7 @@ struct QuantilesTests {
   @Test func nothingHasNoQuantiles() { #expect(Quantiles([Int]()) == nil as Quantiles<Int>?) }
 }
 
-struct NetworkCheckerTests {
+@Suite(.threaded) struct NetworkCheckerTests {
   @Test func messagesAreCountedApartForClientsAndServers() {
     var statistics = NetworkStatistics()
     for _ in 0..<6 { statistics.sent(involvingClient: true) }

@@ -4,10 +4,11 @@ import EddyNode
 import EddyTiming
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories right and wrong, after the definitions of Jepsen's `set-full`.
-struct SetFullCheckerTests {
+@Suite(.threaded) struct SetFullCheckerTests {
   private func check(_ spans: Span...) -> CheckResult { SetFullChecker(add: "add").check(History(spans)) }
 
   // MARK: Right

@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The checker of sets against the definition of Jepsen's `set-full`, on random histories.
-struct SetFullDefinitionTests {
+@Suite(.threaded) struct SetFullDefinitionTests {
   /// What `set-full` says word by word: for each read, each element is updated on its own.
   private func naive(_ history: History) -> (stable: [Int: Int], lost: [Int: Int], neverRead: [Int]) {
     struct State { var known: Operation?, present: Operation?, absent: Operation? }

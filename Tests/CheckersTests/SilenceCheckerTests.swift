@@ -4,10 +4,11 @@ import EddyNode
 import EddyRun
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Nodes that stop answering.
-struct SilenceCheckerTests {
+@Suite(.threaded) struct SilenceCheckerTests {
   private func results(_ spans: [Span], nemesis: [Operation] = []) -> Results {
     var history = History()
     let entries = (History(spans).operations + nemesis).enumerated()

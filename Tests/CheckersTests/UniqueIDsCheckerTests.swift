@@ -3,9 +3,10 @@ import EddyHistory
 import EddyNode
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct UniqueIDsCheckerTests {
+@Suite(.threaded) struct UniqueIDsCheckerTests {
   private func check(_ ids: String...) -> CheckResult {
     UniqueIDsChecker().check(
       History(ids.enumerated().map { op("generate", result: $1, $0 * 10...$0 * 10 + 5, on: "n\($0 % 3)") }))

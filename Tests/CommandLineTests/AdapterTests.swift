@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// What the adapters of `Examples/Servers` ask of their servers. No server needs to be installed.
-@Suite struct AdapterTests {
+@Suite(.threaded) struct AdapterTests {
   private static let adapters = TestPath.root.appending(path: "Examples/Servers")
 
   /// Runs Python code that may import the adapters. Returns what it printed.

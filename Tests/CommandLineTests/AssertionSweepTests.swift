@@ -2,10 +2,11 @@ import EddyNode
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// The table of a sweep, and the files of `--junit` and `--sarif`.
-@Suite final class AssertionSweepTests {
+@Suite(.threaded) final class AssertionSweepTests {
   private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -99,20 +100,6 @@ import Testing
     #expect(try run("summary all").code == 0 && run("summary all --require-seen").code == 1)
   }
 
-  @Test(.long, .needsNamespaces) func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
-    let search = "simulate -w echo --bin NODE --node-count 1 --time-limit 1 --search --seeds 1..12"
-    let runs = try [1, 2].map { jobs in
-      _ = try run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
-      return try text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
-    }
-    #expect(runs[0] == runs[1] && runs[0].count == 12)
-    let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
-    let taker = try #require(lines.first { $0["plan"] != nil })
-    let giver = try #require(lines.first { $0["seed"] == taker["plan"] })
-    let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
-    #expect(commands[0] == commands[1])
-  }
-
   @Test func runsAndSweepsWithoutAssertionsHaveACaseForTheirJudge() throws {
     let valid = try run("simulate -w echo --time-limit 1 --seeds 1..2 --jobs 1 --junit junit.xml")
     #expect(valid.text == "Testing the built-in nodes of echo.\n2 seeds, 0 failing\n")
@@ -128,5 +115,25 @@ import Testing
     #expect(try run("test -w echo --time-limit 0.2 --rate 100 --node-count 1 --junit junit.xml").code == 0)
     #expect(try cases() == ["judge"])
     #expect(try run("simulate -w echo --junit junit.xml/below").code == 254)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: AssertionSweepTests
+
+    init() throws { suite = try AssertionSweepTests() }
+
+    @Test(.needsNamespaces) func aSearchGivesThePlanOfARecordToLaterSeedsWhateverTheJobs() throws {
+      let search = "simulate -w echo --bin NODE --node-count 1 --time-limit 1 --search --seeds 1..12"
+      let runs = try [1, 2].map { jobs in
+        _ = try suite.run("\(search) --jobs \(jobs) --findings \(jobs) 1000")
+        return try suite.text("\(jobs)").split(separator: "\n").filter { $0.contains(#""checks""#) }.sorted()
+      }
+      #expect(runs[0] == runs[1] && runs[0].count == 12)
+      let lines = try runs[0].map { try JSONValue(parsing: String($0)) }
+      let taker = try #require(lines.first { $0["plan"] != nil })
+      let giver = try #require(lines.first { $0["seed"] == taker["plan"] })
+      let commands = [taker, giver].map { "\($0["command"] ?? "")".replacing(/--seed \d+/, with: "") }
+      #expect(commands[0] == commands[1])
+    }
   }
 }

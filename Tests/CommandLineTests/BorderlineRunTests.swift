@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Verdicts and advice where a run is short, slow or odd, or a file is in the way.
-@Suite final class BorderlineRunTests {
+@Suite(.threaded) final class BorderlineRunTests {
   private let directory = TestPath.temporary()
 
   init() throws {
@@ -51,7 +52,7 @@ import Testing
     ("-w echo --time-limit 2 --bin ./odd -- creates-key", 0, "Valid"),
   ]
 
-  @Test(.needsPtrace, arguments: sample(runs, first: 4)) func aRunOfOneNodeEndsSo(
+  @Test(.needsPtrace, arguments: runs.prefix(4)) func aRunOfOneNodeEndsSo(
     flags: String, code: Int32, words: String
   ) throws {
     let end = try run("simulate --node-count 1 " + flags)
@@ -70,10 +71,10 @@ import Testing
     ("-w echo", #""echo""#), ("-w txn-rw-register", "read-atomic"),
     ("-w lin-kv --concurrency 2 --nemesis kill --nemesis-interval 0.2", "--data-dir"),
   ])
-  func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) async throws {
+  func aTestWithoutAProgramRunsEddysOwnNode(flags: String, option: String) throws {
     let words = "--node-count 1 --rate 50 --time-limit 2 --seed 1 " + flags
     let run = try WorkbenchRun(words.split(separator: " ").map(String.init))
-    #expect([0, 2].contains(try await run.exitCode()), "\(run.output) \(run.errors)")
+    #expect([0, 2].contains(try run.exitCode()), "\(run.output) \(run.errors)")
     #expect(run.stored("options.json").contains("/eddy-node") && run.stored("options.json").contains(option))
   }
 
@@ -131,18 +132,6 @@ import Testing
     #expect(end.code == 2 && !end.text.contains("--rate"), "\(end.text)")
   }
 
-  /// Each transaction misses the append of the next, and all append to one key that nobody reads.
-  @Test(.long, arguments: [("cursor-stability", true), ("read-committed", false)])
-  func aSearchAmongUnreadAppendsThatIsGivenUpSaysSo(model: String, isGivenUp: Bool) throws {
-    let count = 600
-    let ring = (0..<count).map { "[[:r \(($0 + 1) % count) []] [:append \($0) 1] [:append \(count) \($0)]]" }
-    let end = try check(
-      "-w txn-list-append --consistency-models \(model)",
-      (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
-    #expect(
-      end.code == 0 && end.text.contains("did not try all their possible orders") == isGivenUp, "\(end.text)")
-  }
-
   // MARK: Files
 
   @Test(
@@ -174,5 +163,32 @@ import Testing
     #expect(try run("open").text.contains("eddy check"))
     try write("", to: "store/latest/history.jsonl")
     #expect(try run("open").text.contains("Run the test again"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: BorderlineRunTests
+
+    init() throws { suite = try BorderlineRunTests() }
+
+    @Test(.needsPtrace, arguments: runs.dropFirst(4)) func aRunOfOneNodeEndsSo(
+      flags: String, code: Int32, words: String
+    ) throws {
+      try suite.aRunOfOneNodeEndsSo(flags: flags, code: code, words: words)
+    }
+
+    /// Each transaction misses the append of the next, and all append to one key that nobody reads.
+    @Test(arguments: [("cursor-stability", true), ("read-committed", false)])
+    func aSearchAmongUnreadAppendsThatIsGivenUpSaysSo(model: String, isGivenUp: Bool) throws {
+      let count = 600
+      let ring = (0..<count).map {
+        "[[:r \(($0 + 1) % count) []] [:append \($0) 1] [:append \(count) \($0)]]"
+      }
+      let end = try suite.check(
+        "-w txn-list-append --consistency-models \(model)",
+        (ring + ["[[:r 0 [1]]]"]).map { ":f :txn :value \($0)" })
+      #expect(
+        end.code == 0 && end.text.contains("did not try all their possible orders") == isGivenUp,
+        "\(end.text)")
+    }
   }
 }

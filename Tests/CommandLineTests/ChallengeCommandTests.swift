@@ -2,12 +2,13 @@ import EddyNode
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy challenge`.
-@Suite final class ChallengeCommandTests {
+@Suite(.threaded) final class ChallengeCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -28,15 +29,6 @@ import Testing
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
   }
 
-  @Test(.long, .needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
-    let daemon = Files.executable("eddy-node")
-    let result = try challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
-    #expect(
-      result.text.contains("--seeds 7..7 ") && result.text.contains("\n1 seed, 0 failing"), "\(result.text)")
-    #expect(
-      result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
-  }
-
   /// Each process has begun one seed when the first fails.
   @Test(.needsPtrace) func aSweepEndsAtItsFirstFailure() throws {
     let result = try eddy([
@@ -44,14 +36,6 @@ import Testing
       "--until-failure", "--store", store.path, "--bin", "/bin/false",
     ])
     #expect(result.text.contains("\n1 of 100 seeds, 1 failing"), "\(result.text)")
-  }
-
-  @Test(.long, .needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
-    let daemon = Files.executable("eddy-node")
-    let result = try challenge("3A", "--bin", daemon, "--simulate", "--seeds", "1..1", "--", "{workload}")
-    #expect(result.code == 0, "\(result.text)")
-    #expect(result.text.contains("Next: eddy challenge 3b "))
-    #expect(result.text.contains("-- '{workload}'"))
   }
 
   @Test(
@@ -79,52 +63,78 @@ import Testing
     #expect(result.text.contains("there is no program ./missing"))
     #expect(!result.text.contains("is not solved"))
   }
+
+  @Suite(.long) struct Long {
+    private let suite = ChallengeCommandTests()
+
+    @Test(.needsPtrace) func theNextChallengeOfTheSameWorkloadHasTheSameProgram() throws {
+      let daemon = Files.executable("eddy-node")
+      let result = try suite.challenge("3a", "--bin", daemon, "--simulate", "--seeds", "7", "--", "broadcast")
+      #expect(
+        result.text.contains("--seeds 7..7 ") && result.text.contains("\n1 seed, 0 failing"), "\(result.text)"
+      )
+      #expect(
+        result.text.contains("Next: eddy challenge 3b --bin \(daemon) ") && !result.text.contains("eddy new"))
+    }
+
+    @Test(.needsPtrace) func aProgramForAllWorkloadsTakesTheirNames() throws {
+      let daemon = Files.executable("eddy-node")
+      let result = try suite.challenge(
+        "3A", "--bin", daemon, "--simulate", "--seeds", "1..1", "--", "{workload}")
+      #expect(result.code == 0, "\(result.text)")
+      #expect(result.text.contains("Next: eddy challenge 3b "))
+      #expect(result.text.contains("-- '{workload}'"))
+    }
+  }
 }
 
 /// The conditions of challenges in virtual time.
-@Suite struct DrawnTimingTests {
-  private static let examples = TestPath.root.appending(path: "Examples").path
+@Suite(.threaded) enum DrawnTimingTests {
+  @Suite(.long) struct Long {
+    private static let examples = TestPath.root.appending(path: "Examples").path
 
-  private let store = TestPath.temporary()
+    private let store = TestPath.temporary()
 
-  /// It reads a value and writes it back: without latency nobody writes in between.
-  @Test(.long, .needsPtrace) func aWrongCounterIsFoundInTheFirstSeeds() throws {
-    defer { try? FileManager.default.removeItem(at: store) }
-    let result = try eddy([
-      "challenge", "4", "--bin", Self.examples + "/Wrong/counter.py", "--simulate", "--seeds", "1..1000",
-      "--store", store.path,
-    ])
-    #expect(result.code == 1 && result.text.contains("Challenge 4 is not solved"), "\(result.text)")
-  }
-
-  @Test(.long) func aRunWithDrawnLatenciesCanBeReplayed() throws {
-    defer { try? FileManager.default.removeItem(at: store) }
-    func line(_ prefix: String, _ text: String) -> String? {
-      text.split(separator: "\n").first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
-    }
-    var latencies: Set<String> = []
-    for seed in 1...6 {
-      let run = try eddy([
-        "simulate", "-w", "broadcast", "--node-count", "3", "--time-limit", "1", "--draw-timing", "--seed",
-        "\(seed)", "--store", store.path,
+    /// It reads a value and writes it back: without latency nobody writes in between.
+    @Test(.needsPtrace) func aWrongCounterIsFoundInTheFirstSeeds() throws {
+      defer { try? FileManager.default.removeItem(at: store) }
+      let result = try eddy([
+        "challenge", "4", "--bin", Self.examples + "/Wrong/counter.py", "--simulate", "--seeds", "1..1000",
+        "--store", store.path,
       ])
-      let replay = try #require(line("replay: eddy ", run.text))
-      #expect(!replay.contains("draw-timing"))
-      latencies.formUnion(replay.matches(of: /--latency [0-9]+/).map { String($0.output) })
-      let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", store.path])
-      #expect(line("digest: ", run.text) != nil && line("digest: ", run.text) == line("digest: ", again.text))
+      #expect(result.code == 1 && result.text.contains("Challenge 4 is not solved"), "\(result.text)")
     }
-    #expect(latencies.count > 1)
-    let given = try eddy([
-      "simulate", "-w", "broadcast", "--latency", "77", "--time-limit", "1", "--draw-timing", "--store",
-      store.path,
-    ])
-    #expect(given.text.contains("--latency 77 "))
+
+    @Test func aRunWithDrawnLatenciesCanBeReplayed() throws {
+      defer { try? FileManager.default.removeItem(at: store) }
+      func line(_ prefix: String, _ text: String) -> String? {
+        text.split(separator: "\n").first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+      }
+      var latencies: Set<String> = []
+      for seed in 1...6 {
+        let run = try eddy([
+          "simulate", "-w", "broadcast", "--node-count", "3", "--time-limit", "1", "--draw-timing", "--seed",
+          "\(seed)", "--store", store.path,
+        ])
+        let replay = try #require(line("replay: eddy ", run.text))
+        #expect(!replay.contains("draw-timing"))
+        latencies.formUnion(replay.matches(of: /--latency [0-9]+/).map { String($0.output) })
+        let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", store.path])
+        #expect(
+          line("digest: ", run.text) != nil && line("digest: ", run.text) == line("digest: ", again.text))
+      }
+      #expect(latencies.count > 1)
+      let given = try eddy([
+        "simulate", "-w", "broadcast", "--latency", "77", "--time-limit", "1", "--draw-timing", "--store",
+        store.path,
+      ])
+      #expect(given.text.contains("--latency 77 "))
+    }
   }
 }
 
 /// The outcome of a challenge in words.
-@Suite struct ChallengeVerdictTests {
+@Suite(.threaded) struct ChallengeVerdictTests {
   private func text(valid: JSONValue = true, messages: JSONValue = 18.2, longest: JSONValue = 581) throws
     -> String
   {

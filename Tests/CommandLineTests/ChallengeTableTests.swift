@@ -1,9 +1,10 @@
 import EddyNode
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
-@Suite struct ChallengeTableTests {
+@Suite(.threaded) struct ChallengeTableTests {
   private func challenge(_ name: String) throws -> Challenge {
     try #require(Challenge.all.first { $0.name == name })
   }

@@ -1,12 +1,13 @@
 import EddyNode
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy challenges`, and what the Makefile knows of challenges.
-@Suite final class ChallengesCommandTests {
+@Suite(.threaded) final class ChallengesCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }

@@ -2,10 +2,11 @@ import EddyNode
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy check` on stored histories.
-@Suite final class CheckCommandTests {
+@Suite(.threaded) final class CheckCommandTests {
   private let directory = TestPath.temporary()
   private static let runs = TestPath.root.appending(path: "Tests/ParityTests/Runs")
 
@@ -31,10 +32,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample(
-      [
-        ("echo-own", 0), ("kafka-shift", 1), ("g-set-forget", 1), ("unique-ids-rare", 1),
-      ] as [(String, Int32)]))
+    arguments: [
+      ("echo-own", 0)
+    ] as [(String, Int32)])
   func aHistoryThatMaelstromRecordedIsJudged(name: String, code: Int32) throws {
     let workload = name.split(separator: "-").dropLast().joined(separator: "-")
     let result = try check(recorded(name), "-w", workload, "--output", output)
@@ -136,23 +136,6 @@ import Testing
     #expect(result.text.contains("/dev/null has no client operations") && !result.text.contains("--rate"))
   }
 
-  /// The account of a stored run names faults and messages, as that of the run itself.
-  @Test(.long, .needsNamespaces) func aRunOfOursIsExplainedAnew() throws {
-    let store = directory.appending(path: "explained").path
-    let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
-    let run = try eddy([
-      "simulate", "-w", "broadcast", "--bin", flood, "--node-count", "3", "--rate", "3", "--time-limit", "2",
-      "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,
-    ])
-    let again = try check("\(store)/latest", "--store", store)
-    let account = try #require(run.text.firstMatch(of: /FAILED  lost: .*\n(?:  .*\n|\n)*/)).0
-    #expect(account.contains("fault 0"))
-    // A check does not repeat the run.
-    let rerun = "  The failure disappears in a rerun that delivers the lost messages.\n"
-    #expect(account.contains(rerun), "\(account)")
-    #expect(again.text.contains(String(account).replacing(rerun, with: "")), "\(again.text)")
-  }
-
   /// The page of the run has more than a check could write: the command that repeats it, and which faults matter.
   @Test func aCheckThatFindsTheSameLeavesThePageAndTheLatestRun() throws {
     let store = directory.appending(path: "same").path
@@ -169,7 +152,7 @@ import Testing
 
   /// Nodes that are right are never invalid because a run was cut off: what they lack they may still have learnt.
   @Test(
-    arguments: sample(["broadcast", "g-set", "g-counter", "pn-counter", "kafka", "lin-kv"]),
+    arguments: ["broadcast"],
     [SIGINT, SIGKILL])
   func aRunThatWasInterruptedIsUnknown(workload: String, signal: Int32) throws {
     let store = directory.appending(path: "\(workload)-\(signal)").path
@@ -242,14 +225,6 @@ import Testing
     #expect(result.text.contains("which belongs to txn-rw-register"), "\(result.text)")
   }
 
-  @Test(
-    .long, arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
-  func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
-    let result = try check(recorded(run), "-w", "txn-list-append", "--output", output)
-    #expect(result.code == code)
-    #expect(result.text.contains(code == 0 ? "Valid" : "G-nonadjacent-item"), "\(result.text)")
-  }
-
   @Test func aRunOfAWorkloadThatIsNotEddysIsCalledSo() throws {
     let run = directory.appending(path: "tickets/20261124T000000.000+0000")
     try FileManager.default.createDirectory(at: run, withIntermediateDirectories: true)
@@ -271,5 +246,51 @@ import Testing
     let result = try check(path, "-w", "unique-ids", "--output", output)
     #expect(result.code == 2, "\(result.text)")
     #expect(result.text.contains("is truncated at line"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: CheckCommandTests
+
+    init() throws { suite = try CheckCommandTests() }
+
+    @Test(
+      arguments: [
+        ("kafka-shift", 1), ("g-set-forget", 1), ("unique-ids-rare", 1),
+      ] as [(String, Int32)])
+    func aHistoryThatMaelstromRecordedIsJudged(name: String, code: Int32) throws {
+      try suite.aHistoryThatMaelstromRecordedIsJudged(name: name, code: code)
+    }
+
+    /// The account of a stored run names faults and messages, as that of the run itself.
+    @Test(.needsNamespaces) func aRunOfOursIsExplainedAnew() throws {
+      let store = suite.directory.appending(path: "explained").path
+      let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
+      let run = try eddy([
+        "simulate", "-w", "broadcast", "--bin", flood, "--node-count", "3", "--rate", "3", "--time-limit",
+        "2",
+        "--latency", "100", "--fault", "partition n0|n1,n2 0..2", "--seed", "3", "--store", store,
+      ])
+      let again = try suite.check("\(store)/latest", "--store", store)
+      let account = try #require(run.text.firstMatch(of: /FAILED  lost: .*\n(?:  .*\n|\n)*/)).0
+      #expect(account.contains("fault 0"))
+      // A check does not repeat the run.
+      let rerun = "  The failure disappears in a rerun that delivers the lost messages.\n"
+      #expect(account.contains(rerun), "\(account)")
+      #expect(again.text.contains(String(account).replacing(rerun, with: "")), "\(again.text)")
+    }
+
+    @Test(
+      arguments: ["g-set", "g-counter", "pn-counter", "kafka", "lin-kv"],
+      [SIGINT, SIGKILL])
+    func aRunThatWasInterruptedIsUnknown(workload: String, signal: Int32) throws {
+      try suite.aRunThatWasInterruptedIsUnknown(workload: workload, signal: signal)
+    }
+
+    @Test(arguments: [("txn-list-append-ok-1", 0 as Int32), ("txn-list-append-psi-strict-serializable", 1)])
+    func aHistoryOfListsThatJepsenRecordedIsJudged(run: String, code: Int32) throws {
+      let result = try suite.check(suite.recorded(run), "-w", "txn-list-append", "--output", suite.output)
+      #expect(result.code == code)
+      #expect(result.text.contains(code == 0 ? "Valid" : "G-nonadjacent-item"), "\(result.text)")
+    }
   }
 }

@@ -3,12 +3,13 @@ import EddyProcess
 import EddyRun
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyProcessCluster
 
 /// What programs may leave unread, and log, is bounded.
-@Suite struct ClusterLimitTests {
+@Suite(.threaded) struct ClusterLimitTests {
   /// Runs an echo node that breaks in the given way; returns why the run failed, and the log.
   private func broken(_ fault: String, limits: ResourceLimits) throws -> (
     report: FailureReport?, log: [UInt8]

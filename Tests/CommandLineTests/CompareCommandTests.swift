@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy compare`, and the flags of `eddy simulate` whose runs one compares.
-@Suite final class CompareCommandTests {
+@Suite(.threaded) final class CompareCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }

@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// Stored runs whose files `gzip` has compressed.
-@Suite final class CompressedRunTests {
+@Suite(.threaded) final class CompressedRunTests {
   private let store = TestPath.temporary()
 
   init() throws {

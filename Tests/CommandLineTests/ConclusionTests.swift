@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// What a run ends with: the verdict whatever becomes of its files, and where they are.
-@Suite final class ConclusionTests {
+@Suite(.threaded) final class ConclusionTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -27,23 +28,11 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: String(page.1)))
   }
 
-  /// Of so long a run the page embeds only a part, but its pictures count and follow all messages.
-  @Test(.long) func thePicturesOfALongRunAreThoseOfItsFiles() throws {
-    let result = try shell(
-      """
-      $EDDY test -w echo --bin $NODE --node-count 1 --concurrency 100 --rate 1000000 --time-limit 2 --store $STORE echo
-      $EDDY check $STORE/latest --output $STORE/again
-      for name in messages message-types message-links; do cmp $STORE/latest/$name.svg $STORE/again/$name.svg || exit 9; done
-      """)
-    #expect(result.code == 0, "\(result.text)")
-  }
-
   // A limit on the size of files stands in for a full disk: both fail in a write.
   @Test(
-    arguments: sample([
-      ("simulate -w broadcast --time-limit 2", 0), ("test -q -w echo --bin $NODE --time-limit 1 echo", 0),
-      ("simulate -w broadcast --time-limit 3 --availability total --nemesis kill --nemesis-interval 1", 1),
-    ]))
+    arguments: [
+      ("simulate -w broadcast --time-limit 2", 0)
+    ])
   func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {
     let result = try shell(
       "ulimit -f 4; exec $EDDY \(command) --rate 100 --store $STORE")
@@ -76,39 +65,64 @@ import Testing
     #expect(page.contains(sentence))
   }
 
-  /// Packet loss and duplication affect only nodes that send messages to each other.
-  @Test(.long) func faultsThatHappenedAreNotMissed() throws {
-    let result = try shell(
-      "$EDDY simulate -w broadcast --time-limit 20 --nemesis partition,kill,pause,loss,duplicate --nemesis-interval 1 --store $STORE"
-    )
-    #expect(result.text.contains("operations, ") && !result.text.contains("had no effect"), "\(result.text)")
-    let page = try String(contentsOf: store.appending(path: "latest/index.html"), encoding: .utf8)
-    #expect(!page.contains("had no effect") && !page.contains("never occurred"))
-  }
+  @Suite(.long) struct Long {
+    private let suite = ConclusionTests()
 
-  @Test(.long) func shrinkingSaysWhatItRemoved() throws {
-    let passing = try shell("$EDDY simulate -w echo --time-limit 1 --shrink --store $STORE")
-    #expect(passing.text.contains("note: --shrink has nothing to shrink"))
-    let failing = try shell(
-      "$EDDY simulate -w txn-rw-register --swarm --seed 1 --shrink --consistency-models strict-serializable --store $STORE"
-    )
-    #expect(failing.code == 1)
-    #expect(failing.text.contains(/shrunk: .* the same failure: .*G-/), "\(failing.text)")
-    #expect(
-      failing.text.contains(
-        /before: \d+ nodes, \d+ clients, \d+ operations, .+ s\n  after: .+ operations, .+ s\n/),
-      "\(failing.text)")
-    #expect(failing.text.contains(/--without \d+-\d+/))
+    /// Of so long a run the page embeds only a part, but its pictures count and follow all messages.
+    @Test func thePicturesOfALongRunAreThoseOfItsFiles() throws {
+      let result = try suite.shell(
+        """
+        $EDDY test -w echo --bin $NODE --node-count 1 --concurrency 100 --rate 1000000 --time-limit 2 --store $STORE echo
+        $EDDY check $STORE/latest --output $STORE/again
+        for name in messages message-types message-links; do cmp $STORE/latest/$name.svg $STORE/again/$name.svg || exit 9; done
+        """)
+      #expect(result.code == 0, "\(result.text)")
+    }
+
+    @Test(
+      arguments: [
+        ("test -q -w echo --bin $NODE --time-limit 1 echo", 0),
+        ("simulate -w broadcast --time-limit 3 --availability total --nemesis kill --nemesis-interval 1", 1),
+      ])
+    func aFullDiskKeepsTheVerdictFromNobody(command: String, code: Int32) throws {
+      try suite.aFullDiskKeepsTheVerdictFromNobody(command: command, code: code)
+    }
+
+    /// Packet loss and duplication affect only nodes that send messages to each other.
+    @Test func faultsThatHappenedAreNotMissed() throws {
+      let result = try suite.shell(
+        "$EDDY simulate -w broadcast --time-limit 20 --nemesis partition,kill,pause,loss,duplicate --nemesis-interval 1 --store $STORE"
+      )
+      #expect(
+        result.text.contains("operations, ") && !result.text.contains("had no effect"), "\(result.text)")
+      let page = try String(contentsOf: suite.store.appending(path: "latest/index.html"), encoding: .utf8)
+      #expect(!page.contains("had no effect") && !page.contains("never occurred"))
+    }
+
+    @Test func shrinkingSaysWhatItRemoved() throws {
+      let passing = try suite.shell("$EDDY simulate -w echo --time-limit 1 --shrink --store $STORE")
+      #expect(passing.text.contains("note: --shrink has nothing to shrink"))
+      let failing = try suite.shell(
+        "$EDDY simulate -w txn-rw-register --swarm --seed 1 --shrink --consistency-models strict-serializable --store $STORE"
+      )
+      #expect(failing.code == 1)
+      #expect(failing.text.contains(/shrunk: .* the same failure: .*G-/), "\(failing.text)")
+      #expect(
+        failing.text.contains(
+          /before: \d+ nodes, \d+ clients, \d+ operations, .+ s\n  after: .+ operations, .+ s\n/),
+        "\(failing.text)")
+      #expect(failing.text.contains(/--without \d+-\d+/))
+    }
   }
 }
 
 /// A node that the kernel cannot end.
-@Suite struct LingeringNodeTests {
-  @Test(.needsPtrace) func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() async throws {
+@Suite(.threaded) struct LingeringNodeTests {
+  @Test(.needsPtrace) func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() throws {
     let run = try WorkbenchRun(
       "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet",
       "--init-timeout", "60")
-    try await run.start()
+    try run.start()
     try #require(holdsSoon { !run.nodeProcesses(1).isEmpty })
     // It is none of the node's processes, which the run kills.
     let tracer = Process()
@@ -116,7 +130,7 @@ import Testing
     tracer.arguments = run.nodeProcesses(1).map(String.init)
     try tracer.run()
     defer { kill(tracer.processIdentifier, SIGKILL) }
-    try await run.end()
+    run.end()
     #expect(run.process.terminationStatus == 0)
     #expect(
       run.errors.contains(/Still running 5 s after SIGKILL: n0 \(process \d+\)/)

@@ -1,12 +1,13 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// The layout and the colors of what a run prints.
-@Suite final class ConsoleOutputTests {
+@Suite(.threaded) final class ConsoleOutputTests {
   private let directory = TestPath.temporary()
 
   /// Built-in nodes without disks lose values when they are killed.
@@ -73,12 +74,6 @@ import Testing
     #expect(LineStyle.colored("  | Valid: all checks passed.") == "  | Valid: all checks passed.")
   }
 
-  @Test(.long) func aSweepShowsItsProgressUnlessItIsQuiet() throws {
-    let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
-    #expect(try onTerminal(sweep).contains("sweeping: 0/8 seeds done"))
-    #expect(try !onTerminal(sweep + ["--quiet"]).contains("sweeping"))
-  }
-
   @Test func aSweepThatStopsEarlySaysHowManySeedsWereNotRun() throws {
     let text = try piped(Self.failingRun + ["--seeds", "1..1000", "--until-failure", "--jobs", "1"])
     let summary = "\n1 of 1000 seeds, 1 failing (stopped at the first failure; 999 seeds were not run)\n"
@@ -91,5 +86,17 @@ import Testing
     #expect(try piped(resumable).contains("\n1 of 40 seeds, 1 failing"))
     #expect(try piped(["summary", "found.jsonl"]).contains("not run: 2..40"))
     #expect(try piped(resumable).contains("\n2 of 40 seeds, 2 failing (stopped after a failure; 38 seeds"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: ConsoleOutputTests
+
+    init() throws { suite = try ConsoleOutputTests() }
+
+    @Test func aSweepShowsItsProgressUnlessItIsQuiet() throws {
+      let sweep = ["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..8"]
+      #expect(try suite.onTerminal(sweep).contains("sweeping: 0/8 seeds done"))
+      #expect(try !suite.onTerminal(sweep + ["--quiet"]).contains("sweeping"))
+    }
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
@@ -7,7 +8,7 @@ import Testing
 @testable import EddyRun
 
 /// The line that tells how a run goes.
-@Suite struct ProgressReportTests {
+@Suite(.threaded) struct ProgressReportTests {
   private static let parts = [
     ProgressReport.Part(text: "running, 12 s left", rank: 0), .init(text: "98.7 op/s", rank: 4),
     .init(text: "1.07 msgs/op", rank: 5), .init(text: "1234 ok, 0 fail, 2 info", rank: 3),
@@ -54,7 +55,7 @@ import Testing
 }
 
 /// The lines of `--log-ops`.
-@Suite struct OperationLogTests {
+@Suite(.threaded) struct OperationLogTests {
   @Test func anEntryIsOneLine() {
     let operation = Operation(
       time: .zero + .milliseconds(1_234), process: .client(3), kind: .info, function: "txn",

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Clusters of `eddy-node` processes solve every workload.
-@Suite struct DaemonClusterTests {
+@Suite(.threaded) struct DaemonClusterTests {
   private static let partitions = "--time-limit 5 --nemesis partition --nemesis-interval 1"
   private static let runs = [
     ("echo", "--node-count 5 --rate 50 --time-limit 2 --latency 10 --availability total"),
@@ -22,19 +23,28 @@ import Testing
     workload == "txn-rw-register" ? "--consistency-models read-committed" : ""
   }
 
-  @Test(arguments: sample(runs, first: 3))
-  func `a run in real time is valid`(workload: String, flags: String) async throws {
+  @Test(arguments: runs.prefix(3))
+  func `a run in real time is valid`(workload: String, flags: String) throws {
     let words = "-w \(workload) --seed 1 \(flags) \(model(of: workload))".split(separator: " ").map(
       String.init)
     let run = try WorkbenchRun(words + ["--bin", DaemonProcess.path], nodeArguments: [workload])
-    #expect(try await run.exitCode() == 0, "\(run.output)")
+    #expect(try run.exitCode() == 0, "\(run.output)")
   }
 
-  @Test(.long, .needsPtrace, arguments: runs.map(\.0))
-  func `a swarm in virtual time is valid`(workload: String) throws {
-    let (code, text) = try ProjectFolder(services: "").eddy(
-      "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..3 \(model(of: workload)) -- \(workload)"
-    )
-    #expect(code == 0 && text.contains("3 seeds, 0 failing"), "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = DaemonClusterTests()
+
+    @Test(arguments: runs.dropFirst(3))
+    func `a run in real time is valid`(workload: String, flags: String) throws {
+      try suite.`a run in real time is valid`(workload: workload, flags: flags)
+    }
+
+    @Test(.needsPtrace, arguments: runs.map(\.0))
+    func `a swarm in virtual time is valid`(workload: String) throws {
+      let (code, text) = try ProjectFolder(services: "").eddy(
+        "simulate -w \(workload) --bin '\(DaemonProcess.path)' --swarm --seeds 1..3 \(suite.model(of: workload)) -- \(workload)"
+      )
+      #expect(code == 0 && text.contains("3 seeds, 0 failing"), "\(text)")
+    }
   }
 }

@@ -1,10 +1,11 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// What `eddy-node WORKLOAD --help` says.
-@Suite struct DaemonHelpTests {
+@Suite(.threaded) struct DaemonHelpTests {
   @Test(arguments: [
     "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "kafka", "txn-rw-register",
   ])

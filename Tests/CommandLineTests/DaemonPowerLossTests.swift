@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// The daemon's storage as a program in virtual time, on disks that lose data.
-@Suite(.needsPtrace) final class DaemonPowerLossTests {
+@Suite(.threaded, .needsPtrace) final class DaemonPowerLossTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -17,7 +18,7 @@ import Testing
       words + more + ["--store", store.path, "--bin", Files.executable("DurableNode"), "--", rule, "{dir}"])
   }
 
-  @Test(arguments: sample(["tear,fail,full", "tear,fail,full,strict"]))
+  @Test(arguments: ["tear,fail,full"])
   func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
     let (code, text) = try simulate(
       "durable", "--concurrency 60 --time-limit 12 --rate 15 --nemesis power-loss --nemesis-interval 0.7",
@@ -27,10 +28,19 @@ import Testing
     #expect(history.contains("cut-power") && history.contains("give-up"))
   }
 
-  @Test(.long) func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
-    let (code, text) = try simulate(
-      "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
-    #expect(
-      code == 1 && text.contains("With crashes instead of power losses, the run passes"), "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = DaemonPowerLossTests()
+
+    @Test(arguments: ["tear,fail,full,strict"])
+    func whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: String) throws {
+      try suite.whatItHasAcknowledgedSurvivesEveryFaultOfItsDisk(faults: faults)
+    }
+
+    @Test func aShrunkRunSaysThatKillsAloneLoseNothing() throws {
+      let (code, text) = try suite.simulate(
+        "early", "--time-limit 1 --rate 5 --seed 4 --shrink", "--fault", "power-loss n0 0.8..0.9")
+      #expect(
+        code == 1 && text.contains("With crashes instead of power losses, the run passes"), "\(text)")
+    }
   }
 }

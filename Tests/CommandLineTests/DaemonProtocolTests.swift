@@ -1,10 +1,11 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import TestThreads
 import Testing
 
 /// What a daemon makes of good and of bad input.
-@Suite struct DaemonProtocolTests {
+@Suite(.threaded) struct DaemonProtocolTests {
   /// Runs on `lines` behind an `init`; returns what comes behind its reply.
   private func run(
     _ arguments: [String] = ["echo"], on lines: String...

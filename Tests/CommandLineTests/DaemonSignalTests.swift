@@ -2,10 +2,11 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import Glibc
+import TestThreads
 import Testing
 
 /// Signals, threads and what the daemon leaves behind.
-@Suite struct DaemonSignalTests {
+@Suite(.threaded) struct DaemonSignalTests {
   @Test(arguments: [Signal.terminate, .interrupt])
   func aSignalEndsAnIdleDaemon(signal: Signal) throws {
     let daemon = try DaemonProcess()

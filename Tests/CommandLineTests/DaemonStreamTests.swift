@@ -2,10 +2,11 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import Glibc
+import TestThreads
 import Testing
 
 /// How a daemon treats its three streams, whatever they are, and how it ends.
-@Suite struct DaemonStreamTests {
+@Suite(.threaded) struct DaemonStreamTests {
   /// Runs `eddy-node echo` under a shell with these redirections, on the script's own output.
   private func shell(_ redirections: String) throws -> (output: String, exit: ChildProcess.Exit) {
     let null = try FileSystem.open("/dev/null", for: .read)

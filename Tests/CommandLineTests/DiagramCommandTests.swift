@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy diagram` on the files of a simulated run.
-@Suite final class DiagramCommandTests {
+@Suite(.threaded) final class DiagramCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -85,33 +86,36 @@ import Testing
         "standard output: 1 message\n"))
   }
 
-  @Test(
-    .long,
-    arguments: [
-      (["--nodes", "n9"], "the run has no node n9. Nodes: n0, n1, n2"),
-      (["--around", "100000"], "the history has no entry 100000"),
-      (["--from", "2", "--to", "1"], "--from must not be later than --to"),
-      (["--from", "-2"], "must not be negative"),
-      (["--limit", "-3"], "must be positive"),
-      (["-o", "x.png"], "x.png must end in .svg"),
-      (["--format", "mermaid", "-o", "x.svg"], "x.svg has the extension for --format svg"),
-      (
-        ["--types", "foo"],
-        "the run has no message of type foo. Message types: broadcast, broadcast_ok, gossip"
-      ),
-    ])
-  func whatTheRunDoesNotHaveIsRefused(arguments: [String], reason: String) throws {
-    try simulate()
-    let result = try eddy(["diagram", run] + arguments)
-    #expect(result.code == 254)
-    #expect(result.text.contains(reason))
-  }
-
   @Test func aDirectoryWithoutARunIsNamed() throws {
     let result = try eddy(["diagram", "/nowhere"])
     #expect(result.code != 0)
     #expect(
       result.text.contains("cannot find the run /nowhere, either as a path or in the results directory store")
     )
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = DiagramCommandTests()
+
+    @Test(
+      arguments: [
+        (["--nodes", "n9"], "the run has no node n9. Nodes: n0, n1, n2"),
+        (["--around", "100000"], "the history has no entry 100000"),
+        (["--from", "2", "--to", "1"], "--from must not be later than --to"),
+        (["--from", "-2"], "must not be negative"),
+        (["--limit", "-3"], "must be positive"),
+        (["-o", "x.png"], "x.png must end in .svg"),
+        (["--format", "mermaid", "-o", "x.svg"], "x.svg has the extension for --format svg"),
+        (
+          ["--types", "foo"],
+          "the run has no message of type foo. Message types: broadcast, broadcast_ok, gossip"
+        ),
+      ])
+    func whatTheRunDoesNotHaveIsRefused(arguments: [String], reason: String) throws {
+      try suite.simulate()
+      let result = try eddy(["diagram", suite.run] + arguments)
+      #expect(result.code == 254)
+      #expect(result.text.contains(reason))
+    }
   }
 }

@@ -2,10 +2,11 @@ import EddyNode
 import EddyProcess
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// A node with a disk as its users run it: killed, started again, and under `eddy test`.
-@Suite final class DurableNodeTests {
+@Suite(.threaded) final class DurableNodeTests {
   private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
@@ -176,13 +177,13 @@ import Testing
       ], nodeArguments: nodeArguments)
   }
 
-  @Test func aNodeWithADirectoryOfItsOwnSurvivesKillsAndOneWithoutIsCaughtLosing() async throws {
+  @Test func aNodeWithADirectoryOfItsOwnSurvivesKillsAndOneWithoutIsCaughtLosing() throws {
     let durable = try judged(["durable", "{dir}"])
     let forgetful = try judged(["durable"])
-    try await durable.start()
-    try await forgetful.start()
-    try await durable.end()
-    try await forgetful.end()
+    try durable.start()
+    try forgetful.start()
+    durable.end()
+    forgetful.end()
     #expect(durable.process.terminationStatus == 0, "\(durable.errors)")
     #expect(forgetful.process.terminationStatus == 1, "\(forgetful.errors)")
     let log = durable.directory.appending(path: "latest/node-data/n0/log")

@@ -1,10 +1,11 @@
 import EddyProcess
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy-node --data-dir` with the workloads that gossip.
-@Suite final class DurableSetTests {
+@Suite(.threaded) final class DurableSetTests {
   private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }

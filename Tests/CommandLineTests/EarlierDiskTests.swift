@@ -1,10 +1,11 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// Disks that earlier versions wrote: 1 is EDDYLOG1, 2 is EDDYLOG2 with records of JSON, and 3 has the Raft encoding of
 /// f4a7f49. Each disk has the numbers from 0 to 39, written or appended to their remainder by 5.
-@Suite final class EarlierDiskTests {
+@Suite(.threaded) final class EarlierDiskTests {
   private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }

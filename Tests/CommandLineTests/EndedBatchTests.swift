@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// The processes that run the seeds of a sweep.
-@Suite final class EndedBatchTests {
+@Suite(.threaded) final class EndedBatchTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }

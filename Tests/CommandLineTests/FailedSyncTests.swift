@@ -4,10 +4,11 @@ import EddyProcess
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Nodes whose syncs fail. After a failure the kernel shows bytes that are not on the device, and syncs them no more.
-@Suite(.needs("/usr/bin/cc"))
+@Suite(.threaded, .needs("/usr/bin/cc"))
 final class FailedSyncTests {
   private let directory = TestPath.temporary()
   private var library: String { directory.path + "/failing_sync.so" }

@@ -3,18 +3,19 @@ import EddyRun
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyProcessCluster
 
 /// What is told of a node that ended a run.
-@Suite struct FailureReportTests {
+@Suite(.threaded) struct FailureReportTests {
   private func report(_ log: URL) -> FailureReport {
     FailureReport(RunFailure(.noAnswer(to: "init"), node: "n0"), unfinishedLine: [], logPath: log.path)
   }
 
   // A log may be larger than memory, and takes minutes to read from its beginning.
-  @Test(.timeLimit(.minutes(1))) func onlyTheEndOfALogIsRead() throws {
+  @Test func onlyTheEndOfALogIsRead() throws {
     let log = TestPath.temporary("log-")
     defer { try? FileManager.default.removeItem(at: log) }
     try Data().write(to: log)
@@ -22,7 +23,9 @@ import Testing
     try file.truncate(atOffset: 1 << 40)  // Has no blocks on the disk.
     try file.seekToEnd()
     try file.write(contentsOf: Data((0..<30).map { "line \($0)\n" }.joined().utf8))
+    let deadline = ContinuousClock.now + .seconds(120)
     #expect(report(log).logTail == (10..<30).map { "line \($0)" })
+    #expect(.now < deadline)
   }
 
   @Test func aLongLineIsCutWhereItIsShown() {
@@ -31,28 +34,6 @@ import Testing
       RunFailure(.ended, node: "n0"), unfinishedLine: [], log: ["short", line], logPath: "n0.log")
     #expect(report.description.hasSuffix("\n| short\n| \(line.prefix(199))… (10,000 bytes)"))
     #expect(report.logTail[1] == line)
-  }
-
-  /// The stacks of thousands of threads follow the one line that matters.
-  @Test(.long) func theLineThatSaysWhyANodeCrashedIsShownHoweverMuchFollows() throws {
-    let log = TestPath.temporary("log-")
-    defer { try? FileManager.default.removeItem(at: log) }
-    let stacks = (0..<20_000).map { "goroutine \($0) [IO wait]:\n\t/usr/lib/go/src/runtime/proc.go:381" }
-    let lines = ["started", "fatal error: concurrent map writes", ""] + stacks
-    try lines.joined(separator: "\n").write(to: log, atomically: true, encoding: .utf8)
-    let failure = RunFailure(.crashed(status: "exit status 2"), node: "n0")
-    let inMemory = lines.joined(separator: "\n").split(separator: "\n").map(String.init)
-    for report in [
-      FailureReport(failure, unfinishedLine: [], logPath: log.path),
-      FailureReport(failure, unfinishedLine: [], log: inMemory, logPath: log.path),
-    ] {
-      let text = report.description.split(separator: "\n")
-      #expect(text[0] == "node n0 crashed: exit status 2")
-      #expect(text[1] == "The error in its log:")
-      #expect(text[2] == "| fatal error: concurrent map writes")
-      #expect(text[3] == "Its log, starting at the error (\(log.path)):")
-      #expect(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
-    }
   }
 
   @Test func aShortLogIsShownWhole() throws {
@@ -68,5 +49,29 @@ import Testing
       log: ["panic: boom"], logPath: "n0.log")
     let quotes = report.description.split(separator: "\n").filter { $0.hasPrefix("| ") }
     #expect(quotes.first == "| panic: boom" && quotes.last == "| {half")
+  }
+
+  @Suite(.long) struct Long {
+    /// The stacks of thousands of threads follow the one line that matters.
+    @Test func theLineThatSaysWhyANodeCrashedIsShownHoweverMuchFollows() throws {
+      let log = TestPath.temporary("log-")
+      defer { try? FileManager.default.removeItem(at: log) }
+      let stacks = (0..<20_000).map { "goroutine \($0) [IO wait]:\n\t/usr/lib/go/src/runtime/proc.go:381" }
+      let lines = ["started", "fatal error: concurrent map writes", ""] + stacks
+      try lines.joined(separator: "\n").write(to: log, atomically: true, encoding: .utf8)
+      let failure = RunFailure(.crashed(status: "exit status 2"), node: "n0")
+      let inMemory = lines.joined(separator: "\n").split(separator: "\n").map(String.init)
+      for report in [
+        FailureReport(failure, unfinishedLine: [], logPath: log.path),
+        FailureReport(failure, unfinishedLine: [], log: inMemory, logPath: log.path),
+      ] {
+        let text = report.description.split(separator: "\n")
+        #expect(text[0] == "node n0 crashed: exit status 2")
+        #expect(text[1] == "The error in its log:")
+        #expect(text[2] == "| fatal error: concurrent map writes")
+        #expect(text[3] == "Its log, starting at the error (\(log.path)):")
+        #expect(text[4] == "| fatal error: concurrent map writes" && text.count <= 24)
+      }
+    }
   }
 }

@@ -2,12 +2,13 @@ import EddyEventLoop
 import EddyNode
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyDaemon
 
 /// A node's disk on real files.
-@Suite final class FileStorageTests {
+@Suite(.threaded) final class FileStorageTests {
   private let directory = TestPath.temporary()
   private var path: String { directory.path }
 

@@ -1,10 +1,11 @@
 import EddyNode
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// `--final-reads`, from the command line to the stored history.
-@Suite final class FinalReadsCommandTests {
+@Suite(.threaded) final class FinalReadsCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }

@@ -7,12 +7,13 @@ import EddySimulation
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// Flags and commands as Maelstrom has them, and what is said of a value that none of them takes.
-@Suite struct FlagTests {
+@Suite(.threaded) struct FlagTests {
   private static let echo = ["-w", "echo", "--bin", "/bin/cat"]
 
   private func parse(_ arguments: [String]) throws -> TestCommand {

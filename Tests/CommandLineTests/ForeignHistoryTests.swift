@@ -2,10 +2,11 @@ import EddyNode
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy check` on histories that other programs wrote.
-@Suite final class ForeignHistoryTests {
+@Suite(.threaded) final class ForeignHistoryTests {
   private let directory = TestPath.temporary()
   private static let runs = TestPath.root.appending(path: "Tests/ParityTests/Runs")
 
@@ -93,24 +94,29 @@ import Testing
     #expect(failed.code == 2, "\(failed.text)")
   }
 
-  /// Maelstrom logs the options both as arguments and as members of the test.
-  @Test(
-    .long,
-    arguments: [
-      "Command line:\nlein run test -w txn-rw-register --consistency-models read-committed --availability total\n",
-      "Running test:\n{:name \"txn-rw-register\",\n :workload :txn-rw-register,\n :consistency-models\n [:read-committed],\n :availability :total}\n",
-    ])
-  func aRunOfMaelstromsIsJudgedByItsOwnOptions(log: String) throws {
-    let run = directory.appending(path: "run")
-    try FileManager.default.createDirectory(at: run, withIntermediateDirectories: true)
-    try FileManager.default.copyItem(
-      at: Self.runs.appending(path: "txn-rw-register-hat-clj.edn.gz"),
-      to: run.appending(path: "history.edn.gz"))
-    let arguments = ["check", run.path, "--output", directory.appending(path: "out").path]
-    #expect(try eddy(arguments + ["-w", "txn-rw-register"]).code == 1)
-    try Data("2026-01-01 INFO [main] jepsen.core: \(log)".utf8).write(to: run.appending(path: "jepsen.log"))
-    let result = try eddy(arguments)
-    #expect(result.code == 0, "\(result.text)")
-    #expect(try eddy(arguments + ["--consistency-models", "strict-serializable"]).code == 1)
+  @Suite(.long) struct Long {
+    private let suite: ForeignHistoryTests
+
+    init() throws { suite = try ForeignHistoryTests() }
+
+    /// Maelstrom logs the options both as arguments and as members of the test.
+    @Test(
+      arguments: [
+        "Command line:\nlein run test -w txn-rw-register --consistency-models read-committed --availability total\n",
+        "Running test:\n{:name \"txn-rw-register\",\n :workload :txn-rw-register,\n :consistency-models\n [:read-committed],\n :availability :total}\n",
+      ])
+    func aRunOfMaelstromsIsJudgedByItsOwnOptions(log: String) throws {
+      let run = suite.directory.appending(path: "run")
+      try FileManager.default.createDirectory(at: run, withIntermediateDirectories: true)
+      try FileManager.default.copyItem(
+        at: ForeignHistoryTests.runs.appending(path: "txn-rw-register-hat-clj.edn.gz"),
+        to: run.appending(path: "history.edn.gz"))
+      let arguments = ["check", run.path, "--output", suite.directory.appending(path: "out").path]
+      #expect(try eddy(arguments + ["-w", "txn-rw-register"]).code == 1)
+      try Data("2026-01-01 INFO [main] jepsen.core: \(log)".utf8).write(to: run.appending(path: "jepsen.log"))
+      let result = try eddy(arguments)
+      #expect(result.code == 0, "\(result.text)")
+      #expect(try eddy(arguments + ["--consistency-models", "strict-serializable"]).code == 1)
+    }
   }
 }

@@ -3,12 +3,13 @@ import EddyNode
 import EddyProcess
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// Nodes whose real files cannot grow: a file system without room, and a limit on the length of files.
 ///
 /// Whatever a node has acknowledged is found afterwards, and it says in words what it cannot do.
-@Suite final class FullDiskTests {
+@Suite(.threaded) final class FullDiskTests {
   private let directory = TestPath.temporary()
   private var path: String { directory.path }
 

@@ -5,13 +5,14 @@ import EddyProcess
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 @testable import EddySweeps
 
 /// `eddy grade`: programs with points for each run of a plan.
-@Suite final class GradeCommandTests {
+@Suite(.threaded) final class GradeCommandTests {
   private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -102,34 +103,6 @@ import Testing
     try JSONValue(parsing: result("grades.json"))["submissions"]?.elements.map { $0[member] } ?? []
   }
 
-  @Test(.long, .needsPtrace) func gradingOneAgainKeepsTheOthers() throws {
-    let paths = [
-      try submission("x/a", Self.wrongEcho), try submission("y/a", Self.wrongEcho),
-      try submission("z/b", Self.echo),
-    ]
-    let plan = try write("plan.json", Data(Self.quickPlan.utf8))
-    let bin = "{submission}/node.py"
-    #expect(try grade(plan, "--bin", bin, paths[0], paths[1], paths[2]).code == 1)
-    let others = try grades("runs")
-    _ = try submission("y/a", Self.echo)
-    let again = try grade(plan, "--bin", bin, paths[1] + "/")
-    #expect(
-      again.code == 0 && again.text.contains("also include 2 submissions graded earlier."), "\(again.text)")
-    #expect(try grades("submission") == ["x-a", "y-a", "z-b"])
-    #expect(try grades("points") == [0.0, 3.0, 3.0])
-    #expect(try grades("runs")[0] == others[0])
-    #expect(try result("index.html").contains("./x-a/grade.html"))
-    #expect(
-      try XMLDocumentCheck(result("junit.xml")).counts == ["testsuite": 3, "testcase": 3, "failure": 1])
-    let other = try write("other.json", Data(Self.quickPlan.replacing("\"one\"", with: "\"two\"").utf8))
-    #expect(try grade(other, "--bin", bin, paths[2]).text.contains("2 of them with a different plan"))
-    let summary = try result("summary.md")
-    #expect(
-      summary.contains("| y-a | 3 of 3, graded with a different plan | 1 of 1 runs | not run |"), "\(summary)"
-    )
-    #expect(summary.contains("| z-b | 3 of 3 | not run | 1 of 1 runs |"))
-  }
-
   @Test(.needsPtrace, arguments: ["{", "[]", #"{"submissions": [{"submission": "a", "runs": [{}]}]}"#])
   func gradesThatCannotBeReadAreNotReplaced(text: String) throws {
     let file = try write("grades/grades.json", Data(text.utf8))
@@ -154,62 +127,7 @@ import Testing
     #expect(Submission.named([try submission("bob/src", "")], after: earlier).map(\.name) == ["bob-src"])
   }
 
-  @Test(.long, .needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
-    let plan = try write("plan.json", Data(Self.quickPlan.utf8))
-    let paths = [try submission("crashing", "1 / 0"), directory.appending(path: "absent").path]
-    #expect(try grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
-    let messages = try result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
-    try #require(messages.count == 2)
-    #expect(
-      messages[0].hasPrefix("did not start: node n0 ") && messages[1].contains("there is no program"),
-      "\(messages)")
-  }
-
-  /// The node writes 5 MB in small files, and then computes until it is stopped.
-  @Test(.long, .needsPtrace, arguments: ["{dir}", ".", "shared"])
-  func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
-    let shared = URL(filePath: try write("shared/kept", Data())).deletingLastPathComponent().path
-    let program = """
-      import os, sys
-      open("\(shared)/kept.new", "w").close()
-      os.rename("\(shared)/kept.new", "\(shared)/kept")
-      os.unlink("\(shared)/kept")
-      open("\(shared)/kept", "w").close()
-      for number in range(50):
-          path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
-          with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))
-          os.rename(path + ".new", path)
-      while True: pass
-      """
-    let plan = try write(
-      "plan.json", Data(Self.quickPlan.replacing("\"time\"", with: "\"disk\": 2, \"time\"").utf8))
-    let graded = try eddy([
-      "grade", plan, "--output", directory.path + "/grades", "--bin",
-      submission("filling", program) + "/node.py",
-      "--", place == "shared" ? shared : place,
-    ])
-    #expect(graded.text.contains("more than 2 MB of disk space"), "\(graded.text)")
-    // The run may be stopped between a rename and its report.
-    let left = try FileManager.default.contentsOfDirectory(atPath: shared)
-    #expect(left.contains("kept") && left.count <= 2, "\(left)")
-  }
-
-  @Test(.long, .needsPtrace, arguments: [1, 3])
-  func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
-    let program = """
-      import os
-      os.chdir("\(directory.path)")
-      if not os.path.exists("cache"):
-          os.mkdir("new")
-          with open("new/data", "wb") as file: file.write(os.urandom(\(megabytes)_200_000))
-          os.rename("new", "cache")
-      """
-    let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
-    _ = try grade(write("plan.json", Data(plan.utf8)), "--bin", submission("caching", program) + "/node.py")
-    #expect(FileManager.default.fileExists(atPath: directory.path + "/cache/data") == (megabytes == 1))
-  }
-
-  @Test(.needsPtrace, arguments: sample([true, false]))
+  @Test(.needsPtrace, arguments: [true])
   func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
     if isUsers { _ = try write("cache", Data()) }
     let program = """
@@ -227,7 +145,7 @@ import Testing
     #expect((size > 2_000_000) == isUsers)
   }
 
-  @Test(.needsPtrace, arguments: sample([true, false]), ["log", "logs"])
+  @Test(.needsPtrace, arguments: [true], ["log", "logs"])
   func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
     let isDirectory = name == "logs"
     if isUsers { _ = try write(isDirectory ? "logs/log" : "log", Data()) }
@@ -250,46 +168,12 @@ import Testing
     #expect(exists(isDirectory ? "old/log" : "old") == isUsers)
   }
 
-  /// A walk through the directory at each call would take minutes.
-  @Test(.long, .needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
-    for number in 0..<5_000 { _ = try write("full/\(number)", Data()) }
-    let program = """
-      import contextlib, os
-      for _ in range(2_000):
-          with contextlib.suppress(OSError): os.rmdir("\(directory.path)/full")
-      open("\(directory.path)/finished", "w").close()
-      """
-    try gradeInTurn(runs: 1, submission("removing", program))
-    #expect(FileManager.default.fileExists(atPath: directory.path + "/finished"))
-  }
-
   @Test(.needsPtrace, arguments: ["grades.csv", "submission/results.json", "submission/grade.html"])
   func aUsersFileIsNotOverwritten(name: String) throws {
     _ = try write("grades/\(name)", Data("{mine}".utf8))
     let graded = try grade(write("plan.json", Data(Self.quickPlan.utf8)), "--bin", Files.node("echo"))
     #expect(graded.code == 254 && graded.text.contains("does not overwrite"), "\(graded.text)")
     #expect(try result(name) == "{mine}")
-  }
-
-  /// From its second start on the node takes all memory.
-  @Test(.long, .needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
-    let mark = directory.appending(path: "mark").path
-    let program = """
-      import os
-      if os.path.exists("\(mark)"):
-          hoard = []
-          while True: hoard.append(bytearray(5_000_000))
-      open("\(mark)", "w").close()
-      \(Self.wrongEcho)
-      """
-    let flags = #""--time-limit", "1", "--fault", "pause n0 0.1..0.2""#
-    let plan = try write(
-      "plan.json", Data(Self.quickPlan.replacing(#""--time-limit", "1""#, with: flags).utf8))
-    #expect(try grade(plan, "--bin", submission("wrong", program) + "/node.py").code == 1)
-    let problem = try grades("runs")[0]?[0]?["problem"]?.text ?? ""
-    let lines = problem.split(separator: "\n")
-    #expect(
-      lines.first?.contains("echo") == true && lines.last?.contains("more than 300 MB") == true, "\(problem)")
   }
 
   @Test(.needsNamespaces) func eachRepetitionHasItsOwnTime() throws {
@@ -427,16 +311,6 @@ import Testing
     }
   }
 
-  @Test(.long, .needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {
-    let program = Self.echo.replacing(#"reply["echo"] = body["echo"]"#, with: "while True: pass")
-    let plan =
-      #"{"runs": 1, "time": 2.5, "challenges": [{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}]}"#
-    let graded = try grade(
-      write("plan.json", Data(plan.utf8)), "--bin", submission("spins", program) + "/node.py")
-    #expect(graded.text.contains("node was n0") && graded.text.contains(#""type":"echo""#), "\(graded.text)")
-    #expect(try result("grades.csv").contains("timed out"))
-  }
-
   @Test(.needsPtrace) func aBrokenPlanKeepsAnEarlierGrade() throws {
     let broken = try write("broken.json", Data("{".utf8))
     _ = try grade(broken, "--bin", "/bin/false")
@@ -473,26 +347,180 @@ import Testing
     }
   }
 
-  /// The nodes of one cluster may be different programs, in virtual and in real time.
-  @Test(.long, .needsPtrace, arguments: ["simulate", "test"])
-  func aClusterOfTwoPrograms(command: String) throws {
-    let wrong = try submission("wrong", Self.wrongEcho)
-    let flags = [
-      command, "-w", "echo", "--node-count", "3", "--rate", "20", "--time-limit", "1", "--seed", "1",
-      "--store",
-      directory.appending(path: "store").path,
-    ]
-    let mixed = try eddy(flags + ["--bin", "n0,n2=\(Files.node("echo"))", "--bin", "n1=\(wrong)/node.py"])
-    #expect(mixed.code == 1)
-    #expect(mixed.text.contains("n1"))
-    let pure = try eddy(flags + ["--bin", "n1=\(Files.node("echo"))", "--bin", Files.node("echo")])
-    #expect(pure.code == 0, "\(pure.text)")
-    // Of two programs for all nodes the last one counts, as with any flag.
-    let last = try eddy(flags + ["--bin", "./not-there", "--bin", Files.node("echo")])
-    #expect(last.code == 0, "\(last.text)")
-    let part = try eddy(flags + ["--bin", "n0=\(Files.node("echo"))"])
-    #expect(part.code == 254)
-    #expect(part.text.contains("no program is specified for n1"))
+  @Suite(.long) struct Long {
+    private let suite: GradeCommandTests
+
+    init() throws { suite = try GradeCommandTests() }
+
+    @Test(.needsPtrace) func gradingOneAgainKeepsTheOthers() throws {
+      let paths = [
+        try suite.submission("x/a", GradeCommandTests.wrongEcho),
+        try suite.submission("y/a", GradeCommandTests.wrongEcho),
+        try suite.submission("z/b", GradeCommandTests.echo),
+      ]
+      let plan = try suite.write("plan.json", Data(GradeCommandTests.quickPlan.utf8))
+      let bin = "{submission}/node.py"
+      #expect(try suite.grade(plan, "--bin", bin, paths[0], paths[1], paths[2]).code == 1)
+      let others = try suite.grades("runs")
+      _ = try suite.submission("y/a", GradeCommandTests.echo)
+      let again = try suite.grade(plan, "--bin", bin, paths[1] + "/")
+      #expect(
+        again.code == 0 && again.text.contains("also include 2 submissions graded earlier."), "\(again.text)")
+      #expect(try suite.grades("submission") == ["x-a", "y-a", "z-b"])
+      #expect(try suite.grades("points") == [0.0, 3.0, 3.0])
+      #expect(try suite.grades("runs")[0] == others[0])
+      #expect(try suite.result("index.html").contains("./x-a/grade.html"))
+      #expect(
+        try XMLDocumentCheck(suite.result("junit.xml")).counts == [
+          "testsuite": 3, "testcase": 3, "failure": 1,
+        ])
+      let other = try suite.write(
+        "other.json", Data(GradeCommandTests.quickPlan.replacing("\"one\"", with: "\"two\"").utf8))
+      #expect(try suite.grade(other, "--bin", bin, paths[2]).text.contains("2 of them with a different plan"))
+      let summary = try suite.result("summary.md")
+      #expect(
+        summary.contains("| y-a | 3 of 3, graded with a different plan | 1 of 1 runs | not run |"),
+        "\(summary)"
+      )
+      #expect(summary.contains("| z-b | 3 of 3 | not run | 1 of 1 runs |"))
+    }
+
+    @Test(.needsPtrace) func aFailureOfJUnitBeginsWithItsReason() throws {
+      let plan = try suite.write("plan.json", Data(GradeCommandTests.quickPlan.utf8))
+      let paths = [try suite.submission("crashing", "1 / 0"), suite.directory.appending(path: "absent").path]
+      #expect(try suite.grade(plan, "--bin", "{submission}/node.py", paths[0], paths[1]).code == 1)
+      let messages = try suite.result("junit.xml").matches(of: /<failure message="([^"]*)"/).map(\.1)
+      try #require(messages.count == 2)
+      #expect(
+        messages[0].hasPrefix("did not start: node n0 ") && messages[1].contains("there is no program"),
+        "\(messages)")
+    }
+
+    /// The node writes 5 MB in small files, and then computes until it is stopped.
+    @Test(.needsPtrace, arguments: ["{dir}", ".", "shared"])
+    func aSubmissionThatFillsTheDiskIsStopped(place: String) throws {
+      let shared = URL(filePath: try suite.write("shared/kept", Data())).deletingLastPathComponent().path
+      let program = """
+        import os, sys
+        open("\(shared)/kept.new", "w").close()
+        os.rename("\(shared)/kept.new", "\(shared)/kept")
+        os.unlink("\(shared)/kept")
+        open("\(shared)/kept", "w").close()
+        for number in range(50):
+            path = f"{sys.argv[1]}/\(UUID().uuidString)-{number}"
+            with open(path + ".new", "wb") as file: file.write(os.urandom(100_000))
+            os.rename(path + ".new", path)
+        while True: pass
+        """
+      let plan = try suite.write(
+        "plan.json",
+        Data(GradeCommandTests.quickPlan.replacing("\"time\"", with: "\"disk\": 2, \"time\"").utf8))
+      let graded = try eddy([
+        "grade", plan, "--output", suite.directory.path + "/grades", "--bin",
+        suite.submission("filling", program) + "/node.py",
+        "--", place == "shared" ? shared : place,
+      ])
+      #expect(graded.text.contains("more than 2 MB of disk space"), "\(graded.text)")
+      // The run may be stopped between a rename and its report.
+      let left = try FileManager.default.contentsOfDirectory(atPath: shared)
+      #expect(left.contains("kept") && left.count <= 2, "\(left)")
+    }
+
+    @Test(.needsPtrace, arguments: [1, 3])
+    func filesOutsideOfTheDirectoryStayUnlessTheyExceedTheBound(megabytes: Int) throws {
+      let program = """
+        import os
+        os.chdir("\(suite.directory.path)")
+        if not os.path.exists("cache"):
+            os.mkdir("new")
+            with open("new/data", "wb") as file: file.write(os.urandom(\(megabytes)_200_000))
+            os.rename("new", "cache")
+        """
+      let plan = #"{"runs": 1, "disk": 2, "challenges": [{"challenge": "1", "points": 1}]}"#
+      _ = try suite.grade(
+        suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("caching", program) + "/node.py")
+      #expect(
+        FileManager.default.fileExists(atPath: suite.directory.path + "/cache/data") == (megabytes == 1))
+    }
+
+    @Test(.needsPtrace, arguments: [false])
+    func aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool) throws {
+      try suite.aReplacedFileCountsIfAnEarlierRunCreatedIt(isUsers: isUsers)
+    }
+
+    @Test(.needsPtrace, arguments: [false], ["log", "logs"])
+    func aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: Bool, name: String) throws {
+      try suite.aRenamedFileCountsIfAnEarlierRunCreatedIt(isUsers: isUsers, name: name)
+    }
+
+    /// A walk through the directory at each call would take minutes.
+    @Test(.needsPtrace) func aFailedRmdirDoesNotVisitTheDirectorysFiles() throws {
+      for number in 0..<5_000 { _ = try suite.write("full/\(number)", Data()) }
+      let program = """
+        import contextlib, os
+        for _ in range(2_000):
+            with contextlib.suppress(OSError): os.rmdir("\(suite.directory.path)/full")
+        open("\(suite.directory.path)/finished", "w").close()
+        """
+      try suite.gradeInTurn(runs: 1, suite.submission("removing", program))
+      #expect(FileManager.default.fileExists(atPath: suite.directory.path + "/finished"))
+    }
+
+    /// From its second start on the node takes all memory.
+    @Test(.needsNamespaces) func aRepetitionThatIsStoppedDoesNotHideTheReason() throws {
+      let mark = suite.directory.appending(path: "mark").path
+      let program = """
+        import os
+        if os.path.exists("\(mark)"):
+            hoard = []
+            while True: hoard.append(bytearray(5_000_000))
+        open("\(mark)", "w").close()
+        \(GradeCommandTests.wrongEcho)
+        """
+      let flags = #""--time-limit", "1", "--fault", "pause n0 0.1..0.2""#
+      let plan = try suite.write(
+        "plan.json", Data(GradeCommandTests.quickPlan.replacing(#""--time-limit", "1""#, with: flags).utf8))
+      #expect(try suite.grade(plan, "--bin", suite.submission("wrong", program) + "/node.py").code == 1)
+      let problem = try suite.grades("runs")[0]?[0]?["problem"]?.text ?? ""
+      let lines = problem.split(separator: "\n")
+      #expect(
+        lines.first?.contains("echo") == true && lines.last?.contains("more than 300 MB") == true,
+        "\(problem)")
+    }
+
+    @Test(.needsPtrace) func aHangNamesTheNodeAndItsLastMessage() throws {
+      let program = GradeCommandTests.echo.replacing(
+        #"reply["echo"] = body["echo"]"#, with: "while True: pass")
+      let plan =
+        #"{"runs": 1, "time": 2.5, "challenges": [{"challenge": "1", "points": 1, "flags": ["--time-limit", "9000"]}]}"#
+      let graded = try suite.grade(
+        suite.write("plan.json", Data(plan.utf8)), "--bin", suite.submission("spins", program) + "/node.py")
+      #expect(
+        graded.text.contains("node was n0") && graded.text.contains(#""type":"echo""#), "\(graded.text)")
+      #expect(try suite.result("grades.csv").contains("timed out"))
+    }
+
+    /// The nodes of one cluster may be different programs, in virtual and in real time.
+    @Test(.needsPtrace, arguments: ["simulate", "test"])
+    func aClusterOfTwoPrograms(command: String) throws {
+      let wrong = try suite.submission("wrong", GradeCommandTests.wrongEcho)
+      let flags = [
+        command, "-w", "echo", "--node-count", "3", "--rate", "20", "--time-limit", "1", "--seed", "1",
+        "--store",
+        suite.directory.appending(path: "store").path,
+      ]
+      let mixed = try eddy(flags + ["--bin", "n0,n2=\(Files.node("echo"))", "--bin", "n1=\(wrong)/node.py"])
+      #expect(mixed.code == 1)
+      #expect(mixed.text.contains("n1"))
+      let pure = try eddy(flags + ["--bin", "n1=\(Files.node("echo"))", "--bin", Files.node("echo")])
+      #expect(pure.code == 0, "\(pure.text)")
+      // Of two programs for all nodes the last one counts, as with any flag.
+      let last = try eddy(flags + ["--bin", "./not-there", "--bin", Files.node("echo")])
+      #expect(last.code == 0, "\(last.text)")
+      let part = try eddy(flags + ["--bin", "n0=\(Files.node("echo"))"])
+      #expect(part.code == 254)
+      #expect(part.text.contains("no program is specified for n1"))
+    }
   }
 }
 

@@ -1,12 +1,13 @@
 import EddyRun
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// The short and the long help of `eddy`.
-@Suite struct HelpTests {
+@Suite(.threaded) struct HelpTests {
   private static let root = CommandInfo(EddyCommand.self)!
   private static let commands = ([root] + root.subcommands + root.subcommands.flatMap(\.subcommands))
     .filter { $0.isListed || $0.name == "challenges" }
@@ -61,11 +62,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample([
-      ("--time-limit", "60", "20"), ("--rate", "5", "0.75"), ("--concurrency", "1n", "4"),
-      ("--latency", "0", "1"),
-      ("--nemesis-interval", "10", "3"), ("--init-timeout", "10", "30"),
-    ]))
+    arguments: [
+      ("--time-limit", "60", "20")
+    ])
   func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
     let simulated = try description(of: flag, in: "simulate")
     #expect(simulated.contains("(default: \(usual); in a Compose test"))
@@ -76,5 +75,19 @@ import Testing
   @Test func aFlagSaysWhichTargetsItIsNotFor() throws {
     #expect(try description(of: "--node-count", in: "simulate").contains("Not for Compose tests."))
     #expect(try !description(of: "--node-count", in: "test").contains("Compose"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = HelpTests()
+
+    @Test(
+      arguments: [
+        ("--rate", "5", "0.75"), ("--concurrency", "1n", "4"),
+        ("--latency", "0", "1"),
+        ("--nemesis-interval", "10", "3"), ("--init-timeout", "10", "30"),
+      ])
+    func defaultsAreGivenForEachKindOfTarget(flag: String, usual: String, ofCompose: String) throws {
+      try suite.defaultsAreGivenForEachKindOfTarget(flag: flag, usual: usual, ofCompose: ofCompose)
+    }
   }
 }

@@ -1,8 +1,9 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-struct ImageCommandTests {
+@Suite(.threaded) struct ImageCommandTests {
   /// Runs a script in a new folder that has a root as `root` and `root.tar`.
   private func run(_ script: String) throws -> (code: Int32, text: String) {
     let folder = TestPath.temporary()

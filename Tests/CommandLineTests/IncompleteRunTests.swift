@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy check` on a stored run whose history has lost its end, as after an interrupted copy.
-@Suite final class IncompleteRunTests {
+@Suite(.threaded) final class IncompleteRunTests {
   private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -26,7 +27,7 @@ import Testing
   }
 
   @Test(
-    arguments: sample(["lin-kv", "broadcast", "kafka"]),
+    arguments: ["lin-kv"],
     ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
   func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
     try copyRun(of: workload, filter: filter)
@@ -70,5 +71,18 @@ import Testing
   @Test func theShortenedFileCanBeCheckedAlone() throws {
     try copyRun(of: "lin-kv", filter: "head -n 100")
     #expect(try shell("eddy check copy/history.jsonl -w lin-kv").code == 0)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: IncompleteRunTests
+
+    init() throws { suite = try IncompleteRunTests() }
+
+    @Test(
+      arguments: ["broadcast", "kafka"],
+      ["head -n 100", "head -n -1", "head -c -5", "head -c 0"])
+    func aShortenedHistoryIsUnknown(workload: String, filter: String) throws {
+      try suite.aShortenedHistoryIsUnknown(workload: workload, filter: filter)
+    }
   }
 }

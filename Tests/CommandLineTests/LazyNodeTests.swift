@@ -3,12 +3,13 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddySimulation
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// A node that omits a request or a requirement of a challenge must not solve it.
-@Suite struct LazyNodeTests {
+@Suite(.threaded) struct LazyNodeTests {
   struct Attempt: Sendable {
     let challenge: String
     let shortcut: LazyNode.Shortcut

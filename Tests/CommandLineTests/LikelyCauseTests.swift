@@ -3,10 +3,11 @@ import EddyNode
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Programs with one ordinary mistake each: the first likely cause names it, wherever the report stands.
-@Suite final class LikelyCauseTests {
+@Suite(.threaded) final class LikelyCauseTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -42,69 +43,12 @@ import Testing
 
   @Test(
     .needsPtrace,
-    arguments: sample([
+    arguments: [
       (
         "-w broadcast --time-limit 3 --rate 20 --latency 50", "lock",
         #"Requests are deadlocked: n\d sent `gossip`"#
-      ),
-      (
-        "-w broadcast \(partitions)", "dead-thread",
-        #"A thread of n\d died .* mistaken\.py:32 \(`call\(node.* \| TimeoutError"#
-      ),
-      (
-        "-w broadcast --time-limit 3", "no-reply",
-        "received `broadcast` .* No node ever replied to any `broadcast` request"
-      ),
-      (
-        "-w broadcast --time-limit 3 --rate 20 --nemesis loss --nemesis-interval 9", "no-time-out",
-        "(which|the reply) was lost"
-      ),
-      ("-w broadcast --time-limit 1 --latency 200", "circle", "A message is being forwarded in a loop"),
-      (
-        "-w txn-rw-register --time-limit 4 --availability 0.9", "kept-lock",
-        "while no other transaction was running"
-      ),
-      (
-        "-w g-counter --time-limit 2 --latency 10", "spin",
-        #"kept retrying, and \d+ of its requests failed .* for "lock""#
-      ),
-      (
-        "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
-        "was counted twice|operation \\d+ twice"
-      ),
-      (
-        "-w broadcast --time-limit 2 --rate 20 --latency 100 --concurrency 3n", "busy",
-        "No node forwarded .* was waiting for the reply to `take`"
-      ),
-      (
-        "-w broadcast --time-limit 20 --node-count 1 --nemesis kill --nemesis-interval 3", "flood.py",
-        "lost it in a restart"
-      ),
-      ("-w g-counter --time-limit 2", "no-key", "passes an error from lin-kv on .* as the initial value"),
-      (
-        "-w g-counter \(slow)", "again",
-        #"A timeout was treated as a failure\. n\d executed operation \d+ twice"#
-      ),
-      ("-w g-counter \(slow)", "false-failure", #"A timeout was treated as a failure\. n\d told its client"#),
-      ("-w kafka \(slow)", "sent-again", #"A timeout was treated as a failure\. .* `send` to n0"#),
-      ("-w broadcast \(partitions)", "flood.py", "A lost message was not retried"),
-      (
-        "-w broadcast --time-limit 5 --latency 50 --nemesis kill --nemesis-interval 2", "flood.py",
-        "in a restart|A lost message"
-      ),
-      (
-        "-w g-counter --time-limit 3 --rate 20 --latency 50", "counter.py",
-        "write it back without a compare-and-set"
-      ),
-      (
-        "-w kafka --time-limit 3 --rate 50 --latency 50", "kafka.py",
-        "answered the `send` request .* from its local state"
-      ),
-      (
-        "-w lin-kv --time-limit 4 --rate 50 --latency 50 --concurrency 2n", "linkv.py",
-        "answered the `read` request .* from its local state"
-      ),
-    ]))
+      )
+    ])
   func theFirstCauseNamesTheMistake(flags: String, program: String, pattern: String) throws {
     let lines = try report(flags, program)
     let cause = try #require(block(after: "Likely cause: ", in: lines), "\(lines)")
@@ -118,38 +62,6 @@ import Testing
     let checked = try eddy(["check", "latest", "--store", store.path]).text
     let checkedCause = try #require(block(after: "Likely cause: ", in: checked.split(separator: "\n")))
     #expect(checkedCause.contains(try Regex(pattern)), "\(checked)")
-  }
-
-  @Test(.long, .needsPtrace) func anAnswerAfterARefusedCompareAndSetIsPointedAt() throws {
-    let lines = try report("-w kafka --time-limit 2 --rate 30 --latency 30 --key-count 1", "first-offset")
-    let failure = try #require(block(after: "FAILED  ", in: lines), "\(lines)")
-    #expect(failure.contains(/lin-kv rejected n\d's compare-and-set/), "\(failure)")
-  }
-
-  @Test(.long, .needsPtrace) func theLimitOfRepetitionsIsToldInRepetitions() throws {
-    let text = try report(
-      "-w broadcast --time-limit 6 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
-    #expect(
-      text.contains { $0.contains("may be unrelated: Eddy stopped after 4 reruns") },
-      "\(text)")
-  }
-
-  @Test(.long, .needsPtrace) func aFloodIsNamed() throws {
-    let lines = try report("-w broadcast --time-limit 1 --rate 4 --latency 2 --node-count 2", "flood")
-    #expect(
-      lines.prefix(3).contains { $0.contains("keep sending each other the same messages") },
-      "\(lines.prefix(4))")
-  }
-
-  @Test(
-    .long, .needsPtrace,
-    arguments: [
-      ("null", "omit the key instead of returning null"),
-      ("own-commits", "Committed offsets seem not to be shared between nodes"),
-    ])
-  func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
-    let lines = try report("-w kafka --time-limit 10 --rate 100", mistake)
-    #expect(block(after: "note: ", in: lines)?.contains(words) == true, "\(lines.prefix(3))")
   }
 
   @Test(.needsPtrace) func commitsThatAreNeverListedAreNamed() throws {
@@ -181,7 +93,7 @@ import Testing
   }
 
   /// A right node that is cut off or slow has made no mistake.
-  @Test(arguments: sample(["broadcast", "g-counter", "kafka", "lin-kv"]))
+  @Test(arguments: ["broadcast"])
   func aValidRunOfARightNodeHasNoCause(workload: String) throws {
     let text = try eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "4"]).text
     #expect(
@@ -197,7 +109,7 @@ import Testing
   }
 
   /// Right nodes, wherever their history ends.
-  @Test(arguments: sample(["broadcast", "g-set", "g-counter", "kafka"]))
+  @Test(arguments: ["broadcast"])
   func aHistoryThatWasCutIsNeverInvalid(workload: String) throws {
     _ = try eddy(
       ["simulate", "-w", workload, "--store", store.path]
@@ -214,29 +126,144 @@ import Testing
     #expect(codes.contains(2) && Set(codes).isSubset(of: [0, 2]), "\(codes)")
   }
 
-  /// Servers log exceptions while they wait for their peers to start.
-  @Test(.long, .needsPtrace, arguments: ["init", "echo", "init echo"])
-  func aHandledExceptionDuringStartupDoesNotExplainAWrongAnswer(failingTypes: String) throws {
-    let program = """
-      import json, sys, time, traceback
-      for line in sys.stdin:
-          message = json.loads(line)
-          body = message["body"]
-          try:
-              if body["type"] in "\(failingTypes)": raise ValueError(body["type"])
-          except ValueError:
-              traceback.print_exc()
-          reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-          if body["type"] == "init": time.sleep(0.5)
-          else: reply["echo"] = "wrong"
-          print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
-      """
-    try FileManager.default.createDirectory(at: store, withIntermediateDirectories: true)
-    let file = store.appending(path: "node.py")
-    try Data(program.utf8).write(to: file)
-    let flags = ["-w", "echo", "--time-limit", "1", "--store", store.path]
-    let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
-    #expect(code == 1 && !text.contains("ValueError: init"), "\(text)")
-    #expect(text.contains("ValueError: echo") == failingTypes.contains("echo"), "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = LikelyCauseTests()
+
+    @Test(
+      .needsPtrace,
+      arguments: [
+        (
+          "-w broadcast \(partitions)", "dead-thread",
+          #"A thread of n\d died .* mistaken\.py:32 \(`call\(node.* \| TimeoutError"#
+        ),
+        (
+          "-w broadcast --time-limit 3", "no-reply",
+          "received `broadcast` .* No node ever replied to any `broadcast` request"
+        ),
+        (
+          "-w broadcast --time-limit 3 --rate 20 --nemesis loss --nemesis-interval 9", "no-time-out",
+          "(which|the reply) was lost"
+        ),
+        ("-w broadcast --time-limit 1 --latency 200", "circle", "A message is being forwarded in a loop"),
+        (
+          "-w txn-rw-register --time-limit 4 --availability 0.9", "kept-lock",
+          "while no other transaction was running"
+        ),
+        (
+          "-w g-counter --time-limit 2 --latency 10", "spin",
+          #"kept retrying, and \d+ of its requests failed .* for "lock""#
+        ),
+        (
+          "-w g-counter --time-limit 4 --rate 20 --nemesis loss --nemesis-interval 9", "counted-again",
+          "was counted twice|operation \\d+ twice"
+        ),
+        (
+          "-w broadcast --time-limit 2 --rate 20 --latency 100 --concurrency 3n", "busy",
+          "No node forwarded .* was waiting for the reply to `take`"
+        ),
+        (
+          "-w broadcast --time-limit 20 --node-count 1 --nemesis kill --nemesis-interval 3", "flood.py",
+          "lost it in a restart"
+        ),
+        ("-w g-counter --time-limit 2", "no-key", "passes an error from lin-kv on .* as the initial value"),
+        (
+          "-w g-counter \(slow)", "again",
+          #"A timeout was treated as a failure\. n\d executed operation \d+ twice"#
+        ),
+        (
+          "-w g-counter \(slow)", "false-failure",
+          #"A timeout was treated as a failure\. n\d told its client"#
+        ),
+        ("-w kafka \(slow)", "sent-again", #"A timeout was treated as a failure\. .* `send` to n0"#),
+        ("-w broadcast \(partitions)", "flood.py", "A lost message was not retried"),
+        (
+          "-w broadcast --time-limit 5 --latency 50 --nemesis kill --nemesis-interval 2", "flood.py",
+          "in a restart|A lost message"
+        ),
+        (
+          "-w g-counter --time-limit 3 --rate 20 --latency 50", "counter.py",
+          "write it back without a compare-and-set"
+        ),
+        (
+          "-w kafka --time-limit 3 --rate 50 --latency 50", "kafka.py",
+          "answered the `send` request .* from its local state"
+        ),
+        (
+          "-w lin-kv --time-limit 4 --rate 50 --latency 50 --concurrency 2n", "linkv.py",
+          "answered the `read` request .* from its local state"
+        ),
+      ])
+    func theFirstCauseNamesTheMistake(flags: String, program: String, pattern: String) throws {
+      try suite.theFirstCauseNamesTheMistake(flags: flags, program: program, pattern: pattern)
+    }
+
+    @Test(.needsPtrace) func anAnswerAfterARefusedCompareAndSetIsPointedAt() throws {
+      let lines = try suite.report(
+        "-w kafka --time-limit 2 --rate 30 --latency 30 --key-count 1", "first-offset")
+      let failure = try #require(suite.block(after: "FAILED  ", in: lines), "\(lines)")
+      #expect(failure.contains(/lin-kv rejected n\d's compare-and-set/), "\(failure)")
+    }
+
+    @Test(.needsPtrace) func theLimitOfRepetitionsIsToldInRepetitions() throws {
+      let text = try suite.report(
+        "-w broadcast --time-limit 6 --nemesis partition --nemesis-interval 0.3 --latency 20", "flood.py")
+      #expect(
+        text.contains { $0.contains("may be unrelated: Eddy stopped after 4 reruns") },
+        "\(text)")
+    }
+
+    @Test(.needsPtrace) func aFloodIsNamed() throws {
+      let lines = try suite.report("-w broadcast --time-limit 1 --rate 4 --latency 2 --node-count 2", "flood")
+      #expect(
+        lines.prefix(3).contains { $0.contains("keep sending each other the same messages") },
+        "\(lines.prefix(4))")
+    }
+
+    @Test(
+      .needsPtrace,
+      arguments: [
+        ("null", "omit the key instead of returning null"),
+        ("own-commits", "Committed offsets seem not to be shared between nodes"),
+      ])
+    func aMistakeWithCommittedOffsetsIsNamedInAValidRun(mistake: String, words: String) throws {
+      let lines = try suite.report("-w kafka --time-limit 10 --rate 100", mistake)
+      #expect(suite.block(after: "note: ", in: lines)?.contains(words) == true, "\(lines.prefix(3))")
+    }
+
+    @Test(arguments: ["g-counter", "kafka", "lin-kv"])
+    func aValidRunOfARightNodeHasNoCause(workload: String) throws {
+      try suite.aValidRunOfARightNodeHasNoCause(workload: workload)
+    }
+
+    @Test(arguments: ["g-set", "g-counter", "kafka"])
+    func aHistoryThatWasCutIsNeverInvalid(workload: String) throws {
+      try suite.aHistoryThatWasCutIsNeverInvalid(workload: workload)
+    }
+
+    /// Servers log exceptions while they wait for their peers to start.
+    @Test(.needsPtrace, arguments: ["init", "echo", "init echo"])
+    func aHandledExceptionDuringStartupDoesNotExplainAWrongAnswer(failingTypes: String) throws {
+      let program = """
+        import json, sys, time, traceback
+        for line in sys.stdin:
+            message = json.loads(line)
+            body = message["body"]
+            try:
+                if body["type"] in "\(failingTypes)": raise ValueError(body["type"])
+            except ValueError:
+                traceback.print_exc()
+            reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+            if body["type"] == "init": time.sleep(0.5)
+            else: reply["echo"] = "wrong"
+            print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+        """
+      try FileManager.default.createDirectory(at: suite.store, withIntermediateDirectories: true)
+      let file = suite.store.appending(path: "node.py")
+      try Data(program.utf8).write(to: file)
+      let flags = ["-w", "echo", "--time-limit", "1", "--store", suite.store.path]
+      let (code, text) = try eddy(["simulate"] + flags + ["--bin", "python3", "--", file.path])
+      #expect(code == 1 && !text.contains("ValueError: init"), "\(text)")
+      #expect(text.contains("ValueError: echo") == failingTypes.contains("echo"), "\(text)")
+    }
   }
 }

@@ -1,8 +1,9 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite struct ListOfRunsTests {
+@Suite(.threaded) struct ListOfRunsTests {
   /// The list is written beside its name and then renamed. Events of both names alternate, so none are merged.
   @Test(arguments: ["simulate", "test"])
   func aRunWritesTheListOnce(command: String) throws {

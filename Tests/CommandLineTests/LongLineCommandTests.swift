@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `--max-line` and `--value-size`.
-@Suite final class LongLineCommandTests {
+@Suite(.threaded) final class LongLineCommandTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }

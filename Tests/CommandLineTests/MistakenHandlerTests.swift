@@ -2,10 +2,11 @@ import EddyProcess
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// What becomes of handlers that hang, print or leave their thread, in a daemon and in virtual time.
-@Suite final class MistakenHandlerTests {
+@Suite(.threaded) final class MistakenHandlerTests {
   private let store = TestPath.temporary()
   private static let program = Files.executable("MistakenHandler")
 
@@ -30,12 +31,6 @@ import Testing
       text.contains(/Seed 7: the code of n0 has not returned for 1 s .* in the phase "running"/), "\(text)")
     #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
     #expect(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
-  }
-
-  @Test(.long) func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
-    let (code, text) = try simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
-    #expect(code == 255)
-    #expect(text.contains("2 seeds, 2 failing") && text.contains("seed 2: ended early (crashed)"), "\(text)")
   }
 
   @Test func aReplyFromAnotherThreadIsNamedInVirtualTime() throws {
@@ -80,5 +75,16 @@ import Testing
       output.suffix(2) == [
         Line.reply(#""type":"ping_ok","in_reply_to":4"#), Line.reply(#""type":"goodbye""#),
       ])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = MistakenHandlerTests()
+
+    @Test func aSweepGoesOnAfterAStepThatDoesNotEnd() throws {
+      let (code, text) = try suite.simulate("--seeds 1..2 --jobs 1 --step-timeout 1 -- loop")
+      #expect(code == 255)
+      #expect(
+        text.contains("2 seeds, 2 failing") && text.contains("seed 2: ended early (crashed)"), "\(text)")
+    }
   }
 }

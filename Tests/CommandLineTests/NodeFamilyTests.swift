@@ -2,10 +2,11 @@ import EddyHistory
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Faults and the end of `eddy test` reach every process of a node.
-@Suite final class NodeFamilyTests {
+@Suite(.threaded) final class NodeFamilyTests {
   private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }
@@ -38,71 +39,82 @@ import Testing
   private var hops: Int { (try? Data(contentsOf: directory.appending(path: "hops")).count) ?? 0 }
 
   @Test(arguments: hostFlags, [SIGINT, SIGKILL])
-  func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) async throws {
+  func aPauseStopsAllAndNoneOutlivesTheWorkbench(flags: [String], signal: Int32) throws {
     guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "6000", "--fault", "pause n0 0.1..6000"])
-    try await run.start()
-    try await eventually("the pause") { try areStopped() == [true, true, true, true] }
+    try run.start()
+    try eventually("the pause") { try areStopped() == [true, true, true, true] }
     var counts: [Int] = []
-    try await eventually("the end of forks") {
+    try eventually("the end of forks") {
       counts.append(hops)
       return counts.count > 10 && Set(counts.suffix(10)).count == 1
     }
     #expect(!isGone)
     kill(run.process.processIdentifier, signal)
-    try await run.end()
+    run.end()
     if signal == SIGINT { #expect(isGone) }
-    try await eventually("the end of all processes") { isGone }
+    try eventually("the end of all processes") { isGone }
   }
 
-  @Test func allGoOnAfterAPause() async throws {
+  @Test func allGoOnAfterAPause() throws {
     let run = try family(["--time-limit", "6000", "--fault", "pause n0 0.1..0.2"])
-    try await run.start()
+    try run.start()
     #expect(holdsSoon { run.stored("history.jsonl").contains("resume") })
     let before = hops
     #expect(try holdsSoon { try areStopped() == [false, false, false, false] && hops > before + 1 })
     kill(run.process.processIdentifier, SIGKILL)
-    try await eventually("the end of all processes") { isGone }
+    try eventually("the end of all processes") { isGone }
   }
 
   /// A new life ends the run if a process of the last one has the lock.
-  @Test(arguments: sample(hostFlags))
-  func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) async throws {
+  @Test(arguments: hostFlags.prefix(1))
+  func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) throws {
     guard flags.isEmpty || hasHosts else { return try skip(withoutHosts) }
     let run = try family(flags + ["--time-limit", "0.5", "--fault", "kill n0 at 0.2, restart at 0.201"])
     let stranger = Process()
     (stranger.executableURL, stranger.arguments) = (URL(filePath: "/bin/sleep"), ["6000"])
     try stranger.run()
     defer { kill(stranger.processIdentifier, SIGKILL) }
-    #expect(try await run.exitCode() <= 2, "\(run.errors)")
+    #expect(try run.exitCode() <= 2, "\(run.errors)")
     #expect(try run.history().operations.contains { $0.function == "start" })
     #expect(isGone)
     #expect(isRunning(stranger.processIdentifier))
   }
 
-  @Test func childrenEndWithANodeThatEndsByItself() async throws {
+  @Test func childrenEndWithANodeThatEndsByItself() throws {
     let run = try family([], ["ends"])
-    #expect(try await run.exitCode() == 255)
+    #expect(try run.exitCode() == 255)
     #expect(run.errors.contains("exit status 3"), "\(run.errors)")
     #expect(isGone)
   }
 
-  @Test(
-    .long,
-    .enabled(if: hasHosts, withoutHosts),
-    arguments: [["test", "--hosts"], ["simulate"]])
-  func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
-    // A directory there stays visible: this one has the program.
-    let folder = "/dev/shm/\(directory.lastPathComponent)"
-    let file = "\(folder).memory"
-    defer { for path in [folder, file] { try? FileManager.default.removeItem(atPath: path) } }
-    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-    for name in ["node", "sharing"] {
-      try FileManager.default.copyItem(atPath: Files.node(name), toPath: "\(folder)/\(name).py")
+  @Suite(.long) struct Long {
+    private let suite: NodeFamilyTests
+
+    init() throws { suite = try NodeFamilyTests() }
+
+    @Test(arguments: hostFlags.dropFirst())
+    func aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: [String]) throws {
+      try suite.aNodeStartsAgainWhenAllOfItHasEndedAndNothingOutlivesTheRun(flags: flags)
     }
-    let flags = ["-w", "echo", "--node-count", "2", "--rate", "50", "--time-limit", "0.3", "--seed", "1"]
-    let run = try eddy(command + flags + ["--store", directory.path, "--bin", "\(folder)/sharing.py", file])
-    #expect(run.code == 0, "\(run.text)")
-    #expect(!FileManager.default.fileExists(atPath: file))
+
+    @Test(
+      .enabled(if: hasHosts, withoutHosts),
+      arguments: [["test", "--hosts"], ["simulate"]])
+    func eachHostHasSharedMemoryOfItsOwn(command: [String]) throws {
+      // A directory there stays visible: this one has the program.
+      let folder = "/dev/shm/\(suite.directory.lastPathComponent)"
+      let file = "\(folder).memory"
+      defer { for path in [folder, file] { try? FileManager.default.removeItem(atPath: path) } }
+      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
+      for name in ["node", "sharing"] {
+        try FileManager.default.copyItem(atPath: Files.node(name), toPath: "\(folder)/\(name).py")
+      }
+      let flags = ["-w", "echo", "--node-count", "2", "--rate", "50", "--time-limit", "0.3", "--seed", "1"]
+      let run = try eddy(
+        command + flags + ["--store", suite.directory.path, "--bin", "\(folder)/sharing.py", file])
+      #expect(run.code == 0, "\(run.text)")
+      #expect(!FileManager.default.fileExists(atPath: file))
+    }
   }
 }

@@ -1,11 +1,12 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy open`: which run it finds, and what opens it.
-@Suite final class OpenCommandTests {
+@Suite(.threaded) final class OpenCommandTests {
   private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }

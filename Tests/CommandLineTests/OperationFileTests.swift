@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy check` on files of `eddy_operation` lines.
-@Suite final class OperationFileTests {
+@Suite(.threaded) final class OperationFileTests {
   private let directory = TestPath.temporary()
 
   init() throws {

@@ -1,10 +1,11 @@
 import EddyEventLoop
 import EddyNode
 import EddyProcess
+import TestThreads
 import Testing
 
 /// What `eddy` prints, and for whom.
-@Suite struct OutputTests {
+@Suite(.threaded) struct OutputTests {
   // As in `eddy test … | head -1`.
   @Test func aRunGoesOnWhenNobodyReadsAlong() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--time-limit", "0.2")

@@ -3,12 +3,13 @@ import EddyHistory
 import EddyRun
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// Which runs can have losses of power and faults of disks.
-@Suite struct PowerLossFlagTests {
+@Suite(.threaded) struct PowerLossFlagTests {
   private static let program = "-w g-set --bin /bin/cat"
 
   private func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
@@ -72,35 +73,11 @@ import Testing
 
   @Test(
     .needsPtrace,
-    arguments: sample([
-      "\(program) --swarm", "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
-      "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk", "\(program) --swarm --no-heal",
-      "-w broadcast --swarm --no-disk", "-w broadcast --swarm --nemesis kill",
-    ]))
+    arguments: [
+      "\(program) --swarm"
+    ])
   func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
     for seed in 1...15 as ClosedRange<UInt64> { #expect(try plan(flags, seed: seed).disks == nil) }
-  }
-
-  @Test(.long) func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
-    let plans = try (1...40).map { try plan("-w broadcast --swarm", seed: $0) }
-    #expect(plans.contains { $0.options.has(.kill) })
-    #expect(plans.allSatisfy { !$0.options.faults.contains(.kill) || $0.disks != nil })
-    let diskless = try (1...40).map { try plan("-w broadcast --swarm --no-disk", seed: $0) }
-    #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
-  }
-
-  @Test(.long) func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
-    #expect(
-      try (1...30).contains {
-        try plan("-w broadcast --swarm --no-heal", seed: $0).options.livenessBound != nil
-      })
-    for seed in 1...30 as ClosedRange<UInt64> {
-      #expect(try plan("-w broadcast --swarm --read-only-nodes 2", seed: seed).options.nodes.count > 2)
-      #expect(
-        try plan("-w broadcast --swarm --no-heal -- --ack replicated", seed: seed).options.livenessBound
-          == nil)
-      #expect(try plan("\(Self.program) --swarm --no-heal", seed: seed).options.capacity == nil)
-    }
   }
 
   @Test(.needsPtrace) func aStrictSwarmAlwaysLosesPower() throws {
@@ -109,10 +86,53 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: ["lin-kv", "txn-list-append"])
-  func eddysOwnNodesSurviveTornWritesAndFailedSyncs(workload: String) throws {
-    let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
-    let (code, text) = try eddy(words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))
-    #expect(code == 0, "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = PowerLossFlagTests()
+
+    @Test(
+      .needsPtrace,
+      arguments: [
+        "\(program) --search --nemesis kill -- {dir}", "-w kafka --swarm",
+        "-w lin-kv --swarm --no-disk", "-w lin-kv --swarm --no-heal --no-disk",
+        "\(program) --swarm --no-heal",
+        "-w broadcast --swarm --no-disk", "-w broadcast --swarm --nemesis kill",
+      ])
+    func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
+      try suite.aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: flags)
+    }
+
+    @Test func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
+      let plans = try (1...40).map { try suite.plan("-w broadcast --swarm", seed: $0) }
+      #expect(plans.contains { $0.options.has(.kill) })
+      #expect(plans.allSatisfy { !$0.options.faults.contains(.kill) || $0.disks != nil })
+      let diskless = try (1...40).map { try suite.plan("-w broadcast --swarm --no-disk", seed: $0) }
+      #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
+    }
+
+    @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
+      #expect(
+        try (1...30).contains {
+          try suite.plan("-w broadcast --swarm --no-heal", seed: $0).options.livenessBound != nil
+        })
+      for seed in 1...30 as ClosedRange<UInt64> {
+        #expect(
+          try suite.plan("-w broadcast --swarm --read-only-nodes 2", seed: seed).options.nodes.count > 2)
+        #expect(
+          try suite.plan("-w broadcast --swarm --no-heal -- --ack replicated", seed: seed).options
+            .livenessBound
+            == nil)
+        #expect(
+          try suite.plan("\(PowerLossFlagTests.program) --swarm --no-heal", seed: seed).options.capacity
+            == nil)
+      }
+    }
+
+    @Test(arguments: ["lin-kv", "txn-list-append"])
+    func eddysOwnNodesSurviveTornWritesAndFailedSyncs(workload: String) throws {
+      let flags = "--nemesis power-loss,partition,kill --disk-faults tear,fail --time-limit 3 --rate 20"
+      let (code, text) = try eddy(
+        suite.words("simulate -w \(workload) --swarm --seeds 1..8 --batch \(flags)"))
+      #expect(code == 0, "\(text)")
+    }
   }
 }

@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// How `--bin` finds a program.
-@Suite struct ProgramLookupTests {
+@Suite(.threaded) struct ProgramLookupTests {
   private static let run = ["-w", "echo", "--node-count", "1", "--rate", "20", "--time-limit", "0.3"]
 
   private static let echo = """

@@ -4,12 +4,13 @@ import EddyTiming
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy simulate --bin`: programs in virtual time, as their users run them.
 ///
 /// One after another: the path of a node's directory names the first number that no other run uses.
-@Suite(.serialized) struct ProgramSimulationTests {
+@Suite(.threaded, .serialized) struct ProgramSimulationTests {
   /// A node for echo and broadcast in one file.
   private static let example = TestPath.root.appending(path: "Examples/Nodes/Python/threads.py").path
 
@@ -50,57 +51,6 @@ import Testing
     #expect(try file("results.json").contains("\"certain\": true"))
     #expect(try file("index.html").contains("# reproducible: yes"))
     #expect(try #require(line("replay", runs[0].lines)).contains("--bin \(Files.node("echo"))"))
-  }
-
-  @Test(.long, .needsNamespaces) func aRunIsTheSameOnEveryProcessor() throws {
-    defer { remove() }
-    let flags = [
-      "--node-count", "5", "--time-limit", "4", "--rate", "10", "--latency", "40", "--nemesis",
-      "partition,pause,kill,loss,duplicate", "--nemesis-interval", "1", "--clock-skew", "40", "--clock-jump",
-      "500", "--slow-nodes", "2", "--link-spread", "30",
-      // One in which no value is lost: the search for the causes would take many more runs.
-      "--seed", "12",
-    ]
-    let runs = try [[], ["--processor", "0"]].map { processor in
-      let arguments =
-        ["simulate", "-w", "broadcast", "--bin", Self.example, "--store", directory.path] + flags
-      let text = try eddy(arguments + processor).text
-      return (text: text, log: try file("node-logs/n0.log") + file("node-logs/n4.log"))
-    }
-    #expect(runs[0].text.contains("reproducible: yes"))
-    let digests = runs.map { $0.text.split(separator: "\n").first { $0.hasPrefix("digest") } }
-    #expect(digests[0] != nil && digests[0] == digests[1])
-    #expect(runs[0].log == runs[1].log)
-  }
-
-  /// Python's start reads files and the clock and draws random numbers, and does more of each if more is installed.
-  @Test(.long, .needsNamespaces) func aRunDoesNotDependOnWhatIsInstalledBesideTheProgram() throws {
-    defer { remove() }
-    let base = directory.appending(path: "base").path
-    let place = try output(
-      of: "/usr/bin/env",
-      ["PYTHONUSERBASE=\(base)", "python3", "-c", "import site; print(site.getusersitepackages())"]
-    ).text.trimmingCharacters(in: .newlines)
-    try FileManager.default.createDirectory(atPath: place, withIntermediateDirectories: true)
-    // Python executes such a line of a package at each start.
-    try "import random, uuid, http.client, subprocess; uuid.uuid4()\n".write(
-      toFile: place + "/package.pth", atomically: true, encoding: .utf8)
-    let environments = [
-      [], ["PYTHONUSERBASE=\(base)"], ["PYTHONDONTWRITEBYTECODE=1", "PYTHONPYCACHEPREFIX=\(base)"],
-      ["HOME=\(base)", "NODE_OPTION=" + String(repeating: "x", count: 3_000), "LC_ALL=POSIX"],
-    ]
-    let digests = try environments.map { variables in
-      let run = try output(
-        of: "/usr/bin/env",
-        variables + [
-          Files.executable("eddy"), "simulate", "-w", "broadcast", "--bin", Self.example, "--store",
-          directory.path, "--node-count", "3", "--rate", "10", "--latency", "30", "--time-limit", "5",
-          "--seed", "7",
-        ])
-      #expect(run.code == 0, "\(run.text)")
-      return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
-    }
-    #expect(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
   }
 
   @Test(.needsPtrace, arguments: ["n0", "n4"]) func aFailureIsToldOfEachNode(_ name: String) throws {
@@ -200,32 +150,6 @@ import Testing
     #expect(text.contains("first run:  ") && text.contains("second run: ") && text.contains(", n0 after "))
   }
 
-  @Test(.long, .needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
-    defer { remove() }
-    let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
-    let sweep = try simulate(
-      "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
-      "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")
-    #expect(sweep.code == 1)
-    #expect(line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
-    let replay = try #require(line("replay: eddy simulate ", sweep.lines)).dropFirst("replay: eddy ".count)
-    let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", directory.path])
-    #expect(again.code == 1)
-    #expect(again.text.contains(try #require(line("digest", sweep.lines))))
-    #expect(again.text.contains("reproducible: yes"))
-  }
-
-  @Test(.long, .needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
-    defer { remove() }
-    let run = try simulate(
-      "echo", try uncertain(), "--node-count", "1", "--time-limit", "1", "--rate", "5", "--seeds", "1..2",
-      "--verify")
-    for seed in 1...2 {
-      #expect(line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
-    }
-    #expect(line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible") == true, "\(run.lines)")
-  }
-
   @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
     defer { remove() }
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")
@@ -307,5 +231,95 @@ import Testing
   /// Waits without giving its thread to another test: the run would compute until this one has its turn again.
   private func wait(until condition: () -> Bool) {
     for _ in 0..<1000 where !condition() { usleep(20_000) }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: ProgramSimulationTests
+
+    init() throws { suite = try ProgramSimulationTests() }
+
+    @Test(.needsNamespaces) func aRunIsTheSameOnEveryProcessor() throws {
+      defer { suite.remove() }
+      let flags = [
+        "--node-count", "5", "--time-limit", "4", "--rate", "10", "--latency", "40", "--nemesis",
+        "partition,pause,kill,loss,duplicate", "--nemesis-interval", "1", "--clock-skew", "40",
+        "--clock-jump",
+        "500", "--slow-nodes", "2", "--link-spread", "30",
+        // One in which no value is lost: the search for the causes would take many more runs.
+        "--seed", "12",
+      ]
+      let runs = try [[], ["--processor", "0"]].map { processor in
+        let arguments =
+          [
+            "simulate", "-w", "broadcast", "--bin", ProgramSimulationTests.example, "--store",
+            suite.directory.path,
+          ] + flags
+        let text = try eddy(arguments + processor).text
+        return (text: text, log: try suite.file("node-logs/n0.log") + suite.file("node-logs/n4.log"))
+      }
+      #expect(runs[0].text.contains("reproducible: yes"))
+      let digests = runs.map { $0.text.split(separator: "\n").first { $0.hasPrefix("digest") } }
+      #expect(digests[0] != nil && digests[0] == digests[1])
+      #expect(runs[0].log == runs[1].log)
+    }
+
+    /// Python's start reads files and the clock and draws random numbers, and does more of each if more is installed.
+    @Test(.needsNamespaces) func aRunDoesNotDependOnWhatIsInstalledBesideTheProgram() throws {
+      defer { suite.remove() }
+      let base = suite.directory.appending(path: "base").path
+      let place = try output(
+        of: "/usr/bin/env",
+        ["PYTHONUSERBASE=\(base)", "python3", "-c", "import site; print(site.getusersitepackages())"]
+      ).text.trimmingCharacters(in: .newlines)
+      try FileManager.default.createDirectory(atPath: place, withIntermediateDirectories: true)
+      // Python executes such a line of a package at each start.
+      try "import random, uuid, http.client, subprocess; uuid.uuid4()\n".write(
+        toFile: place + "/package.pth", atomically: true, encoding: .utf8)
+      let environments = [
+        [], ["PYTHONUSERBASE=\(base)"], ["PYTHONDONTWRITEBYTECODE=1", "PYTHONPYCACHEPREFIX=\(base)"],
+        ["HOME=\(base)", "NODE_OPTION=" + String(repeating: "x", count: 3_000), "LC_ALL=POSIX"],
+      ]
+      let digests = try environments.map { variables in
+        let run = try output(
+          of: "/usr/bin/env",
+          variables + [
+            Files.executable("eddy"), "simulate", "-w", "broadcast", "--bin", ProgramSimulationTests.example,
+            "--store",
+            suite.directory.path, "--node-count", "3", "--rate", "10", "--latency", "30", "--time-limit", "5",
+            "--seed", "7",
+          ])
+        #expect(run.code == 0, "\(run.text)")
+        return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
+      }
+      #expect(digests[0] != nil && digests.allSatisfy { $0 == digests[0] }, "\(digests)")
+    }
+
+    @Test(.needsNamespaces) func aWrongProgramIsFoundAndReplayed() throws {
+      defer { suite.remove() }
+      let flood = TestPath.root.appending(path: "Examples/BuggyNodes/flood.py").path
+      let sweep = try suite.simulate(
+        "broadcast", flood, "--node-count", "3", "--time-limit", "4", "--rate", "5", "--nemesis", "partition",
+        "--nemesis-interval", "1", "--latency", "50", "--seeds", "1..3")
+      #expect(sweep.code == 1)
+      #expect(suite.line("3 seeds", sweep.lines) != nil, "\(sweep.lines)")
+      let replay = try #require(suite.line("replay: eddy simulate ", sweep.lines)).dropFirst(
+        "replay: eddy ".count)
+      let again = try eddy(replay.split(separator: " ").map(String.init) + ["--store", suite.directory.path])
+      #expect(again.code == 1)
+      #expect(again.text.contains(try #require(suite.line("digest", sweep.lines))))
+      #expect(again.text.contains("reproducible: yes"))
+    }
+
+    @Test(.needsNamespaces) func aSweepNamesTheSeedsThatAreInDoubt() throws {
+      defer { suite.remove() }
+      let run = try suite.simulate(
+        "echo", try suite.uncertain(), "--node-count", "1", "--time-limit", "1", "--rate", "5", "--seeds",
+        "1..2",
+        "--verify")
+      for seed in 1...2 {
+        #expect(suite.line("not reproducible: seed \(seed): a second run", run.lines) != nil, "\(run.lines)")
+      }
+      #expect(suite.line("2 seeds, ", run.lines)?.hasSuffix(", 2 not reproducible") == true, "\(run.lines)")
+    }
   }
 }

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy simulate --seeds --bin`: what a sweep says of runs that are neither valid nor wrong each time.
-@Suite(.needsPtrace) struct ProgramSweepTests {
+@Suite(.threaded, .needsPtrace) struct ProgramSweepTests {
   private let directory: URL
 
   init() throws {

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// What is said of a run that asks for more than Eddy's nodes promise.
-@Suite final class PromiseTests {
+@Suite(.threaded) final class PromiseTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -29,7 +30,7 @@ import Testing
     return said < verdict
   }
 
-  @Test(arguments: sample(["--seed 1", "--seeds 1..2", "--swarm --seeds 1..2"]))
+  @Test(arguments: ["--seed 1"])
   func staleRestartsWithoutKillsAreReported(seeds: String) throws {
     let run = "-w g-counter --time-limit 2 --stale-seq-kv \(seeds)"
     #expect(try simulate("\(run) --nemesis pause").contains("--stale-seq-kv had no effect"))
@@ -60,48 +61,57 @@ import Testing
     #expect(!(try simulate("\(flags) --time-limit 2 --nemesis-interval 1").contains("note:")))
   }
 
-  @Test(.long) func transactionsAreCheckedForWhatIsPromisedUnlessToldOtherwise() throws {
-    let run = "-w txn-rw-register --node-count 5 --time-limit 5 --rate 100 --latency 50"
-    let standard = try simulate(run)
-    let note =
-      "note: Transactions are checked for read-atomic, which the built-in nodes guarantee. "
-      + "Use --consistency-models to check other models."
-    #expect(isSaidBeforeTheVerdict(note, standard), "\(standard)")
-    #expect(standard.contains("\nValid: "))
-    #expect(standard.contains(/replay: .*--consistency-models read-atomic/))
-    let strict = try simulate("\(run) --consistency-models read-committed,strict-serializable")
-    let warning =
-      "note: The built-in nodes guarantee only read-atomic, but this run also checks strict-serializable."
-    #expect(isSaidBeforeTheVerdict(warning, strict), "\(strict)")
-    #expect(strict.contains("\nInvalid: "))
-    #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
-    #expect(try page().contains(warning))
-    let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
-    #expect(try eddy(swarm).code == 0)
-    #expect(try eddy(swarm + ["--consistency-models", "strict-serializable"]).code == 1)
-  }
+  @Suite(.long) struct Long {
+    private let suite = PromiseTests()
 
-  /// The flag alone decides: what a replay says is what it was checked for.
-  @Test(.long) func theDefaultOfARealRunIsMaelstromsAndSaidWhereItDecides() throws {
-    func test(_ flags: [String]) throws -> String {
-      try eddy(
-        [
-          "test", "-q", "-w", "txn-rw-register", "--bin", Files.executable("eddy-node"), "--store",
-          store.path,
-        ]
-          + ["--node-count", "3", "--rate", "200", "--latency", "50", "--time-limit", "3"] + flags
-          + ["txn-rw-register"]
-      ).text
+    @Test(arguments: ["--seeds 1..2", "--swarm --seeds 1..2"])
+    func staleRestartsWithoutKillsAreReported(seeds: String) throws {
+      try suite.staleRestartsWithoutKillsAreReported(seeds: seeds)
     }
-    let standard = try test([])
-    #expect(standard.contains("\nInvalid: "))
-    let note = try #require(
-      unwrapped(standard).firstMatch(
-        of:
-          /note: The history was checked for strict-serializable, Maelstrom's default for --consistency-models. The strongest models that this history satisfies: (.+)\./
-      ))
-    #expect(note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"))
-    #expect(try page().contains(note.0))
-    #expect(!(try test(["--consistency-models", "strict-serializable"]).contains("note:")))
+
+    @Test func transactionsAreCheckedForWhatIsPromisedUnlessToldOtherwise() throws {
+      let run = "-w txn-rw-register --node-count 5 --time-limit 5 --rate 100 --latency 50"
+      let standard = try suite.simulate(run)
+      let note =
+        "note: Transactions are checked for read-atomic, which the built-in nodes guarantee. "
+        + "Use --consistency-models to check other models."
+      #expect(suite.isSaidBeforeTheVerdict(note, standard), "\(standard)")
+      #expect(standard.contains("\nValid: "))
+      #expect(standard.contains(/replay: .*--consistency-models read-atomic/))
+      let strict = try suite.simulate("\(run) --consistency-models read-committed,strict-serializable")
+      let warning =
+        "note: The built-in nodes guarantee only read-atomic, but this run also checks strict-serializable."
+      #expect(suite.isSaidBeforeTheVerdict(warning, strict), "\(strict)")
+      #expect(strict.contains("\nInvalid: "))
+      #expect(strict.contains(/replay: .*--consistency-models read-committed,strict-serializable/))
+      #expect(try suite.page().contains(warning))
+      let swarm = ["simulate", "-w", "txn-rw-register", "--swarm", "--seeds", "1..10", "--batch"]
+      #expect(try eddy(swarm).code == 0)
+      #expect(try eddy(swarm + ["--consistency-models", "strict-serializable"]).code == 1)
+    }
+
+    /// The flag alone decides: what a replay says is what it was checked for.
+    @Test func theDefaultOfARealRunIsMaelstromsAndSaidWhereItDecides() throws {
+      func test(_ flags: [String]) throws -> String {
+        try eddy(
+          [
+            "test", "-q", "-w", "txn-rw-register", "--bin", Files.executable("eddy-node"), "--store",
+            suite.store.path,
+          ]
+            + ["--node-count", "3", "--rate", "200", "--latency", "50", "--time-limit", "3"] + flags
+            + ["txn-rw-register"]
+        ).text
+      }
+      let standard = try test([])
+      #expect(standard.contains("\nInvalid: "))
+      let note = try #require(
+        suite.unwrapped(standard).firstMatch(
+          of:
+            /note: The history was checked for strict-serializable, Maelstrom's default for --consistency-models. The strongest models that this history satisfies: (.+)\./
+        ))
+      #expect(note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"))
+      #expect(try suite.page().contains(note.0))
+      #expect(!(try test(["--consistency-models", "strict-serializable"]).contains("note:")))
+    }
   }
 }

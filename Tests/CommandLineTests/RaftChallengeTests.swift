@@ -2,10 +2,11 @@ import EddyRaftLab
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// `eddy challenge raft-N`, `eddy new raft`, and the steps in `eddy grade`.
-@Suite final class RaftChallengeTests {
+@Suite(.threaded) final class RaftChallengeTests {
   private static let reference = Files.example("../Tests/RaftLab/reference.py")
   private let directory = TestPath.temporary()
 
@@ -18,19 +19,6 @@ import Testing
       of: Files.executable("eddy"), command.split(separator: " ").map(String.init) + more, in: directory)
   }
 
-  @Test(.long, .needsPtrace) func onlyAWholeStepCountsAsSolved() throws {
-    let node = "--bin \(Files.executable("eddy-node")) -- lin-kv"
-    let few = try run("challenge raft-2 --seeds 1 \(node)")
-    #expect(few.code == 0 && few.text.contains("\nAll seeds passed."), "\(few.text)")
-    let part = try run("challenge raft-2 --seeds 1 --schedule healthy --bin", Self.reference)
-    #expect(part.code == 0 && part.text.contains("\nSchedule healthy passed."), "\(part.text)")
-    #expect(try run("challenge").text.contains(/\nraft-2 .*  not run\n/))
-    let whole = try run("challenge raft-2 \(node)")
-    #expect(whole.code == 0 && whole.text.contains("\nChallenge raft-2 is solved.\n"), "\(whole.text)")
-    #expect(whole.text.contains("\nNext: eddy challenge raft-3 "))
-    #expect(try run("challenge").text.contains(/\nraft-2 .*  solved\n/))
-  }
-
   @Test(.needsPtrace) func theStarterFailsTheFirstStep() throws {
     #expect(try run("new raft-1").text.hasPrefix("raft: node.py, runtime.py, README.md\n"))
     let result = try run("challenge raft --bin raft/node.py")
@@ -38,41 +26,14 @@ import Testing
     #expect(result.text.contains("\nPage: ") && !result.text.contains("raft-2"))
   }
 
-  @Test(.long, .needsPtrace) func aGradeLinksToTheReportOfTheFailingSeed() throws {
-    _ = try run("new raft")
-    let plan = #"{"secret": "a", "challenges": [{"challenge": "raft-1", "points": 3}]}"#
-    try Data("\u{FEFF}\(plan)\r\n".utf8).write(to: directory.appending(path: "plan.json"))
-    let result = try run("grade plan.json --bin {submission}/node.py raft")
-    #expect(result.code == 1 && result.text.contains("| raft | 0 of 3 | failed |"), "\(result.text)")
-    let page = try String(contentsOf: directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
-    let link = try #require(page.firstMatch(of: /href="([^"]*)">report/))
-    #expect(FileManager.default.fileExists(atPath: "\(directory.path)/grades/raft/\(link.1)"))
-  }
-
   @Test(
     .needsPtrace,
-    arguments: sample([("empty-entry", 0, "Valid"), ("fixed-timeout", 1, "FAILED  no-leader: ")]))
+    arguments: [("empty-entry", 0, "Valid")])
   func aRunWithoutClientsCanBeCheckedAgain(variant: String, code: Int32, words: String) throws {
     let flags = "-w lin-kv --node-count 3 --rate 0 --time-limit 4 --raft elections --election-timeout 300"
     #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", variant).code == code)
     let again = try run("check latest")
     #expect(again.code == code && again.text.contains(words), "\(again.text)")
-  }
-
-  @Test(.long, .needsPtrace) func aRunIsCheckedAgainWithItsRequirements() throws {
-    let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --raft log-free-reads"
-    #expect(try run("simulate \(flags) --seed 1 --bin", Self.reference, "--", "reads-in-log").code == 1)
-    let again = try run("check latest")
-    #expect(again.code == 1 && again.text.contains("FAILED  reads-in-log: "), "\(again.text)")
-  }
-
-  /// The grader gives the points of a step to a node whose only symptoms are missed limits.
-  @Test(.long, .needsPtrace) func aMissedLimitDoesNotHideOtherAnomalies() throws {
-    let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --election-timeout 300"
-    let result = try run(
-      "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",
-      Self.reference, "--", "reads-in-log")
-    #expect(result.text.contains(#""text":"reads-in-log, unavailable"#), "\(result.text)")
   }
 
   @Test func theListHasALineForEachSchedule() throws {
@@ -97,5 +58,62 @@ import Testing
   func aUsageErrorSaysWhatToChange(command: String, reason: String) throws {
     let result = try run(command)
     #expect(result.code == 254 && result.text.contains(reason), "\(result.text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: RaftChallengeTests
+
+    init() throws { suite = try RaftChallengeTests() }
+
+    @Test(.needsPtrace) func onlyAWholeStepCountsAsSolved() throws {
+      let node = "--bin \(Files.executable("eddy-node")) -- lin-kv"
+      let few = try suite.run("challenge raft-2 --seeds 1 \(node)")
+      #expect(few.code == 0 && few.text.contains("\nAll seeds passed."), "\(few.text)")
+      let part = try suite.run(
+        "challenge raft-2 --seeds 1 --schedule healthy --bin", RaftChallengeTests.reference)
+      #expect(part.code == 0 && part.text.contains("\nSchedule healthy passed."), "\(part.text)")
+      #expect(try suite.run("challenge").text.contains(/\nraft-2 .*  not run\n/))
+      let whole = try suite.run("challenge raft-2 \(node)")
+      #expect(whole.code == 0 && whole.text.contains("\nChallenge raft-2 is solved.\n"), "\(whole.text)")
+      #expect(whole.text.contains("\nNext: eddy challenge raft-3 "))
+      #expect(try suite.run("challenge").text.contains(/\nraft-2 .*  solved\n/))
+    }
+
+    @Test(.needsPtrace) func aGradeLinksToTheReportOfTheFailingSeed() throws {
+      _ = try suite.run("new raft")
+      let plan = #"{"secret": "a", "challenges": [{"challenge": "raft-1", "points": 3}]}"#
+      try Data("\u{FEFF}\(plan)\r\n".utf8).write(to: suite.directory.appending(path: "plan.json"))
+      let result = try suite.run("grade plan.json --bin {submission}/node.py raft")
+      #expect(result.code == 1 && result.text.contains("| raft | 0 of 3 | failed |"), "\(result.text)")
+      let page = try String(
+        contentsOf: suite.directory.appending(path: "grades/raft/grade.html"), encoding: .utf8)
+      let link = try #require(page.firstMatch(of: /href="([^"]*)">report/))
+      #expect(FileManager.default.fileExists(atPath: "\(suite.directory.path)/grades/raft/\(link.1)"))
+    }
+
+    @Test(
+      .needsPtrace,
+      arguments: [("fixed-timeout", 1, "FAILED  no-leader: ")])
+    func aRunWithoutClientsCanBeCheckedAgain(variant: String, code: Int32, words: String) throws {
+      try suite.aRunWithoutClientsCanBeCheckedAgain(variant: variant, code: code, words: words)
+    }
+
+    @Test(.needsPtrace) func aRunIsCheckedAgainWithItsRequirements() throws {
+      let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --raft log-free-reads"
+      #expect(
+        try suite.run("simulate \(flags) --seed 1 --bin", RaftChallengeTests.reference, "--", "reads-in-log")
+          .code == 1)
+      let again = try suite.run("check latest")
+      #expect(again.code == 1 && again.text.contains("FAILED  reads-in-log: "), "\(again.text)")
+    }
+
+    /// The grader gives the points of a step to a node whose only symptoms are missed limits.
+    @Test(.needsPtrace) func aMissedLimitDoesNotHideOtherAnomalies() throws {
+      let flags = "-w lin-kv --node-count 3 --concurrency 2n --rate 30 --time-limit 4 --election-timeout 300"
+      let result = try suite.run(
+        "simulate \(flags) --raft replication,log-free-reads --availability total --seeds 1..1 --batch --bin",
+        RaftChallengeTests.reference, "--", "reads-in-log")
+      #expect(result.text.contains(#""text":"reads-in-log, unavailable"#), "\(result.text)")
+    }
   }
 }

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// A broken Raft rule has the same verdict in every mode.
-@Suite final class RaftStateTests {
+@Suite(.threaded) final class RaftStateTests {
   private static let flags =
     "-w echo --node-count 2 --rate 20 --time-limit 1 --bin \(Files.node("claiming_leader"))"
   private let directory = TestPath.temporary()

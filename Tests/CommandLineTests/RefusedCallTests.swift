@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// System calls that a container refuses to Eddy, and that Eddy refuses to a program.
-@Suite(.needsPtrace) final class RefusedCallTests {
+@Suite(.threaded, .needsPtrace) final class RefusedCallTests {
   private let directory = TestPath.temporary()
   private let simulate = ["simulate", "-w", "echo", "--node-count", "1", "--time-limit", "1"]
 

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// The command that a simulated run prints to be replayed by.
-@Suite final class ReplayTests {
+@Suite(.threaded) final class ReplayTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -27,22 +28,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample([
-      ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"],
-      [], ["--node-count", "3"], ["--nodes", "left,right"],
-      ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
-      ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
-      ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
-      ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
-      ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
-      [
-        "--drop", "40", "--drop", "50-52,54", "--deliver", "45,47-48", "--delay", "60:250", "--delay",
-        "61-62:5.5", "--without-faults",
-        "0",
-        "--nemesis", "partition", "--fault", "kill n2 at 0.5, restart at 1", "--fault",
-        "partition n1>n2 1..1.5",
-      ],
-    ]))
+    arguments: [
+      ["--nemesis", "partition,kill", "--nemesis-interval", "0.5", "--concurrency", "2n"]
+    ])
   func theCommandGivesTheSameRun(flags: [String]) throws {
     let first = try take(
       eddy(
@@ -55,7 +43,7 @@ import Testing
     #expect(first.command.hasSuffix(" -- --window 300"))
   }
 
-  @Test(arguments: sample(["g-counter", "kafka", "lin-kv"]), 1...4)
+  @Test(arguments: ["g-counter"], 1...4)
   func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
     let first = try take(
       eddy(["simulate", "-w", workload, "--store", store.path, "--swarm", "--seed", "\(seed)"]).text)
@@ -64,5 +52,34 @@ import Testing
     #expect(!command.contains("--topology") && (workload == "kafka" || !command.contains("--kafka-start")))
     #expect(command.contains("--slow-nodes") || !command.contains("--processing-delay"))
     #expect(command.contains(/--nemesis \S*partition/) || !command.contains("--partitions"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ReplayTests()
+
+    @Test(
+      arguments: [
+        [], ["--node-count", "3"], ["--nodes", "left,right"],
+        ["--latency", "20", "--latency-dist", "exponential", "--receivers", "independent", "--rate", "50"],
+        ["--clock-skew", "100", "--clock-drift", "50", "--slow-nodes", "1", "--processing-delay", "30"],
+        ["--slow-nodes", "1", "--sluggishness", "30"],  // The former name of --processing-delay.
+        ["--availability", "total", "--time-limit", "0.1"], ["--without", "0-2,5"],
+        ["--swarm", "--rate", "20"], ["--swarm", "--rate", "20", "--max-line", "2048"],
+        [
+          "--drop", "40", "--drop", "50-52,54", "--deliver", "45,47-48", "--delay", "60:250", "--delay",
+          "61-62:5.5", "--without-faults",
+          "0",
+          "--nemesis", "partition", "--fault", "kill n2 at 0.5, restart at 1", "--fault",
+          "partition n1>n2 1..1.5",
+        ],
+      ])
+    func theCommandGivesTheSameRun(flags: [String]) throws {
+      try suite.theCommandGivesTheSameRun(flags: flags)
+    }
+
+    @Test(arguments: ["kafka", "lin-kv"], 1...4)
+    func theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: String, seed: Int) throws {
+      try suite.theCommandOfADrawnPlanHasOnlyFlagsThatApply(workload: workload, seed: seed)
+    }
   }
 }

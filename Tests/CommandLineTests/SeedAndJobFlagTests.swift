@@ -1,11 +1,12 @@
 import ArgumentParser
 import EddySweeps
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
-@Suite struct SeedAndJobFlagTests {
+@Suite(.threaded) struct SeedAndJobFlagTests {
   @Test(arguments: [
     ("900..1,500", "900..1500"), ("1..1,000", "1..1000"), ("7, 1 042", "1042"),
     ("1,000..2,500,000", "1000..2500000"),

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Programs that talk to each other by sockets, and whole servers, in virtual time.
-@Suite(.needsNamespaces, .serialized) struct ServerSimulationTests {
+@Suite(.threaded, .needsNamespaces, .serialized) struct ServerSimulationTests {
   private let directory: URL
 
   init() throws {
@@ -56,20 +57,6 @@ import Testing
         + (arguments.isEmpty ? [] : ["--"] + arguments))
   }
 
-  @Test(.long) func nodesReachEachOtherByTheirNames() throws {
-    defer { remove() }
-    let program = try script("ring.py", Self.ring)
-    let flags = ["--rate", "5", "--time-limit", "5", "--latency", "10", "--seed", "2", "--verify"]
-    let calm = try simulate("echo", program, flags)
-    #expect(calm.code == 0 && calm.text.contains("reproducible: yes"), "\(calm.text)")
-    // Programs notice no more of a partition than that their data is late.
-    let cut = try simulate("echo", program, flags + ["--fault", "partition n0|n1,n2 1..2.5"])
-    #expect(cut.code == 0 && cut.text.contains("reproducible: yes"), "\(cut.text)")
-    let messages = try String(
-      contentsOf: directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)
-    #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
-  }
-
   /// n0 sends 40 MB to n1, and both log a digest of them.
   private static let transfer = """
     #!/usr/bin/python3
@@ -102,19 +89,6 @@ import Testing
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "echo": body.get("echo")}
         print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
     """
-
-  /// A lost packet comes again, and the receiver never has too much at a time.
-  @Test(.long) func aLongTransferArrivesWholeInALossyNetwork() throws {
-    defer { remove() }
-    let program = try script("transfer.py", Self.transfer)
-    let run = try simulate(
-      "echo", program, ["--rate", "2", "--time-limit", "8", "--latency", "2", "--fault", "loss 5% 1..2"])
-    #expect(run.code == 0 && run.text.contains("reproducible: yes"), "\(run.text)")
-    let digests = try ["n0", "n1"].map { node in
-      try String(contentsOf: directory.appending(path: "latest/node-logs/\(node).log"), encoding: .utf8)
-    }
-    #expect(digests[0].hasPrefix("digest ") && digests[0] == digests[1], "\(digests)")
-  }
 
   /// A file as Java's virtual machines leave it, and what is beside it.
   private static let virtualMachine = """
@@ -185,52 +159,6 @@ import Testing
 
   private static let etcdVersion = try? output(of: "/usr/bin/etcd", ["--version"]).text
 
-  /// Servers of Debian's packages, where they are installed.
-  @Test(.long, arguments: ["etcd", "redis"]) func aServerKeepsItsPromisesWithoutFaults(_ name: String) throws
-  {
-    defer { remove() }
-    guard let path = Self.servers[name], FileManager.default.isExecutableFile(atPath: path) else {
-      return try skip("\(name) is not installed")
-    }
-    let flags = ["--rate", "20", "--time-limit", "4", "--latency", "5", "--seed", "1", "--verify"]
-    let run = try simulate("lin-kv", Self.adapter(name), flags, ["{dir}"])
-    #expect(run.code == 0, "\(run.text)")
-    #expect(run.text.contains("reproducible: yes"))
-  }
-
-  /// The adapter's start takes another course with each environment, and etcd's garbage collector would run at other times
-  /// if it got the variables.
-  @Test(.long, .enabled(if: etcdVersion != nil, "etcd is not installed"))
-  func aServersRunDoesNotDependOnVariablesAndFilesOfTheUser() throws {
-    defer { remove() }
-    let environments = [[], ["PYTHONDONTWRITEBYTECODE=1", "NVM_DIR=/nowhere", "HOME=\(directory.path)"]]
-    let digests = try environments.map { variables in
-      let run = try output(
-        of: "/usr/bin/env",
-        variables + [
-          Files.executable("eddy"), "simulate", "-w", "txn-list-append", "--bin", Self.adapter("etcd_proxy"),
-          "--store", directory.path, "--node-count", "3", "--concurrency", "10n", "--rate", "50", "--latency",
-          "5", "--time-limit", "3", "--seed", "1", "--", "{dir}",
-        ])
-      #expect(run.code == 0, "\(run.text)")
-      return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
-    }
-    #expect(digests[0] != nil && digests[0] == digests[1], "\(digests)")
-  }
-
-  @Test(.long, .enabled(if: etcdVersion != nil, "etcd is not installed"))
-  func etcdGrowsAndReplacesAMemberWithAWipedDisk() throws {
-    defer { remove() }
-    let project: String = TestPath.root.appending(path: "Examples/Membership").path
-    let arguments: [String] = [
-      "simulate", project, "--run", "client: /usr/bin/python3 /app/membership.py", "--check", "lin-kv",
-      "--time-limit", "60", "--seed", "1", "--verify", "--store", directory.path,
-    ]
-    let run = try output(of: Files.executable("eddy"), arguments)
-    #expect(run.code == 0, "\(run.text)")
-    #expect(run.text.contains("reproducible: yes"))
-  }
-
   private static func adapter(_ name: String) -> String {
     TestPath.root.appending(path: "Examples/Servers/\(name).py").path
   }
@@ -265,21 +193,6 @@ import Testing
     #expect(FileManager.default.fileExists(atPath: "\(data)/n0/server"))
   }
 
-  /// A run of docs/explanation/real-server-bugs.md: the leader was paused, and answers a read as if nobody had written meanwhile.
-  /// Versions of etcd from 3.4.37 on do not have the fault.
-  @Test(.long, .enabled(if: etcdVersion?.contains("Version: 3.4.23") == true, "etcd 3.4.23 is not installed"))
-  func aStaleReadOfEtcdIsFound() throws {
-    defer { remove() }
-    let flags = [
-      "--concurrency", "40n", "--rate", "100", "--latency", "10", "--time-limit", "4", "--key-count", "3",
-      "--max-txn-length", "1", "--max-writes-per-key", "1000", "--fault",
-      "pause n0 1.97..3.055; partition n1>n0 1.977..3.4085; partition n2>n0 2.27..3.079; partition n2>n0 3.0798..3.5",
-      "--seeds", "4..4",
-    ]
-    let run = try simulate("txn-list-append", Self.adapter("etcd_proxy"), flags, ["{dir}"])
-    #expect(run.code == 1 && run.text.contains("G-single-item-realtime"), "\(run.text)")
-  }
-
   /// In real time too, what nodes send each other passes through Eddy's network.
   @Test(.needs("/usr/bin/pgrep"), .enabled(if: hasHosts, withoutHosts))
   func nodesOfRealRunsHaveHostsToo() throws {
@@ -297,5 +210,105 @@ import Testing
     #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
     // What has left its node's process group ends with the host.
     #expect(try output(of: "/usr/bin/pgrep", ["-f", "sleep 917.25"]).text == "")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite: ServerSimulationTests
+
+    init() throws { suite = try ServerSimulationTests() }
+
+    @Test func nodesReachEachOtherByTheirNames() throws {
+      defer { suite.remove() }
+      let program = try suite.script("ring.py", ServerSimulationTests.ring)
+      let flags = ["--rate", "5", "--time-limit", "5", "--latency", "10", "--seed", "2", "--verify"]
+      let calm = try suite.simulate("echo", program, flags)
+      #expect(calm.code == 0 && calm.text.contains("reproducible: yes"), "\(calm.text)")
+      // Programs notice no more of a partition than that their data is late.
+      let cut = try suite.simulate("echo", program, flags + ["--fault", "partition n0|n1,n2 1..2.5"])
+      #expect(cut.code == 0 && cut.text.contains("reproducible: yes"), "\(cut.text)")
+      let messages = try String(
+        contentsOf: suite.directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)
+      #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
+    }
+
+    /// A lost packet comes again, and the receiver never has too much at a time.
+    @Test func aLongTransferArrivesWholeInALossyNetwork() throws {
+      defer { suite.remove() }
+      let program = try suite.script("transfer.py", ServerSimulationTests.transfer)
+      let run = try suite.simulate(
+        "echo", program, ["--rate", "2", "--time-limit", "8", "--latency", "2", "--fault", "loss 5% 1..2"])
+      #expect(run.code == 0 && run.text.contains("reproducible: yes"), "\(run.text)")
+      let digests = try ["n0", "n1"].map { node in
+        try String(
+          contentsOf: suite.directory.appending(path: "latest/node-logs/\(node).log"), encoding: .utf8)
+      }
+      #expect(digests[0].hasPrefix("digest ") && digests[0] == digests[1], "\(digests)")
+    }
+
+    /// Servers of Debian's packages, where they are installed.
+    @Test(arguments: ["etcd", "redis"]) func aServerKeepsItsPromisesWithoutFaults(_ name: String) throws {
+      defer { suite.remove() }
+      guard let path = ServerSimulationTests.servers[name], FileManager.default.isExecutableFile(atPath: path)
+      else {
+        return try skip("\(name) is not installed")
+      }
+      let flags = ["--rate", "20", "--time-limit", "4", "--latency", "5", "--seed", "1", "--verify"]
+      let run = try suite.simulate("lin-kv", ServerSimulationTests.adapter(name), flags, ["{dir}"])
+      #expect(run.code == 0, "\(run.text)")
+      #expect(run.text.contains("reproducible: yes"))
+    }
+
+    /// The adapter's start takes another course with each environment, and etcd's garbage collector would run at other times
+    /// if it got the variables.
+    @Test(.enabled(if: etcdVersion != nil, "etcd is not installed"))
+    func aServersRunDoesNotDependOnVariablesAndFilesOfTheUser() throws {
+      defer { suite.remove() }
+      let environments = [
+        [], ["PYTHONDONTWRITEBYTECODE=1", "NVM_DIR=/nowhere", "HOME=\(suite.directory.path)"],
+      ]
+      let digests = try environments.map { variables in
+        let run = try output(
+          of: "/usr/bin/env",
+          variables + [
+            Files.executable("eddy"), "simulate", "-w", "txn-list-append", "--bin",
+            ServerSimulationTests.adapter("etcd_proxy"),
+            "--store", suite.directory.path, "--node-count", "3", "--concurrency", "10n", "--rate", "50",
+            "--latency",
+            "5", "--time-limit", "3", "--seed", "1", "--", "{dir}",
+          ])
+        #expect(run.code == 0, "\(run.text)")
+        return run.text.split(separator: "\n").first { $0.hasPrefix("digest") }
+      }
+      #expect(digests[0] != nil && digests[0] == digests[1], "\(digests)")
+    }
+
+    @Test(.enabled(if: etcdVersion != nil, "etcd is not installed"))
+    func etcdGrowsAndReplacesAMemberWithAWipedDisk() throws {
+      defer { suite.remove() }
+      let project: String = TestPath.root.appending(path: "Examples/Membership").path
+      let arguments: [String] = [
+        "simulate", project, "--run", "client: /usr/bin/python3 /app/membership.py", "--check", "lin-kv",
+        "--time-limit", "60", "--seed", "1", "--verify", "--store", suite.directory.path,
+      ]
+      let run = try output(of: Files.executable("eddy"), arguments)
+      #expect(run.code == 0, "\(run.text)")
+      #expect(run.text.contains("reproducible: yes"))
+    }
+
+    /// A run of docs/explanation/real-server-bugs.md: the leader was paused, and answers a read as if nobody had written meanwhile.
+    /// Versions of etcd from 3.4.37 on do not have the fault.
+    @Test(.enabled(if: etcdVersion?.contains("Version: 3.4.23") == true, "etcd 3.4.23 is not installed"))
+    func aStaleReadOfEtcdIsFound() throws {
+      defer { suite.remove() }
+      let flags = [
+        "--concurrency", "40n", "--rate", "100", "--latency", "10", "--time-limit", "4", "--key-count", "3",
+        "--max-txn-length", "1", "--max-writes-per-key", "1000", "--fault",
+        "pause n0 1.97..3.055; partition n1>n0 1.977..3.4085; partition n2>n0 2.27..3.079; partition n2>n0 3.0798..3.5",
+        "--seeds", "4..4",
+      ]
+      let run = try suite.simulate(
+        "txn-list-append", ServerSimulationTests.adapter("etcd_proxy"), flags, ["{dir}"])
+      #expect(run.code == 1 && run.text.contains("G-single-item-realtime"), "\(run.text)")
+    }
   }
 }

@@ -7,12 +7,13 @@ import EddySimulation
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// `eddy simulate --shrink`.
-@Suite struct ShrinkTests {
+@Suite(.threaded) struct ShrinkTests {
   /// A counter in seq-kv. If it writes without a comparison, adds get lost; if not, reads may still be old.
   private final class Counter: Handler {
     private let compares: Bool
@@ -62,30 +63,33 @@ import Testing
     #expect(shrinker.hasSameFailure(lostUpdate) && !shrinker.hasSameFailure(oldRead))
   }
 
-  @Test(.long) func aSignalEndsItWithTheBestResultSoFar() throws {
-    let store = TestPath.temporary()
-    defer { try? FileManager.default.removeItem(at: store) }
-    let process = Process()
-    process.executableURL = URL(filePath: Files.executable("eddy"))
-    process.arguments = [
-      "simulate", "-w", "txn-rw-register", "--consistency-models", "strict-serializable", "--node-count", "5",
-      "--rate", "200", "--time-limit", "20", "--latency", "100", "--shrink", "--store", store.path,
-    ]
-    let (output, errors) = (Foundation.Pipe(), Foundation.Pipe())
-    (process.standardOutput, process.standardError) = (output, errors)
-    try process.run()
-    var progress = ""
-    while !progress.contains("shrinking"), case let more = errors.fileHandleForReading.availableData,
-      !more.isEmpty
-    {
-      progress += String(decoding: more, as: UTF8.self)
+  @Suite(.long) struct Long {
+    @Test func aSignalEndsItWithTheBestResultSoFar() throws {
+      let store = TestPath.temporary()
+      defer { try? FileManager.default.removeItem(at: store) }
+      let process = Process()
+      process.executableURL = URL(filePath: Files.executable("eddy"))
+      process.arguments = [
+        "simulate", "-w", "txn-rw-register", "--consistency-models", "strict-serializable", "--node-count",
+        "5",
+        "--rate", "200", "--time-limit", "20", "--latency", "100", "--shrink", "--store", store.path,
+      ]
+      let (output, errors) = (Foundation.Pipe(), Foundation.Pipe())
+      (process.standardOutput, process.standardError) = (output, errors)
+      try process.run()
+      var progress = ""
+      while !progress.contains("shrinking"), case let more = errors.fileHandleForReading.availableData,
+        !more.isEmpty
+      {
+        progress += String(decoding: more, as: UTF8.self)
+      }
+      #expect(progress.contains("\nshrinking: looking for a smaller run"))
+      kill(process.processIdentifier, SIGINT)
+      let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+      process.waitUntilExit()
+      #expect(text.contains("  before: 5 nodes, ") && text.contains("\n  after:  "), "\(text)")
+      #expect(text.contains("interrupted by signal 2 (SIGINT). This is the smallest run so far."))
+      #expect(text.contains("\nInvalid: ") && process.terminationStatus == 1)
     }
-    #expect(progress.contains("\nshrinking: looking for a smaller run"))
-    kill(process.processIdentifier, SIGINT)
-    let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-    process.waitUntilExit()
-    #expect(text.contains("  before: 5 nodes, ") && text.contains("\n  after:  "), "\(text)")
-    #expect(text.contains("interrupted by signal 2 (SIGINT). This is the smallest run so far."))
-    #expect(text.contains("\nInvalid: ") && process.terminationStatus == 1)
   }
 }

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// The faults `stop` and `wipe`, for programs.
-@Suite struct StopAndWipeTests {
+@Suite(.threaded) struct StopAndWipeTests {
   /// The output of a run, followed by the node's starts and stops on one line.
   private func run(_ command: String, _ faults: String, _ reaction: String) throws -> String {
     try ProjectFolder(services: "").shell(

@@ -1,11 +1,12 @@
 import EddyEventLoop
 import EddyProcess
 import Foundation
+import TestThreads
 import Testing
 
 /// A process that is stopped does not know it. A leader that goes on after others were elected must not answer a read
 /// by the lease that it had (etcd 20418).
-struct StoppedLeaderTests {
+@Suite(.threaded) struct StoppedLeaderTests {
   @Test func aLeaderThatWasStoppedDoesNotServeAStaleRead() throws {
     let cluster = try DaemonCluster(["lin-kv"], count: 3)
     defer { cluster.end() }

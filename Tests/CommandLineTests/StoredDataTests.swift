@@ -1,9 +1,10 @@
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// Runs, findings and an image store that f4a7f49 wrote. Every later version must open them. Do not regenerate them.
-@Suite final class StoredDataTests {
+@Suite(.threaded) final class StoredDataTests {
   private let directory = TestPath.temporary()
 
   init() throws {

@@ -1,9 +1,10 @@
 import EddyNode
 import Foundation
+import TestThreads
 import Testing
 
 /// Replayable runs, findings and disks that 5eb697b wrote. Every later version must open them. Do not regenerate them.
-@Suite struct StoredReplayTests {
+@Suite(.threaded) struct StoredReplayTests {
   private let project: ProjectFolder
 
   init() throws {

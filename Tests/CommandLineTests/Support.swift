@@ -51,7 +51,6 @@ func eddy(_ arguments: [String]) throws -> (code: Int32, text: String) {
 final class WorkbenchRun {
   let directory: URL
   let process = Process()
-  private var hasPlace = false
 
   /// - Parameter nodeArguments: What goes to the nodes, behind `--`.
   init(_ arguments: [String], nodeArguments: [String] = []) throws {
@@ -75,7 +74,6 @@ final class WorkbenchRun {
 
   deinit {
     if process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    if hasPlace { Task { await Places.shared.leave() } }
     try? FileManager.default.removeItem(at: directory)
   }
 
@@ -85,73 +83,38 @@ final class WorkbenchRun {
     return try FileHandle(forWritingTo: url)
   }
 
-  /// Runs on its caller's executor, so that the caller goes on at once when the process has started.
-  nonisolated(nonsending) func start() async throws {
-    await Places.shared.enter()
-    hasPlace = true
-    try process.run()
-  }
+  func start() throws { try process.run() }
 
-  /// Waits for the end, without holding a thread: other tests need it.
-  func end() async throws {
-    while process.isRunning { try await Task.sleep(for: .milliseconds(20)) }
-    if hasPlace { await Places.shared.leave() }
-    hasPlace = false
-  }
+  /// Waits until `eddy` has exited.
+  func end() { process.waitUntilExit() }
 
   /// Runs from start to end, and returns the exit code.
-  func exitCode() async throws -> Int32 {
-    try await start()
-    try await end()
+  func exitCode() throws -> Int32 {
+    try start()
+    end()
     return process.terminationStatus
   }
 
   /// Waits until operations are under way: the report on a run tells their rate from the first one on.
-  func waitForOperations() async throws { try await wait(for: "operations") { errors.contains("op/s") } }
+  func waitForOperations() throws { try wait(for: "operations") { errors.contains("op/s") } }
 
-  func wait(for what: String, until condition: () throws -> Bool) async throws {
-    try await eventually(what, condition)
+  func wait(for what: String, until condition: () throws -> Bool) throws {
+    try eventually(what, condition)
   }
 }
 
 /// Waits until `condition` holds; records an issue if it never does.
-func eventually(_ what: String, _ condition: () throws -> Bool) async throws {
-  for _ in 0..<1000 {
-    if try condition() { return }
-    try await Task.sleep(for: .milliseconds(20))
-  }
-  Issue.record("no sign of \(what)")
+func eventually(_ what: String, _ condition: () throws -> Bool) throws {
+  if try !holdsSoon(condition) { Issue.record("no sign of \(what)") }
 }
 
-/// Whether `condition` holds within a minute. It keeps the thread, for a run that cannot wait until other tests give one back.
+/// Whether `condition` holds within a minute.
 func holdsSoon(_ condition: () throws -> Bool) rethrows -> Bool {
   for _ in 0..<3_000 {
     if try condition() { return true }
     usleep(20_000)
   }
   return false
-}
-
-/// Lets a few runs go on at a time: in real time, on a small machine, more would be late.
-actor Places {
-  static let shared = Places(6)
-
-  private var free: Int
-  private var waiting: [CheckedContinuation<Void, Never>] = []
-
-  init(_ count: Int) { free = count }
-
-  func enter() async {
-    if free > 0 {
-      free -= 1
-    } else {
-      await withCheckedContinuation { waiting.append($0) }
-    }
-  }
-
-  func leave() {
-    if waiting.isEmpty { free += 1 } else { waiting.removeFirst().resume() }
-  }
 }
 
 // MARK: - What a run leaves behind

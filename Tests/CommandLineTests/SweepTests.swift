@@ -1,12 +1,13 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
 /// `eddy simulate --seeds --findings`, and `eddy summary`.
-@Suite final class SweepFileTests {
+@Suite(.threaded) final class SweepFileTests {
   private let directory = TestPath.temporary().path
 
   init() throws {
@@ -115,27 +116,32 @@ import Testing
     #expect(try SweepFile(path: file).title.command == "eddy simulate -w echo --time-limit 1")
   }
 
-  /// As documented for many machines.
-  @Test(
-    .long,
-    .needs("/usr/bin/parallel"))
-  func parallelRunsTheParts() throws {
-    let command = ([Files.executable("eddy")] + Self.sweep).joined(separator: " ")
-    let shell = Process()
-    shell.executableURL = URL(filePath: "/bin/sh")
-    shell.currentDirectoryURL = URL(filePath: directory)
-    shell.arguments = ["-c", "parallel \(command) --jobs 1 --part {}/4 --findings {}.jsonl ::: 1 2 3 4"]
-    shell.standardOutput = FileHandle.nullDevice
-    shell.standardError = FileHandle.nullDevice
-    try shell.run()
-    shell.waitUntilExit()
-    let summary = try eddy(["summary"] + (1...4).map { "\(directory)/\($0).jsonl" })
-    #expect(summary.text.contains("  40 seeds, "), "\(summary.text)")
+  @Suite(.long) struct Long {
+    private let suite: SweepFileTests
+
+    init() throws { suite = try SweepFileTests() }
+
+    /// As documented for many machines.
+    @Test(
+      .needs("/usr/bin/parallel"))
+    func parallelRunsTheParts() throws {
+      let command = ([Files.executable("eddy")] + SweepFileTests.sweep).joined(separator: " ")
+      let shell = Process()
+      shell.executableURL = URL(filePath: "/bin/sh")
+      shell.currentDirectoryURL = URL(filePath: suite.directory)
+      shell.arguments = ["-c", "parallel \(command) --jobs 1 --part {}/4 --findings {}.jsonl ::: 1 2 3 4"]
+      shell.standardOutput = FileHandle.nullDevice
+      shell.standardError = FileHandle.nullDevice
+      try shell.run()
+      shell.waitUntilExit()
+      let summary = try eddy(["summary"] + (1...4).map { "\(suite.directory)/\($0).jsonl" })
+      #expect(summary.text.contains("  40 seeds, "), "\(summary.text)")
+    }
   }
 }
 
 /// `eddy simulate --seeds` as a process.
-@Suite struct SweepTests {
+@Suite(.threaded) struct SweepTests {
   /// The processes that run the seeds of a sweep.
   private func batches(of sweep: Int32) throws -> [Int32] {
     let children = try String(contentsOfFile: "/proc/\(sweep)/task/\(sweep)/children", encoding: .utf8)
@@ -178,30 +184,34 @@ import Testing
     for process in processes { #expect(!isRunning(process)) }
   }
 
-  /// A process may be killed for the memory that it takes.
-  @Test(.long) func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
-    let file = TestPath.temporary(suffix: ".jsonl").path
-    defer { try? FileManager.default.removeItem(atPath: file) }
-    let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]
-    let sweep = Process()
-    sweep.executableURL = URL(filePath: Files.executable("eddy"))
-    sweep.arguments = arguments
-    (sweep.standardOutput, sweep.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
-    try sweep.run()
-    var victim: Int32?
-    while victim == nil, sweep.isRunning { victim = try batches(of: sweep.processIdentifier).first }
-    kill(try #require(victim), SIGKILL)
-    sweep.waitUntilExit()
-    #expect(sweep.terminationStatus == 1)
-    let first = try SweepFile(path: file)
-    #expect(first.findings.map(\.kind) == [.ended] && first.done.count == 30)
-    #expect(try eddy(arguments).code == 0)
-    #expect(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
-  }
-
   @Test func flagsForTheFirstFailingRunAreNotIgnoredInSilence() throws {
     let result = try eddy(["simulate", "-w", "echo", "--time-limit", "1", "--seeds", "1..2", "--edn"])
     #expect(result.code == 0)
     #expect(result.text.contains("2 seeds, 0 failing\nnote: --edn had no effect"), "\(result.text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = SweepTests()
+
+    /// A process may be killed for the memory that it takes.
+    @Test func theSeedsOfAProcessThatWasKilledAreRunAgain() throws {
+      let file = TestPath.temporary(suffix: ".jsonl").path
+      defer { try? FileManager.default.removeItem(atPath: file) }
+      let arguments = ["simulate", "-w", "echo", "--seeds", "1..40", "--jobs", "1", "--findings", file]
+      let sweep = Process()
+      sweep.executableURL = URL(filePath: Files.executable("eddy"))
+      sweep.arguments = arguments
+      (sweep.standardOutput, sweep.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
+      try sweep.run()
+      var victim: Int32?
+      while victim == nil, sweep.isRunning { victim = try suite.batches(of: sweep.processIdentifier).first }
+      kill(try #require(victim), SIGKILL)
+      sweep.waitUntilExit()
+      #expect(sweep.terminationStatus == 1)
+      let first = try SweepFile(path: file)
+      #expect(first.findings.map(\.kind) == [.ended] && first.done.count == 30)
+      #expect(try eddy(arguments).code == 0)
+      #expect(try SweepFile(path: file).done.count == 40 && SweepFile(path: file).findings == [])
+    }
   }
 }

@@ -4,13 +4,14 @@ import EddyReport
 import EddySimulation
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 @testable import EddySweeps
 
 /// How the results of jobs become points. No process runs: the tests play the jobs.
-@Suite struct TaskGraderTests {
+@Suite(.threaded) struct TaskGraderTests {
   private static var setup: GradingSetup {
     GradingSetup(
       program: NodeCommand(bins: ["./{workload}"], arguments: []), store: "store", bounds: .init(),

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// What becomes of a trap in the code of Eddy's own nodes, such as an index out of range.
-@Suite final class TrapTests {
+@Suite(.threaded) final class TrapTests {
   private let store = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: store) }
@@ -63,16 +64,6 @@ import Testing
     ).text.firstMatch(of: /replay: (.*)/)?.1
   }
 
-  @Test(.long) func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
-    for workload in ["lin-kv", "txn-list-append"] {
-      let killed = "-w \(workload) --node-count 3 --nemesis kill"
-      #expect(try replay(killed)?.contains("--disk ") == true)
-      #expect(try replay("\(killed) --no-disk")?.contains("--no-disk ") == true)
-      #expect(try replay("-w \(workload) --node-count 3")?.contains("disk") == false)
-    }
-    #expect(try replay("-w kafka --node-count 3 --nemesis kill")?.contains("disk") == false)
-  }
-
   @Test func aRealRunNamesTheFlagThatKilledNodesNeed() throws {
     func start(_ nodeFlags: [String]) throws -> String {
       try eddy(
@@ -85,5 +76,19 @@ import Testing
     }
     #expect(try start([]).contains("--data-dir {dir}"))
     #expect(try !start(["--data-dir", "{dir}"]).contains("--data-dir {dir}"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = TrapTests()
+
+    @Test func durableNodesThatAreKilledHaveDisksUnlessToldOtherwise() throws {
+      for workload in ["lin-kv", "txn-list-append"] {
+        let killed = "-w \(workload) --node-count 3 --nemesis kill"
+        #expect(try suite.replay(killed)?.contains("--disk ") == true)
+        #expect(try suite.replay("\(killed) --no-disk")?.contains("--no-disk ") == true)
+        #expect(try suite.replay("-w \(workload) --node-count 3")?.contains("disk") == false)
+      }
+      #expect(try suite.replay("-w kafka --node-count 3 --nemesis kill")?.contains("disk") == false)
+    }
   }
 }

@@ -1,9 +1,10 @@
 import EddyNode
 import Foundation
+import TestThreads
 import Testing
 
 /// Right nodes pass, and planted faults are found, each under its name.
-@Suite struct VerdictTests {
+@Suite(.threaded) struct VerdictTests {
   @Test func pythonIsPresent() throws {
     let python = Process()
     python.executableURL = URL(filePath: "/usr/bin/env")
@@ -13,58 +14,58 @@ import Testing
     #expect(python.terminationStatus == 0, "the nodes of these tests need python3 on PATH")
   }
 
-  @Test func aRightEchoNodeInPythonIsValid() async throws {
+  @Test func aRightEchoNodeInPythonIsValid() throws {
     let run = try WorkbenchRun("echo", on: "echo", "--node-count", "2", "--rate", "50", "--time-limit", "1")
-    #expect(try await run.exitCode() == 0)
+    #expect(try run.exitCode() == 0)
     #expect(try run.results()["valid?"] == true)
     #expect(run.output.contains("\nValid: all checks passed.\n"))
   }
 
-  @Test func aRightGeneratorInPythonIsValid() async throws {
+  @Test func aRightGeneratorInPythonIsValid() throws {
     let run = try WorkbenchRun(
       "unique-ids", on: "unique_ids", "--node-count", "3", "--rate", "100", "--time-limit", "1",
       "--nemesis", "partition", "--nemesis-interval", "0.2", "--availability", "total")
-    #expect(try await run.exitCode() == 0)
+    #expect(try run.exitCode() == 0)
     #expect(try run.results()["availability"]?["ok-fraction"] == 1.0)
   }
 
-  @Test func anEchoThatChangesThePayloadIsInvalid() async throws {
+  @Test func anEchoThatChangesThePayloadIsInvalid() throws {
     let run = try WorkbenchRun(
       "echo", on: "echo", faults: ["changes"], "--node-count", "1", "--rate", "50", "--time-limit", "1")
-    #expect(try await run.exitCode() == 1)
+    #expect(try run.exitCode() == 1)
     #expect(try run.anomalies() == ["changed"])
     #expect(run.output.contains("PLEASE ECHO"))
   }
 
-  @Test func aGeneratorThatRepeatsAnIDIsInvalid() async throws {
+  @Test func aGeneratorThatRepeatsAnIDIsInvalid() throws {
     let run = try WorkbenchRun(
       "unique-ids", on: "unique_ids", faults: ["repeats"], "--node-count", "1", "--rate", "50",
       "--time-limit", "1")
-    #expect(try await run.exitCode() == 1)
+    #expect(try run.exitCode() == 1)
     #expect(try run.anomalies() == ["duplicated"])
     #expect(run.output.contains(/"n0-\d+-9" was returned/))
   }
 
-  @Test func aBroadcastThatDropsEveryTenthGossipIsInvalid() async throws {
+  @Test func aBroadcastThatDropsEveryTenthGossipIsInvalid() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", faults: ["drops"], "--node-count", "3", "--rate", "50",
       "--time-limit", "2")
-    #expect(try await run.exitCode() == 1)
+    #expect(try run.exitCode() == 1)
     #expect(try run.anomalies().contains("lost"))
   }
 
-  @Test func aReadThatHoldsAValueTwiceIsInvalid() async throws {
+  @Test func aReadThatHoldsAValueTwiceIsInvalid() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", faults: ["duplicates"], "--node-count", "2", "--rate", "50",
       "--time-limit", "1")
-    #expect(try await run.exitCode() == 1)
+    #expect(try run.exitCode() == 1)
     #expect(try run.anomalies() == ["duplicated"])
   }
 
-  @Test func nobodyCanTellWhenNothingHappened() async throws {
+  @Test func nobodyCanTellWhenNothingHappened() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", "--node-count", "2", "--rate", "0", "--time-limit", "0.5")
-    #expect(try await run.exitCode() == 2)
+    #expect(try run.exitCode() == 2)
     #expect(try run.results()["valid?"] == "unknown")
   }
 }

@@ -1,9 +1,10 @@
 import EddyCompose
 import EddyServices
 import Foundation
+import TestThreads
 import Testing
 
-@Suite struct ClusterTests {
+@Suite(.threaded) struct ClusterTests {
   /// A project of services, one a line from line 2 on, each with a command.
   private func project(_ services: KeyValuePairs<String, String>, then rest: String = "") throws
     -> ProjectFolder

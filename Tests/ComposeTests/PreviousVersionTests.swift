@@ -1,8 +1,9 @@
 import EddyCompose
 import EddyServices
+import TestThreads
 import Testing
 
-@Suite struct PreviousVersionTests {
+@Suite(.threaded) struct PreviousVersionTests {
   @Test func thePreviousVersionOverridesKeysOfEachReplica() throws {
     let project = try ProjectFolder(
       service: """

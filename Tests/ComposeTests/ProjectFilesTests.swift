@@ -1,9 +1,10 @@
 import EddyCompose
 import EddyServices
+import TestThreads
 import Testing
 
 /// Which files are read, and how their problems are reported.
-@Suite struct ProjectFilesTests {
+@Suite(.threaded) struct ProjectFilesTests {
   private func service(_ command: String) -> String { "services: {a: {command: \(command)}}" }
 
   @Test(arguments: [

@@ -1,9 +1,10 @@
 import EddyNetwork
+import TestThreads
 import Testing
 
 @testable import EddyCompose
 
-struct ReservedNameTests {
+@Suite(.threaded) struct ReservedNameTests {
   @Test func theReservedNamesAreThoseOfTheMaelstromServices() {
     let names: [String] = [
       LinearizableKV.name, SequentialKV.name, LastWriterWinsKV.name, TimestampService.name,

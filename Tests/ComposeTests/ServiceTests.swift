@@ -1,9 +1,10 @@
 import EddyCompose
 import EddyServices
 import Foundation
+import TestThreads
 import Testing
 
-@Suite struct ServiceTests {
+@Suite(.threaded) struct ServiceTests {
   private func withImage(_ keys: String) throws -> ProjectFolder {
     let project = try ProjectFolder("services: {a: {image: db, \(keys)}}", ["a.env": "B=file\nC=file"])
     var image = Image(root: project.path + "/root")

@@ -1,9 +1,10 @@
 import EddyCompose
 import EddyServices
 import Foundation
+import TestThreads
 import Testing
 
-@Suite struct TemplateTests {
+@Suite(.threaded) struct TemplateTests {
   private let root = "/opt/antithesis/test/v1"
 
   /// The service `a` with the image in `root`, and `b` with the folder `v1` as its templates.

@@ -2,9 +2,10 @@ import EddyCompose
 import EddyServices
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
-@Suite struct TextTests {
+@Suite(.threaded) struct TextTests {
   @Test func scalarsAreTakenAsWritten() throws {
     let project = try ProjectFolder(
       service: "environment: {A: 0, B: yes, C: 1.10, D: 0755, E: 22:22, F: 'null', G: 1e3, H: '', I: null}")
@@ -120,18 +121,20 @@ import Testing
     #expect(try ProjectFolder("```yaml\nservices: {}\n```").refusal.contains("Markdown"))
   }
 
-  @Test(.long) func whatMultipliesItselfIsRefused() throws {
-    func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
-    let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
-    #expect(try ProjectFolder(aliases).refusal.contains("exceeds 16 MiB"))
-    let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
-    #expect(
-      try ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal.contains(
-        "more than 32 levels deep"))
-    #expect(try ProjectFolder(chain).refusal.contains("more than 32 levels deep"))
-    #expect(
-      try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("exceeds 16 MiB"))
-    let large = try ProjectFolder(String(repeating: "#", count: 1 << 20 + 1))
-    #expect(large.refusal == "cannot read compose.yaml: the file is larger than 1 MiB")
+  @Suite(.long) struct Long {
+    @Test func whatMultipliesItselfIsRefused() throws {
+      func lines(_ line: (Int) -> String) -> String { (1...60).map(line).joined(separator: "\n") }
+      let aliases = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1), *a\($0 - 1)]" }
+      #expect(try ProjectFolder(aliases).refusal.contains("exceeds 16 MiB"))
+      let chain = "x-0: &a0 x\n" + lines { "x-\($0): &a\($0) [*a\($0 - 1)]" }
+      #expect(
+        try ProjectFolder("x: " + String(repeating: "[", count: 100_000)).refusal.contains(
+          "more than 32 levels deep"))
+      #expect(try ProjectFolder(chain).refusal.contains("more than 32 levels deep"))
+      #expect(
+        try ProjectFolder("", [".env": "A=x\n" + lines { _ in "A=$A$A" }]).refusal.contains("exceeds 16 MiB"))
+      let large = try ProjectFolder(String(repeating: "#", count: 1 << 20 + 1))
+      #expect(large.refusal == "cannot read compose.yaml: the file is larger than 1 MiB")
+    }
   }
 }

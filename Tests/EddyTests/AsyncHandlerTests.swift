@@ -2,6 +2,7 @@ import Eddy
 import EddyNetwork
 import EddySimulation
 import Foundation
+import TestThreads
 import Testing
 
 /// Answers each type of request by a function of its own.
@@ -41,7 +42,7 @@ extension Simulation {
   }
 }
 
-@Suite struct AsyncHandlerTests {
+@Suite(.threaded) struct AsyncHandlerTests {
   @Test func aHandlerWaitsForTheReplyOfAnotherNode() throws {
     let cluster = makeCluster([
       "ask": { request, node, _ in

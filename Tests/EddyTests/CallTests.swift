@@ -2,6 +2,7 @@ import Eddy
 import EddyHistory
 import EddyNetwork
 import EddySimulation
+import TestThreads
 import Testing
 
 /// Lets n0 do as a test says, and the others answer `name`, refuse `refuse` and ignore `silent`.
@@ -40,7 +41,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
 }
 
 /// Calls read the same with a closure and with `await`.
-@Suite struct CallTests {
+@Suite(.threaded) struct CallTests {
   @Test func aCallThatWaitsHasTheLabelsOfOneWithAClosure() throws {
     let cluster = makeCluster(awaiting: { node in
       let replies =
@@ -156,7 +157,7 @@ private func makeCluster(awaiting act: @escaping (Node) async throws -> String) 
 }
 
 /// What a unit test says about a node that does not answer as it should.
-@Suite struct FailingRequestTests {
+@Suite(.threaded) struct FailingRequestTests {
   private func complaint(_ cluster: Simulation, _ type: String = "go", to node: String = "n0") -> String {
     #expect(throws: RPCError.self) { try cluster.request(node, type) }.map { "\($0)" } ?? ""
   }

@@ -1,8 +1,9 @@
 import Eddy
 import EddySimulation
+import TestThreads
 import Testing
 
-@Suite struct CodableStoreTests {
+@Suite(.threaded) struct CodableStoreTests {
   private struct Cart: Codable, Equatable { var items: Set<String> }
 
   private struct Both: Codable, JSONEncodable {

@@ -2,9 +2,10 @@ import Eddy
 import EddyHistory
 import EddySimulation
 import Logging
+import TestThreads
 import Testing
 
-@Suite struct LoggerTests {
+@Suite(.threaded) struct LoggerTests {
   private final class Talkative: Handler {
     func receive(_ request: Message, on node: Node) {
       var log = node.log

@@ -1,9 +1,10 @@
 import Eddy
 import EddySimulation
 import Foundation
+import TestThreads
 import Testing
 
-@Suite struct TypedBodyTests {
+@Suite(.threaded) struct TypedBodyTests {
   private struct Item: Codable, Equatable {
     var name: String
     var price: Double?

@@ -2,9 +2,10 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct BufferedOutputTests {
+@Suite(.threaded) struct BufferedOutputTests {
   init() { System.ignoreBrokenPipes() }
 
   @Test func whatATurnQueuesGoesOutAtItsEnd() throws {

@@ -1,9 +1,10 @@
 import EddyEventLoop
 import EddyProcess
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct DescriptorTests {
+@Suite(.threaded) struct DescriptorTests {
   @Test func aReleasedOwnerClosesItsDescriptor() throws {
     let pipe = try TestPipe()
     pipe.writeEnd = nil

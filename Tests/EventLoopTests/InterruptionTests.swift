@@ -2,10 +2,11 @@ import EddyEventLoop
 import EddyProcess
 import Glibc
 import PipeTesting
+import TestThreads
 import Testing
 
 /// Signals that interrupt a thread in a system call, sent to that very thread by another.
-@Suite(.serialized) struct InterruptionTests {
+@Suite(.threaded, .serialized) struct InterruptionTests {
   /// Sends SIGUSR1 again and again to the thread that made this, and calls `act` after the
   /// hundredth time.
   private final class Interrupter {

@@ -2,9 +2,10 @@ import EddyEventLoop
 import EddyProcess
 import EddyTiming
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct LineInputTests {
+@Suite(.threaded) struct LineInputTests {
   /// Notes events as text.
   private final class Events {
     var all: [String] = []

@@ -1,7 +1,8 @@
 import EddyEventLoop
+import TestThreads
 import Testing
 
-@Suite struct LineSplitterTests {
+@Suite(.threaded) struct LineSplitterTests {
   /// What a splitter makes of chunks followed by the end of input: lines as text, overlong
   /// ones as their length.
   private func lines(_ chunks: [String], maximumLength: Int = 100) throws -> [String] {

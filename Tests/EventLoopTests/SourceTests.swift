@@ -3,9 +3,10 @@ import EddyProcess
 import EddyTiming
 import Glibc
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct SourceTests {
+@Suite(.threaded) struct SourceTests {
   /// A loop with `count` pipes that each hold a byte to read.
   private func readablePipes(_ count: Int) throws -> [TestPipe] {
     try (0..<count).map { _ in

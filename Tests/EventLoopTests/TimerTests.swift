@@ -1,9 +1,10 @@
 import EddyEventLoop
 import EddyTiming
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct TimerTests {
+@Suite(.threaded) struct TimerTests {
   @Test func timersFireInOrderOfDeadline() throws {
     let loop = try EventLoop()
     var fired: [Int] = []

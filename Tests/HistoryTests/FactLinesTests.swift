@@ -1,8 +1,9 @@
 import EddyHistory
+import TestThreads
 import Testing
 
 /// Explanations as console lines.
-@Suite struct FactLinesTests {
+@Suite(.threaded) struct FactLinesTests {
   @Test func eachSentenceGetsALine() {
     #expect(
       "n0 read 1 at 0.500 s. n1 did not. Why? Nobody knows.".factLines == [

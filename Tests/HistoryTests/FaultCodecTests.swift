@@ -7,9 +7,10 @@ import Foundation
 import HistoryScripts
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite struct FaultCodecTests {
+@Suite(.threaded) struct FaultCodecTests {
   /// Faults of one kind in clusters of up to nine nodes, each written as an entry for its start and one for
   /// its end.
   private func drawn(_ fault: Fault, count: Int = 60) -> [(
@@ -55,23 +56,6 @@ import Testing
     for (read, (record, entries)) in zip(faults, drawn) {
       expectSame(record, read.record)
       #expect(read.fault == fault)
-      #expect((read.start, read.end) == (entries[0].time, entries[1].time))
-    }
-  }
-
-  /// There each fault has two entries, as Jepsen writes it.
-  @Test(.long, arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
-    let drawn = drawn(fault)
-    var text: [UInt8] = []
-    EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }
-    let file = TestPath.temporary(suffix: ".edn")
-    defer { try? FileManager.default.removeItem(at: file) }
-    try Data(text).write(to: file)
-    let history = try HistoryReader(path: file.path).history
-    #expect(history.operations.count == 4 * drawn.count)
-    #expect(history.faults.count == drawn.count)
-    for (read, (record, entries)) in zip(history.faults, drawn) {
-      expectSame(record, read.record)
       #expect((read.start, read.end) == (entries[0].time, entries[1].time))
     }
   }
@@ -175,5 +159,26 @@ import Testing
     #expect(Set(faults.map { $0.rawValue }).count == faults.count)
     #expect(Set(faults.flatMap { [$0.entries.start, $0.entries.stop] }).count == 2 * faults.count)
     for fault in Fault.allWithDisks { #expect(Fault(rawValue: fault.rawValue) == fault) }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = FaultCodecTests()
+
+    /// There each fault has two entries, as Jepsen writes it.
+    @Test(arguments: Fault.recorded) func anEDNFileHasTheSameFaults(fault: Fault) throws {
+      let drawn = suite.drawn(fault)
+      var text: [UInt8] = []
+      EDNHistoryWriter.encode(History(drawn.flatMap(\.entries))) { text += $0 }
+      let file = TestPath.temporary(suffix: ".edn")
+      defer { try? FileManager.default.removeItem(at: file) }
+      try Data(text).write(to: file)
+      let history = try HistoryReader(path: file.path).history
+      #expect(history.operations.count == 4 * drawn.count)
+      #expect(history.faults.count == drawn.count)
+      for (read, (record, entries)) in zip(history.faults, drawn) {
+        suite.expectSame(record, read.record)
+        #expect((read.start, read.end) == (entries[0].time, entries[1].time))
+      }
+    }
   }
 }

@@ -2,9 +2,10 @@ import EddyHistory
 import EddyNode
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct HistoryFileTests {
+@Suite(.threaded) struct HistoryFileTests {
   private func decode(_ lines: String...) throws(HistoryFileError) -> History {
     try HistoryFile.decode(Array(lines.joined(separator: "\n").utf8))
   }

@@ -1,8 +1,9 @@
 import EddyHistory
+import TestThreads
 import Testing
 
 /// Entries from files of other programs.
-struct HistoryImporterTests {
+@Suite(.threaded) struct HistoryImporterTests {
   private func history(_ lines: String...) throws -> HistoryImporter {
     var importer = HistoryImporter()
     for line in lines { try importer.append(UncheckedOperation(json: Array(line.utf8)[...])) }

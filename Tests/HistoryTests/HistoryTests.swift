@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct HistoryTests {
+@Suite(.threaded) struct HistoryTests {
   /// Numbers that other programs give their processes are no indices.
   @Test(arguments: [0, 65_535, 65_536, Int.max, -1])
   func aCompletionFindsItsInvocationWhateverTheProcessesNumber(process: Int) throws {

@@ -1,8 +1,9 @@
 import EddyHistory
 import EddyNode
+import TestThreads
 import Testing
 
-@Suite struct JSONInternerTests {
+@Suite(.threaded) struct JSONInternerTests {
   private func ids(_ arrays: String...) throws -> [[Int]?] {
     var interner = JSONInterner()
     return try arrays.map { interner.ids(ofElements: try RawJSON(parsing: $0)) }

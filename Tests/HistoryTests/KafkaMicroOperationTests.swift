@@ -1,8 +1,9 @@
 import EddyHistory
 import EddyNode
+import TestThreads
 import Testing
 
-@Suite struct KafkaMicroOperationTests {
+@Suite(.threaded) struct KafkaMicroOperationTests {
   /// Jepsen's own clients use numbers as keys, and a poll names them in a map.
   @Test(arguments: ["5", #""5""#]) func aKeyIsTheSameInASendAndInAPoll(key: String) throws {
     let value = try RawJSON(parsing: #"[["send", \#(key), [0, 7]], ["poll", {"5": [[0, 7]]}]]"#)

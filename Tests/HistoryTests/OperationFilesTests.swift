@@ -1,10 +1,11 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
 /// Logs with `eddy_operation` lines. Single quotes stand for double quotes.
-@Suite struct OperationFilesTests {
+@Suite(.threaded) struct OperationFilesTests {
   private struct Outcome {
     let history: History
     let report: InputReport

@@ -1,8 +1,9 @@
 import EddyHistory
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct SelectionTests {
+@Suite(.threaded) struct SelectionTests {
   @Test(arguments: [1, 17, 500], [2, 1_000]) func selectionGivesWhatSortingGives(count: Int, distinct: Int) {
     var random = SeededGenerator(seed: 1)
     var values = (0..<count).map { _ in random.below(distinct) }

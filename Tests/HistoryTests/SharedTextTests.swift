@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
-struct SharedTextTests {
+@Suite(.threaded) struct SharedTextTests {
   private static let reads = TextSharing.Origin("n0", "read_ok")
 
   /// A reply that holds an array.

@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct StateRecordTests {
+@Suite(.threaded) struct StateRecordTests {
   /// The difference between two states, which must not be equal.
   private static func difference(_ old: String, _ new: String) throws -> StateRecord {
     try #require(optionalDifference(old, new))

@@ -1,9 +1,10 @@
 import EddyHistory
 import Foundation
+import TestThreads
 import Testing
 
 /// Texts as editors and other systems save them.
-struct TextDecoderTests {
+@Suite(.threaded) struct TextDecoderTests {
   private static let text = "{\"value\":\"é € 𝄞\"}\r\nn1\n"
 
   /// The text in an encoding, with a byte-order mark or without.

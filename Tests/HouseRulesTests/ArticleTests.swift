@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// An article that shows an example shows the code that is built.
-@Suite struct ArticleTests {
+@Suite(.threaded) struct ArticleTests {
   private func unindented(_ text: String) -> String {
     text.split(separator: "\n").map { $0.drop { $0 == " " } }.joined(separator: "\n")
   }

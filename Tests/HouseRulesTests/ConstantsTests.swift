@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// The kernel model's constants and system call numbers are those of the C headers.
-@Suite struct ConstantsTests {
+@Suite(.threaded) struct ConstantsTests {
   private static let headers = """
     errno.h fcntl.h limits.h poll.h sched.h signal.h time.h unistd.h net/if.h netinet/in.h netinet/tcp.h netinet/udp.h \
     sys/file.h sys/mman.h sys/socket.h sys/stat.h sys/syscall.h sys/time.h sys/uio.h sys/wait.h linux/fs.h linux/futex.h \

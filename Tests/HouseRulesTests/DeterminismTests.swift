@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 /// The same seed yields the same bytes: no code outside the drivers may depend on a clock, on unseeded
 /// randomness, or on the order of a set or dictionary.
-@Suite struct DeterminismTests {
+@Suite(.threaded) struct DeterminismTests {
   /// The modules that must be deterministic: those that run in simulations or process their results.
   private static let deterministic = [
     "Timing", "Node", "Workloads", "Programs/Registry", "Checking/History", "Checking/Checkers",

@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// The documents agree with the files that they show and mention.
-@Suite struct DocumentTests {
+@Suite(.threaded) struct DocumentTests {
   @Test func theExampleNodeIsTheOneThatIsBuilt() throws {
     let example = try SourceTree.text("Examples/Greeter/Sources/Greeter/Greeter.swift")
     let blocks = try Document("docs/guides/swift-nodes.md").blocks("swift")

@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// The project's conventions for names and imports of files.
-@Suite struct LayoutTests {
+@Suite(.threaded) struct LayoutTests {
   private static let everything = ["Sources", "Tests", "Examples"]
 
   /// A file that declares types is named after one of them, or after a type that it extends: `Type.swift`,

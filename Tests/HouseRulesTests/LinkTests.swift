@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// Links within the repository work, and every page can be found. Links to other sites are not followed.
-@Suite struct LinkTests {
+@Suite(.threaded) struct LinkTests {
   @Test func linkedFilesExist() throws {
     for document in try Document.all() {
       let paths = try document.links().map(\.path)

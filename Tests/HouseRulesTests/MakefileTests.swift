@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// The Makefile describes its targets.
-@Suite struct MakefileTests {
+@Suite(.threaded) struct MakefileTests {
   @Test func everyTargetIsInTheHelp() throws {
     let makefile = try SourceTree.makefiles()
     let targets = makefile.matches(of: /^\.PHONY: (.+)$/.anchorsMatchLineEndings()).map(\.1)

@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// The layers of the C tracer: a file may use the functions of its own layer and of lower layers.
-@Suite struct TracerLayerTests {
+@Suite(.threaded) struct TracerLayerTests {
   private static let tracer = "Sources/VirtualPrograms/CVirtualProcess"
 
   /// The folders of the layers, lowest first. The empty name stands for the files at the top.

@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// The manual uses the words that readers know and search for.
-@Suite struct WordingTests {
+@Suite(.threaded) struct WordingTests {
   /// Regular expressions for words that the manual avoids, each with the word to write instead.
   private static let retired: [(pattern: String, replacement: String)] = [
     ("judg(?:e|es|ed|ing)", "checker, check"),

@@ -2,11 +2,12 @@ import EddyServices
 import EddyWire
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyImages
 
-struct ArchiveTests {
+@Suite(.threaded) struct ArchiveTests {
   private let app = TestImage(layers: [[.file("a", "the first")], [.file("b", "the second")]])
   private let arm = TestImage(layers: [[.file("arm")]], tags: ["arm:1"], architecture: "arm64")
   private let files = ["a=the first", "b=the second"]

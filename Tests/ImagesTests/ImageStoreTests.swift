@@ -1,11 +1,12 @@
 import EddyServices
 import EddyWire
 import Foundation
+import TestThreads
 import Testing
 
 @testable import EddyImages
 
-struct ImageStoreTests {
+@Suite(.threaded) struct ImageStoreTests {
   private func archive(_ text: String, _ tags: String...) -> [UInt8] {
     TestImage.saved(TestImage(layers: [[.file("f", text)]], tags: tags)).archive
   }

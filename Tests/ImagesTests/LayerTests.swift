@@ -1,10 +1,11 @@
 import EddyWire
 import Foundation
+import TestThreads
 import Testing
 
 @testable import EddyImages
 
-struct LayerTests {
+@Suite(.threaded) struct LayerTests {
   private func files(_ layers: [Tar]...) throws -> [String] {
     let scene = try Scene()
     return try listing(scene.unpack(layers))

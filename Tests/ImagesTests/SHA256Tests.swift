@@ -1,8 +1,9 @@
 import CEddyDigest
 import EddyDigest
+import TestThreads
 import Testing
 
-struct SHA256Tests {
+@Suite(.threaded) struct SHA256Tests {
   /// The examples of FIPS 180-4, and lengths on both sides of a block's end.
   @Test(arguments: [
     ("", "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"),

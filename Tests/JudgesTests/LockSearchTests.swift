@@ -3,6 +3,7 @@ import EddyJudges
 import EddyVerdicts
 import EddyWire
 import Skipping
+import TestThreads
 import Testing
 
 /// Leases with different durations, tried in every order of the operations.
@@ -87,71 +88,7 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
     }
 }
 
-@Suite struct LockSearchTests {
-  @Test(.long) func `leases of different durations get the verdict of trying every order`() {
-    var random = SeededGenerator(seed: 4)
-    var (invalid, valid) = (0, 0)
-    for _ in 0..<4_000 {
-      var (ops, owners, durations) = (random.spans(3 + random.below(5)), [Int](), [Int?]())
-      for place in ops.indices {
-        let follows = place > 0 && ops[place - 1].function != "release" && random.chance(0.5)
-        owners.append(follows ? owners[place - 1] : random.below(3))
-        ops[place].function = follows ? random.pick(["renew", "renew", "release", "acquire"])! : "acquire"
-        let hasDuration =
-          ops[place].function == "acquire" || ops[place].function == "renew" && random.chance(0.4)
-        durations.append(hasDuration ? random.pick([1, 4, 30]) : nil)
-        ops[place].argument =
-          #"{"owner":\#(owners[place])\#(durations[place].map { #","ttl_ms":\#($0)"# } ?? "")}"#
-      }
-      func isAllowed(forgivesReleases: Bool) -> Bool {
-        LeaseModel(ops: ops, owners: owners, durations: durations, forgivesReleases: forgivesReleases)
-          .allows(ops.indices.filter { ops[$0].outcome != .fail })
-      }
-      // Whether a late release may succeed is tested with one duration, in LockTests.
-      let isInvalid = LeaseChecker().check(ops: ops).validity == .invalid
-      #expect(isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
-      if isInvalid { invalid += 1 } else { valid += 1 }
-    }
-    #expect(invalid > 500 && valid > 500)
-  }
-
-  @Test(.long, arguments: [false, true], [nil, 40])
-  func `twenty waiting clients with timeouts get a verdict`(hasTokens: Bool, lease: Int?) {
-    let checker = LockServer(duration: lease).checker
-    for seed in 0..<2 as Range<UInt64> {
-      var ops = waitingClients(seed: seed, count: 2_000, clients: 20, hasTokens: hasTokens, lease: lease)
-      #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
-      // Two new clients get the lock at once.
-      let end = ops.map(\.end).max()!
-      ops += [1, 2].map {
-        Op(process: 100 + $0, function: "acquire", start: end + 2 * $0, end: end + 2 * $0 + 1)
-      }
-      #expect(checker.check(ops: ops).names == ["two-holders"], "seed \(seed)")
-    }
-  }
-
-  @Test(.long) func `every failure has a proof that names its operations`() throws {
-    var random = SeededGenerator(seed: 9)
-    var byCases = 0
-    for round in 0..<1_500 {
-      var ops = random.spans(4 + random.below(5))
-      for place in ops.indices {
-        ops[place].function = place % 2 == 0 || random.chance(0.2) ? "acquire" : "release"
-        ops[place].argument = #"{"owner":\#(place / 2 % 3)}"#
-        if round % 2 == 0 { ops[place].result = "\(place + random.below(4))" }
-      }
-      guard let example = MutexChecker().check(ops: ops).anomalies.first?.examples[0] else { continue }
-      let steps = example.parts.steps
-      guard !steps.isEmpty else { continue }
-      byCases += 1
-      // Each case has an order and a reason.
-      #expect(
-        steps.allSatisfy { $0.sentences.count > 1 || $0.hasPrefix("The checker ruled out") }, "\(steps)")
-      #expect(example.operations.count > 1, "\(example.explanation)")
-    }
-    #expect(byCases > 20)
-  }
-
+@Suite(.threaded) struct LockSearchTests {
   @Test func `a hold that only an old release can have ended gets a remark`() {
     func remark(releasesFirst: Bool) -> String? {
       MutexChecker().check { op in
@@ -229,5 +166,71 @@ private func waitingClients(seed: UInt64, count: Int, clients: Int, hasTokens: B
       op(1, "acquire", returns: #"{"token":18446744073709551614}"#)
     }
     #expect(result.names == ["token-order"])
+  }
+
+  @Suite(.long) struct Long {
+    @Test func `leases of different durations get the verdict of trying every order`() {
+      var random = SeededGenerator(seed: 4)
+      var (invalid, valid) = (0, 0)
+      for _ in 0..<4_000 {
+        var (ops, owners, durations) = (random.spans(3 + random.below(5)), [Int](), [Int?]())
+        for place in ops.indices {
+          let follows = place > 0 && ops[place - 1].function != "release" && random.chance(0.5)
+          owners.append(follows ? owners[place - 1] : random.below(3))
+          ops[place].function = follows ? random.pick(["renew", "renew", "release", "acquire"])! : "acquire"
+          let hasDuration =
+            ops[place].function == "acquire" || ops[place].function == "renew" && random.chance(0.4)
+          durations.append(hasDuration ? random.pick([1, 4, 30]) : nil)
+          ops[place].argument =
+            #"{"owner":\#(owners[place])\#(durations[place].map { #","ttl_ms":\#($0)"# } ?? "")}"#
+        }
+        func isAllowed(forgivesReleases: Bool) -> Bool {
+          LeaseModel(ops: ops, owners: owners, durations: durations, forgivesReleases: forgivesReleases)
+            .allows(ops.indices.filter { ops[$0].outcome != .fail })
+        }
+        // Whether a late release may succeed is tested with one duration, in LockTests.
+        let isInvalid = LeaseChecker().check(ops: ops).validity == .invalid
+        #expect(isInvalid ? !isAllowed(forgivesReleases: false) : isAllowed(forgivesReleases: true), "\(ops)")
+        if isInvalid { invalid += 1 } else { valid += 1 }
+      }
+      #expect(invalid > 500 && valid > 500)
+    }
+
+    @Test(arguments: [false, true], [nil, 40])
+    func `twenty waiting clients with timeouts get a verdict`(hasTokens: Bool, lease: Int?) {
+      let checker = LockServer(duration: lease).checker
+      for seed in 0..<2 as Range<UInt64> {
+        var ops = waitingClients(seed: seed, count: 2_000, clients: 20, hasTokens: hasTokens, lease: lease)
+        #expect(checker.check(ops: ops).validity == .valid, "seed \(seed)")
+        // Two new clients get the lock at once.
+        let end = ops.map(\.end).max()!
+        ops += [1, 2].map {
+          Op(process: 100 + $0, function: "acquire", start: end + 2 * $0, end: end + 2 * $0 + 1)
+        }
+        #expect(checker.check(ops: ops).names == ["two-holders"], "seed \(seed)")
+      }
+    }
+
+    @Test func `every failure has a proof that names its operations`() throws {
+      var random = SeededGenerator(seed: 9)
+      var byCases = 0
+      for round in 0..<1_500 {
+        var ops = random.spans(4 + random.below(5))
+        for place in ops.indices {
+          ops[place].function = place % 2 == 0 || random.chance(0.2) ? "acquire" : "release"
+          ops[place].argument = #"{"owner":\#(place / 2 % 3)}"#
+          if round % 2 == 0 { ops[place].result = "\(place + random.below(4))" }
+        }
+        guard let example = MutexChecker().check(ops: ops).anomalies.first?.examples[0] else { continue }
+        let steps = example.parts.steps
+        guard !steps.isEmpty else { continue }
+        byCases += 1
+        // Each case has an order and a reason.
+        #expect(
+          steps.allSatisfy { $0.sentences.count > 1 || $0.hasPrefix("The checker ruled out") }, "\(steps)")
+        #expect(example.operations.count > 1, "\(example.explanation)")
+      }
+      #expect(byCases > 20)
+    }
   }
 }

@@ -3,6 +3,7 @@ import EddyJudges
 import EddyVerdicts
 import EddyWire
 import Skipping
+import TestThreads
 import Testing
 
 struct LockServer: System {
@@ -99,30 +100,7 @@ private struct Orders {
   }
 }
 
-@Suite struct LockTests {
-  @Test(.long, arguments: [nil, 3, 7]) func theVerdictIsThatOfTryingEveryOrder(duration: Int?) {
-    var random = SeededGenerator(seed: 2)
-    var invalid = 0
-    let checker = LockServer(duration: duration).checker
-    for round in 0..<2_500 {
-      var (ops, owners) = (random.spans(2 + random.below(7)), [Int]())
-      for place in ops.indices {
-        let follows = place > 0 && ops[place - 1].function != "release" && random.chance(0.7)
-        owners.append(follows ? owners[place - 1] : random.below(3))
-        let other = duration != nil && random.chance(0.4) ? "renew" : "release"
-        ops[place].function = follows || random.chance(0.1) ? other : "acquire"
-        ops[place].argument = #"{"owner":\#(owners[place])}"#
-        if round % 2 == 0 { ops[place].result = "\(place + random.below(4))" }
-      }
-      let isAllowed = Orders(ops: ops, owners: owners, duration: duration).exist(
-        ops.indices.filter { ops[$0].outcome != .fail })
-      let result = checker.check(ops: ops)
-      #expect((result.validity != .invalid) == isAllowed, "\(ops)")
-      if !isAllowed { invalid += 1 }
-    }
-    #expect(400..<2_100 ~= invalid)
-  }
-
+@Suite(.threaded) struct LockTests {
   @Test(arguments: [nil, 5, 60]) func aRightServerIsValidWithTimeouts(duration: Int?) {
     for seed in 0..<20 {
       var server = LockServer(duration: duration, namesOwners: seed % 2 == 0)
@@ -217,5 +195,30 @@ private struct Orders {
     #expect(checkers.allSatisfy { $0.check(ops: ops).validity == .valid })
     ops.append(Op(process: 1, function: "acquire", start: 902, end: 903))
     #expect(checkers.allSatisfy { $0.check(ops: ops).names == ["two-holders"] })
+  }
+
+  @Suite(.long) struct Long {
+    @Test(arguments: [nil, 3, 7]) func theVerdictIsThatOfTryingEveryOrder(duration: Int?) {
+      var random = SeededGenerator(seed: 2)
+      var invalid = 0
+      let checker = LockServer(duration: duration).checker
+      for round in 0..<2_500 {
+        var (ops, owners) = (random.spans(2 + random.below(7)), [Int]())
+        for place in ops.indices {
+          let follows = place > 0 && ops[place - 1].function != "release" && random.chance(0.7)
+          owners.append(follows ? owners[place - 1] : random.below(3))
+          let other = duration != nil && random.chance(0.4) ? "renew" : "release"
+          ops[place].function = follows || random.chance(0.1) ? other : "acquire"
+          ops[place].argument = #"{"owner":\#(owners[place])}"#
+          if round % 2 == 0 { ops[place].result = "\(place + random.below(4))" }
+        }
+        let isAllowed = Orders(ops: ops, owners: owners, duration: duration).exist(
+          ops.indices.filter { ops[$0].outcome != .fail })
+        let result = checker.check(ops: ops)
+        #expect((result.validity != .invalid) == isAllowed, "\(ops)")
+        if !isAllowed { invalid += 1 }
+      }
+      #expect(400..<2_100 ~= invalid)
+    }
   }
 }

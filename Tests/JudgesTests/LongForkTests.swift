@@ -2,6 +2,7 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import TestThreads
 import Testing
 
 /// Two replicas that lag behind. If they fork, each applies the writes of its own clients first.
@@ -35,7 +36,7 @@ struct Replicas: System {
   }
 }
 
-@Suite struct LongForkTests {
+@Suite(.threaded) struct LongForkTests {
   private func orders(_ elements: [Int]) -> [[Int]] {
     elements.isEmpty
       ? [[]] : elements.flatMap { first in orders(elements.filter { $0 != first }).map { [first] + $0 } }

@@ -2,9 +2,10 @@ import EddyHistory
 import EddyJudges
 import EddyVerdicts
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct MisfitTests {
+@Suite(.threaded) struct MisfitTests {
   private static let judges: [(checker: any Checker, functions: [String])] = [
     (BankChecker(initialBalances: json("5")), ["transfer", "read"]),
     (MutexChecker(), ["acquire", "release"]),

@@ -3,6 +3,7 @@ import EddyJudges
 import EddyVerdicts
 import EddyWire
 import Skipping
+import TestThreads
 import Testing
 
 struct Broker: System {
@@ -82,42 +83,7 @@ private func canHappen(
     }
 }
 
-@Suite struct QueueTests {
-  @Test(.long, arguments: [QueueChecker.Guarantee.atLeastOnce, .atMostOnce, .exactlyOnce])
-  func theVerdictIsThatOfTryingEveryOrder(_ guarantee: QueueChecker.Guarantee) {
-    var random = SeededGenerator(seed: 3)
-    var invalid = 0
-    for round in 0..<2_000 {
-      var ops = random.spans(1 + random.below(6))
-      var sent: [String] = []
-      for place in ops.indices {
-        if place == 0 || random.chance(0.4) {
-          sent.append("\(round % 2 == 0 ? place : random.below(2))")
-          (ops[place].function, ops[place].argument) = ("enqueue", sent.last)
-        } else {
-          (ops[place].function, ops[place].result) = ("dequeue", random.chance(0.1) ? "3" : random.pick(sent))
-          if ops[place].outcome == .fail { ops[place].error = "refused" }
-        }
-      }
-      ops.append(Op(process: 99, function: "dequeue", start: 98, end: 99, isFinal: true))
-      let isAllowed = canHappen(
-        ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
-        mayRepeat: guarantee == .atLeastOnce)
-      let isAccepted = QueueChecker(guarantee).check(ops: ops).validity != .invalid
-      // Of equal messages only the numbers are compared, so a loss may hide behind another's delivery.
-      let isExact = round % 2 == 0 || guarantee == .atMostOnce
-      #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
-      if !isAccepted { invalid += 1 }
-      guard isAccepted, QueueChecker(guarantee, demandsOrder: true).check(ops: ops).validity == .invalid
-      else { continue }
-      #expect(
-        !canHappen(
-          ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
-          mayRepeat: guarantee == .atLeastOnce, isOrdered: true), "\(ops)")
-    }
-    #expect(400..<1_700 ~= invalid)
-  }
-
+@Suite(.threaded) struct QueueTests {
   @Test(arguments: [false, true]) func aRightBrokerIsValidWithTimeouts(hasAcks: Bool) {
     for seed in 0..<30 {
       var broker = Broker(hasAcks: hasAcks)
@@ -199,5 +165,44 @@ private func canHappen(
       op(2, "ack", "2")
     }
     #expect(twice.names == ["duplicated"] && twice.cited == [15, 13, 7, 11, 5])
+  }
+
+  @Suite(.long) struct Long {
+    @Test(arguments: [QueueChecker.Guarantee.atLeastOnce, .atMostOnce, .exactlyOnce])
+    func theVerdictIsThatOfTryingEveryOrder(_ guarantee: QueueChecker.Guarantee) {
+      var random = SeededGenerator(seed: 3)
+      var invalid = 0
+      for round in 0..<2_000 {
+        var ops = random.spans(1 + random.below(6))
+        var sent: [String] = []
+        for place in ops.indices {
+          if place == 0 || random.chance(0.4) {
+            sent.append("\(round % 2 == 0 ? place : random.below(2))")
+            (ops[place].function, ops[place].argument) = ("enqueue", sent.last)
+          } else {
+            (ops[place].function, ops[place].result) = (
+              "dequeue", random.chance(0.1) ? "3" : random.pick(sent)
+            )
+            if ops[place].outcome == .fail { ops[place].error = "refused" }
+          }
+        }
+        ops.append(Op(process: 99, function: "dequeue", start: 98, end: 99, isFinal: true))
+        let isAllowed = canHappen(
+          ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
+          mayRepeat: guarantee == .atLeastOnce)
+        let isAccepted = QueueChecker(guarantee).check(ops: ops).validity != .invalid
+        // Of equal messages only the numbers are compared, so a loss may hide behind another's delivery.
+        let isExact = round % 2 == 0 || guarantee == .atMostOnce
+        #expect(isExact ? isAccepted == isAllowed : isAccepted || !isAllowed, "\(ops)")
+        if !isAccepted { invalid += 1 }
+        guard isAccepted, QueueChecker(guarantee, demandsOrder: true).check(ops: ops).validity == .invalid
+        else { continue }
+        #expect(
+          !canHappen(
+            ops.filter { $0.outcome != .fail }, mayLose: guarantee == .atMostOnce,
+            mayRepeat: guarantee == .atLeastOnce, isOrdered: true), "\(ops)")
+      }
+      #expect(400..<1_700 ~= invalid)
+    }
   }
 }

@@ -1,6 +1,7 @@
 import EddyJudges
 import EddyVerdicts
 import GoldenFiles
+import TestThreads
 import Testing
 
 /// The text of a golden file: everything that a checker says about some histories.
@@ -28,7 +29,7 @@ private struct Transcript {
 }
 
 /// The wording of the checkers. `make transcripts` updates the golden files.
-@Suite struct TranscriptTests {
+@Suite(.threaded) struct TranscriptTests {
   @Test func bankTranscript() throws {
     var transcript = Transcript()
     transcript.add("A lost transfer", Cases.lostTransfer)

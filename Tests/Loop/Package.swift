@@ -12,8 +12,9 @@ let package = Package(
     .target(name: "CEddyProcess", dependencies: ["CEddyEventLoop"]),
     .target(name: "EddyProcess", dependencies: ["CEddyProcess", "EddyEventLoop"]),
     .target(name: "PipeTesting", dependencies: ["EddyProcess"]),
-    .testTarget(name: "TimingTests", dependencies: ["EddyTiming"]),
-    .testTarget(name: "EventLoopTests", dependencies: ["PipeTesting"]),
+    .target(name: "TestThreads"),
+    .testTarget(name: "TimingTests", dependencies: ["EddyTiming", "TestThreads"]),
+    .testTarget(name: "EventLoopTests", dependencies: ["PipeTesting", "TestThreads"]),
   ],
   cLanguageStandard: .c11
 )

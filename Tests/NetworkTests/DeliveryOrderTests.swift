@@ -2,10 +2,11 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Two nodes and a client; 100 ms between the nodes.
-@Suite struct DeliveryOrderTests {
+@Suite(.threaded) struct DeliveryOrderTests {
   private static func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
   /// A network whose n1 is sent one message at 0 ms.

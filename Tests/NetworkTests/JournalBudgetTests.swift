@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyNetwork
 
-@Suite struct JournalBudgetTests {
+@Suite(.threaded) struct JournalBudgetTests {
   private static func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
   private static func envelope(_ id: Int) -> Network.Envelope {

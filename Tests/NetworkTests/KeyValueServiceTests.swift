@@ -1,6 +1,7 @@
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// A service with what the tests need to talk to it.
@@ -42,7 +43,7 @@ struct Bench<S: Service> {
   }
 }
 
-struct LinearizableKVTests {
+@Suite(.threaded) struct LinearizableKVTests {
   @Test func readsSeeTheLastWriteWhoeverAsks() throws {
     var bench = Bench(LinearizableKV())
     for value in 0..<200 {
@@ -102,7 +103,7 @@ struct LinearizableKVTests {
 }
 
 /// What Maelstrom's services make of requests that lack something.
-struct IncompleteRequestTests {
+@Suite(.threaded) struct IncompleteRequestTests {
   @Test func whatIsMissingIsNull() throws {
     var bench = Bench(LinearizableKV())
     #expect(bench.errorCode(#"{"type":"read"}"#) == 20)
@@ -151,7 +152,7 @@ struct IncompleteRequestTests {
   }
 }
 
-struct SequentialKVTests {
+@Suite(.threaded) struct SequentialKVTests {
   @Test func aReadMayBeStaleButEachClientMovesForwardOnly() throws {
     var bench = Bench(SequentialKV())
     var seen: [String: Int] = [:]
@@ -263,7 +264,7 @@ struct SequentialKVTests {
   }
 }
 
-struct LastWriterWinsKVTests {
+@Suite(.threaded) struct LastWriterWinsKVTests {
   @Test func readsMayGoBackwardsAndWritesMayBeLostForAWhile() throws {
     var wentBackwards = false
     for seed in 1...20 {
@@ -311,7 +312,7 @@ struct LastWriterWinsKVTests {
   }
 }
 
-struct TimestampServiceTests {
+@Suite(.threaded) struct TimestampServiceTests {
   @Test func timestampsCountUpFromZero() throws {
     var bench = Bench(TimestampService())
     let stamps = try (0..<5).map { try bench.ask(#"{"type":"ts"}"#, from: "n\($0)") }

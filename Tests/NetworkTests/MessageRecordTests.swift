@@ -2,9 +2,10 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct MessageRecordTests {
+@Suite(.threaded) struct MessageRecordTests {
   private var network = Network(
     nodes: 2, latency: Latency(mean: 10), random: SeededGenerator(seed: 1))
 

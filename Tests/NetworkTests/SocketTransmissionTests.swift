@@ -2,10 +2,11 @@ import EddyHistory
 import EddyNetwork
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What hosts send each other for the sockets of their programs.
-struct TransmissionTests {
+@Suite(.threaded) struct TransmissionTests {
   private var network = Network(nodes: 2, latency: Latency(mean: 10), random: SeededGenerator(seed: 1))
 
   private mutating func transmit(isLossy: Bool = false) {

@@ -3,9 +3,10 @@ import EddyStore
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite struct EDNTests {
+@Suite(.threaded) struct EDNTests {
   /// What Maelstrom says of an operation beyond what a history keeps, by a text that tells it is there.
   nonisolated(unsafe) private static let unkept: [(mark: String, text: Regex<Substring>)] = [
     (":unseen", /, :unseen \{.*(?=\}$)/), (":poll-ms", /, :poll-ms [0-9]+/),
@@ -17,7 +18,7 @@ import Testing
     return lines
   }
 
-  @Test(arguments: sample(RecordedRun.short, first: 3))
+  @Test(arguments: RecordedRun.short.prefix(3))
   func aHistoryIsWrittenAsMaelstromWroteIt(run: RecordedRun) throws {
     let recorded = try run.recordedLines()
     let written = text(try run.history())
@@ -32,7 +33,7 @@ import Testing
     #expect(different.isEmpty)
   }
 
-  @Test(arguments: sample(RecordedRun.short, first: 3))
+  @Test(arguments: RecordedRun.short.prefix(3))
   func aHistoryThatIsWrittenReadsBackAsItWas(run: RecordedRun) throws {
     let history = try run.history()
     let path = TestPath.temporary(suffix: ".edn").path
@@ -41,5 +42,19 @@ import Testing
     let again = try HistoryReader(path: path)
     #expect(again.warnings.isEmpty)
     #expect(HistoryFile.encode(again.history) == HistoryFile.encode(history))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = EDNTests()
+
+    @Test(arguments: RecordedRun.short.dropFirst(3))
+    func aHistoryIsWrittenAsMaelstromWroteIt(run: RecordedRun) throws {
+      try suite.aHistoryIsWrittenAsMaelstromWroteIt(run: run)
+    }
+
+    @Test(arguments: RecordedRun.short.dropFirst(3))
+    func aHistoryThatIsWrittenReadsBackAsItWas(run: RecordedRun) throws {
+      try suite.aHistoryThatIsWrittenReadsBackAsItWas(run: run)
+    }
   }
 }

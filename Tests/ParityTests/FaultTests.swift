@@ -1,10 +1,11 @@
 import EddyHistory
 import EddyStore
 import Skipping
+import TestThreads
 import Testing
 
 /// The partitions in histories that Maelstrom recorded.
-@Suite struct FaultTests {
+@Suite(.threaded) struct FaultTests {
   @Test func aPartitionHasItsKindAndItsNodes() throws {
     let run = try #require(RecordedRun.all.first { $0.name == "g-set-own" })
     let history = try run.history()
@@ -18,16 +19,18 @@ import Testing
   /// The runs whose last partition the history does not see the end of: lin-kv has no final operations.
   private static let cutOff = ["lin-kv-ok-part"]
 
-  /// Each has an entry for what was ordered and one for what came of it.
-  @Test(.long, arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
-    let history = try run.history()
-    let starts = history.operations.count { $0.function == "start-partition" }
-    #expect(history.faults.count == starts / 2)
-    for (index, fault) in history.faults.enumerated() {
-      #expect(fault.record.isEffective)
-      #expect(fault.record.links.kind != nil)
-      let isOpen = Self.cutOff.contains(run.name) && index == history.faults.count - 1
-      #expect(fault.end.map { fault.start < $0 } == (isOpen ? nil : true))
+  @Suite(.long) struct Long {
+    /// Each has an entry for what was ordered and one for what came of it.
+    @Test(arguments: RecordedRun.all) func everyPartitionIsEffectiveAndEnds(run: RecordedRun) throws {
+      let history = try run.history()
+      let starts = history.operations.count { $0.function == "start-partition" }
+      #expect(history.faults.count == starts / 2)
+      for (index, fault) in history.faults.enumerated() {
+        #expect(fault.record.isEffective)
+        #expect(fault.record.links.kind != nil)
+        let isOpen = FaultTests.cutOff.contains(run.name) && index == history.faults.count - 1
+        #expect(fault.end.map { fault.start < $0 } == (isOpen ? nil : true))
+      }
     }
   }
 }

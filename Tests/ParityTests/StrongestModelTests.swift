@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyRun
 import EddyTransactions
 import Skipping
+import TestThreads
 import Testing
 
 /// Which consistency models a history satisfies, told by the strongest of them.
-@Suite struct StrongestModelTests {
+@Suite(.threaded) struct StrongestModelTests {
   private static let registers = RecordedRun.all.filter { run in
     [
       "g1c-read-committed", "skew-snapshot-isolation", "half-read-committed", "follow-serializable",
@@ -20,28 +21,30 @@ import Testing
 
   @Test func theRunsAreThere() { #expect(Self.registers.count == 9 && Self.lists.count == 6) }
 
-  @Test(.long, arguments: registers)
-  func theModelsThatAHistorySatisfiesAreTheStrongestAndWhatTheyImply(run: RecordedRun) throws {
-    try check(run, RWRegisterChecker.self)
-  }
-
-  @Test(.long, arguments: lists)
-  func theModelsThatAHistoryOfListsSatisfiesAreTheStrongest(run: RecordedRun) throws {
-    try check(run, ListAppendChecker.self)
-  }
-
-  private func check<Judge: TransactionChecker>(_ run: RecordedRun, _ checker: Judge.Type) throws {
-    let history = try run.history()
-    let strongest = checker.strongestModels(satisfiedBy: history)
-    for model in ConsistencyModel.allCases {
-      let result = checker.init([model]).check(history)
-      let isCovered = strongest.contains {
-        model.isImplied(by: $0) || model.whatItRulesOut.isSubset(of: $0.whatItRulesOut)
+  @Suite(.long) struct Long {
+    private func check<Judge: TransactionChecker>(_ run: RecordedRun, _ checker: Judge.Type) throws {
+      let history = try run.history()
+      let strongest = checker.strongestModels(satisfiedBy: history)
+      for model in ConsistencyModel.allCases {
+        let result = checker.init([model]).check(history)
+        let isCovered = strongest.contains {
+          model.isImplied(by: $0) || model.whatItRulesOut.isSubset(of: $0.whatItRulesOut)
+        }
+        let isKnown = result.validity == .valid && result.remark == nil
+        #expect(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+        #expect(result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
       }
-      let isKnown = result.validity == .valid && result.remark == nil
-      #expect(!isKnown || isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
-      #expect(result.validity != .invalid || !isCovered, "\(model.rawValue) \(strongest.map(\.rawValue))")
+      for model in strongest { #expect(!strongest.contains { $0 != model && model.isImplied(by: $0) }) }
     }
-    for model in strongest { #expect(!strongest.contains { $0 != model && model.isImplied(by: $0) }) }
+
+    @Test(arguments: registers)
+    func theModelsThatAHistorySatisfiesAreTheStrongestAndWhatTheyImply(run: RecordedRun) throws {
+      try check(run, RWRegisterChecker.self)
+    }
+
+    @Test(arguments: lists)
+    func theModelsThatAHistoryOfListsSatisfiesAreTheStrongest(run: RecordedRun) throws {
+      try check(run, ListAppendChecker.self)
+    }
   }
 }

@@ -3,10 +3,11 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import Skipping
+import TestThreads
 import Testing
 
 /// Judges histories that Maelstrom recorded and judged, and compares.
-@Suite struct VerdictTests {
+@Suite(.threaded) struct VerdictTests {
   /// What we say of a run beside what Maelstrom does, and why.
   private struct Difference {
     /// Our verdict, where it is another: true, false or "unknown".
@@ -77,7 +78,7 @@ import Testing
       workload: workload.checker)
   }
 
-  @Test(arguments: isLongRun ? RecordedRun.all : RecordedRun.oneOfEachWorkload)
+  @Test(arguments: RecordedRun.oneOfEachWorkload)
   func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
     let results = try results(run)
     let difference = Self.differences[run.name]
@@ -97,6 +98,15 @@ import Testing
     let names = Set(RecordedRun.all.map(\.name))
     #expect(names.count == 143)
     #expect(Self.differences.keys.allSatisfy(names.contains))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = VerdictTests()
+
+    @Test(arguments: RecordedRun.all.filter { !RecordedRun.oneOfEachWorkload.map(\.name).contains($0.name) })
+    func theVerdictIsMaelstromsButForWhatIsListed(run: RecordedRun) throws {
+      try suite.theVerdictIsMaelstromsButForWhatIsListed(run: run)
+    }
   }
 }
 

@@ -4,9 +4,10 @@ import EddyProcess
 import EddyTiming
 import Glibc
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct ChildProcessTests {
+@Suite(.threaded) struct ChildProcessTests {
   init() { System.ignoreBrokenPipes() }
 
   /// Runs a shell script whose output and errors go to the pipe, which only it then holds open.

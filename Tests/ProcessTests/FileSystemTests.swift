@@ -2,9 +2,10 @@ import EddyEventLoop
 import EddyProcess
 import Glibc
 import PipeTesting
+import TestThreads
 import Testing
 
-@Suite struct FileSystemTests {
+@Suite(.threaded) struct FileSystemTests {
   private func contents(_ path: String) throws -> String {
     let pipe = try TestPipe()
     pipe.readEnd = try FileSystem.open(path, for: .read)

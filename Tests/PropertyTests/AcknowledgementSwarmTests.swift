@@ -4,20 +4,22 @@ import EddyRegistry
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// `--ack replicated` while nodes are killed, one at a time.
-@Suite struct AcknowledgementSwarmTests {
+@Suite(.threaded) struct AcknowledgementSwarmTests {
   /// How long a node that was started again is left alone: others must teach it what they know before
   /// the next of them may die.
   private static let recovery = Duration.seconds(5)
 
   /// Nodes, latency, loss, values and deaths drawn from the seed.
-  @Test(arguments: [("broadcast", "message", "messages"), ("g-set", "element", "value")])
-  func whatIsAcknowledgedOutlivesEveryNode(workload: String, field: String, values: String) throws {
-    let add = workload == "g-set" ? "add" : workload
+  @Test(arguments: ["broadcast", "g-set"], [UInt64(1)...2])
+  func whatIsAcknowledgedOutlivesEveryNode(workload: String, seeds: ClosedRange<UInt64>) throws {
+    let (add, field, values) =
+      workload == "g-set" ? ("add", "element", "value") : ("broadcast", "message", "messages")
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: ["--ack", "replicated"]))
-    for seed in sample(1...8 as ClosedRange<UInt64>, first: 2) {
+    for seed in seeds {
       var random = SeededGenerator(seed: seed)
       let nodes = 2 + random.below(5)
       let latency = Latency(
@@ -59,6 +61,15 @@ import Testing
           cluster.advance(by: min(.milliseconds(1 + random.below(200)), end - cluster.now))
         }
       }
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = AcknowledgementSwarmTests()
+
+    @Test(arguments: ["broadcast", "g-set"])
+    func whatIsAcknowledgedOutlivesEveryNode(workload: String) throws {
+      try suite.whatIsAcknowledgedOutlivesEveryNode(workload: workload, seeds: 3...8)
     }
   }
 }

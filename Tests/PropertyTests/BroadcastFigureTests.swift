@@ -7,11 +7,12 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// What broadcast costs and how fast it is, in simulated runs: the figures of the README, and what
 /// they must not rise to in rougher waters.
-@Suite struct BroadcastFigureTests {
+@Suite(.threaded) struct BroadcastFigureTests {
   private struct Figures {
     var messagesAnOperation: Double
     /// In milliseconds.
@@ -54,7 +55,7 @@ import Testing
   }
 
   /// Fly.io's challenge 3d asks for less than 30 messages an operation, 400 ms and 600 ms.
-  @Test(arguments: sample(1...2 as ClosedRange<UInt64>))
+  @Test(arguments: [UInt64(1)])
   func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
     let figures = try run(seed: seed, arguments: ["--window", "400"])
     #expect(figures.messagesAnOperation <= 1.15)
@@ -62,7 +63,7 @@ import Testing
     #expect(figures.longest < 550)
   }
 
-  @Test(arguments: sample(1...20 as ClosedRange<UInt64>), [0, 150])
+  @Test(arguments: [UInt64(1)], [0, 150])
   func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
     let figures = try run(seed: seed, stalls: stalls)
     #expect(
@@ -91,33 +92,9 @@ import Testing
     #expect(figures.longest <= 105)
   }
 
-  /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
-  @Test(.long) func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
-    let figures = try run(seed: 1, arguments: ["--window", "0"])
-    #expect(figures.messagesAnOperation <= 13)
-    #expect(figures.longest <= 205)
-  }
-
-  /// Rounds that come late, as they do by chance, made nodes give up parents that were well; and the
-  /// acknowledgements of what they then pushed carried entries, which had to be acknowledged in turn.
-  @Test(.long, arguments: 2...3 as ClosedRange<UInt64>)
-  func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
-    let latency = Latency(mean: 100, distribution: .exponential)
-    #expect(
-      try run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation <= 1.98)
-  }
-
-  /// Components are whole here: within each everybody hears everybody.
-  @Test(.long, arguments: 1...4 as ClosedRange<UInt64>)
-  func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
-    let figures = try run(
-      nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
-    #expect(try #require(figures.longestConnected) <= 1000)
-  }
-
   /// Every node hears another majority here: what a node that has lost its root tells others at once has to
   /// go one hop further, to those who do not hear it.
-  @Test(arguments: sample([(5, 1), (5, 2), (5, 3), (25, 1)] as [(Int, UInt64)]))
+  @Test(arguments: [(5, 1)] as [(Int, UInt64)])
   func valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: Int, seed: UInt64) throws {
     let figures = try run(
       nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
@@ -127,20 +104,69 @@ import Testing
     #expect(figures.messagesAnOperation <= 0.12 * Double(nodes))
   }
 
-  @Test(arguments: sample([8, 4, 9] as [UInt64]))
+  @Test(arguments: [8] as [UInt64])
   func `the default takes a detour within a second and a window`(seed: UInt64) throws {
     let figures = try run(
       seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
     #expect(try #require(figures.longestConnected) <= 1200)
   }
 
-  /// After a partition nodes followed each other in a circle, and left it again and again: 1.4 to 2.8 messages.
-  @Test(.long, arguments: [4, 9, 14] as [UInt64])
-  func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
-    let figures = try run(
-      nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
-      topology: .line, arguments: ["--topology", "given", "--window", "400"])
-    #expect(figures.messagesAnOperation <= 1.2)
-    #expect(try #require(figures.longestConnected) <= 1500)
+  @Suite(.long) struct Long {
+    private let suite = BroadcastFigureTests()
+
+    @Test(arguments: UInt64(2)...2)
+    func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
+      try suite.aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: seed)
+    }
+
+    @Test(arguments: UInt64(2)...20, [0, 150])
+    func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
+      try suite.`the default meets challenge 3d on a busy machine too`(seed: seed, stalls: stalls)
+    }
+
+    /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
+    @Test func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
+      let figures = try suite.run(seed: 1, arguments: ["--window", "0"])
+      #expect(figures.messagesAnOperation <= 13)
+      #expect(figures.longest <= 205)
+    }
+
+    /// Rounds that come late, as they do by chance, made nodes give up parents that were well; and the
+    /// acknowledgements of what they then pushed carried entries, which had to be acknowledged in turn.
+    @Test(arguments: 2...3 as ClosedRange<UInt64>)
+    func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
+      let latency = Latency(mean: 100, distribution: .exponential)
+      #expect(
+        try suite.run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation
+          <= 1.98)
+    }
+
+    /// Components are whole here: within each everybody hears everybody.
+    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
+      let figures = try suite.run(
+        nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
+      #expect(try #require(figures.longestConnected) <= 1000)
+    }
+
+    @Test(arguments: [(5, 2), (5, 3), (25, 1)] as [(Int, UInt64)])
+    func valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: Int, seed: UInt64) throws {
+      try suite.valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: nodes, seed: seed)
+    }
+
+    @Test(arguments: [4, 9] as [UInt64])
+    func `the default takes a detour within a second and a window`(seed: UInt64) throws {
+      try suite.`the default takes a detour within a second and a window`(seed: seed)
+    }
+
+    /// After a partition nodes followed each other in a circle, and left it again and again: 1.4 to 2.8 messages.
+    @Test(arguments: [4, 9, 14] as [UInt64])
+    func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
+      let figures = try suite.run(
+        nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
+        topology: .line, arguments: ["--topology", "given", "--window", "400"])
+      #expect(figures.messagesAnOperation <= 1.2)
+      #expect(try #require(figures.longestConnected) <= 1500)
+    }
   }
 }

@@ -6,6 +6,7 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// After the last fault and a bounded quiet time all nodes have the same, in every workload that gossips.
@@ -13,29 +14,36 @@ import Testing
 /// The swarm's runs are dense, and end with reads of what was acknowledged. Here traffic may be so sparse that
 /// nothing but a node's own repair brings back what it lacks, and nodes are compared with each other: a node
 /// that stays behind is found whether or not anybody was promised anything.
-@Suite struct ConvergenceTests {
+@Suite(.threaded) struct ConvergenceTests {
   /// How long after the last fault the nodes have.
   private static let quietTime = Duration.seconds(20)
 
-  /// `CONVERGENCE_SEEDS` in the environment asks for more: `make convergence`.
-  private static let seeds =
-    1...(ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { Int($0) } ?? (isLongRun ? 10 : 2))
+  /// Hardly two entries fit into such a message, and the longer messages without entries do not.
+  private static let shortLine = 400
 
-  @Test(arguments: Scene.all)
-  func allNodesHaveTheSameAfterTheLastFault(scene: Scene) throws {
-    // Nodes that were started again together were not told of a given tree in these.
-    for seed in Array(Self.seeds) + [93, 351, 454] {
-      let difference = try scene.difference(seed: UInt64(seed), quietTime: Self.quietTime)
-      #expect(difference == nil, "seed \(seed)")
+  private func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
+    for seed in seeds {
+      #expect(try scene.difference(seed: seed, quietTime: Self.quietTime, line: line) == nil, "seed \(seed)")
     }
   }
 
-  /// Hardly two entries fit into a message, and the longer messages without entries do not.
+  @Test(arguments: Scene.all)
+  func allNodesHaveTheSameAfterTheLastFault(scene: Scene) throws {
+    // In the last three seeds, nodes that restart together must learn a given tree.
+    try expectConvergence(scene, seeds: [1, 2, 93, 351, 454])
+  }
+
   @Test(arguments: Scene.all)
   func theyDoWithShortLines(scene: Scene) throws {
-    for seed in Self.seeds {
-      let difference = try scene.difference(seed: UInt64(seed), quietTime: Self.quietTime, line: 400)
-      #expect(difference == nil, "seed \(seed)")
+    try expectConvergence(scene, seeds: [1, 2], line: Self.shortLine)
+  }
+
+  @Suite(.long) struct Long {
+    /// `make convergence` sets `CONVERGENCE_SEEDS`.
+    @Test(arguments: Scene.all, [nil, shortLine])
+    func theyDoWithFurtherSeeds(scene: Scene, line: Int?) throws {
+      let last = ProcessInfo.processInfo.environment["CONVERGENCE_SEEDS"].flatMap { UInt64($0) } ?? 10
+      try ConvergenceTests().expectConvergence(scene, seeds: (1...last).dropFirst(2), line: line)
     }
   }
 }

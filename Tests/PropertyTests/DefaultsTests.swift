@@ -6,10 +6,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// The latency and the cost of the built-in nodes, with default flags and with batching.
-@Suite struct DefaultsTests {
+@Suite(.threaded) struct DefaultsTests {
   private func run(_ subject: String, _ flags: [String: String]) throws -> SimulationOutcome {
     let words = subject.split(separator: " ").map(String.init)
     let standard = [
@@ -42,13 +43,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample(
-      [
-        ("txn-list-append --window 1", "4n", "100", 10), ("txn-list-append --window 0", "4n", "100", 10),
-        ("txn-list-append --window 200", "4n", "100", 0.42), ("lin-kv --window 200", "4n", "30", 0.8),
-        ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.25),
-        ("kafka", "2n", "1000", 0.5),
-      ] as [(String, String, String, Double)]))
+    arguments: [
+      ("txn-list-append --window 1", "4n", "100", 10)
+    ] as [(String, String, String, Double)])
   func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double) throws
   {
     let flags = [
@@ -65,42 +62,7 @@ import Testing
     "partitions": "one,majority,minority-third,majorities-ring",
   ]
 
-  /// Each row exceeds its limit without the rule of gossip that its comment names.
-  @Test(
-    .long,
-    arguments: [
-      // A batch that has missed its round leaves at once.
-      ("", ["stalls": "150"], 4, 600),
-      // A child joins the election of a sibling.
-      ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 1200),
-      // Late entries are urgent.
-      ("--window 1550", partitions, 10, 2550),
-      // Batches from deeper nodes leave earlier.
-      ("--window 400 --topology given", ["topology": "grid"], 1, 1300),
-      // An answer announces the next round.
-      (
-        "--window 1550", ["node-count": "100", "concurrency": "100", "rate": "40", "time-limit": "10"], 1,
-        2100
-      ),
-      // Timeouts follow a short queue.
-      (
-        "--window 400",
-        ["node-count": "50", "concurrency": "50", "capacity": "200", "rate": "20", "latency": "20"], 12, 4000
-      ),
-    ] as [(String, [String: String], Int, Double)])
-  func `a broadcast arrives in time`(words: String, flags: [String: String], seeds: Int, limit: Double) throws
-  {
-    var flags = Self.challenge.merging(flags) { $1 }
-    for seed in 1...seeds {
-      flags["seed"] = "\(seed)"
-      let details = try run("broadcast " + words, flags).results.workload.details
-      #expect(
-        try number(details[flags["nemesis"] == nil ? "stable-latencies" : "connected-latencies"]?["1"])
-          <= limit, "seed \(seed)")
-    }
-  }
-
-  @Test(arguments: sample([2, 5])) func `no kafka node starves`(nodes: Int) throws {
+  @Test(arguments: [2]) func `no kafka node starves`(nodes: Int) throws {
     let fault = "partition \(TestOptions.nodeNames(nodes).joined(separator: "|")) 1.."
     _ = try run(
       "kafka",
@@ -108,5 +70,64 @@ import Testing
         "node-count": "\(nodes)", "concurrency": "20n", "latency": "100", "time-limit": "15", "fault": fault,
         "no-heal": "yes",
       ])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = DefaultsTests()
+
+    @Test(
+      arguments: [
+        ("txn-list-append --window 0", "4n", "100", 10),
+        ("txn-list-append --window 200", "4n", "100", 0.42), ("lin-kv --window 200", "4n", "30", 0.8),
+        ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.25),
+        ("kafka", "2n", "1000", 0.5),
+      ] as [(String, String, String, Double)])
+    func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double)
+      throws
+    {
+      try suite.`an operation costs few messages`(
+        subject: subject, clients: clients, rate: rate, limit: limit)
+    }
+
+    /// Each row exceeds its limit without the rule of gossip that its comment names.
+    @Test(
+      arguments: [
+        // A batch that has missed its round leaves at once.
+        ("", ["stalls": "150"], 4, 600),
+        // A child joins the election of a sibling.
+        ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 1200),
+        // Late entries are urgent.
+        ("--window 1550", partitions, 10, 2550),
+        // Batches from deeper nodes leave earlier.
+        ("--window 400 --topology given", ["topology": "grid"], 1, 1300),
+        // An answer announces the next round.
+        (
+          "--window 1550", ["node-count": "100", "concurrency": "100", "rate": "40", "time-limit": "10"], 1,
+          2100
+        ),
+        // Timeouts follow a short queue.
+        (
+          "--window 400",
+          ["node-count": "50", "concurrency": "50", "capacity": "200", "rate": "20", "latency": "20"], 12,
+          4000
+        ),
+      ] as [(String, [String: String], Int, Double)])
+    func `a broadcast arrives in time`(words: String, flags: [String: String], seeds: Int, limit: Double)
+      throws
+    {
+      var flags = DefaultsTests.challenge.merging(flags) { $1 }
+      for seed in 1...seeds {
+        flags["seed"] = "\(seed)"
+        let details = try suite.run("broadcast " + words, flags).results.workload.details
+        #expect(
+          try suite.number(
+            details[flags["nemesis"] == nil ? "stable-latencies" : "connected-latencies"]?["1"])
+            <= limit, "seed \(seed)")
+      }
+    }
+
+    @Test(arguments: [5]) func `no kafka node starves`(nodes: Int) throws {
+      try suite.`no kafka node starves`(nodes: nodes)
+    }
   }
 }

@@ -7,10 +7,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// Whole runs with `--no-heal`, `--idle`, `--read-only-nodes`, `--capacity` and `--stale-seq-kv`.
-@Suite struct LastingFaultRunTests {
+@Suite(.threaded) struct LastingFaultRunTests {
   private func run(
     _ workload: String, _ flags: [String: String], handler: (() -> any Handler)? = nil
   ) throws -> SimulationOutcome {
@@ -20,11 +21,6 @@ import Testing
     let plan = try SimulationPlan(standard.merging(flags) { $1 })
     let makeHandler = try handler ?? #require(try HandlerRegistry.factory(workload, arguments: []))
     return try #require(plan.run { _ in makeHandler() })
-  }
-
-  /// Rounds that leave room in a network of limited capacity.
-  private func batching() throws -> (() -> any Handler)? {
-    try HandlerRegistry.factory("broadcast", arguments: ["--window", "400"])
   }
 
   /// Sends its values straight to all other nodes, again and again, and never relays.
@@ -93,21 +89,6 @@ import Testing
     }
   }
 
-  /// A fault of all nodes, or of a majority under consensus, is replaced by a smaller fault.
-  @Test(.long, arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
-  func aFaultOfTheNemesisAlwaysLasts(fault: String, workload: String) throws {
-    for seed in 1...10 {
-      let flags = [
-        "nemesis": fault, "nemesis-interval": "1", "no-heal": "yes", "node-count": "5", "seed": "\(seed)",
-        "disk": "yes",
-      ]
-      let outcome = try run(workload, flags)
-      let lasting = try #require(LastingFaults(outcome.run.history))
-      #expect(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
-      #expect(outcome.results.liveness?.validity == .valid, "seed \(seed)")
-    }
-  }
-
   @Test(arguments: [("stale-seq-kv", "yes", "g-counter"), ("capacity", "1000", "g-set")])
   func aFlagThatTheNodesDoNotNoticeIsReported(flag: String, value: String, affected: String) throws {
     func isReported(_ workload: String) throws -> Bool {
@@ -159,17 +140,6 @@ import Testing
     #expect(try #require(history.operations.last { $0.kind == .invoke }).time <= .zero + .seconds(5))
   }
 
-  /// Each round alone waits a quarter of a second in the queue, which is as long as the shortest timeout.
-  @Test(.long) func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
-    let outcome = try run(
-      "broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"], handler: batching())
-    #expect(outcome.results.validity == .valid)
-    #expect(
-      outcome.run.network.journal.records(since: .zero).count {
-        !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")
-      } < 100 * 185)
-  }
-
   @Test func clientsPauseForTheIdlePeriod() throws {
     let history = try run("echo", ["idle": "3", "time-limit": "30"]).run.history
     let times = history.operations.filter { $0.kind == .invoke }.map(\.time)
@@ -201,25 +171,6 @@ import Testing
     #expect(outcome.run.remarks.contains { $0.contains("still overloaded") })
   }
 
-  @Test(
-    .long,
-    arguments: [
-      (25, 200, "pause n0 5..7"), (25, 200, "partition n0,n1,n2,n3|others 5..8"), (50, 400, "pause n0 5..7"),
-    ])
-  func anOverloadedClusterReturnsToItsNormalRate(nodes: Int, capacity: Int, fault: String) throws {
-    let flags = [
-      "node-count": "\(nodes)", "capacity": "\(capacity)", "fault": fault, "rate": "100", "latency": "0",
-      "time-limit": "55", "receivers": "independent",
-    ]
-    let outcome = try run("broadcast", flags, handler: batching())
-    let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
-      $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
-    }
-    #expect(!late.isEmpty)
-    #expect(late.count <= 26 * (nodes - 1), "two messages per node and window, and some acknowledgements")
-    #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
-  }
-
   @Test(arguments: [true, false]) func seqKVForgetsARestartedNodeOnRequest(isStale: Bool) throws {
     let flags = ["node-count": "1", "nemesis": "kill", "nemesis-interval": "0.5", "concurrency": "20"]
     let outcome = try run("g-counter", flags.merging(isStale ? ["stale-seq-kv": "yes"] : [:]) { $1 })
@@ -227,16 +178,75 @@ import Testing
     #expect(outcome.results.validity == .valid)
   }
 
-  @Test(arguments: HandlerRegistry.all.map { $0.workload })
-  func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...1])
+  func noSeedOfASwarmWithLastingFaultsFails(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    for seed in sample(1...35 as ClosedRange<UInt64>) {
+    for seed in seeds {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       plan.options.keepsFaults = true
       plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
       #expect(LastingFaults(outcome.run.history)?.isEmpty == false, "seed \(seed)")
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = LastingFaultRunTests()
+
+    /// Rounds that leave room in a network of limited capacity.
+    private func batching() throws -> (() -> any Handler)? {
+      try HandlerRegistry.factory("broadcast", arguments: ["--window", "400"])
+    }
+
+    /// A fault of all nodes, or of a majority under consensus, is replaced by a smaller fault.
+    @Test(arguments: ["partition", "kill", "pause"], ["echo", "lin-kv"])
+    func aFaultOfTheNemesisAlwaysLasts(fault: String, workload: String) throws {
+      for seed in 1...10 {
+        let flags = [
+          "nemesis": fault, "nemesis-interval": "1", "no-heal": "yes", "node-count": "5", "seed": "\(seed)",
+          "disk": "yes",
+        ]
+        let outcome = try suite.run(workload, flags)
+        let lasting = try #require(LastingFaults(outcome.run.history))
+        #expect(!lasting.isEmpty && lasting.allowsProgress, "seed \(seed)")
+        #expect(outcome.results.liveness?.validity == .valid, "seed \(seed)")
+      }
+    }
+
+    /// Each round alone waits a quarter of a second in the queue, which is as long as the shortest timeout.
+    @Test func aHealthyClusterNearTheCapacityStartsNoStorm() throws {
+      let outcome = try suite.run(
+        "broadcast", ["node-count": "50", "capacity": "200", "time-limit": "100"], handler: batching())
+      #expect(outcome.results.validity == .valid)
+      #expect(
+        outcome.run.network.journal.records(since: .zero).count {
+          !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")
+        } < 100 * 185)
+    }
+
+    @Test(
+      arguments: [
+        (25, 200, "pause n0 5..7"), (25, 200, "partition n0,n1,n2,n3|others 5..8"),
+        (50, 400, "pause n0 5..7"),
+      ])
+    func anOverloadedClusterReturnsToItsNormalRate(nodes: Int, capacity: Int, fault: String) throws {
+      let flags = [
+        "node-count": "\(nodes)", "capacity": "\(capacity)", "fault": fault, "rate": "100", "latency": "0",
+        "time-limit": "55", "receivers": "independent",
+      ]
+      let outcome = try suite.run("broadcast", flags, handler: batching())
+      let late = outcome.run.network.journal.records(since: outcome.run.origin).filter {
+        $0.type == "gossip" && (.zero + .seconds(50)..<(.zero + .seconds(54))).contains($0.sent)
+      }
+      #expect(!late.isEmpty)
+      #expect(late.count <= 26 * (nodes - 1), "two messages per node and window, and some acknowledgements")
+      #expect(late.allSatisfy { $0.received.first ?? $0.sent + .seconds(9) < $0.sent + .milliseconds(300) })
+    }
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload })
+    func noSeedOfASwarmWithLastingFaultsFails(workload: String) throws {
+      try suite.noSeedOfASwarmWithLastingFaultsFails(workload: workload, seeds: 2...35)
     }
   }
 }

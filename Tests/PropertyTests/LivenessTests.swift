@@ -6,10 +6,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// Nodes that stop answering violate nothing that is read of them; a swarm has to see it all the same.
-@Suite struct LivenessTests {
+@Suite(.threaded) struct LivenessTests {
   private static let workloads = HandlerRegistry.all.map { $0.workload }
 
   /// When a node goes silent.
@@ -71,7 +72,7 @@ import Testing
     )
   }
 
-  @Test(arguments: sample(workloads.sorted()), Trigger.allCases)
+  @Test(arguments: workloads.sorted().prefix(1), Trigger.allCases)
   func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
     var (found, bound): (Anomaly?, Duration?)
     for seed in 1...30 as ClosedRange<UInt64> where found == nil {
@@ -148,6 +149,15 @@ import Testing
       #expect(operations[(crash.index + 1)...].allSatisfy { $0.process != crash.process })
     }
     #expect(invoked.count == operations.filter { $0.isClient && $0.kind != .invoke }.count)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = LivenessTests()
+
+    @Test(arguments: workloads.sorted().dropFirst(), Trigger.allCases)
+    func aNodeThatGoesSilentIsFound(workload: String, trigger: Trigger) throws {
+      try suite.aNodeThatGoesSilentIsFound(workload: workload, trigger: trigger)
+    }
   }
 }
 

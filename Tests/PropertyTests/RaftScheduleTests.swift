@@ -6,10 +6,11 @@ import EddyRun
 import EddySimulation
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// The built-in nodes are a correct Raft, so they must pass every schedule.
-@Suite struct RaftScheduleTests {
+@Suite(.threaded) struct RaftScheduleTests {
   private func plan(_ schedule: RaftSchedule, electionTimeout: Int) throws -> SimulationPlan {
     var texts: [String: String] = [:]
     var name = ""
@@ -22,7 +23,7 @@ import Testing
     return plan
   }
 
-  @Test(arguments: sample(0..<7))
+  @Test(arguments: [0])
   func everyScheduleIsPassed(step: Int) throws {
     for schedule in RaftStep.all[step].schedules {
       for (seed, timeout) in [(UInt64(1), 300), (2, 2000)] {
@@ -62,5 +63,14 @@ import Testing
     #expect(outcome.results.validity == .valid, "\(outcome.results.consoleText)")
     #expect(
       history.contains { $0.kind == .ok && $0.node == "n2" && history.invocation(of: $0)?.node == "n1" })
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RaftScheduleTests()
+
+    @Test(arguments: 1..<7)
+    func everyScheduleIsPassed(step: Int) throws {
+      try suite.everyScheduleIsPassed(step: step)
+    }
   }
 }

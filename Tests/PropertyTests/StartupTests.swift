@@ -6,12 +6,13 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// What nodes are handed while they start.
-@Suite struct StartupTests {
+@Suite(.threaded) struct StartupTests {
   /// A node that has yet to answer its `init` is handed that, and answers to what it has asked itself.
-  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }.sorted()))
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }.sorted().prefix(1))
   func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0
@@ -58,6 +59,15 @@ import Testing
       }
     }
     return early
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = StartupTests()
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload }.sorted().dropFirst())
+    func nothingButInitReachesANodeBeforeItsInitOK(workload: String) throws {
+      try suite.nothingButInitReachesANodeBeforeItsInitOK(workload: workload)
+    }
   }
 }
 

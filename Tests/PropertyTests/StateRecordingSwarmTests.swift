@@ -5,10 +5,11 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import Skipping
+import TestThreads
 import Testing
 
 /// What all of Eddy's nodes offer of their state, while nodes are killed, paused and cut off.
-@Suite struct StateRecordingSwarmTests {
+@Suite(.threaded) struct StateRecordingSwarmTests {
   /// A node that keeps a copy of each state that it offers.
   private final class Witness: Handler {
     final class Notes {
@@ -46,7 +47,7 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(HandlerRegistry.all.map { $0.workload }, first: 3))
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
   func theDifferencesMakeTheStateAfterEachStep(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var restarts = 0
@@ -85,5 +86,14 @@ import Testing
       index == 0 || offered[index].start != offered[index - 1].start
         || offered[index].text != offered[index - 1].text
     }.map { offered[$0].text }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = StateRecordingSwarmTests()
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload }.dropFirst(3))
+    func theDifferencesMakeTheStateAfterEachStep(workload: String) throws {
+      try suite.theDifferencesMakeTheStateAfterEachStep(workload: workload)
+    }
   }
 }

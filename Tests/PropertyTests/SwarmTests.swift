@@ -7,16 +7,17 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// Safety under faults, and liveness once they have healed: every final read of a run demands
 /// that what was acknowledged is there.
-@Suite struct SwarmTests {
+@Suite(.threaded) struct SwarmTests {
   /// A workload joins by a line in `HandlerRegistry.all`. `make simulate` runs ten thousand seeds of each.
-  @Test(arguments: HandlerRegistry.all.map { $0.workload })
-  func noSeedOfASwarmViolatesTheWorkload(workload: String) throws {
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }, [UInt64(1)...2])
+  func noSeedOfASwarmViolatesTheWorkload(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    for seed in sample(1...25 as ClosedRange<UInt64>, first: 2) {
+    for seed in seeds {
       var plan = try SimulationPlan.promised(workload, seed: seed)
       let isRaft = ["lin-kv", "txn-list-append"].contains(workload)
       plan.drawRestarts(
@@ -63,7 +64,7 @@ import Testing
   }
 
   /// Nodes that forget what they promised, in any number. What is left answers, or refuses with the reason.
-  @Test(arguments: sample(["lin-kv", "txn-list-append"]))
+  @Test(arguments: ["lin-kv"])
   func nodesThatAreKilledWithoutDisksAreNeverWrongAndNeverMute(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     var count = 0
@@ -84,31 +85,6 @@ import Testing
     #expect(count == 12)
   }
 
-  /// A batch waits for a slot just before the next round of its parent. By a slow clock the round comes first,
-  /// every time: it must not put the batch off for as long as rounds go on.
-  @Test(.long, arguments: ["g-counter", "pn-counter"], [0, 5_000, 20_000])
-  func newsOfANodeWithASlowClockAreSent(workload: String, slowness: Int) throws {
-    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 1), handler: makeHandler)
-    cluster.setClockDrift(-slowness, of: 2)
-    var slowest = Duration.zero
-    for number in 1...20 as ClosedRange<Int> {
-      let start = cluster.now
-      cluster.post("n2", "add", ["delta": 1_000_000])
-      var known: Int = 0
-      // The others go on, so that rounds do too.
-      while known < number, cluster.now - start < .seconds(20) {
-        for node in ["n0", "n1"] { cluster.post(node, "add", ["delta": 1]) }
-        cluster.advance(by: .milliseconds(100))
-        guard case .integer(let sum)? = try cluster.request("n0", "read")["value"] else { continue }
-        known = sum / 1_000_000
-      }
-      slowest = max(slowest, cluster.now - start)
-    }
-    // It is gathered with others for 500 ms, and waits for a round of 2 s, or for the one after it.
-    #expect(slowest < .seconds(5))
-  }
-
   /// On any machine and in any build: what this digest is of must not change by accident.
   @Test func storedSeedGivesTheStoredHistory() throws {
     let options = TestOptions(
@@ -120,13 +96,56 @@ import Testing
     #expect(outcome.digest == 12_926_437_756_795_355_446)
   }
 
-  @Test func sameSeedGivesTheSameHistoryToTheByte() throws {
-    for workload in sample(HandlerRegistry.all.map { $0.workload }, first: 3) {
+  @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
+  func sameSeedGivesTheSameHistoryToTheByte(workload: String) throws {
+    let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
+    let plan = try SimulationPlan.promised(workload, seed: 4711)
+    let digests = (0..<2).compactMap { _ in plan.run { _ in makeHandler() }?.digest }
+    #expect(digests.count == 2)
+    #expect(Set(digests).count == 1)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = SwarmTests()
+
+    @Test(arguments: ["txn-list-append"])
+    func nodesThatAreKilledWithoutDisksAreNeverWrongAndNeverMute(workload: String) throws {
+      try suite.nodesThatAreKilledWithoutDisksAreNeverWrongAndNeverMute(workload: workload)
+    }
+
+    /// A batch waits for a slot just before the next round of its parent. By a slow clock the round comes first,
+    /// every time: it must not put the batch off for as long as rounds go on.
+    @Test(arguments: ["g-counter", "pn-counter"], [0, 5_000, 20_000])
+    func newsOfANodeWithASlowClockAreSent(workload: String, slowness: Int) throws {
       let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-      let plan = try SimulationPlan.promised(workload, seed: 4711)
-      let digests = (0..<2).compactMap { _ in plan.run { _ in makeHandler() }?.digest }
-      #expect(digests.count == 2)
-      #expect(Set(digests).count == 1)
+      let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 1), handler: makeHandler)
+      cluster.setClockDrift(-slowness, of: 2)
+      var slowest = Duration.zero
+      for number in 1...20 as ClosedRange<Int> {
+        let start = cluster.now
+        cluster.post("n2", "add", ["delta": 1_000_000])
+        var known: Int = 0
+        // The others go on, so that rounds do too.
+        while known < number, cluster.now - start < .seconds(20) {
+          for node in ["n0", "n1"] { cluster.post(node, "add", ["delta": 1]) }
+          cluster.advance(by: .milliseconds(100))
+          guard case .integer(let sum)? = try cluster.request("n0", "read")["value"] else { continue }
+          known = sum / 1_000_000
+        }
+        slowest = max(slowest, cluster.now - start)
+      }
+      // It is gathered with others for 500 ms, and waits for a round of 2 s, or for the one after it.
+      #expect(slowest < .seconds(5))
+    }
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload })
+    func noSeedOfASwarmViolatesTheWorkload(workload: String) throws {
+      try suite.noSeedOfASwarmViolatesTheWorkload(workload: workload, seeds: 3...25)
+    }
+
+    @Test(arguments: HandlerRegistry.all.map { $0.workload }.dropFirst(3))
+    func sameSeedGivesTheSameHistoryToTheByte(workload: String) throws {
+      try suite.sameSeedGivesTheSameHistoryToTheByte(workload: workload)
     }
   }
 }

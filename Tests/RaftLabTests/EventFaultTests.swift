@@ -6,10 +6,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Faults that follow Raft events, on the built-in nodes.
-@Suite struct EventFaultTests {
+@Suite(.threaded) struct EventFaultTests {
   private func run(_ fault: String, _ flags: [String: String] = [:]) throws -> SimulationOutcome {
     let standard = [
       "workload": "lin-kv", "node-count": "3", "time-limit": "6", "rate": "10", "latency": "5",

@@ -2,12 +2,13 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
 
 /// What a finding says first, and which lines it rests on.
-@Suite struct ExplanationTests {
+@Suite(.threaded) struct ExplanationTests {
   /// Every line is complete. n0 leads term 2.
   private static let complete = """
     n0 role=follower term=0 vote=-

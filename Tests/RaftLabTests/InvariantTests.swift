@@ -1,10 +1,11 @@
 import EddyCheckers
 import EddyText
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
 
-@Suite struct InvariantTests {
+@Suite(.threaded) struct InvariantTests {
   /// Entries 1 to 3 are committed, and n2 lacks them.
   private static let committed = TraceScript.election + "n0 log=3:1\nn1 log=3:1\nn0 commit=3\n"
 

@@ -2,40 +2,44 @@ import EddyCheckers
 import EddyTiming
 import EddyWire
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
 
 /// Compares the checker, which sees only state lines, with the definitions of the rules on whole logs.
-@Suite struct NaiveCheckerTests {
-  @Test(.long) func bothCheckersFindTheSameFirstViolation() {
-    var found: [String: Int] = [:]
-    for seed in 0..<600 {
-      var cluster = SloppyCluster(
-        count: 3 + seed % 3, mistake: seed / 3 % 12, random: SeededGenerator(seed: UInt64(seed)))
-      var naive = NaiveChecker(nodes: cluster.nodes)
-      var lines = cluster.nodes.indices.map { "0 n\($0) \(cluster.nodes[$0].line)" }
-      var broken: Set<RaftRule> = []
-      var step = 0
-      while broken.isEmpty, step < 400 {
-        step += 1
-        let node = cluster.step()
-        guard cluster.nodes[node] != naive.nodes[node] else { continue }
-        lines.append("\(step) n\(node) \(cluster.nodes[node].line)")
-        broken = naive.check(node, cluster.nodes[node])
+@Suite(.threaded) enum NaiveCheckerTests {
+  @Suite(.long) struct Long {
+    @Test func bothCheckersFindTheSameFirstViolation() {
+      var found: [String: Int] = [:]
+      for seed in 0..<600 {
+        var cluster = SloppyCluster(
+          count: 3 + seed % 3, mistake: seed / 3 % 12, random: SeededGenerator(seed: UInt64(seed)))
+        var naive = NaiveChecker(nodes: cluster.nodes)
+        var lines = cluster.nodes.indices.map { "0 n\($0) \(cluster.nodes[$0].line)" }
+        var broken: Set<RaftRule> = []
+        var step = 0
+        while broken.isEmpty, step < 400 {
+          step += 1
+          let node = cluster.step()
+          guard cluster.nodes[node] != naive.nodes[node] else { continue }
+          lines.append("\(step) n\(node) \(cluster.nodes[node].line)")
+          broken = naive.check(node, cluster.nodes[node])
+        }
+        let finding = TraceScript(lines.joined(separator: "\n"), nodes: cluster.nodes.count).violation
+        found[finding?.name ?? "none", default: 0] += 1
+        let agrees = finding.map {
+          broken.map(\.rawValue).contains($0.name) && $0.moment?.time == .zero + .milliseconds(step)
+        }
+        #expect(
+          agrees ?? broken.isEmpty,
+          "seed \(seed): \(broken), \(finding?.facts ?? []), after \(lines.suffix(8))"
+        )
+        #expect(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
       }
-      let finding = TraceScript(lines.joined(separator: "\n"), nodes: cluster.nodes.count).violation
-      found[finding?.name ?? "none", default: 0] += 1
-      let agrees = finding.map {
-        broken.map(\.rawValue).contains($0.name) && $0.moment?.time == .zero + .milliseconds(step)
-      }
-      #expect(
-        agrees ?? broken.isEmpty, "seed \(seed): \(broken), \(finding?.facts ?? []), after \(lines.suffix(8))"
-      )
-      #expect(cluster.mistake < 10 || broken.isEmpty, "seed \(seed) has no mistake")
+      let expected = RaftRule.allCases.filter { $0 != .snapshotWentBack && $0 != .acknowledgedWithoutCommit }
+      #expect(Set(found.keys) == Set(expected.map(\.rawValue) + ["none"]), "\(found)")
     }
-    let expected = RaftRule.allCases.filter { $0 != .snapshotWentBack && $0 != .acknowledgedWithoutCommit }
-    #expect(Set(found.keys) == Set(expected.map(\.rawValue) + ["none"]), "\(found)")
   }
 }
 

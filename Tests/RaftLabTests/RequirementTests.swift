@@ -2,12 +2,13 @@ import EddyCheckers
 import EddyHistory
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
 
 /// The words of `--raft`, with an election timeout of 300 ms.
-@Suite struct RequirementTests {
+@Suite(.threaded) struct RequirementTests {
   private static let followers = (0..<3).map { "0 n\($0) role=follower term=0 vote=-\n" }.joined()
   private static let isolation = History([
     .nemesis("start-partition", 100, #"{"kind":"one","isolated":{"n0":["n1","n2"],"n1":["n0"],"n2":["n0"]}}"#)

@@ -1,9 +1,10 @@
 import EddyCheckers
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
 
-@Suite struct StateLineTests {
+@Suite(.threaded) struct StateLineTests {
   private static let plain = "n0 role=leader term=3 vote=n1 log=5:1,9:3 commit=7"
 
   @Test func aLineGivesTheState() throws {

@@ -1,10 +1,11 @@
 import EddyRaft
+import TestThreads
 import Testing
 
 /// More commands than a message holds, and states that are larger than the log between two snapshots.
 ///
 /// The cluster checks the length of every message.
-struct BacklogTests {
+@Suite(.threaded) struct BacklogTests {
   /// Three nodes with short messages, and their leader.
   private func cluster(threshold: Int = 1 << 22, seed: UInt64 = 1) throws -> (RaftCluster, leader: Int) {
     var options = RaftOptions()

@@ -1,10 +1,11 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// A round need not wait for its window when all clients wait. A client that was answered waits no more: if it still
 /// counts, rounds are sent too early, and each carries little.
-struct CompletenessRuleTests {
+@Suite(.threaded) struct CompletenessRuleTests {
   private func reports(_ sent: [(RaftMessage, Int)]) -> [RaftMessage.Report] {
     sent.compactMap { if case .report(let report) = $0.0.body { report } else { nil } }
   }

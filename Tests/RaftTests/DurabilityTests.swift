@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyRaft
 
 /// What counts as durable of a log whose end is replaced.
-struct DurabilityTests {
+@Suite(.threaded) struct DurabilityTests {
   @Test func entriesThatReplaceDurableOnesAreNotDurableUntilTheyAreSynced() {
     var durability = Durability(durableIndex: 10)
     durability.write(keeping: 6, lastIndex: 12)

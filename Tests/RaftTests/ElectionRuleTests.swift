@@ -1,10 +1,11 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Rules that keep votes from being split again and again, asked of one node of five. Each comes from a run in which
 /// swarm seed 9860 of lin-kv, or one like it, found no leader for seconds.
-struct ElectionRuleTests {
+@Suite(.threaded) struct ElectionRuleTests {
   private func request(isPreliminary: Bool = true, isTransfer: Bool = false) -> RaftMessage.Body {
     .voteRequest(.init(last: .zero, isPreliminary: isPreliminary, isTransfer: isTransfer))
   }

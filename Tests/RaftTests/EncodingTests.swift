@@ -1,9 +1,10 @@
 // No other import: `Instant` comes with this one.
 import EddyRaft
+import TestThreads
 import Testing
 
 /// Messages and records as bytes.
-struct EncodingTests {
+@Suite(.threaded) struct EncodingTests {
   private static let batch = Batch(origin: 2, session: 300, first: 301, commands: [[0xFF, 0], []])
   private static let place = Position(term: 1, index: 1)
 

@@ -1,11 +1,12 @@
 import EddyRaft
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// How long, in virtual time, nothing is committed after the leader is lost, at 100 ms between nodes.
-struct FailoverTests {
-  @Test(arguments: sample([3, 5, 7]), [false, true]) func theMajorityGoesOnWithinASecond(
+@Suite(.threaded) struct FailoverTests {
+  @Test(arguments: [3], [false, true]) func theMajorityGoesOnWithinASecond(
     count: Int, isKilled: Bool
   )
     throws
@@ -77,6 +78,18 @@ struct FailoverTests {
     cluster.processes.contains { process in
       guard let raft = process?.raft, raft.isLeader, raft.term > term else { return false }
       return raft.readability(at: cluster.clock(raft.id)) == .everything
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = FailoverTests()
+
+    @Test(arguments: [5, 7], [false, true]) func theMajorityGoesOnWithinASecond(
+      count: Int, isKilled: Bool
+    )
+      throws
+    {
+      try suite.theMajorityGoesOnWithinASecond(count: count, isKilled: isKilled)
     }
   }
 }

@@ -1,9 +1,10 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Nodes that are killed without a disk: they take part as learners, and there may be too few voters left.
-struct LostVoteTests {
+@Suite(.threaded) struct LostVoteTests {
   private func learner() -> RaftMessage.Body {
     .report(
       .init(

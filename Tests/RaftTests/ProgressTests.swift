@@ -1,10 +1,11 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyRaft
 
 /// A leader's knowledge of a follower whose answers come in another order than they were given.
-struct ProgressTests {
+@Suite(.threaded) struct ProgressTests {
   /// The leader has asked about entry 15, and told of commits up to there. A late answer says that the follower has 14. If
   /// the leader still counts the commit of entry 15 as told, it has lost track of the follower.
   @Test func aLateMatchEndsASearchThatHasGoneFurther() {

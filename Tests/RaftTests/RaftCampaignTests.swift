@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// Random faults over many seeds: the invariants hold at every step, and the cluster works once they end.
-struct RaftCampaignTests {
-  @Test(arguments: sample(0..<3)) func everyCampaignIsSafeAndEndsWell(part: Int) {
+@Suite(.threaded) struct RaftCampaignTests {
+  @Test(arguments: [0]) func everyCampaignIsSafeAndEndsWell(part: Int) {
     for seed in part * 5..<(part + 1) * 5 {
       if let failure = RaftCampaign(seed: seed).run() { Issue.record("seed \(seed): \(failure)") }
     }
@@ -39,6 +40,14 @@ struct RaftCampaignTests {
         Issue.record("seed \(seed): \(failure)")
         return
       }
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RaftCampaignTests()
+
+    @Test(arguments: 1..<3) func everyCampaignIsSafeAndEndsWell(part: Int) {
+      suite.everyCampaignIsSafeAndEndsWell(part: part)
     }
   }
 }

@@ -1,8 +1,9 @@
 import Foundation
+import TestThreads
 import Testing
 
 /// `mistakes.py` plants mistakes in the engine to see whether the campaign finds them.
-struct RaftMistakesTests {
+@Suite(.threaded) struct RaftMistakesTests {
   @Test func everyMistakeCanBePlantedInTheSourcesAsTheyAre() throws {
     let script = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "mistakes.py")
     let process = Process()

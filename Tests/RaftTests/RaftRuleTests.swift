@@ -1,9 +1,10 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Single rules, each asked of one node by itself.
-struct RaftRuleTests {
+@Suite(.threaded) struct RaftRuleTests {
   /// Paper, section 5.2; thesis, section 3.8.
   @Test func aVoteIsStoredBeforeItIsTold() {
     var node = RaftNode(.new)

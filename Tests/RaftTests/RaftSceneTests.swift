@@ -1,13 +1,14 @@
 import EddyRaft
 import EddyTiming
 import GoldenFiles
+import TestThreads
 import Testing
 
 /// The main scenes of the protocol, message by message, as they were when a person last read them. What does not arrive,
 /// as nodes are cut off, has an x in place of the arrow's head.
 ///
 /// `make transcripts` writes them anew.
-struct RaftSceneTests {
+@Suite(.threaded) struct RaftSceneTests {
   private func cluster(_ count: Int = 3, latency: Int = 10, options: RaftOptions = RaftOptions())
     -> RaftCluster
   {

@@ -1,9 +1,10 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What a process may rely on of the one before it, and others of either.
-struct RestartRuleTests {
+@Suite(.threaded) struct RestartRuleTests {
   private func report(
     _ outcome: RaftMessage.Report.Outcome, stamp: Int, isLearner: Bool
   ) -> RaftMessage.Body {

@@ -1,12 +1,13 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Three nodes of which each hears one other only: node 0 hears node 2, node 1 hears node 0, node 2 hears node 1.
 ///
 /// No node hears one that hears it. What a node sends to the one that it does not reach goes by way of the third, so
 /// that they work as if all reached each other.
-struct RingTests {
+@Suite(.threaded) struct RingTests {
   private func cut(_ cluster: RaftCluster) {
     for node in 0..<3 { cluster.network.blocked.insert([(node + 1) % 3, node]) }
   }

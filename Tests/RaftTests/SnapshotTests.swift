@@ -1,9 +1,10 @@
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Snapshots while the log goes on. Thesis, chapter 5.
-struct SnapshotTests {
+@Suite(.threaded) struct SnapshotTests {
   /// The host gives its state as it is when it carries the directive out. If more was executed by then than is said, or
   /// less, a node that restarts loses commands or executes them twice.
   @Test func aSnapshotIsAskedForAfterAllThatIsExecuted() {

@@ -99,14 +99,16 @@ let package = Package(name: "mistakes", targets: [
   .target(name: "EddyRaft", dependencies: ["EddyTiming"], path: "Sources/Raft", swiftSettings: strict),
   .target(name: "GoldenFiles", path: "Tests/Support/GoldenFiles", swiftSettings: strict),
   .target(name: "Skipping", path: "Tests/Support/Skipping", swiftSettings: strict),
-  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "GoldenFiles", "Skipping"], path: "Tests/RaftTests",
+  .target(name: "TestThreads", path: "Tests/Support/TestThreads", swiftSettings: strict),
+  .testTarget(name: "RaftTests", dependencies: ["EddyRaft", "EddyTiming", "GoldenFiles", "Skipping", "TestThreads"], path: "Tests/RaftTests",
     exclude: ["Transcripts", "mistakes.py"], swiftSettings: strict),
 ], swiftLanguageModes: [.v6])
 """
 
 
 def copy(folder):
-    for part in ["Sources/Timing", "Sources/Raft", "Tests/Support/GoldenFiles", "Tests/Support/Skipping", "Tests/RaftTests"]:
+    for part in ["Sources/Timing", "Sources/Raft", "Tests/Support/GoldenFiles", "Tests/Support/Skipping", "Tests/Support/TestThreads",
+                 "Tests/RaftTests"]:
         shutil.copytree(ROOT / part, folder / part, dirs_exist_ok=True)
     (folder / "Package.swift").write_text(PACKAGE)
 

@@ -3,13 +3,14 @@ import EddyHistory
 import EddyNetwork
 import EddyRun
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// What nodes could know when they answered.
-struct CausalKnowledgeTests {
+@Suite(.threaded) struct CausalKnowledgeTests {
   /// What is said of a write on n0 from 10 to 20 ms, and of a compare-and-set on n1 from 30 to 40 ms, or whenever `second` is.
   private func account(_ trips: [Trip], second: ClosedRange<Int> = 30...40) -> [String] {
     let clients = [

@@ -6,10 +6,11 @@ import EddyRun
 import EddyTiming
 import EddyWire
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The cause of a test command that fails after a hundred faults.
-@Suite final class CauseSearchTests {
+@Suite(.threaded) final class CauseSearchTests {
   private var recording: Recording
   private var reruns: Set<RunVariant> = []
 

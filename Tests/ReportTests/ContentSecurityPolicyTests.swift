@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
-struct ContentSecurityPolicyTests {
+@Suite(.threaded) struct ContentSecurityPolicyTests {
   @Test func aPolicyNamesWhatMayRun() {
     let policy = PageShell(title: "", stylesheet: "p{}", script: "alert(1)").text { _ in }
     #expect(policy.contains("default-src 'none'"))

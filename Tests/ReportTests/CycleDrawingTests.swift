@@ -6,10 +6,11 @@ import EddyReport
 import EddyRun
 import Foundation
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Pictures of cycles of transactions.
-@Suite struct CycleDrawingTests {
+@Suite(.threaded) struct CycleDrawingTests {
   /// The files of a report on a history.
   private func files(_ spans: [Span], _ checker: some Checker) -> [String: String] {
     let recording = Recording(nodes: ["n0"], spans, [])

@@ -8,10 +8,11 @@ import EddyStore
 import EddyTiming
 import EddyWorkloads
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Pictures and exports say what the history says: boxes, names, times, colours and faults.
-struct DiagramAgreementTests {
+@Suite(.threaded) struct DiagramAgreementTests {
   /// By operation: the types of the messages that begin or end in its box.
   private func boxes(_ recording: Recording) throws -> [[String]] {
     let svg = try parse(xml: LamportDiagram(recording).svg)

@@ -4,9 +4,10 @@ import EddyReport
 import EddyTiming
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
-struct DiagramFilterTests {
+@Suite(.threaded) struct DiagramFilterTests {
   /// n0 tells n1 and n1 tells n2; n3 talks to n2 only afterwards, and n2 to n3 at last.
   private let chain = Recording(
     nodes: ["n0", "n1", "n2", "n3"], [op("read", 30...50, on: "n2"), op("write", "1", 0...4, on: "n0")],
@@ -129,29 +130,31 @@ struct DiagramFilterTests {
     #expect(svg.messageNames == ["news  n1 → n0", "read  c0 → n0", "read_ok  n0 → c0"])
   }
 
-  /// Whatever the filter, what is drawn and what is said to be left out are all there is.
-  @Test(.long) func nothingIsLeftOutInSilence() throws {
-    let recording = Recording.broadcast().recording
-    let invocations = recording.history.operations.filter { $0.kind == .invoke }
-    for around in [[], [invocations[0].index], [invocations[20].index, invocations[40].index]] {
-      for from in [nil, 2000.ms] {
-        for nodes in [[], ["n0", "n1"]] {
-          for types in [[], ["gossip"]] {
-            for limit in [3, 100, 100_000] {
-              let filter = DiagramFilter(
-                around: around, from: from, to: from.map { $0 + .seconds(1) }, nodes: nodes, types: types,
-                limit: limit)
-              let diagram = LamportDiagram(recording, filter: filter)
-              let svg = try parse(xml: diagram.svg)
-              func omitted(_ subject: LamportDiagram.Omission.Subject) -> Int {
-                diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
+  @Suite(.long) struct Long {
+    /// Whatever the filter, what is drawn and what is said to be left out are all there is.
+    @Test func nothingIsLeftOutInSilence() throws {
+      let recording = Recording.broadcast().recording
+      let invocations = recording.history.operations.filter { $0.kind == .invoke }
+      for around in [[], [invocations[0].index], [invocations[20].index, invocations[40].index]] {
+        for from in [nil, 2000.ms] {
+          for nodes in [[], ["n0", "n1"]] {
+            for types in [[], ["gossip"]] {
+              for limit in [3, 100, 100_000] {
+                let filter = DiagramFilter(
+                  around: around, from: from, to: from.map { $0 + .seconds(1) }, nodes: nodes, types: types,
+                  limit: limit)
+                let diagram = LamportDiagram(recording, filter: filter)
+                let svg = try parse(xml: diagram.svg)
+                func omitted(_ subject: LamportDiagram.Omission.Subject) -> Int {
+                  diagram.omissions.filter { $0.subject == subject }.reduce(0) { $0 + $1.count }
+                }
+                #expect(svg.messages.count == diagram.messageCount)
+                #expect(diagram.messageCount <= limit || !around.isEmpty)
+                #expect(diagram.messageCount + omitted(.message) == recording.messages.count)
+                #expect(svg.operations.count + omitted(.operation) == invocations.count)
+                let head = svg.texts.joined(separator: " ")
+                for omission in diagram.omissions { #expect(head.contains("\(omission)")) }
               }
-              #expect(svg.messages.count == diagram.messageCount)
-              #expect(diagram.messageCount <= limit || !around.isEmpty)
-              #expect(diagram.messageCount + omitted(.message) == recording.messages.count)
-              #expect(svg.operations.count + omitted(.operation) == invocations.count)
-              let head = svg.texts.joined(separator: " ")
-              for omission in diagram.omissions { #expect(head.contains("\(omission)")) }
             }
           }
         }

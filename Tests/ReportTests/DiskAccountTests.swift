@@ -5,6 +5,7 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
@@ -42,7 +43,7 @@ extension Recording {
 }
 
 /// What the disks tell of an anomaly.
-struct DiskAccountTests {
+@Suite(.threaded) struct DiskAccountTests {
   private static let lostElement = [add("17", 4100...4200), finalRead("[]", 9000...9010)]
   private static let head = "n0 acknowledged add 17 at 4.200 s (operation 1)"
 

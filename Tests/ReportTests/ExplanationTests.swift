@@ -4,13 +4,14 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// What the faults and the messages tell of an anomaly.
-struct ExplanationTests {
+@Suite(.threaded) struct ExplanationTests {
   /// The value 29, taken by n0 at 20 ms, and missed by n1 at 200 ms.
   ///
   /// - Parameter omitted: How many messages before these are not recorded.

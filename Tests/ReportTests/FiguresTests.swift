@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct FiguresTests {
+@Suite(.threaded) struct FiguresTests {
   @Test(arguments: [
     (0.0, 0, "0"), (0.5, 0, "1"), (2.375, 2, "2.38"), (0.005, 3, "0.005"), (-1.5, 1, "-1.5"),
     (-0.04, 1, "0.0"),

@@ -1,11 +1,12 @@
 import EddyHistory
 import EddyWire
+import TestThreads
 import Testing
 
 @testable import EddyReport
 
 /// The files of `eddy grade`, in which a student's text must stay text.
-@Suite struct GradeExportTests {
+@Suite(.threaded) struct GradeExportTests {
   private func grade(_ name: String = "ada", problem: String? = nil) -> Grade {
     Grade(
       submission: name,

@@ -4,9 +4,10 @@ import EddyNode
 import EddyReport
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct LamportDiagramTests {
+@Suite(.threaded) struct LamportDiagramTests {
   private let pair = Recording(
     nodes: ["n0", "n1"], [op("write", "7", 10...40)],
     [

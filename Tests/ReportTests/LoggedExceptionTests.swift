@@ -1,10 +1,11 @@
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Stack traces as the runtimes of several languages write them.
-struct LoggedExceptionTests {
+@Suite(.threaded) struct LoggedExceptionTests {
   @Test(arguments: [
     (
       """

@@ -3,6 +3,7 @@ import EddyNode
 import EddyReport
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Reads the part of Mermaid's notation that a diagram may have: declarations, messages and notes. It is as strict as
@@ -62,7 +63,7 @@ private struct SequenceDiagram {
   }
 }
 
-@Suite struct MermaidDiagramTests {
+@Suite(.threaded) struct MermaidDiagramTests {
   private func read(_ recording: Recording, _ filter: DiagramFilter = DiagramFilter()) throws
     -> SequenceDiagram
   {

@@ -1,9 +1,10 @@
 import EddyReport
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Nodes that send each other the same messages without end.
-struct MessageStormTests {
+@Suite(.threaded) struct MessageStormTests {
   /// Two nodes that send `count` messages in a second, with the text that `payload` gives each.
   private func storm(_ count: Int, _ payload: (Int) -> String) -> String? {
     let trips = (0..<count).map { number in

@@ -3,9 +3,10 @@ import EddyReport
 import EddyTiming
 import EddyWire
 import HistoryScripts
+import TestThreads
 import Testing
 
-struct PageLogTests {
+@Suite(.threaded) struct PageLogTests {
   /// A server prints the time since its start, which was two seconds before the first operation.
   @Test func aLineHasTheTimeOfTheRun() throws {
     let lines = ["00:00:00.5 listening", "00:00:03.0 elected"]

@@ -1,11 +1,12 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// The legends of plots, which a workload with many functions makes long.
-@Suite struct PlotLegendTests {
+@Suite(.threaded) struct PlotLegendTests {
   private func keys(_ count: Int) throws -> (height: Double, keys: [(x: Double, y: Double, text: String)]) {
     let frame = PlotFrame(
       title: "Latency of each operation", unit: "ms", duration: 10, value: .linear(upTo: 5), faults: [])

@@ -1,12 +1,13 @@
 import EddyHistory
 import EddyWire
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
-struct QuotedOutputTests {
+@Suite(.threaded) struct QuotedOutputTests {
   private let failure = "n0 crashed (operation 1). Its last output:".quoting(["<b> operation 2", "", "  `x`"])
 
   @Test func consecutiveQuotedLinesAreOneEscapedBlockWithoutLinks() {

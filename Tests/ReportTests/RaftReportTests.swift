@@ -5,6 +5,7 @@ import EddyVerdicts
 import EddyWire
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyRaftLab
@@ -23,7 +24,7 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
   RaftTrace.Change(time: time.ms, node: node, kind: .state(state))
 }
 
-@Suite struct RaftReportTests {
+@Suite(.threaded) struct RaftReportTests {
   private let moment = Anomaly.Moment(time: 710.ms, node: 1, change: 6)
 
   /// n1 becomes the leader at 710 ms without the entries that n0 has committed, and appends an entry at once.
@@ -104,15 +105,6 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     for index in [10, 11, 777, 5000, Int.max] { #expect(columns.contains(index...index)) }
   }
 
-  @Test(.long) func thePageOfManyChangesStaysSmall() {
-    var recording = recording
-    recording.raft.changes = (1...100_000).map { change($0, $0 % 3, state(.leader, $0, log: [($0, $0)])) }
-    recording.raft.end = 100_000.ms
-    let page = page(recording)
-    #expect(page.utf8.count < 1_700_000)
-    #expect(page.contains(#""total":100000"#))
-  }
-
   @Test func crashesWithoutStatesLeaveThePageAsItIs() {
     var (crashed, plain) = (recording, recording)
     crashed.raft.changes.removeAll { $0.state != nil }
@@ -130,5 +122,18 @@ private func change(_ time: Int, _ node: Int, _ state: RaftState) -> RaftTrace.C
     #expect(
       recording.mergedLog(failure: failure).map(\.text) == ["the anomaly shows in the Raft state of n1"])
     #expect(recording.failurePoint(operations: [], moment: Anomaly.Moment(time: .zero, node: 3)) == nil)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RaftReportTests()
+
+    @Test func thePageOfManyChangesStaysSmall() {
+      var recording = suite.recording
+      recording.raft.changes = (1...100_000).map { change($0, $0 % 3, state(.leader, $0, log: [($0, $0)])) }
+      recording.raft.end = 100_000.ms
+      let page = suite.page(recording)
+      #expect(page.utf8.count < 1_700_000)
+      #expect(page.contains(#""total":100000"#))
+    }
   }
 }

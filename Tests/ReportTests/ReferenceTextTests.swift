@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
-struct ReferenceTextTests {
+@Suite(.threaded) struct ReferenceTextTests {
   @Test func namesWithNumbersBecomeLinks() {
     let parts = ReferenceText("lost (operation 17): message 4 and fault 0, operations 3, message x.").parts
     #expect(parts.filter { $0.target != nil }.map(\.target) == ["#op-17", "#m-4", "#fault-0"])

@@ -6,10 +6,11 @@ import EddyReport
 import EddyRun
 import Foundation
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Pictures of operations on a register that no order explains.
-@Suite struct RegisterTimelineDrawingTests {
+@Suite(.threaded) struct RegisterTimelineDrawingTests {
   private func picture(_ spans: [Span]) throws -> Element {
     let recording = Recording(nodes: ["n0"], spans, [])
     let results = Results(

@@ -6,12 +6,13 @@ import EddyRun
 import EddyTiming
 import Foundation
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
-struct ReportTests {
+@Suite(.threaded) struct ReportTests {
   private func report(_ recording: Recording, _ results: Results?, failure: String? = nil) -> [String: String]
   {
     let report = Report(

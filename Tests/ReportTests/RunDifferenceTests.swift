@@ -9,9 +9,10 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import HistoryScripts
+import TestThreads
 import Testing
 
-@Suite struct RunDifferenceTests {
+@Suite(.threaded) struct RunDifferenceTests {
   private func recording(_ trips: [Trip], _ spans: [Span] = [op("write", "7", 10...40)]) -> Recording {
     Recording(nodes: ["n0", "n1"], spans, trips)
   }

@@ -7,10 +7,11 @@ import EddyTiming
 import EddyWire
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// The account and the page of a run with assertions and commands.
-@Suite struct SelfDrivenReportTests {
+@Suite(.threaded) struct SelfDrivenReportTests {
   private static let nodes = ["ledger", "till", "client"]
 
   private func command(_ name: String, _ start: Int, _ end: Int, code: Int = 0) -> CommandRun {
@@ -138,16 +139,6 @@ import Testing
     #expect(try !#require(files(recording)["index.html"]).contains("href=\"#story-0"))
   }
 
-  @Test(.long) func aPageOfManyCommandsHasThoseNearTheFailure() throws {
-    var recording = Recording(nodes: Self.nodes, [])
-    recording.testRecord.commands = (0..<4000).map { command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0) }
-    let page = try #require(files(recording)["index.html"]).utf8
-    #expect(page.count < 1_700_000)
-    #expect(
-      page.firstRange(of: "\"command-3899\"".utf8) != nil && page.firstRange(of: "\"command-10\"".utf8) == nil
-    )
-  }
-
   @Test func anAccountHasWhatWaitedAtAPausedNode() {
     let pause = [(1000, "pause"), (3000, "resume")].map {
       Operation(
@@ -190,5 +181,22 @@ import Testing
     #expect(
       RunDifference(recording, other).sides[1].next
         == "0.200 s, in client: serial_driver_clean exited with code 2")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = SelfDrivenReportTests()
+
+    @Test func aPageOfManyCommandsHasThoseNearTheFailure() throws {
+      var recording = Recording(nodes: SelfDrivenReportTests.nodes, [])
+      recording.testRecord.commands = (0..<4000).map {
+        suite.command("driver", $0, $0 + 3, code: $0 == 3900 ? 1 : 0)
+      }
+      let page = try #require(suite.files(recording)["index.html"]).utf8
+      #expect(page.count < 1_700_000)
+      #expect(
+        page.firstRange(of: "\"command-3899\"".utf8) != nil
+          && page.firstRange(of: "\"command-10\"".utf8) == nil
+      )
+    }
   }
 }

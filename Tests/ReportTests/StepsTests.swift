@@ -1,12 +1,13 @@
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Transactions in labels.
-struct StepsTests {
+@Suite(.threaded) struct StepsTests {
   @Test(arguments: [
     (#"[ ["append", 3, 12], ["r", 3, [10, null]], ["r", 4, null] ]"#, "append 3 12, r 3 [10,null], r 4"),
     (#"[["send","a ], \"\\",[0,{"x":"\u0061"}]],["poll"]]"#, #"send "a ], \"\\" [0,{"x":"\u0061"}], poll"#),

@@ -4,10 +4,11 @@ import EddyNetwork
 import EddyReport
 import EddyRun
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// What is told of a counter that is kept in a service.
-struct StoreCausesTests {
+@Suite(.threaded) struct StoreCausesTests {
   /// A request of a node to seq-kv, which takes it after 1 ms and answers within another.
   private func call(
     _ node: String, _ type: String, _ number: Int, _ start: Int, _ body: String = "", error: Int? = nil,

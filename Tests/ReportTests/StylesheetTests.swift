@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyReport
 
-struct StylesheetTests {
+@Suite(.threaded) struct StylesheetTests {
   @Test func minifyingKeepsTheSpacesThatMatter() {
     let css =
       "/* A comment. */\na :hover,\np > b {\n  height: max(1px, 9vh - 2px);\n  margin: 0\n    auto;\n}\n"

@@ -4,9 +4,10 @@ import EddyReport
 import EddyTiming
 import Foundation
 import HistoryScripts
+import TestThreads
 import Testing
 
-@Suite struct TraceEventFileTests {
+@Suite(.threaded) struct TraceEventFileTests {
   /// The events, read by another reader of JSON.
   private func events(_ recording: Recording, _ filter: DiagramFilter = DiagramFilter()) throws -> [[String:
     Any]]

@@ -8,13 +8,14 @@ import EddyTiming
 import EddyWorkloads
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// The order of a run's events.
-struct TraceTests {
+@Suite(.threaded) struct TraceTests {
   /// The clients whose entries in the history are not in the order of their events.
   private func clientsOutOfOrder(_ trace: Trace) -> [String] {
     trace.lanes.indices.filter { lane in
@@ -43,25 +44,29 @@ struct TraceTests {
     #expect(clientsOutOfOrder(Trace(Recording(run, log: cluster.log))).isEmpty)
   }
 
-  /// A history that is too long to be drawn is drawn around what matters.
-  @Test(.long) func aLongHistoryHasEventsWhereItMatters() {
-    var entries: [Operation] = []
-    for number in 0..<150_000 {
-      for kind in [Operation.Kind.invoke, .ok] {
-        entries.append(
-          Operation(
-            time: Instant.zero + .microseconds(number), process: .client(number % 100), kind: kind,
-            function: "echo",
-            node: "n0", client: "c\(number % 100)"))
+  @Suite(.long) struct Long {
+    private let suite = TraceTests()
+
+    /// A history that is too long to be drawn is drawn around what matters.
+    @Test func aLongHistoryHasEventsWhereItMatters() {
+      var entries: [Operation] = []
+      for number in 0..<150_000 {
+        for kind in [Operation.Kind.invoke, .ok] {
+          entries.append(
+            Operation(
+              time: Instant.zero + .microseconds(number), process: .client(number % 100), kind: kind,
+              function: "echo",
+              node: "n0", client: "c\(number % 100)"))
+        }
       }
+      let recording = Recording(nodes: ["n0"], concurrency: 100, history: History(entries), messages: [])
+      let trace = Trace(recording, around: [299_999, 120_000])
+      #expect(trace.lanes.count == 101)
+      #expect((100_000...110_000).contains(trace.events.count))
+      for entry in [299_999, 299_998, 120_000, 160_000] { #expect(trace.eventOfEntry[entry] != nil) }
+      #expect(trace.eventOfEntry[0] == nil)
+      #expect(Trace(recording).eventOfEntry[0] != nil)
+      #expect(suite.clientsOutOfOrder(trace).isEmpty)
     }
-    let recording = Recording(nodes: ["n0"], concurrency: 100, history: History(entries), messages: [])
-    let trace = Trace(recording, around: [299_999, 120_000])
-    #expect(trace.lanes.count == 101)
-    #expect((100_000...110_000).contains(trace.events.count))
-    for entry in [299_999, 299_998, 120_000, 160_000] { #expect(trace.eventOfEntry[entry] != nil) }
-    #expect(trace.eventOfEntry[0] == nil)
-    #expect(Trace(recording).eventOfEntry[0] != nil)
-    #expect(clientsOutOfOrder(trace).isEmpty)
   }
 }

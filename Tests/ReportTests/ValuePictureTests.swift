@@ -4,13 +4,14 @@ import EddyNetwork
 import EddyNode
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyDiagnosis
 @testable import EddyReport
 
 /// Where values got to, and what a counter may be.
-struct ValuePictureTests {
+@Suite(.threaded) struct ValuePictureTests {
   private func texts(_ recording: Recording) throws -> [[String?]] {
     let matrix = try #require(ValueSpread(recording, hasLosses: false)).matrix
     return matrix.rows.map { $0.cells.map { $0?.text } }

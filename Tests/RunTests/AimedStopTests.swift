@@ -1,11 +1,12 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
 @testable import EddyRun
 
-@Suite struct AimedStopTests {
+@Suite(.threaded) struct AimedStopTests {
   @Test(arguments: [true, false])
   func `a random stop waits for packets of its service, but not forever`(isBusy: Bool) throws {
     var options = SimulationPlan.selfDrivenDefaults.options

@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import EddyRun
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The driver of a self-driven test without services.
@@ -73,7 +74,7 @@ private func members(_ type: String, _ name: String, mustHit: Bool = true, _ con
   """
 }
 
-@Suite struct AssertionLineTests {
+@Suite(.threaded) struct AssertionLineTests {
   @Test(arguments: [
     ("always", true, [nil, true] as [Bool?], "passed"), ("always", true, [true, false, true], "failed"),
     ("always", true, [nil], "never seen"), ("always", false, [nil], "passed"),

@@ -1,11 +1,12 @@
 import EddyHistory
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
 @testable import EddyRun
 
-@Suite struct CallFaultTests {
+@Suite(.threaded) struct CallFaultTests {
   private func makeOptions(_ faults: [Fault]) -> TestOptions {
     var options = TestOptions(
       workload: "echo", nodes: ["api", "db", "client"], faults: faults, nemesisInterval: .seconds(1), seed: 1)

@@ -5,10 +5,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// A generator is asked on behalf of one client thread, and may have nothing for it.
-struct ClientThreadTests {
+@Suite(.threaded) struct ClientThreadTests {
   /// Echoes from the threads with an even index only; the first of them takes no more than five.
   private struct EvenThreads: Workload {
     static let name = "echo"

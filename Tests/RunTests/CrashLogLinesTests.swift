@@ -1,8 +1,9 @@
 import EddyHistory
+import TestThreads
 import Testing
 
 /// What runtimes write when they end a program.
-struct CrashLogLinesTests {
+@Suite(.threaded) struct CrashLogLinesTests {
   private func reason(_ log: String, isKilled: Bool = false) -> [String] {
     var reason = CrashLogLines(isKilled: isKilled)
     for line in log.split(separator: "\n", omittingEmptySubsequences: false) { reason.take(String(line)) }

@@ -3,12 +3,13 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyRun
 
 /// Several partitions at one time, and faults that are aimed at the node that leads.
-@Suite struct FaultAimTests {
+@Suite(.threaded) struct FaultAimTests {
   /// Two nodes lead in turn, for a second each, and say so in their logs.
   private final class Leading: Handler {
     private let shifts: [String: Int]

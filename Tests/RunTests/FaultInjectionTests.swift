@@ -4,9 +4,10 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct FaultInjectionTests {
+@Suite(.threaded) struct FaultInjectionTests {
   /// What faults do to a cluster, as far as it is of any weight here.
   private struct Cluster: Equatable {
     var partition: Partition

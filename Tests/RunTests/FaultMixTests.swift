@@ -1,11 +1,12 @@
 import EddyHistory
 import EddyNetwork
+import TestThreads
 import Testing
 
 @testable import EddyRun
 
 /// What the seeds of a self-driven swarm choose.
-@Suite struct FaultMixTests {
+@Suite(.threaded) struct FaultMixTests {
   private func plans(_ seeds: ClosedRange<UInt64>, _ scope: SwarmScope) -> [SimulationPlan] {
     seeds.map { (seed: UInt64) -> SimulationPlan in
       var plan = SimulationPlan.selfDrivenDefaults

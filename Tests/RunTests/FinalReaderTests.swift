@@ -4,10 +4,11 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Sets and counters with several final readers, with the checker of a workload and with that of `--check`.
-@Suite struct FinalReaderTests {
+@Suite(.threaded) struct FinalReaderTests {
   private struct Read {
     let process: Int
     let node: String?

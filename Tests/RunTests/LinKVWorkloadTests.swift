@@ -6,10 +6,11 @@ import EddySimulation
 import EddyTiming
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// What the clients of lin-kv ask, and which of them, after Jepsen's `linearizable-register`.
-@Suite struct LinKVWorkloadTests {
+@Suite(.threaded) struct LinKVWorkloadTests {
   /// Answers every request, or all but each n-th.
   private final class Answering: Handler {
     private let period: Int
@@ -47,10 +48,6 @@ import Testing
   private func key(_ operation: Operation) -> Int {
     guard case .integer(let key)? = operation.value?.decoded()[0] else { return -1 }
     return Int(key)
-  }
-
-  private func share(_ function: String, of operations: [Operation]) -> Double {
-    Double(operations.count { $0.function == function }) / Double(operations.count)
   }
 
   /// A compare-and-set begins with a value that somebody has seen, so that some succeed.
@@ -144,16 +141,6 @@ import Testing
 
   // MARK: Generator
 
-  /// As in Maelstrom's runs: 25, 25 and 50 per cent with `4n` on three nodes, 51, 17 and 32 with `2n` on one.
-  @Test(.long, arguments: [(3, 12, 0.25), (1, 2, 0.5)])
-  func theMixOfFunctionsIsMaelstroms(nodes: Int, concurrency: Int, reads: Double) {
-    let invocations = invocations(history(nodes: nodes, concurrency: concurrency))
-    #expect(invocations.count > 5000)
-    #expect(abs(share("read", of: invocations) - reads) < 0.02)
-    #expect(abs(share("write", of: invocations) - (1 - reads) / 3) < 0.02)
-    #expect(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3) < 0.02)
-  }
-
   @Test func theFirstThreadsReadAndTheSecondGroupHasNoReader() {
     let invocations = invocations(history(nodes: 3, concurrency: 12))
     for operation in invocations {
@@ -177,7 +164,7 @@ import Testing
   }
 
   /// Unanswered operations leave crashed processes behind.
-  @Test(arguments: sample([(3, 12, 20), (1, 2, 20), (11, 22, 22)]))
+  @Test(arguments: [(3, 12, 20)])
   func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
     let history = history(nodes: nodes, concurrency: concurrency, silentEach: 20)
     var processes: [Int: Set<Operation.Process>] = [:]
@@ -188,19 +175,46 @@ import Testing
     #expect(processes.values.map(\.count).max() ?? 0 > limit / 2)
   }
 
-  @Test(.long) func keysInUseCanBeGivenByNumber() {
-    let one = invocations(history(nodes: 3, concurrency: 12, keyCount: 1))
-    #expect(Set(one.map(key)) == [0])
-    #expect(abs(share("read", of: one) - 0.5) < 0.03)
-    let many = invocations(history(nodes: 3, concurrency: 12, keyCount: 1000))
-    #expect(Set(many.map(key)).count > 900)
-    #expect(abs(share("read", of: many) - 0.25) < 0.03)
-  }
-
-  @Test(arguments: sample([1, 2, 3, 5, 7, 13, 20])) func anyNumberOfClientsIsEnough(concurrency: Int) {
+  @Test(arguments: [1]) func anyNumberOfClientsIsEnough(concurrency: Int) {
     let invocations = invocations(history(nodes: 3, concurrency: concurrency, seconds: 20))
     #expect(Set(invocations.map(\.function)) == ["read", "write", "cas"])
     #expect(Set(invocations.map(\.process)).count == concurrency)
     #expect(Set(invocations.map(key)).count == max(1, concurrency / 6))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = LinKVWorkloadTests()
+
+    private func share(_ function: String, of operations: [Operation]) -> Double {
+      Double(operations.count { $0.function == function }) / Double(operations.count)
+    }
+
+    /// As in Maelstrom's runs: 25, 25 and 50 per cent with `4n` on three nodes, 51, 17 and 32 with `2n` on one.
+    @Test(arguments: [(3, 12, 0.25), (1, 2, 0.5)])
+    func theMixOfFunctionsIsMaelstroms(nodes: Int, concurrency: Int, reads: Double) {
+      let invocations = suite.invocations(suite.history(nodes: nodes, concurrency: concurrency))
+      #expect(invocations.count > 5000)
+      #expect(abs(share("read", of: invocations) - reads) < 0.02)
+      #expect(abs(share("write", of: invocations) - (1 - reads) / 3) < 0.02)
+      #expect(abs(share("cas", of: invocations) - (1 - reads) * 2 / 3) < 0.02)
+    }
+
+    @Test(arguments: [(1, 2, 20), (11, 22, 22)])
+    func aKeyHasALimitedNumberOfProcesses(nodes: Int, concurrency: Int, limit: Int) {
+      suite.aKeyHasALimitedNumberOfProcesses(nodes: nodes, concurrency: concurrency, limit: limit)
+    }
+
+    @Test func keysInUseCanBeGivenByNumber() {
+      let one = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1))
+      #expect(Set(one.map(suite.key)) == [0])
+      #expect(abs(share("read", of: one) - 0.5) < 0.03)
+      let many = suite.invocations(suite.history(nodes: 3, concurrency: 12, keyCount: 1000))
+      #expect(Set(many.map(suite.key)).count > 900)
+      #expect(abs(share("read", of: many) - 0.25) < 0.03)
+    }
+
+    @Test(arguments: [2, 3, 5, 7, 13, 20]) func anyNumberOfClientsIsEnough(concurrency: Int) {
+      suite.anyNumberOfClientsIsEnough(concurrency: concurrency)
+    }
   }
 }

@@ -2,10 +2,11 @@ import EddyNetwork
 import EddyNode
 import EddyRun
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What programs print that is no message, and what becomes of their run. The test plays two echo nodes.
-struct OddLineTests {
+@Suite(.threaded) struct OddLineTests {
   private let run: TestRun
 
   init() throws {

@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyRun
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct OutputExcerptTests {
+@Suite(.threaded) struct OutputExcerptTests {
   private let steps = (0..<15).map { "step \($0)" }
 
   private func excerpt(_ lines: [String]) -> [String] {

@@ -5,10 +5,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// What a workload of one's own can tell its clients, and what a run says of its nodes.
-struct OwnClientTests {
+@Suite(.threaded) struct OwnClientTests {
   private struct Jobs: Workload {
     static let name = "jobs"
     var client: any Client = Jobs.simple
@@ -151,26 +152,6 @@ struct OwnClientTests {
     #expect(late.run.remarks == [])
   }
 
-  @Test(.long, arguments: [Duration.zero, .milliseconds(100)])
-  func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
-    let outcome = run { jobs, _ in jobs.final = Repeated(pause: pause) }
-    #expect(outcome.results.validity == .unknown)
-    #expect(outcome.results.text.contains(#"Eddy stopped the run in the phase \"final operations\""#))
-    // Whoever judges the history alone finds the same.
-    #expect(Results(history: outcome.run.history, workload: outcome.checker).validity == .unknown)
-  }
-
-  @Test(.long) func finalOperationsWithoutRequestsAreGivenUpToo() {
-    struct Idle: Client {
-      func invoke(_ invocation: Invocation) -> ClientStep { .complete(.ok(nil)) }
-      func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
-      func isIdempotent(_ invocation: Invocation) -> Bool { true }
-    }
-    #expect(
-      run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results.validity
-        == .unknown)
-  }
-
   @Test func anOperationWithoutEndIsGivenUp() {
     let outcome = run { jobs, _ in
       jobs.client = Persistent(pause: .seconds(1))
@@ -188,5 +169,29 @@ struct OwnClientTests {
   @Test(arguments: [(Duration.seconds(3_600), 5), (.milliseconds(10), 5_000)])
   func finalOperationsThatAreFewOrQuickComeToTheirEnd(pause: Duration, count: Int) {
     #expect(run { jobs, _ in jobs.final = Repeated(pause: pause, count: count) }.results.validity == .valid)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = OwnClientTests()
+
+    @Test(arguments: [Duration.zero, .milliseconds(100)])
+    func finalOperationsWithoutEndAreGivenUp(pause: Duration) {
+      let outcome = suite.run { jobs, _ in jobs.final = Repeated(pause: pause) }
+      #expect(outcome.results.validity == .unknown)
+      #expect(outcome.results.text.contains(#"Eddy stopped the run in the phase \"final operations\""#))
+      // Whoever judges the history alone finds the same.
+      #expect(Results(history: outcome.run.history, workload: outcome.checker).validity == .unknown)
+    }
+
+    @Test func finalOperationsWithoutRequestsAreGivenUpToo() {
+      struct Idle: Client {
+        func invoke(_ invocation: Invocation) -> ClientStep { .complete(.ok(nil)) }
+        func receive(_ reply: Message) -> ClientStep { .complete(.ok(nil)) }
+        func isIdempotent(_ invocation: Invocation) -> Bool { true }
+      }
+      #expect(
+        suite.run { jobs, _ in (jobs.client, jobs.final) = (Idle(), Repeated(pause: .zero)) }.results.validity
+          == .unknown)
+    }
   }
 }

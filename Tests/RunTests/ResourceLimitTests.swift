@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyHistory
@@ -8,7 +9,7 @@ import Testing
 @testable import EddySimulation
 
 /// Nodes that send or log without end cost a bounded amount of memory, and the run says who they are.
-@Suite struct ResourceLimitTests {
+@Suite(.threaded) struct ResourceLimitTests {
   /// Sends every peer a message for each that it gets from one, at once and without end.
   private final class Storm: Handler {
     func receive(_ message: Message, on node: Node) throws(RPCError) {

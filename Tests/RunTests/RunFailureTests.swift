@@ -5,10 +5,11 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What a node does that ends a run, and in which words the run says so.
-struct RunFailureTests {
+@Suite(.threaded) struct RunFailureTests {
   /// A run of two nodes, in which the first has said one thing.
   private func run(_ line: String) -> TestRun {
     let options = TestOptions(workload: "echo", nodes: ["n0", "n1"])

@@ -5,10 +5,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Faults at fixed times: their notation, what is refused, and what a run does with them.
-@Suite struct ScriptedFaultTests {
+@Suite(.threaded) struct ScriptedFaultTests {
   @Test(arguments: [
     ("partition n0,n1|n2 2..5", "partition n0,n1|n2 2..5"),
     ("partition  n0, n1 | n2   2.5..5", "partition n0,n1|n2 2.5..5"),

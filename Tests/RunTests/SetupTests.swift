@@ -1,10 +1,11 @@
 import EddyNode
 import EddyRun
 import EddyTiming
+import TestThreads
 import Testing
 
 /// How a run starts its nodes.
-struct SetupTests {
+@Suite(.threaded) struct SetupTests {
   /// A workload without and one with a setup request.
   @Test(arguments: ["echo", "broadcast"])
   func aFewNodesAtATimeAreStarted(workload: String) throws {

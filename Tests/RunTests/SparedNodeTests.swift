@@ -2,12 +2,13 @@ import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
 @testable import EddyRun
 
 /// Faults in tests of one's own: services that they spare, and times without any.
-@Suite struct SparedNodeTests {
+@Suite(.threaded) struct SparedNodeTests {
   private func options(_ faults: [Fault], seed: UInt64) -> TestOptions {
     TestOptions(
       workload: "echo", nodes: TestOptions.nodeNames(5), faults: faults, partitions: Partition.Kind.allCases,

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyRun
 import EddyTiming
+import TestThreads
 import Testing
 
 /// A run of one echo node, whose part the test plays.
-struct TestRunTests {
+@Suite(.threaded) struct TestRunTests {
   private let run: TestRun
 
   init() {

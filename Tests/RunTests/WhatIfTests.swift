@@ -5,10 +5,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Runs of one seed with and without a message or a fault.
-@Suite struct WhatIfTests {
+@Suite(.threaded) struct WhatIfTests {
   private static let faults: [Fault] = [.partition, .kill, .duplicate]
 
   private func plan(_ order: DeliveryOrder, seed: UInt64, faults: [Fault] = Self.faults) -> SimulationPlan {

@@ -3,11 +3,12 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// What the workloads' clients ask, and what they make of the answers, after Maelstrom's
 /// `workload/*.clj`.
-struct WorkloadClientTests {
+@Suite(.threaded) struct WorkloadClientTests {
   private func workload(_ name: String, _ change: (inout TestOptions) -> Void = { _ in })
     -> any Workload
   {

@@ -1,9 +1,10 @@
 import EddyServices
 import EddyTiming
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct CommandScheduleTests {
+@Suite(.threaded) struct CommandScheduleTests {
   private struct Start: Equatable {
     let time: Instant
     let kind: CommandKind

@@ -1,8 +1,9 @@
 import EddyServices
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct ServiceRestartsTests {
+@Suite(.threaded) struct ServiceRestartsTests {
   /// The delays in milliseconds after exits with a code and these uptimes in seconds; nil where there is no restart.
   private func delays(_ policy: RestartPolicy, code: Int = 1, uptimes: [Int]) -> [Int?] {
     var restarts = ServiceRestarts([policy])

@@ -1,8 +1,9 @@
 import EddyServices
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct ServiceStartupTests {
+@Suite(.threaded) struct ServiceStartupTests {
   private func service(
     _ name: String, check: ((inout HealthCheck) -> Void)? = nil,
     after dependencies: ServiceDefinition.Dependency...

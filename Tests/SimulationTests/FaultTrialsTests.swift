@@ -5,10 +5,11 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Runs that are repeated without some of their faults, or with messages that were lost.
-struct FaultTrialsTests {
+@Suite(.threaded) struct FaultTrialsTests {
   /// Tells each value once, so that a partition loses it.
   private final class Flood: Handler {
     private var values: [RawJSON] = []

@@ -6,12 +6,13 @@ import EddyRun
 import EddyTiming
 import Skipping
 import StorageTesting
+import TestThreads
 import Testing
 
 @testable import EddySimulation
 
 /// Nodes of this process that lose their power, or whose syncs fail.
-@Suite struct PowerLossRunTests {
+@Suite(.threaded) struct PowerLossRunTests {
   private func work(_ records: String..., sync: Bool = true) -> StorageWork {
     StorageWork(operations: records.map { .append(Array($0.utf8)) }, sync: sync ? 0 : nil)
   }
@@ -187,30 +188,6 @@ import Testing
     }
   }
 
-  /// Whether a read lacks an element that was acknowledged before it, though no two nodes have lost their power at once.
-  private func forgets(seed: UInt64, syncs: Bool) throws -> Bool {
-    let options = TestOptions(
-      workload: "g-set", nodes: TestOptions.nodeNames(3), concurrency: 30, timeLimit: .seconds(3), rate: 20,
-      latency: Latency(mean: 2), faults: [.partition, .powerLoss], nemesisInterval: .seconds(1), seed: seed)
-    let history = try #require(SimulationPlan(options).run { _ in QuorumSet(syncs: syncs) }).run.history
-    let done = history.clientEntries.filter { $0.kind == .ok }
-    return history.faults.allSatisfy { $0.record.victims.count < 2 }
-      && done.filter { $0.function == "read" }.contains { read in
-        let (start, seen) = (
-          history.invocation(of: read)?.time ?? .zero, QuorumSet.numbers(read.value?.decoded())
-        )
-        return done.contains { add in
-          add.function == "add" && add.time < start && !seen.contains(Int(add.value?.description ?? "") ?? -1)
-        }
-      }
-  }
-
-  @Test(.long) func randomSeedsFindAMajorityThatForgets() throws {
-    let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
-    #expect(seeds.count >= 3)
-    for seed in seeds { #expect(try !forgets(seed: seed, syncs: true)) }
-  }
-
   // MARK: Swarms and shrinking
 
   @Test func aPlanThatDrawsNoLossOfPowerStaysAsItIs() {
@@ -247,5 +224,32 @@ import Testing
     // Without losses of power a command line would refuse `strict`.
     shrinker = Shrinker { $0.disks?.syncsFail == true && $0.disks?.isStrict == true }
     #expect(shrinker.shrink(plan).losesPower)
+  }
+
+  @Suite(.long) struct Long {
+    /// Whether a read lacks an element that was acknowledged before it, though no two nodes have lost their power at once.
+    private func forgets(seed: UInt64, syncs: Bool) throws -> Bool {
+      let options = TestOptions(
+        workload: "g-set", nodes: TestOptions.nodeNames(3), concurrency: 30, timeLimit: .seconds(3), rate: 20,
+        latency: Latency(mean: 2), faults: [.partition, .powerLoss], nemesisInterval: .seconds(1), seed: seed)
+      let history = try #require(SimulationPlan(options).run { _ in QuorumSet(syncs: syncs) }).run.history
+      let done = history.clientEntries.filter { $0.kind == .ok }
+      return history.faults.allSatisfy { $0.record.victims.count < 2 }
+        && done.filter { $0.function == "read" }.contains { read in
+          let (start, seen) = (
+            history.invocation(of: read)?.time ?? .zero, QuorumSet.numbers(read.value?.decoded())
+          )
+          return done.contains { add in
+            add.function == "add" && add.time < start
+              && !seen.contains(Int(add.value?.description ?? "") ?? -1)
+          }
+        }
+    }
+
+    @Test func randomSeedsFindAMajorityThatForgets() throws {
+      let seeds = try (1...10).filter { try forgets(seed: $0, syncs: false) }
+      #expect(seeds.count >= 3)
+      for seed in seeds { #expect(try !forgets(seed: seed, syncs: true)) }
+    }
   }
 }

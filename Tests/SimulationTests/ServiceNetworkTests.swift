@@ -2,10 +2,11 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// How services take part in the network.
-struct ServiceNetworkTests {
+@Suite(.threaded) struct ServiceNetworkTests {
   /// Passes requests on to `lin-kv`.
   private final class Proxy: Handler {
     func receive(_ message: Message, on node: Node) throws(RPCError) {

@@ -2,10 +2,11 @@ import EddyHistory
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The shrinker against conditions that are stated outright.
-@Suite struct ShrinkerTests {
+@Suite(.threaded) struct ShrinkerTests {
   private static let large: SimulationPlan = {
     var options = TestOptions(
       workload: "txn-rw-register", nodes: TestOptions.nodeNames(9), concurrency: 18, timeLimit: .seconds(10),

@@ -6,12 +6,13 @@ import EddyRun
 import EddyTiming
 import Skipping
 import StorageTesting
+import TestThreads
 import Testing
 
 @testable import EddySimulation
 
 /// Disks of nodes in virtual time: alone, and under a set whose nodes are killed.
-@Suite struct SimulatedDiskTests {
+@Suite(.threaded) struct SimulatedDiskTests {
   private let zero = Instant.zero
 
   private func disk(_ faults: DiskFault..., seed: UInt64 = 1) -> SimulatedDisk {
@@ -195,7 +196,7 @@ import Testing
       SimulationPlan(options, conditions: conditions).run { _ in DurableSet(rule) })
   }
 
-  @Test(arguments: sample([DiskFault.allCases, [], [.lose], [.tear], [.lose, .tear, .slow]]))
+  @Test(arguments: [DiskFault.allCases])
   func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
     for seed in 1...20 as ClosedRange<UInt64> {
       let outcome = try run(.whenDurable, DiskConditions(faults: faults), seed: seed)
@@ -251,13 +252,6 @@ import Testing
     return try #require(plan.run { _ in DurableSet(rule) })
   }
 
-  @Test(.long) func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
-    for seed in 1...40 as ClosedRange<UInt64> {
-      let outcome = try run(swarm(seed), .whenDurable)
-      #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
-    }
-  }
-
   @Test func aSwarmFindsAnEarlyAcknowledgementAndTheShrinkerKeepsTheDiskThatLoses() throws {
     let isLost = { (plan: SimulationPlan) in
       // Without a disk every kill loses.
@@ -271,5 +265,21 @@ import Testing
     #expect(smallest.conditions.disks?.faults.isEmpty == false)
     #expect(smallest.options.faults == [.kill])
     #expect(smallest.command.contains("--disk --disk"))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = SimulatedDiskTests()
+
+    @Test(arguments: [[], [.lose], [.tear], [.lose, .tear, .slow]] as [[DiskFault]])
+    func aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: [DiskFault]) throws {
+      try suite.aSetThatSyncsBeforeItAcknowledgesSurvivesEveryKill(faults: faults)
+    }
+
+    @Test func noSeedOfASwarmLosesWhatADurableSetHasAcknowledged() throws {
+      for seed in 1...40 as ClosedRange<UInt64> {
+        let outcome = try suite.run(suite.swarm(seed), .whenDurable)
+        #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+      }
+    }
   }
 }

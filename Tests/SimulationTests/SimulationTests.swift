@@ -2,10 +2,11 @@ import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The cluster of unit tests, of nodes that pass on what they are told.
-@Suite struct SimulationTests {
+@Suite(.threaded) struct SimulationTests {
   /// Answers `put` by telling all others, and `count` with how often it has been told.
   private final class Gossip: Handler {
     private var heard = 0

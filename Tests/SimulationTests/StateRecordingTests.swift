@@ -4,10 +4,11 @@ import EddyNode
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What a simulated run records of a handler of a user's own.
-@Suite struct StateRecordingTests {
+@Suite(.threaded) struct StateRecordingTests {
   /// Counts the requests, and the ticks of a timer.
   private final class Counting: Handler {
     private var requests = 0
@@ -124,7 +125,7 @@ import Testing
 }
 
 /// What is recorded of states that are too long to be written after each step.
-@Suite struct StateSamplingTests {
+@Suite(.threaded) struct StateSamplingTests {
   /// Knows all requests, and counts what it writes of them.
   private final class Remembering: Handler {
     final class Work { var bytes = 0 }

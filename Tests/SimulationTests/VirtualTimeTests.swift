@@ -6,10 +6,11 @@ import EddySimulation
 import EddyTiming
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// Virtual time always goes on: whatever nodes do, and however fast operations are asked for.
-@Suite struct VirtualTimeTests {
+@Suite(.threaded) struct VirtualTimeTests {
   /// A node with a timer that sets itself again, and an answer to `echo`.
   private final class Clock: Handler {
     private let delay: Duration
@@ -56,7 +57,7 @@ import Testing
   }
 
   /// Intervals are of whole nanoseconds: what is cut off must not add up to another rate.
-  @Test(arguments: sample([TestOptions.highestRate, 1e3, 1e8, 7e8]))
+  @Test(arguments: [TestOptions.highestRate])
   func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
     let count = 4000.0
     let options = TestOptions(
@@ -88,6 +89,15 @@ import Testing
   private final class Silent: Handler {
     func receive(_ message: Message, on node: Node) throws(RPCError) {
       if message.type == "topology" { node.reply(to: message, type: "topology_ok") }
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = VirtualTimeTests()
+
+    @Test(arguments: [1e3, 1e8, 7e8])
+    func operationsAreInvokedAtTheRateThatIsAskedFor(rate: Double) {
+      suite.operationsAreInvokedAtTheRateThatIsAskedFor(rate: rate)
     }
   }
 }

@@ -1,11 +1,12 @@
 import EddyHistory
 import EddyReport
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyStore
 
-struct AbortCauseTests {
+@Suite(.threaded) struct AbortCauseTests {
   private let nodes = ["n0", "n1"]
   private let reason = "node n0 crashed: killed by signal 11 (SIGSEGV)"
 

@@ -1,8 +1,9 @@
 import EddyStore
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct CalendarTimeTests {
+@Suite(.threaded) struct CalendarTimeTests {
   @Test(arguments: [
     (0, "19700101T000000.000+0000"),
     (951_782_399_999, "20000228T235959.999+0000"),

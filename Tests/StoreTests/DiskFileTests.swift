@@ -8,10 +8,11 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// The events of disks, in a run and in its files.
-@Suite final class DiskFileTests {
+@Suite(.threaded) final class DiskFileTests {
   private let store = TestPath.temporary().path
   private var path: String { "\(store)/disks.jsonl" }
 

@@ -3,10 +3,11 @@ import EddyNode
 import EddyReport
 import EddyStore
 import Foundation
+import TestThreads
 import Testing
 
 /// Runs that an earlier version has stored.
-@Suite struct EarlierRunTests {
+@Suite(.threaded) struct EarlierRunTests {
   private static let runs = URL(filePath: #filePath).deletingLastPathComponent().appending(
     path: "EarlierRuns")
   private static let workloads = [

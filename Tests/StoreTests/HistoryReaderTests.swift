@@ -7,9 +7,10 @@ import EddyTiming
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite final class HistoryReaderTests {
+@Suite(.threaded) final class HistoryReaderTests {
   private let path = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: path) }
@@ -87,11 +88,6 @@ import Testing
     #expect(reader.history.operations.count == 3)
     #expect(reader.warnings.first?.contains("is truncated at line 4") == true)
     #expect(message("\0\0" + Self.json).contains("part of the file was lost"))
-  }
-
-  @Test(.long) func aFileWithoutOperationsIsRefusedSoon() throws {
-    let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
-    #expect(error?.description == "/dev/zero, line 1: no operation found in 16 MiB of input")
   }
 
   @Test(arguments: [edn, json])
@@ -239,22 +235,31 @@ import Testing
     }
   }
 
-  @Test(.long) func noFileWhateverIsInItIsATrap() throws {
-    var random = SeededGenerator(seed: 7)
-    let seeds = [Self.edn, Self.json].map { Array($0.utf8) }
-    for _ in 0..<2000 {
-      var bytes = seeds[random.below(2)]
-      if random.below(4) == 0 { bytes = Self.replacingANumber(of: bytes, &random) }
-      for _ in 0..<random.below(4) {
-        let place = random.below(bytes.count)
-        switch random.below(3) {
-        case 0: bytes[place] = UInt8(random.below(256))
-        case 1: bytes.remove(at: place)
-        default: bytes.insert(seeds[random.below(2)][random.below(200)], at: place)
+  @Suite(.long) struct Long {
+    private let suite = HistoryReaderTests()
+
+    @Test func aFileWithoutOperationsIsRefusedSoon() throws {
+      let error = #expect(throws: StoredRunError.self) { try HistoryReader(path: "/dev/zero") }
+      #expect(error?.description == "/dev/zero, line 1: no operation found in 16 MiB of input")
+    }
+
+    @Test func noFileWhateverIsInItIsATrap() throws {
+      var random = SeededGenerator(seed: 7)
+      let seeds = [HistoryReaderTests.edn, HistoryReaderTests.json].map { Array($0.utf8) }
+      for _ in 0..<2000 {
+        var bytes = seeds[random.below(2)]
+        if random.below(4) == 0 { bytes = HistoryReaderTests.replacingANumber(of: bytes, &random) }
+        for _ in 0..<random.below(4) {
+          let place = random.below(bytes.count)
+          switch random.below(3) {
+          case 0: bytes[place] = UInt8(random.below(256))
+          case 1: bytes.remove(at: place)
+          default: bytes.insert(seeds[random.below(2)][random.below(200)], at: place)
+          }
         }
+        guard let history = try? suite.read(bytes).history else { continue }
+        try suite.judge(history)
       }
-      guard let history = try? read(bytes).history else { continue }
-      try judge(history)
     }
   }
 }

@@ -3,10 +3,11 @@ import EddyStore
 import EddyTiming
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// A log that is larger than what is shown of it.
-@Suite struct LogExcerptTests {
+@Suite(.threaded) struct LogExcerptTests {
   private func excerpt(of text: String) throws -> [String] {
     let store = TestPath.temporary().path
     defer { try? FileManager.default.removeItem(atPath: store) }

@@ -8,10 +8,11 @@ import EddyWire
 import EddyWorkloads
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 /// The assertions, events and commands of a run, in its files.
-@Suite final class RecordFileTests {
+@Suite(.threaded) final class RecordFileTests {
   private let store = TestPath.temporary().path
   private var path: String { "\(store)/events.jsonl" }
 

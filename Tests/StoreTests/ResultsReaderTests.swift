@@ -3,9 +3,10 @@ import EddyNode
 import EddyStore
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite final class ResultsReaderTests {
+@Suite(.threaded) final class ResultsReaderTests {
   private let directory = TestPath.temporary()
 
   init() throws {

@@ -10,9 +10,10 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite final class RunDirectoryTests {
+@Suite(.threaded) final class RunDirectoryTests {
   private let store = TestPath.temporary().path
   /// 2026-11-23 01:15:00.123
   private let time = Duration.milliseconds(1_795_396_500_123)

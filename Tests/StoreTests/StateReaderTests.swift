@@ -9,9 +9,10 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite final class StateReaderTests {
+@Suite(.threaded) final class StateReaderTests {
   private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }

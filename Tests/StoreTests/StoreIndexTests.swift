@@ -6,10 +6,11 @@ import EddyTiming
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// The list of a store's runs.
-@Suite final class StoreIndexTests {
+@Suite(.threaded) final class StoreIndexTests {
   private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }
@@ -91,14 +92,6 @@ import Testing
     }
   }
 
-  @Test(.long) func onlyTheNewestAreListedAndThePageSaysSo() throws {
-    for number in 0..<510 { try make("echo/20261123T01\(10 + number / 60)\(10 + number % 60).000+0000") }
-    let page = try page()
-    #expect(rows(page).count == 500)
-    #expect(page.contains("510 runs, newest first") && page.contains("Showing the newest 500 of 510."))
-    #expect(rows(page).first?.last == "2026-11-23 01:18:39")
-  }
-
   @Test func hostileNamesAreText() throws {
     try make(
       "javascript:alert(1)/20261123T011500.000+0000",
@@ -131,5 +124,19 @@ import Testing
     try StoreIndex.update(store)
     try StoreIndex.update(store)
     #expect(try FileSystem.entries(of: store) == ["echo", "index.html"])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = StoreIndexTests()
+
+    @Test func onlyTheNewestAreListedAndThePageSaysSo() throws {
+      for number in 0..<510 {
+        try suite.make("echo/20261123T01\(10 + number / 60)\(10 + number % 60).000+0000")
+      }
+      let page = try suite.page()
+      #expect(suite.rows(page).count == 500)
+      #expect(page.contains("510 runs, newest first") && page.contains("Showing the newest 500 of 510."))
+      #expect(suite.rows(page).first?.last == "2026-11-23 01:18:39")
+    }
   }
 }

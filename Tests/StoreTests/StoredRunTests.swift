@@ -10,9 +10,10 @@ import EddyTiming
 import EddyWorkloads
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
-@Suite final class StoredRunTests {
+@Suite(.threaded) final class StoredRunTests {
   private let store = TestPath.temporary().path
 
   deinit { try? FileManager.default.removeItem(atPath: store) }

@@ -1,11 +1,12 @@
 import EddyCheckers
 import EddyHistory
 import EddySimulation
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
-struct DiagnosticTests {
+@Suite(.threaded) struct DiagnosticTests {
   /// Adds up lines of a findings file, the last one first.
   private func merged(_ lines: [String]) throws -> [EvidenceSum.Line] {
     var sum = EvidenceSum()

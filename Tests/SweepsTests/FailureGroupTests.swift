@@ -1,11 +1,12 @@
 import EddyCheckers
 import EddyReport
 import EddySimulation
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
-@Suite struct FailureGroupTests {
+@Suite(.threaded) struct FailureGroupTests {
   private func failure(_ seed: UInt64, _ names: [String], known: [String] = []) -> JobMessage {
     var finding = SweepFinding(
       seed: seed, kind: names.isEmpty ? .known : .failing, text: "text \(seed)", command: "replay \(seed)",

@@ -1,10 +1,11 @@
 import EddyCheckers
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
 /// The findings of `eddy simulate --seeds`: their order, and what is shown when.
-@Suite struct FindingQueueTests {
+@Suite(.threaded) struct FindingQueueTests {
   private func failing(_ seed: UInt64) -> SweepFinding {
     SweepFinding(seed: seed, kind: .failing, text: "lost")
   }

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
-@Suite struct JobMessageTests {
+@Suite(.threaded) struct JobMessageTests {
   @Test(arguments: [
     #"{"seed":1,"kind":"undecided","text":"a\n\"ran\""}"#,
     #"{"seed":1,"kind":"failing","text":"","command":"c","anomalies":["a, b","c; d"]}"#,

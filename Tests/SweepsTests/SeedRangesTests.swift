@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
 /// Which seeds a process of a sweep is to run.
-@Suite struct SeedRangesTests {
+@Suite(.threaded) struct SeedRangesTests {
   @Test func partsOfASweepHaveEachSeedOnce() throws {
     for (first, count, parts) in [(1, 1000, 7), (0, 3, 3), (5, 2, 4)] {
       let all = UInt64(first)...UInt64(first + count - 1)

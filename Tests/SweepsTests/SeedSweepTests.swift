@@ -5,12 +5,13 @@ import EddyRunner
 import EddySimulation
 import Foundation
 import TestPaths
+import TestThreads
 import Testing
 
 @testable import EddySweeps
 
 /// Live sweeps, resumed sweeps and their summaries. No process runs: the tests play the jobs.
-@Suite final class SeedSweepTests {
+@Suite(.threaded) final class SeedSweepTests {
   private let path = TestPath.temporary().path
   /// One job runs them in four batches of three.
   private let seeds = SeedRanges([1...12])

@@ -1,7 +1,8 @@
 import EddyTiming
+import TestThreads
 import Testing
 
-struct DurationTests {
+@Suite(.threaded) struct DurationTests {
   /// The standard library's operators are generic, so these calls reach them.
   private func multiply<Factor: BinaryInteger>(_ duration: Duration, _ factor: Factor) -> Duration {
     duration * factor

@@ -1,7 +1,8 @@
 import EddyTiming
+import TestThreads
 import Testing
 
-struct InstantTests {
+@Suite(.threaded) struct InstantTests {
   @Test(
     arguments: [
       (0, "0.000 ms"), (1_234_567_000, "1234.567 ms"), (5_000, "0.005 ms"), (-5_000, "-0.005 ms"),

@@ -1,4 +1,5 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The queue beside a sorted array that does the same slowly.
@@ -59,7 +60,7 @@ private struct Model {
   }
 }
 
-@Suite struct TimerQueueModelTests {
+@Suite(.threaded) struct TimerQueueModelTests {
   /// Every sequence of four deadlines out of three, with every one of the four removed or
   /// moved to each deadline, then collected and popped at each instant.
   @Test func everySmallQueueBehavesAsASortedArray() {

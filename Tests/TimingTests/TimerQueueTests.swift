@@ -1,7 +1,8 @@
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct TimerQueueTests {
+@Suite(.threaded) struct TimerQueueTests {
   private func instant(_ nanoseconds: Int) -> Instant { Instant(nanoseconds: nanoseconds) }
 
   /// Fires what is due at `now` as a driver does: collected first, then run.

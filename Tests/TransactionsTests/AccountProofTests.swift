@@ -6,12 +6,13 @@ import Foundation
 import HistoryScripts
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Each account of wrong transactions is a proof by itself, and says only what the history has.
 ///
 /// EDDY_ACCOUNTS multiplies the number of random histories.
-struct AccountProofTests {
+@Suite(.threaded) struct AccountProofTests {
   private static let factor = ProcessInfo.processInfo.environment["EDDY_ACCOUNTS"].flatMap(Int.init) ?? 1
 
   private static let models: [ConsistencyModel] = [
@@ -58,29 +59,6 @@ struct AccountProofTests {
     (0..<3).map { Self.models[(number * 3 + $0) % Self.models.count] }
   }
 
-  @Test(.long, arguments: [true, false])
-  func accountsOfPlantedMistakesAreProofs(isList: Bool) {
-    var tally = Tally()
-    for (number, mistake) in FaultyStore.Mistake.allCases.enumerated() {
-      for seed in 0..<16 * Self.factor {
-        let history = FaultyStore.history(mistake, isList: isList, seed: UInt64(seed))
-        tally.audit(history, isList: isList, models(number + seed), "\(mistake), seed \(seed)")
-      }
-    }
-    tally.expect(atLeast: 300)
-  }
-
-  @Test(.long, arguments: [true, false])
-  func accountsOfRandomAnswersAreProofs(isList: Bool) {
-    var tally = Tally()
-    var histories = RandomTransactions(isList: isList, seed: 40)
-    for number in 0..<400 * Self.factor {
-      let transactions = histories.next()
-      tally.audit(History(transactions), isList: isList, models(number), "\(transactions.map(\.steps))")
-    }
-    tally.expect(atLeast: 300)
-  }
-
   /// Each key gets two appends, and all reads are empty.
   @Test func accountsOfAppendsThatNobodyReadAreProofs() {
     var tally = Tally()
@@ -119,15 +97,43 @@ struct AccountProofTests {
     tally.expect(atLeast: 60)
   }
 
-  /// Runs of wrong nodes that Maelstrom recorded.
-  @Test(.long) func accountsOfRecordedRunsAreProofs() throws {
-    let folder = TestPath.root.appending(path: "Tests/ParityTests/Runs").path
-    var tally = Tally()
-    for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
-    where name.hasPrefix("txn-") {
-      let history = try HistoryReader(path: "\(folder)/\(name)").history
-      tally.audit(history, isList: name.hasPrefix("txn-list"), [.strictSerializable], name)
+  @Suite(.long) struct Long {
+    private let suite = AccountProofTests()
+
+    @Test(arguments: [true, false])
+    func accountsOfPlantedMistakesAreProofs(isList: Bool) {
+      var tally = Tally()
+      for (number, mistake) in FaultyStore.Mistake.allCases.enumerated() {
+        for seed in 0..<16 * AccountProofTests.factor {
+          let history = FaultyStore.history(mistake, isList: isList, seed: UInt64(seed))
+          tally.audit(history, isList: isList, suite.models(number + seed), "\(mistake), seed \(seed)")
+        }
+      }
+      tally.expect(atLeast: 300)
     }
-    tally.expect(atLeast: 200)
+
+    @Test(arguments: [true, false])
+    func accountsOfRandomAnswersAreProofs(isList: Bool) {
+      var tally = Tally()
+      var histories = RandomTransactions(isList: isList, seed: 40)
+      for number in 0..<400 * AccountProofTests.factor {
+        let transactions = histories.next()
+        tally.audit(
+          History(transactions), isList: isList, suite.models(number), "\(transactions.map(\.steps))")
+      }
+      tally.expect(atLeast: 300)
+    }
+
+    /// Runs of wrong nodes that Maelstrom recorded.
+    @Test func accountsOfRecordedRunsAreProofs() throws {
+      let folder = TestPath.root.appending(path: "Tests/ParityTests/Runs").path
+      var tally = Tally()
+      for name in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
+      where name.hasPrefix("txn-") {
+        let history = try HistoryReader(path: "\(folder)/\(name)").history
+        tally.audit(history, isList: name.hasPrefix("txn-list"), [.strictSerializable], name)
+      }
+      tally.expect(atLeast: 200)
+    }
   }
 }

@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Which operations the explanations of transactions cite. `TransactionTranscriptTests` covers their wording.
-struct AccountWordsTests {
+@Suite(.threaded) struct AccountWordsTests {
   private func example(_ name: String, _ result: CheckResult) throws -> Anomaly.Example {
     try #require(result.anomalies.first { $0.name == name }, "\(result.names)").examples[0]
   }

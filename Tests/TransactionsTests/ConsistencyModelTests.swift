@@ -4,10 +4,11 @@ import EddyNode
 import EddyTiming
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// Each model against the histories that define it: those that it forbids and those that it allows.
-struct ConsistencyModelTests {
+@Suite(.threaded) struct ConsistencyModelTests {
   /// A history and the weakest models that forbid it.
   struct Phenomenon: Sendable, CustomTestStringConvertible {
     var name: String
@@ -164,25 +165,6 @@ struct ConsistencyModelTests {
 
   // MARK: Against the definitions
 
-  /// Every history of two transactions, and of three and four short ones, over lists.
-  @Test(.long) func listsAreJudgedAsTheAxiomsDemand() {
-    var tally: [Bool: Int] = [:]
-    let judge = { (transactions: [Txn]) in
-      for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
-        let result = checkLists([model], transactions)
-        tally[isSatisfied, default: 0] += 1
-        // An append that no read shows may come at any later place: its order is not known.
-        guard result.validity == .invalid || Self.showsAllAppends(transactions) else { continue }
-        #expect(
-          (result.validity == .invalid) != isSatisfied,
-          "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)")
-      }
-    }
-    ListHistories(of: 2, from: ["ax ay", "lx ly", "ly ax", "lx ax", "ax lx"]).visit(judge)
-    ListHistories(of: 3, from: ["ax ay", "lx ly", "ly ax"]).visit(judge)
-    #expect(tally[true, default: 0] > 100 && tally[false, default: 0] > 100, "\(tally)")
-  }
-
   private static func showsAllAppends(_ transactions: [Txn]) -> Bool {
     let steps = transactions.flatMap(\.listSteps)
     return (["x", "y"] as [Character]).allSatisfy { key in
@@ -193,7 +175,7 @@ struct ConsistencyModelTests {
 
   /// Of registers the order of writes is often unknown. No right history may be accused, and for read-atomic every
   /// wrong one must be found.
-  @Test(arguments: sample(0..<4))
+  @Test(arguments: [0])
   func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
     var random = SeededGenerator(seed: 500 + seed)
     var (wrong, found) = (0, 0)
@@ -244,6 +226,36 @@ struct ConsistencyModelTests {
       }
       let start = random.below(12)
       return txn(texts.joined(separator: " "), start...start + 1 + random.below(6))
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ConsistencyModelTests()
+
+    /// Every history of two transactions, and of three and four short ones, over lists.
+    @Test func listsAreJudgedAsTheAxiomsDemand() {
+      var tally: [Bool: Int] = [:]
+      let judge = { (transactions: [Txn]) in
+        for (model, isSatisfied) in VisibilityReference(transactions).verdicts {
+          let result = checkLists([model], transactions)
+          tally[isSatisfied, default: 0] += 1
+          // An append that no read shows may come at any later place: its order is not known.
+          guard result.validity == .invalid || ConsistencyModelTests.showsAllAppends(transactions) else {
+            continue
+          }
+          #expect(
+            (result.validity == .invalid) != isSatisfied,
+            "\(model.rawValue): \(transactions.map(\.steps)) \(result.names)")
+        }
+      }
+      ListHistories(of: 2, from: ["ax ay", "lx ly", "ly ax", "lx ax", "ax lx"]).visit(judge)
+      ListHistories(of: 3, from: ["ax ay", "lx ly", "ly ax"]).visit(judge)
+      #expect(tally[true, default: 0] > 100 && tally[false, default: 0] > 100, "\(tally)")
+    }
+
+    @Test(arguments: 1..<4)
+    func registersAreJudgedAsTheAxiomsDemand(seed: UInt64) {
+      suite.registersAreJudgedAsTheAxiomsDemand(seed: seed)
     }
   }
 }

@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// The search against the definitions, on thousands of small histories of random reads and writes.
-struct CycleSearchTests {
+@Suite(.threaded) struct CycleSearchTests {
   /// What rules out each kind of cycle and all that imply it, and nothing else of its family.
   static let strictest: [(model: ConsistencyModel, cycles: [String])] = [
     (.readUncommitted, ["G0"]),
@@ -24,7 +25,7 @@ struct CycleSearchTests {
     (.strictSerializable, ["G0-realtime", "G1c-realtime", "G2-item-realtime"]),
   ]
 
-  @Test(arguments: sample(0..<8))
+  @Test(arguments: [0])
   func everyCycleIsFoundAndNoOther(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     var cyclic = 0
@@ -130,13 +131,6 @@ struct CycleSearchTests {
     #expect(result.anomalies[0].operations.count == 2)
   }
 
-  /// As a node does that never stores anything: the dependencies are a hundred million.
-  @Test(.long) func manyReadersAndManyWritersOfOneVersionAreNoSquare() {
-    let transactions = (1...10_000).map { txn("rx_ wx\($0)") }
-    #expect(check([.cursorStability], transactions).names == ["lost-update"])
-    #expect(check([.serializable], transactions).names == ["lost-update", "G2-item"])
-  }
-
   // MARK: Random histories
 
   private func script(_ transactions: [Txn]) -> String {
@@ -174,6 +168,22 @@ struct CycleSearchTests {
       let script = steps.joined(separator: " ")
       if random.below(4) > 0 { return txn(script, start...ends[process], by: process) }
       return txn(script, start...ends[process], by: 10 + number, random.below(2) == 0 ? .info : nil)
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = CycleSearchTests()
+
+    @Test(arguments: 1..<8)
+    func everyCycleIsFoundAndNoOther(seed: UInt64) {
+      suite.everyCycleIsFoundAndNoOther(seed: seed)
+    }
+
+    /// As a node does that never stores anything: the dependencies are a hundred million.
+    @Test func manyReadersAndManyWritersOfOneVersionAreNoSquare() {
+      let transactions = (1...10_000).map { txn("rx_ wx\($0)") }
+      #expect(check([.cursorStability], transactions).names == ["lost-update"])
+      #expect(check([.serializable], transactions).names == ["lost-update", "G2-item"])
     }
   }
 }

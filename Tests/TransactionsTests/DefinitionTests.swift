@@ -4,12 +4,13 @@ import EddyNode
 import Foundation
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// The checkers against the definitions of the models, on small random histories.
 ///
 /// EDDY_TRANSACTIONS is the number of histories for each seed.
-struct DefinitionTests {
+@Suite(.threaded) struct DefinitionTests {
   private static let count = ProcessInfo.processInfo.environment["EDDY_TRANSACTIONS"].flatMap(Int.init) ?? 20
 
   private func judge(_ models: [ConsistencyModel], _ transactions: [Txn], _ isList: Bool) -> CheckResult {
@@ -18,7 +19,7 @@ struct DefinitionTests {
 
   /// Of lists every violation is found. Of registers the order of many writes is open: what is not found is not called
   /// proven.
-  @Test(arguments: [true, false], sample(0..<4 as Range<UInt64>))
+  @Test(arguments: [true, false], [UInt64(0)])
   func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
     var histories = RandomTransactions(isList: isList, seed: seed)
     for _ in 0..<Self.count {
@@ -34,37 +35,48 @@ struct DefinitionTests {
     }
   }
 
-  @Test(.long, arguments: [true, false], 10..<12 as Range<UInt64>)
-  func aFurtherModelMakesNoHistoryValid(isList: Bool, seed: UInt64) {
-    var histories = RandomTransactions(isList: isList, seed: seed)
-    var random = SeededGenerator(seed: seed)
-    for _ in 0..<Self.count * 5 {
-      let transactions = histories.next()
-      let models = (0..<3).map { _ in ConsistencyModel.allCases.randomElement(using: &random)! }
-      let broken = models.filter { judge([$0], transactions, isList).validity == .invalid }
-      let result = judge(models, transactions, isList)
-      #expect(broken.isEmpty || result.validity == .invalid, "\(models): \(script(transactions))")
-    }
-  }
-
-  /// Of concurrent transactions of different processes, any may stand first in the history.
-  @Test(.long, arguments: [true, false], 20..<22 as Range<UInt64>)
-  func theOrderOfConcurrentTransactionsChangesNothing(isList: Bool, seed: UInt64) {
-    var histories = RandomTransactions(isList: isList, seed: seed)
-    var random = SeededGenerator(seed: seed)
-    for _ in 0..<Self.count * 2 {
-      let transactions = histories.next().map { txn($0.steps, 0...9, $0.outcome) }
-      let shuffled = transactions.shuffled(using: &random)
-      for model in ConsistencyModel.allCases {
-        let (first, second) = (judge([model], transactions, isList), judge([model], shuffled, isList))
-        #expect(first.validity == second.validity, "\(model.rawValue): \(script(transactions))")
-      }
-    }
-  }
-
   private func script(_ transactions: [Txn]) -> String {
     transactions.map {
       "\($0.steps) \($0.milliseconds) by \($0.process ?? -1) \($0.outcome?.rawValue ?? "open")"
     }.joined(separator: "; ")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = DefinitionTests()
+
+    @Test(arguments: [true, false], UInt64(1)..<4)
+    func historiesAreJudgedAsTheModelsAreDefined(isList: Bool, seed: UInt64) {
+      suite.historiesAreJudgedAsTheModelsAreDefined(isList: isList, seed: seed)
+    }
+
+    @Test(arguments: [true, false], 10..<12 as Range<UInt64>)
+    func aFurtherModelMakesNoHistoryValid(isList: Bool, seed: UInt64) {
+      var histories = RandomTransactions(isList: isList, seed: seed)
+      var random = SeededGenerator(seed: seed)
+      for _ in 0..<DefinitionTests.count * 5 {
+        let transactions = histories.next()
+        let models = (0..<3).map { _ in ConsistencyModel.allCases.randomElement(using: &random)! }
+        let broken = models.filter { suite.judge([$0], transactions, isList).validity == .invalid }
+        let result = suite.judge(models, transactions, isList)
+        #expect(broken.isEmpty || result.validity == .invalid, "\(models): \(suite.script(transactions))")
+      }
+    }
+
+    /// Of concurrent transactions of different processes, any may stand first in the history.
+    @Test(arguments: [true, false], 20..<22 as Range<UInt64>)
+    func theOrderOfConcurrentTransactionsChangesNothing(isList: Bool, seed: UInt64) {
+      var histories = RandomTransactions(isList: isList, seed: seed)
+      var random = SeededGenerator(seed: seed)
+      for _ in 0..<DefinitionTests.count * 2 {
+        let transactions = histories.next().map { txn($0.steps, 0...9, $0.outcome) }
+        let shuffled = transactions.shuffled(using: &random)
+        for model in ConsistencyModel.allCases {
+          let (first, second) = (
+            suite.judge([model], transactions, isList), suite.judge([model], shuffled, isList)
+          )
+          #expect(first.validity == second.validity, "\(model.rawValue): \(suite.script(transactions))")
+        }
+      }
+    }
   }
 }

@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories after Elle's `list_append_test.clj`, Adya's thesis and Hermitage.
-struct ListAppendCheckerTests {
+@Suite(.threaded) struct ListAppendCheckerTests {
   private func names(_ transactions: Txn...) -> [String] {
     checkLists([.strictSerializable], transactions).names
   }

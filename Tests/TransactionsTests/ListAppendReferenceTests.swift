@@ -3,117 +3,122 @@ import EddyHistory
 import Foundation
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// The checker against the definitions of the models, on every short history of a small alphabet.
 ///
 /// With EDDY_EXHAUSTIVE=1 in the environment the alphabets are larger: some minutes in release mode.
-struct ListAppendReferenceTests {
-  private static let isThorough = ProcessInfo.processInfo.environment["EDDY_EXHAUSTIVE"] != nil
+@Suite(.threaded) enum ListAppendReferenceTests {
+  @Suite(.long) struct Long {
+    private static let isThorough = ProcessInfo.processInfo.environment["EDDY_EXHAUSTIVE"] != nil
 
-  private static let steps = ["ax", "lx", "ay", "ly"]
-  private static let pairs = steps.flatMap { first in steps.map { "\(first) \($0)" } }
+    private static let steps = ["ax", "lx", "ay", "ly"]
+    private static let pairs = steps.flatMap { first in steps.map { "\(first) \($0)" } }
 
-  // MARK: Models
+    // MARK: Models
 
-  /// Transactions at the same time, so that neither processes nor time order them.
-  @Test(.long) func concurrentTransactionsAreJudgedAsAllTheirExecutionsAre() {
-    let crossing = ["ax ay", "lx ly", "lx ay", "ly ax"]
-    var judged = Tally()
-    let judge = { (transactions: [Txn]) in judged.add(Self.judgeConcurrent(transactions)) }
-    ListHistories(of: 4, from: ["lx ly", "lx ay", "ly ax", "ax"]).visit(judge)
-    ListHistories(of: 4, from: ["ax", "ay", "lx ly"]).visit(judge)
-    ListHistories(of: 3, from: crossing + Self.steps).visit(judge)
-    if Self.isThorough {
-      ListHistories(of: 4, from: crossing + Self.steps).visit(judge)
-      ListHistories(of: 3, from: Self.steps + Self.pairs).visit(judge)
-      ListHistories(of: 4, from: Self.pairs.filter { $0.contains("x") && $0.contains("y") }).visit(judge)
-      ListHistories(of: 3, from: ["ax", "lx", "ax ax", "ax lx", "lx ax", "lx lx"]).visit(judge)
+    private static func judgeConcurrent(_ transactions: [Txn]) -> Bool {
+      let reference = ExecutionReference(transactions)
+      let isSerializable = reference.isSerializable()
+      expect(.serializable, isSerializable, transactions)
+      // Serializable histories are snapshot-isolated: only the others are worth a search.
+      guard !isSerializable else { return true }
+      let isIsolated = reference.isSnapshotIsolated
+      let isAccused = checkLists([.snapshotIsolation], transactions).validity == .invalid
+      if isAccused { #expect(!isIsolated, "\(script(transactions))") }
+      // Of appends that no read shows the order is unknown, and so is what it would forbid.
+      if !isIsolated, hasKnownOrder(transactions) { #expect(isAccused, "\(script(transactions))") }
+      return false
     }
-    #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
-  }
 
-  private static func judgeConcurrent(_ transactions: [Txn]) -> Bool {
-    let reference = ExecutionReference(transactions)
-    let isSerializable = reference.isSerializable()
-    expect(.serializable, isSerializable, transactions)
-    // Serializable histories are snapshot-isolated: only the others are worth a search.
-    guard !isSerializable else { return true }
-    let isIsolated = reference.isSnapshotIsolated
-    let isAccused = checkLists([.snapshotIsolation], transactions).validity == .invalid
-    if isAccused { #expect(!isIsolated, "\(script(transactions))") }
-    // Of appends that no read shows the order is unknown, and so is what it would forbid.
-    if !isIsolated, hasKnownOrder(transactions) { #expect(isAccused, "\(script(transactions))") }
-    return false
-  }
-
-  /// Transactions one after the other and overlapping, by one process and by several, and of every outcome.
-  @Test(.long) func transactionsInOrderAreJudgedAsAllTheirExecutionsAre() {
-    var judged = Tally()
-    let judge = { (transactions: [Txn]) in
-      for transactions in Self.schedules(of: transactions) { judged.add(Self.judgeOrdered(transactions)) }
+    private static func judgeOrdered(_ transactions: [Txn]) -> Bool {
+      let reference = ExecutionReference(transactions)
+      let isStrict = reference.isSerializable(.realtime)
+      expect(.strictSerializable, isStrict, transactions)
+      if !isStrict { expect(.strongSessionSerializable, reference.isSerializable(.process), transactions) }
+      return isStrict
     }
-    ListHistories(of: 2, from: Self.steps + Self.pairs, inOrder: true).visit(judge)
-    ListHistories(of: Self.isThorough ? 4 : 3, from: Self.steps, inOrder: true).visit(judge)
-    #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
-  }
 
-  private static func judgeOrdered(_ transactions: [Txn]) -> Bool {
-    let reference = ExecutionReference(transactions)
-    let isStrict = reference.isSerializable(.realtime)
-    expect(.strictSerializable, isStrict, transactions)
-    if !isStrict { expect(.strongSessionSerializable, reference.isSerializable(.process), transactions) }
-    return isStrict
-  }
+    private static func expect(_ model: ConsistencyModel, _ isSatisfied: Bool, _ transactions: [Txn]) {
+      let result = checkLists([model], transactions)
+      #expect(
+        (result.validity != .invalid) == isSatisfied, "\(model): \(script(transactions)) \(result.names)")
+    }
 
-  private static func expect(_ model: ConsistencyModel, _ isSatisfied: Bool, _ transactions: [Txn]) {
-    let result = checkLists([model], transactions)
-    #expect((result.validity != .invalid) == isSatisfied, "\(model): \(script(transactions)) \(result.names)")
-  }
+    // MARK: Cycles
 
-  // MARK: Cycles
+    /// Models that together forbid every kind of cycle in every order.
+    private static let models: [ConsistencyModel] = [
+      .readCommitted, .snapshotIsolation, .strongSessionReadCommitted, .strongSnapshotIsolation,
+      .strictSerializable,
+    ]
 
-  @Test(.long) func everyCycleOverListsIsFoundAndNoOther() {
-    var cyclic = 0
-    let judge = { (schedules: Int) in
-      { (transactions: [Txn]) in
-        guard Self.isConsistent(transactions) else { return }
-        for transactions in Self.schedules(of: transactions).prefix(schedules) {
-          cyclic += Self.compareCycles(transactions)
+    /// The number of models that a cycle violates.
+    private static func compareCycles(_ transactions: [Txn]) -> Int {
+      let expected = DependencyReference(lists: transactions).hasCycle
+      var cyclic = 0
+      for (model, cycles) in CycleSearchTests.strictest where isThorough || models.contains(model) {
+        let found = checkLists([model], transactions).names.filter {
+          $0.hasPrefix("G") && $0 != "G1a" && $0 != "G1b"
+        }
+        #expect(
+          !found.isEmpty == cycles.contains { expected[$0] == true }, "\(model): \(script(transactions))")
+        for name in found { #expect(expected[name] == true, "\(name): \(script(transactions))") }
+        cyclic += found.isEmpty ? 0 : 1
+      }
+      return cyclic
+    }
+
+    /// Transactions at the same time, so that neither processes nor time order them.
+    @Test func concurrentTransactionsAreJudgedAsAllTheirExecutionsAre() {
+      let crossing = ["ax ay", "lx ly", "lx ay", "ly ax"]
+      var judged = Tally()
+      let judge = { (transactions: [Txn]) in judged.add(Self.judgeConcurrent(transactions)) }
+      ListHistories(of: 4, from: ["lx ly", "lx ay", "ly ax", "ax"]).visit(judge)
+      ListHistories(of: 4, from: ["ax", "ay", "lx ly"]).visit(judge)
+      ListHistories(of: 3, from: crossing + Self.steps).visit(judge)
+      if Self.isThorough {
+        ListHistories(of: 4, from: crossing + Self.steps).visit(judge)
+        ListHistories(of: 3, from: Self.steps + Self.pairs).visit(judge)
+        ListHistories(of: 4, from: Self.pairs.filter { $0.contains("x") && $0.contains("y") }).visit(judge)
+        ListHistories(of: 3, from: ["ax", "lx", "ax ax", "ax lx", "lx ax", "lx lx"]).visit(judge)
+      }
+      #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+    }
+
+    /// Transactions one after the other and overlapping, by one process and by several, and of every outcome.
+    @Test func transactionsInOrderAreJudgedAsAllTheirExecutionsAre() {
+      var judged = Tally()
+      let judge = { (transactions: [Txn]) in
+        for transactions in Self.schedules(of: transactions) { judged.add(Self.judgeOrdered(transactions)) }
+      }
+      ListHistories(of: 2, from: Self.steps + Self.pairs, inOrder: true).visit(judge)
+      ListHistories(of: Self.isThorough ? 4 : 3, from: Self.steps, inOrder: true).visit(judge)
+      #expect(judged.valid > 500 && judged.invalid > 500, "\(judged)")
+    }
+
+    @Test func everyCycleOverListsIsFoundAndNoOther() {
+      var cyclic = 0
+      let judge = { (schedules: Int) in
+        { (transactions: [Txn]) in
+          guard Self.isConsistent(transactions) else { return }
+          for transactions in Self.schedules(of: transactions).prefix(schedules) {
+            cyclic += Self.compareCycles(transactions)
+          }
         }
       }
+      let pairs = Self.steps + Self.pairs
+      ListHistories(of: 2, from: pairs, inOrder: true).visit(judge(1))
+      ListHistories(of: 3, from: Self.isThorough ? pairs : Self.steps, inOrder: true).visit(judge(2))
+      #expect(cyclic > 500)
     }
-    let pairs = Self.steps + Self.pairs
-    ListHistories(of: 2, from: pairs, inOrder: true).visit(judge(1))
-    ListHistories(of: 3, from: Self.isThorough ? pairs : Self.steps, inOrder: true).visit(judge(2))
-    #expect(cyclic > 500)
-  }
-
-  /// Models that together forbid every kind of cycle in every order.
-  private static let models: [ConsistencyModel] = [
-    .readCommitted, .snapshotIsolation, .strongSessionReadCommitted, .strongSnapshotIsolation,
-    .strictSerializable,
-  ]
-
-  /// The number of models that a cycle violates.
-  private static func compareCycles(_ transactions: [Txn]) -> Int {
-    let expected = DependencyReference(lists: transactions).hasCycle
-    var cyclic = 0
-    for (model, cycles) in CycleSearchTests.strictest where isThorough || models.contains(model) {
-      let found = checkLists([model], transactions).names.filter {
-        $0.hasPrefix("G") && $0 != "G1a" && $0 != "G1b"
-      }
-      #expect(!found.isEmpty == cycles.contains { expected[$0] == true }, "\(model): \(script(transactions))")
-      for name in found { #expect(expected[name] == true, "\(name): \(script(transactions))") }
-      cyclic += found.isEmpty ? 0 : 1
-    }
-    return cyclic
   }
 }
 
 // MARK: - Histories
 
-extension ListAppendReferenceTests {
+extension ListAppendReferenceTests.Long {
   private struct Tally {
     var valid = 0
     var invalid = 0

@@ -1,9 +1,10 @@
 import EddyCheckers
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// What follows from lists that show the order of a key's appends not at all, or in part.
-struct ListOrderTests {
+@Suite(.threaded) struct ListOrderTests {
   private func isValid(_ model: ConsistencyModel, _ transactions: [Txn]) -> Bool {
     checkLists([model], transactions).validity == .valid
   }

@@ -2,10 +2,11 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories after Elle's `rw_register_test.clj`, Adya's thesis and Hermitage.
-struct RWRegisterCheckerTests {
+@Suite(.threaded) struct RWRegisterCheckerTests {
   /// The names that strict serializability, the strongest model, finds something under.
   private func names(_ transactions: Txn...) -> [String] { check([.strictSerializable], transactions).names }
 

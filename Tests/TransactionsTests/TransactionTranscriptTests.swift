@@ -1,10 +1,11 @@
 import EddyCheckers
 import GoldenFiles
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The wording of the transaction checkers. `make transcripts` updates the golden files.
-struct TransactionTranscriptTests {
+@Suite(.threaded) struct TransactionTranscriptTests {
   @Test func listAppendTranscript() throws {
     var transcript = ProofTranscript()
     transcript.add("Write skew", ListAppendCases.writeSkew)

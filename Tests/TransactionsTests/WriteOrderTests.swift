@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// Transactions over registers whose anomalies depend on the order of blind writes.
-struct WriteOrderTests {
+@Suite(.threaded) struct WriteOrderTests {
   /// Five overlapping transactions whose reads return a recent version, so that few anomalies are obvious.
   private func transactions(_ random: inout SeededGenerator) -> [Txn] {
     var written: [Character: Int] = [:]
@@ -23,27 +24,6 @@ struct WriteOrderTests {
       let start = 10 * random.below(number + 2) + number
       return txn(steps.joined(separator: " "), start...(10 * (number + 1 + random.below(3)) + 5 + number))
     }
-  }
-
-  @Test(.long) func shortHistoriesAreDecidedAsByTryingEveryExecution() {
-    var random = SeededGenerator(seed: 8)
-    var byOrders = 0
-    for _ in 0..<400 {
-      let transactions = transactions(&random)
-      let cases: [(ConsistencyModel, Set<VisibilityReference.Axiom>, isOrdered: Bool)] = [
-        (.serializable, [.everything], false), (.strictSerializable, [.everything], true),
-        (.snapshotIsolation, [.prefix, .conflicts], false),
-        (.strongSnapshotIsolation, [.prefix, .conflicts], true),
-      ]
-      for (model, axioms, isOrdered) in cases {
-        let result = check([model], transactions)
-        let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
-        let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
-        #expect((result.validity != .invalid) == isSatisfied && result.remark == nil, "\(model): \(script)")
-        if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true { byOrders += 1 }
-      }
-    }
-    #expect(byOrders > 10)
   }
 
   @Test(arguments: [0, 3_000]) func aStaleReadOfAnOverwrittenValueIsFoundInAHistoryOfAnyLength(padding: Int) {
@@ -65,5 +45,32 @@ struct WriteOrderTests {
     let restoring = txn("wx2 rx2 wx1 wx2", 0...1)
     #expect(check([.serializable], [restoring, txn("rx2", 2...3)]).validity == .valid)
     #expect(check([.serializable], [restoring, txn("rx1", 2...3)]).validity == .invalid)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = WriteOrderTests()
+
+    @Test func shortHistoriesAreDecidedAsByTryingEveryExecution() {
+      var random = SeededGenerator(seed: 8)
+      var byOrders = 0
+      for _ in 0..<400 {
+        let transactions = suite.transactions(&random)
+        let cases: [(ConsistencyModel, Set<VisibilityReference.Axiom>, isOrdered: Bool)] = [
+          (.serializable, [.everything], false), (.strictSerializable, [.everything], true),
+          (.snapshotIsolation, [.prefix, .conflicts], false),
+          (.strongSnapshotIsolation, [.prefix, .conflicts], true),
+        ]
+        for (model, axioms, isOrdered) in cases {
+          let result = check([model], transactions)
+          let isSatisfied = VisibilityReference(transactions, isOrdered: isOrdered).isSatisfied(axioms)
+          let script = transactions.map { "\($0.steps) \($0.milliseconds)" }
+          #expect((result.validity != .invalid) == isSatisfied && result.remark == nil, "\(model): \(script)")
+          if result.anomalies.first?.explanation.hasPrefix("No read shows the order") == true {
+            byOrders += 1
+          }
+        }
+      }
+      #expect(byOrders > 10)
+    }
   }
 }

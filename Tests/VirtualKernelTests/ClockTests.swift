@@ -1,10 +1,11 @@
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct ClockTests {
+@Suite(.threaded) struct ClockTests {
   private let fixture = Fixture()
 
   private func time(_ clock: UInt64) -> Int? {
@@ -65,26 +66,6 @@ import Testing
     if few > 0 { #expect(ends[0] == ends[1]) }
     let expected: [Instant?] = [Instant(nanoseconds: 23_050_000), Instant(nanoseconds: 13_050_000)]
     #expect(ends[1] == expected)
-  }
-
-  /// Each pushes the clock on while the other waits, so that the other finds it ahead again when its time has come.
-  @Test(.long) func severalThreadsMayReadTheClockInLoops() {
-    let threads = [fixture.main, fixture.addThread(7)]
-    func read(_ thread: VirtualThread) -> Decision {
-      if thread.blocked != nil { return fixture.again(thread) }
-      return fixture.call(.clock_gettime, 1, 0x2000, by: thread)
-    }
-    for thread in threads { while read(thread) != .block {} }
-    for _ in 0..<100 {
-      guard let next = fixture.kernel.nextDeadline else { break }
-      fixture.kernel.advance(to: next)
-      for (id, _) in fixture.takeWoken() {
-        let thread = threads.first { $0.id == id }!
-        while read(thread) != .block {}
-      }
-      #expect(fixture.kernel.overdueThread(of: fixture.process) == nil)
-    }
-    #expect(fixture.kernel.now > .zero + .milliseconds(4))
   }
 
   @Test(arguments: [-100, 100]) func aWaitUntilTheEndOfTimeBlocksUnderClockDrift(drift: Int) {
@@ -222,5 +203,29 @@ import Testing
     #expect(fixture.takeWoken().map(\.resumption) == [.emulate(0)])
     #expect(fixture.call(.getcpu) == .emulate(0))
     #expect(fixture.call(.sched_yield) == .yield(0))
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ClockTests()
+
+    /// Each pushes the clock on while the other waits, so that the other finds it ahead again when its time has come.
+    @Test func severalThreadsMayReadTheClockInLoops() {
+      let threads = [suite.fixture.main, suite.fixture.addThread(7)]
+      func read(_ thread: VirtualThread) -> Decision {
+        if thread.blocked != nil { return suite.fixture.again(thread) }
+        return suite.fixture.call(.clock_gettime, 1, 0x2000, by: thread)
+      }
+      for thread in threads { while read(thread) != .block {} }
+      for _ in 0..<100 {
+        guard let next = suite.fixture.kernel.nextDeadline else { break }
+        suite.fixture.kernel.advance(to: next)
+        for (id, _) in suite.fixture.takeWoken() {
+          let thread = threads.first { $0.id == id }!
+          while read(thread) != .block {}
+        }
+        #expect(suite.fixture.kernel.overdueThread(of: suite.fixture.process) == nil)
+      }
+      #expect(suite.fixture.kernel.now > .zero + .milliseconds(4))
+    }
   }
 }

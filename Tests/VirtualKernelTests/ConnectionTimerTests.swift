@@ -1,11 +1,12 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
 /// What TCP does when the other end is silent. The times are those of Linux.
-struct ConnectionTimerTests {
+@Suite(.threaded) struct ConnectionTimerTests {
   private let two = TwoHosts()
   private var client: Fixture { two.hosts[0] }
 

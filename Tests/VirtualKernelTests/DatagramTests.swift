@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
 /// UDP between hosts, and toward what is none.
-struct DatagramTests {
+@Suite(.threaded) struct DatagramTests {
   private let two = TwoHosts()
 
   private func set(

@@ -1,8 +1,9 @@
 import EddyVirtualKernel
+import TestThreads
 import Testing
 
 /// futex(2) as its manual page has it.
-@Suite struct FutexTests {
+@Suite(.threaded) struct FutexTests {
   private let fixture = Fixture()
   private let word: UInt64 = 0x2000
   private let other: UInt64 = 0x3000

@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
 /// What programs learn of their host: its addresses and its sockets.
-struct InterfaceTests {
+@Suite(.threaded) struct InterfaceTests {
   /// The answers of SIOCGIFADDR, SIOCGIFBRDADDR and SIOCGIFNETMASK.
   @Test(arguments: [
     ("lo", ["127.0.0.1", "0.0.0.0", "255.0.0.0"]), ("eth0", ["10.0.0.2", "10.255.255.255", "255.0.0.0"]),

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct LockLoopTests {
+@Suite(.threaded) struct LockLoopTests {
   @Test func onlyAVeryLongLoopIsSlowerThanOnLinux() {
     var wait = SpinWait()
     var total = Duration.zero

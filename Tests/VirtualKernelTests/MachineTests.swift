@@ -1,8 +1,9 @@
 import EddyVirtualKernel
+import TestThreads
 import Testing
 
 /// What programs are told of the machine.
-@Suite struct MachineTests {
+@Suite(.threaded) struct MachineTests {
   private let fixture = Fixture()
 
   private func random(_ count: Int, of fixture: Fixture) -> [UInt8] {

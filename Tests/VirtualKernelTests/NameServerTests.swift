@@ -1,7 +1,8 @@
 import EddyVirtualKernel
+import TestThreads
 import Testing
 
-@Suite struct NameServerTests {
+@Suite(.threaded) struct NameServerTests {
   private let server = NameServer(
     Hosts(
       names: ["web-1", "web-2"],

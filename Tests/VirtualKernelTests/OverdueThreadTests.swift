@@ -1,9 +1,10 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct OverdueThreadTests {
+@Suite(.threaded) struct OverdueThreadTests {
   private let fixture = Fixture()
 
   /// No call leads there. A mistake in the model would, and the run would never end.

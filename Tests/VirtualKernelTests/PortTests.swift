@@ -1,9 +1,10 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-struct PortTests {
+@Suite(.threaded) struct PortTests {
   private var table = SocketTable(node: 0, hosts: Hosts(names: ["n0", "n1"]))
   private static let count = 28_232
 

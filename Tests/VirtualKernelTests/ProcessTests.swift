@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct ProcessTests {
+@Suite(.threaded) struct ProcessTests {
   private let fixture = Fixture()
 
   private func addChild(_ id: Int32, inner: Int32) -> VirtualProcess {
@@ -143,7 +144,7 @@ import Testing
   }
 }
 
-@Suite struct RunQueueTests {
+@Suite(.threaded) struct RunQueueTests {
   private let process = Fixture().process
 
   private func threads(_ count: Int32) -> [VirtualThread] {

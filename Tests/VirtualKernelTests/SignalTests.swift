@@ -1,9 +1,10 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct SignalTests {
+@Suite(.threaded) struct SignalTests {
   private let fixture = Fixture()
   private let signal: UInt64 = 10
 

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-struct SocketTests {
+@Suite(.threaded) struct SocketTests {
   private let two = TwoHosts()
 
   @Test func aConnectionIsEstablishedOnce() throws {
@@ -223,7 +224,7 @@ struct SocketTests {
   }
 }
 
-struct SegmentTests {
+@Suite(.threaded) struct SegmentTests {
   @Test(arguments: [
     "0.0.0.0:0", "10.0.0.1:65535", "[::]:80", "[::1]:1", "[fd00::1]:2380", "[1:2:3:4:5:6:7:8]:9",
   ])

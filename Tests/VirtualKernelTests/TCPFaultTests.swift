@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct TCPFaultTests {
+@Suite(.threaded) struct TCPFaultTests {
   private let two = TwoHosts()
   private var net: NetStack { two.hosts[0].kernel.net }
   private var received: [UInt8] { two.hosts[1].machine.sockets.links[0]?.received ?? [] }

@@ -1,9 +1,10 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct TimerTests {
+@Suite(.threaded) struct TimerTests {
   private let fixture = Fixture()
 
   /// Stores an itimerspec or an itimerval: interval and first expiration, in units of the call.

@@ -1,9 +1,10 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualKernel
 
-@Suite struct WaitingTests {
+@Suite(.threaded) struct WaitingTests {
   private let fixture = Fixture()
 
   private func open(_ descriptor: Int32, _ kind: OpenFile.Kind = .stream, isNonBlocking: Bool = false) {

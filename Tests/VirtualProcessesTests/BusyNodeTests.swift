@@ -1,11 +1,12 @@
 import EddyTiming
 import EddyVirtualKernel
+import TestThreads
 import Testing
 
 @testable import EddyVirtualProcesses
 
 /// A busy node runs about as fast as on Linux, and a node that never waits does not keep a run from ending.
-@Suite struct BusyNodeTests {
+@Suite(.threaded) struct BusyNodeTests {
   private let end = Instant.zero + .seconds(26)
 
   /// Makes calls of 1 µs until `count` calls are made or the run is over. Returns the number of calls.

@@ -63,7 +63,7 @@ extension ProgramTests {
     static let campaignLength = ProcessInfo.processInfo.environment["EDDY_CAMPAIGN"].flatMap(Int.init) ?? 10
 
     /// Programs made from a seed, with threads that spin, sleep, lock, signal and start processes, print the same.
-    @Test(arguments: sample(1...campaignLength, first: 3)) func aRandomProgramPrintsWhatItPrintsInRealTime(
+    @Test(arguments: 1...3) func aRandomProgramPrintsWhatItPrintsInRealTime(
       _ seed: Int
     ) throws {
       try compare(["campaign", "\(seed)"], [.fair, .random, .priorities][seed % 3])
@@ -104,7 +104,7 @@ extension ProgramTests {
       #expect(try native(["numbers"]) != numbers(1))
     }
 
-    @Test(arguments: sample(probes + socketProbes, first: 3), [RunQueue.Order.random, .priorities])
+    @Test(arguments: (probes + socketProbes).prefix(3), [RunQueue.Order.random, .priorities])
     func aProgramPrintsTheSameFromTheSameSeed(_ probe: String, _ order: RunQueue.Order) {
       let runs = (0..<2).map { _ in
         let run = ProgramRun(Self.path, [probe], seed: 7, order: order)
@@ -112,6 +112,21 @@ extension ProgramTests {
         return run
       }
       #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now)
+    }
+
+    @Suite(.long) struct Long {
+      private let suite = ConformanceTests()
+
+      @Test(arguments: (1...campaignLength).dropFirst(3)) func aRandomProgramPrintsWhatItPrintsInRealTime(
+        _ seed: Int
+      ) throws {
+        try suite.aRandomProgramPrintsWhatItPrintsInRealTime(seed)
+      }
+
+      @Test(arguments: (probes + socketProbes).dropFirst(3), [RunQueue.Order.random, .priorities])
+      func aProgramPrintsTheSameFromTheSameSeed(_ probe: String, _ order: RunQueue.Order) {
+        suite.aProgramPrintsTheSameFromTheSameSeed(probe, order)
+      }
     }
   }
 }

@@ -53,12 +53,6 @@ extension ProgramTests {
 
     // MARK: Programs without end
 
-    @Test(.long) func timePassesForAProgramThatComputesWithoutEnd() {
-      let run = shell("while :; do :; done", until: .seconds(1))
-      #expect(run.failure == nil)
-      #expect(run.host.reproducibility?.isCertain == false)
-    }
-
     @Test(.needsNamespaces, .needs("/usr/bin/python3"))
     func timePassesForAProgramThatWaitsInTheKernel() {
       // preadv2 is not modelled, and nobody writes.
@@ -66,21 +60,6 @@ extension ProgramTests {
       #expect(run.failure == nil)
       let probes = run.host.reproducibility?.reasons.map(\.count) ?? []
       #expect(probes.count == 1 && (1...40).contains(probes[0]))
-    }
-
-    @Test(.long, .needsNamespaces) func aProgramThatStartsProcessesWithoutEndIsReported() {
-      #expect(shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
-    }
-
-    @Test(.long, .needs("/usr/bin/python3"))
-    func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
-      let run = python(
-        """
-        import os
-        while True:
-          if os.fork() == 0: os._exit(0)
-        """)
-      #expect(run.failure == .processes(count: 1000))
     }
 
     @Test(.needs("/usr/bin/python3"))
@@ -111,19 +90,6 @@ extension ProgramTests {
       let run = ProgramRun("/bin/sh", ["-c", "exec yes"])
       run.host.limits.messagesPerInstant = 1000
       #expect(finished(run, until: .seconds(30)).lines == Array(repeating: "y", count: 1001))
-    }
-
-    @Test(.long, .needsNamespaces) func aLineWithoutEndIsReported() {
-      let limit = 64 << 20
-      let output = shell("exec head -c 70000000 /dev/zero")
-      guard case .overlongLine(let length, limit) = output.failure else {
-        Issue.record("\(String(describing: output.failure))")
-        return
-      }
-      #expect(length > limit && length < limit + limit / 10)
-      let log = shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
-      #expect(log.failure == nil && log.lines == ["end"])
-      #expect(log.host.log.map(\.text) == ["… a line of 70000000 bytes is left out here."])
     }
 
     // MARK: Threads
@@ -169,6 +135,44 @@ extension ProgramTests {
       #expect(run.lines == ["2"] && run.failure == .ended)
       #expect(run.now >= .zero + .seconds(7) && run.now < .zero + .seconds(8))
       #expect(run.host.reproducibility?.isCertain == true)
+    }
+
+    @Suite(.long) struct Long {
+      private let suite = HostileProgramTests()
+
+      @Test func timePassesForAProgramThatComputesWithoutEnd() {
+        let run = suite.shell("while :; do :; done", until: .seconds(1))
+        #expect(run.failure == nil)
+        #expect(run.host.reproducibility?.isCertain == false)
+      }
+
+      @Test(.needsNamespaces) func aProgramThatStartsProcessesWithoutEndIsReported() {
+        #expect(suite.shell("while :; do sleep 1000 & done").failure == .processes(count: 1000))
+      }
+
+      @Test(.needs("/usr/bin/python3"))
+      func aProgramThatNeverAsksForItsEndedChildrenIsReported() {
+        let run = suite.python(
+          """
+          import os
+          while True:
+            if os.fork() == 0: os._exit(0)
+          """)
+        #expect(run.failure == .processes(count: 1000))
+      }
+
+      @Test(.needsNamespaces) func aLineWithoutEndIsReported() {
+        let limit = 64 << 20
+        let output = suite.shell("exec head -c 70000000 /dev/zero")
+        guard case .overlongLine(let length, limit) = output.failure else {
+          Issue.record("\(String(describing: output.failure))")
+          return
+        }
+        #expect(length > limit && length < limit + limit / 10)
+        let log = suite.shell("head -c 70000000 /dev/zero >&2; echo >&2; sleep 5; echo end; sleep 100")
+        #expect(log.failure == nil && log.lines == ["end"])
+        #expect(log.host.log.map(\.text) == ["… a line of 70000000 bytes is left out here."])
+      }
     }
   }
 }

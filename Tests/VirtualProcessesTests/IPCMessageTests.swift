@@ -2,12 +2,13 @@ import EddyHistory
 import EddyRun
 import EddyTiming
 import EddyVirtualKernel
+import TestThreads
 import Testing
 
 @testable import EddyVirtualProcesses
 
 /// What travels to and from the fork that traces the programs of a user without privileges.
-@Suite struct IPCMessageTests {
+@Suite(.threaded) struct IPCMessageTests {
   @Test func aStepIsReadAsItWasWritten() {
     let commands = [
       NodeCommand(kind: .order(.resume)), NodeCommand(kind: .line, bytes: [1, 2, 3]),

@@ -70,7 +70,7 @@ extension ProgramTests {
       return try #require(outcome)
     }
 
-    @Test(arguments: sample(all)) func theSameSeedGivesTheSameRun(_ language: Language) throws {
+    @Test(arguments: all.prefix(1)) func theSameSeedGivesTheSameRun(_ language: Language) throws {
       guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
       let runs = [try run(language, "broadcast"), try run(language, "broadcast")]
       #expect(runs[0].failure == nil, "\(runs[0].failure.map { "\($0)" } ?? "")")
@@ -81,11 +81,23 @@ extension ProgramTests {
       #expect(runs[0].log.map(\.text) == runs[1].log.map(\.text))
     }
 
-    @Test(.long, arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
-      guard language.isInstalled else { return try skip("\(language.program) is not installed or not built") }
-      let echoes = [try run(language, "echo", seed: 1), try run(language, "echo", seed: 2, order: .random)]
-      #expect(echoes.allSatisfy { $0.results.validity == .valid })
-      #expect(echoes[0].digest != echoes[1].digest)
+    @Suite(.long) struct Long {
+      private let suite = LanguageTests()
+
+      @Test(arguments: all.dropFirst()) func theSameSeedGivesTheSameRun(_ language: Language) throws {
+        try suite.theSameSeedGivesTheSameRun(language)
+      }
+
+      @Test(arguments: all) func anotherSeedGivesAnotherRun(_ language: Language) throws {
+        guard language.isInstalled else {
+          return try skip("\(language.program) is not installed or not built")
+        }
+        let echoes = [
+          try suite.run(language, "echo", seed: 1), try suite.run(language, "echo", seed: 2, order: .random),
+        ]
+        #expect(echoes.allSatisfy { $0.results.validity == .valid })
+        #expect(echoes[0].digest != echoes[1].digest)
+      }
     }
   }
 }

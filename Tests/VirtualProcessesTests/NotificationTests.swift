@@ -47,7 +47,7 @@ extension ProgramTests {
         notified.lines.last.flatMap { Int($0) } == (try #require(traced.lines.last.flatMap { Int($0) })) + 1)
     }
 
-    @Test(arguments: sample(scenes), [RunQueue.Order.fair, .random, .priorities])
+    @Test(arguments: scenes.prefix(1), [RunQueue.Order.fair, .random, .priorities])
     func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
       // At the first call, or while other threads are held by ptrace. Two scenes soon rule notifications out.
       let isLate = order == .priorities && !["input", "stop"].contains(scene)
@@ -78,11 +78,26 @@ extension ProgramTests {
     }
 
     @Test(
-      arguments: sample(
-        ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"], first: 3))
+      arguments: (ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"]).prefix(3))
     func eachCallReturnsTheSame(_ probe: String) {
       let runs = [0, 1].map { finished([probe], .fair, after: $0) }
       #expect(runs[0].lines == runs[1].lines && runs[0].now == runs[1].now && runs[1].failure == .ended)
+    }
+
+    @Suite(.long) struct Long {
+      private let suite = NotificationTests()
+
+      @Test(arguments: scenes.dropFirst(), [RunQueue.Order.fair, .random, .priorities])
+      func threadsRunAndGetSignalsInTheSameOrder(_ scene: String, _ order: RunQueue.Order) throws {
+        try suite.threadsRunAndGetSignalsInTheSameOrder(scene, order)
+      }
+
+      @Test(
+        arguments: (ConformanceTests.probes + ConformanceTests.socketProbes + ["batches", "local"]).dropFirst(
+          3))
+      func eachCallReturnsTheSame(_ probe: String) {
+        suite.eachCallReturnsTheSame(probe)
+      }
     }
   }
 }

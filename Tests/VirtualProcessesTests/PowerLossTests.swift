@@ -171,48 +171,50 @@ extension ProgramTests {
       show(key('.'), '')
       """
 
-    @Test(.long) func underPOSIXEachFileAndDirectoryIsAsAtItsLastSync() throws {
-      let run = try DiskRun(DiskConditions(isStrict: true), setup: "mkdir('a'); mkdir('a/b'); mkdir('b')")
-      for seed in 1...25 {
-        let expected = run.run("SEED = \(seed)\n" + Self.randomCalls, for: .seconds(1))
-        run.order(.cutPower, .start)
-        try #require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
-        try #require(
-          run.tree.split(separator: " ").map(String.init).sorted() == expected.sorted(), "seed \(seed)")
+    @Suite(.long) struct Long {
+      @Test func underPOSIXEachFileAndDirectoryIsAsAtItsLastSync() throws {
+        let run = try DiskRun(DiskConditions(isStrict: true), setup: "mkdir('a'); mkdir('a/b'); mkdir('b')")
+        for seed in 1...25 {
+          let expected = run.run("SEED = \(seed)\n" + PowerLossTests.randomCalls, for: .seconds(1))
+          run.order(.cutPower, .start)
+          try #require(run.program.failure == nil, "\(run.program.host.log.map(\.text))")
+          try #require(
+            run.tree.split(separator: " ").map(String.init).sorted() == expected.sorted(), "seed \(seed)")
+        }
+        #expect(run.program.host.reproducibility?.remarks == [])
       }
-      #expect(run.program.host.reproducibility?.remarks == [])
-    }
 
-    @Test(.long, arguments: [false, true])
-    func aTornFileHasSectorsThatAreOldOrNew(isStrict: Bool) throws {
-      let run = try DiskRun(DiskConditions(.tear, isStrict: isStrict))
-      var shapes: Set<String> = []
-      for _ in 0..<40 {
-        run.run(
-          "put('a', b'o' * 4096, O_TRUNC); sync(); f = open('a', O_WRONLY); pwrite(f, b'n' * 4096, 2048)")
-        run.order(.cutPower, .start)
-        let bytes = try #require(run.bytes("a"))
-        let sectors = stride(from: 0, to: bytes.count, by: 512).map { Set(bytes[$0..<$0 + 512]) }
-        #expect(sectors.allSatisfy { $0.count == 1 })
-        let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
-        #expect(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
-        #expect(run.lost.isEmpty == (shape == "oooonnnnnnnn"))
-        #expect(run.lost.allSatisfy { $0.isTorn == shape.contains("n") })
-        shapes.insert(shape)
+      @Test(arguments: [false, true])
+      func aTornFileHasSectorsThatAreOldOrNew(isStrict: Bool) throws {
+        let run = try DiskRun(DiskConditions(.tear, isStrict: isStrict))
+        var shapes: Set<String> = []
+        for _ in 0..<40 {
+          run.run(
+            "put('a', b'o' * 4096, O_TRUNC); sync(); f = open('a', O_WRONLY); pwrite(f, b'n' * 4096, 2048)")
+          run.order(.cutPower, .start)
+          let bytes = try #require(run.bytes("a"))
+          let sectors = stride(from: 0, to: bytes.count, by: 512).map { Set(bytes[$0..<$0 + 512]) }
+          #expect(sectors.allSatisfy { $0.count == 1 })
+          let shape = String(decoding: sectors.compactMap(\.first).map { $0 == 0 ? 95 : $0 }, as: UTF8.self)
+          #expect(shape.wholeMatch(of: /o{4}[on]{4}[n_]{0,4}/) != nil, "\(shape)")
+          #expect(run.lost.isEmpty == (shape == "oooonnnnnnnn"))
+          #expect(run.lost.allSatisfy { $0.isTorn == shape.contains("n") })
+          shapes.insert(shape)
+        }
+        #expect(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
       }
-      #expect(shapes.isSuperset(of: ["oooooooo", "oooonnnnnnnn", "oooooooo____"]) && shapes.count > 8)
-    }
 
-    @Test(.long) func aTornJournalKeepsItsOrder() throws {
-      let run = try DiskRun(DiskConditions(faults: [.tear]))
-      var counts: Set<Int> = []
-      for _ in 0..<20 {
-        run.run("for n in listdir(): unlink(n)\nsync()\nfor n in '123': put(n, b'')")
-        run.order(.cutPower, .start)
-        #expect("1= 2= 3=".hasPrefix(run.tree))
-        counts.insert(run.tree.count)
+      @Test func aTornJournalKeepsItsOrder() throws {
+        let run = try DiskRun(DiskConditions(faults: [.tear]))
+        var counts: Set<Int> = []
+        for _ in 0..<20 {
+          run.run("for n in listdir(): unlink(n)\nsync()\nfor n in '123': put(n, b'')")
+          run.order(.cutPower, .start)
+          #expect("1= 2= 3=".hasPrefix(run.tree))
+          counts.insert(run.tree.count)
+        }
+        #expect(counts.count > 2)
       }
-      #expect(counts.count > 2)
     }
   }
 }

@@ -1,10 +1,11 @@
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyVirtualProcesses
 
 /// How `--verify` shows where two runs part.
-struct PrintedLineTests {
+@Suite(.threaded) struct PrintedLineTests {
   private func difference(_ texts: [String], _ nanoseconds: [Int]) -> [Substring] {
     let runs = zip(texts, nanoseconds).map {
       [PrintedLine(time: Instant(nanoseconds: $1), node: 0, text: Array($0.utf8), calls: [])]

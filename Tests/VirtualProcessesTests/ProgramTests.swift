@@ -1,5 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
-/// The tests that run programs in virtual time, one after another: the tick and the namespace are the whole process's.
-@Suite(.serialized, .needsPtrace) enum ProgramTests {}
+/// The tests that run programs in virtual time.
+///
+/// They run alone, because the tracer uses the signals of the whole process. Without root it also forks, and the child
+/// would wait forever for a lock that another test's thread held.
+@Suite(.threadedAlone, .serialized, .needsPtrace) enum ProgramTests {}

@@ -212,17 +212,20 @@ extension ProgramTests {
       return ServiceRun.isRoot && (try? ServiceRun.status(of: asNobody + trial)) == 0
     }
 
-    @Test(.long, .enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
-    func allOfThatHoldsWithoutRoot() throws {
-      let log = try FilledFolder(by: "true")
-      let command = [
-        Self.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests", "--skip",
-        "IsExplained",
-      ]
-      let status = try ServiceRun.status(
-        of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + Self.asNobody + command)
-      let text = try #require(log.text("log"))
-      #expect(status == 0 && text.contains("Suite ServiceRootTests passed"), "\(text)")
+    @Suite(.long) struct Long {
+      @Test(.enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
+      func allOfThatHoldsWithoutRoot() throws {
+        let log = try FilledFolder(by: "true")
+        let command = [
+          ServiceRootTests.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests",
+          "--skip",
+          "IsExplained",
+        ]
+        let status = try ServiceRun.status(
+          of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + ServiceRootTests.asNobody + command)
+        let text = try #require(log.text("log"))
+        #expect(status == 0 && text.contains("Suite ServiceRootTests passed"), "\(text)")
+      }
     }
   }
 }

@@ -60,14 +60,6 @@ extension ProgramTests {
       #expect(lines(of: script) == ["0.1"])
     }
 
-    /// The loop takes longer than a thread may compute without a call.
-    @Test(.long) func aThreadThatComputesBetweenCallsIsNotPreempted() throws {
-      let run = ProgramRun(
-        "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(3000000)), os.fstat(0)"])
-      run.runToEnd()
-      #expect(try #require(run.host.reproducibility).description.hasSuffix("yes"))
-    }
-
     @Test func theCacheAddsLittleToTheMappedMemory() {
       let script = """
         ranges = [line.split()[0].split('-') for line in open('/proc/self/maps') if 'eddy-clocks' in line]
@@ -81,6 +73,16 @@ extension ProgramTests {
         lines(of: #"os.system("trap '' TRAP; sh -c 'test -e /; kill -TRAP $$; echo ignored'")"#) == [
           "ignored"
         ])
+    }
+
+    @Suite(.long) struct Long {
+      /// The loop takes longer than a thread may compute without a call.
+      @Test func aThreadThatComputesBetweenCallsIsNotPreempted() throws {
+        let run = ProgramRun(
+          "/usr/bin/python3", ["-Sc", "import os\nfor _ in range(60): sum(range(3000000)), os.fstat(0)"])
+        run.runToEnd()
+        #expect(try #require(run.host.reproducibility).description.hasSuffix("yes"))
+      }
     }
   }
 }

@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-struct Base64Tests {
+@Suite(.threaded) struct Base64Tests {
   /// The examples of RFC 4648, section 10.
   @Test(arguments: [
     ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="), ("fooba", "Zm9vYmE="),

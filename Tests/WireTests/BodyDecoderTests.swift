@@ -1,8 +1,9 @@
 import EddyWire
+import TestThreads
 import Testing
 
 /// A message is decoded straight from its line. The result must be that of decoding the tree of its body.
-@Suite struct BodyDecoderTests {
+@Suite(.threaded) struct BodyDecoderTests {
   private struct Inner: Decodable, Equatable {
     var x: Int
   }

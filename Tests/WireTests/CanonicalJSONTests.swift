@@ -1,8 +1,9 @@
 import EddyWire
+import TestThreads
 import Testing
 
 /// Which JSON values are equal, whatever their bytes.
-@Suite struct CanonicalJSONTests {
+@Suite(.threaded) struct CanonicalJSONTests {
   @Test(arguments: [
     [#""a""#, #""\u0061""#], [#""é""#, #""\u00e9""#, #""\u00E9""#], [#""/""#, #""\/""#],
     [#""😀""#, #""\ud83d\ude00""#, #""\uD83D\uDE00""#], [#""\n""#, #""\u000a""#, #""\u000A""#],

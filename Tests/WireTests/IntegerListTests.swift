@@ -1,8 +1,9 @@
 import EddyWire
+import TestThreads
 import Testing
 
 /// Lists of integers are skipped eight bytes at a time, unless they begin with a negative one.
-@Suite struct IntegerListTests {
+@Suite(.threaded) struct IntegerListTests {
   private struct Outcome: Equatable {
     var reason: String?
     var offset: Int?

@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct JSONDecodableTests {
+@Suite(.threaded) struct JSONDecodableTests {
   private struct Point: JSONDecodable, Equatable {
     var x, y: Int
 

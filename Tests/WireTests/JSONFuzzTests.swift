@@ -1,13 +1,14 @@
 import EddyWire
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// The codec against Foundation's parser, which shares no line with it.
 ///
 /// Where Foundation is known to deviate from RFC 8259, or to choose otherwise where the RFC leaves a
 /// choice, `KnownDeviation` says so; any other difference fails.
-@Suite struct JSONFuzzTests {
+@Suite(.threaded) struct JSONFuzzTests {
   @Test(arguments: UInt64(0)..<8)
   func generatedValuesAreReadAsFoundationReadsThem(seed: UInt64) throws {
     var generator = JSONGenerator(seed: seed)
@@ -18,7 +19,7 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(UInt64(100)..<108))
+  @Test(arguments: [UInt64(100)])
   func mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: UInt64) throws {
     var generator = JSONGenerator(seed: seed)
     for _ in 0..<3_000 { compare(generator.mutated(generator.text(depth: 3))) }
@@ -49,5 +50,14 @@ import Testing
     #expect(
       agree || KnownDeviation.allCases.contains { $0.explains(text, readAs: value) },
       "\(String(decoding: text, as: UTF8.self)): \(value as Any) is not \(theirs as Any)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = JSONFuzzTests()
+
+    @Test(arguments: UInt64(101)..<108)
+    func mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: UInt64) throws {
+      try suite.mutatedValuesAreAcceptedAsFoundationAcceptsThem(seed: seed)
+    }
   }
 }

@@ -1,8 +1,9 @@
 import EddyWire
+import TestThreads
 import Testing
 
 /// What RFC 8259 accepts and what it rejects, case by case.
-@Suite struct JSONGrammarTests {
+@Suite(.threaded) struct JSONGrammarTests {
   static let accepted: [String] = [
     // Values on their own, with all four kinds of white space and no other.
     "null", "true", "false", "0", #""""#, "[]", "{}", " \t\r\n null \n\r\t ", "[ ]", "{\t}",

@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct JSONReaderTests {
+@Suite(.threaded) struct JSONReaderTests {
   private func reader(_ text: String) -> JSONReader { JSONReader(Array(text.utf8)) }
 
   @Test func typedValuesAreReadInOrder() throws {

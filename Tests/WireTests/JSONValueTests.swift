@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct JSONValueTests {
+@Suite(.threaded) struct JSONValueTests {
   @Test func aLabelSaysWhetherATextIsJSONOrAString() throws {
     #expect(try RawJSON(parsing: "[1, 2]").description == "[1, 2]")
     #expect(RawJSON(string: "[1, 2]").description == #""[1, 2]""#)
@@ -82,7 +83,7 @@ import Testing
   }
 }
 
-@Suite struct RawJSONTests {
+@Suite(.threaded) struct RawJSONTests {
   @Test(arguments: [
     "1.50", "1E+2", "-0", "1e400", #""\u0041\/\uD800""#, "[ 1 ,2 ]", #"{"a" : 1, "a":2}"#,
     "12345678901234567890123",

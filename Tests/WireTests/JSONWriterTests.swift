@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct JSONWriterTests {
+@Suite(.threaded) struct JSONWriterTests {
   private func written(_ body: (inout JSONWriter) -> Void) -> String {
     var writer = JSONWriter()
     body(&writer)

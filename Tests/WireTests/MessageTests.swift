@@ -1,8 +1,9 @@
 import EddyWire
 import Skipping
+import TestThreads
 import Testing
 
-@Suite struct MessageTests {
+@Suite(.threaded) struct MessageTests {
   let line = #"{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":7,"echo":"Please echo 35"}}"#
 
   private func message(body: String) throws -> Message {
@@ -138,7 +139,7 @@ import Testing
   }
 }
 
-@Suite struct MessageFieldTests {
+@Suite(.threaded) struct MessageFieldTests {
   let message: Message
 
   init() throws {
@@ -229,7 +230,7 @@ import Testing
   }
 }
 
-@Suite struct MessageStorageTests {
+@Suite(.threaded) struct MessageStorageTests {
   private func parse(_ line: String, _ pool: inout MessageStorage?) throws -> Message {
     try Array(line.utf8).withUnsafeBytes { try Message(parsing: $0, reusing: &pool) }
   }
@@ -296,7 +297,7 @@ import Testing
 }
 
 /// A line as most programs write it is indexed a word at a time, any other one byte by byte.
-@Suite struct QuickIndexTests {
+@Suite(.threaded) struct QuickIndexTests {
   /// What a line means, however it is read.
   private func meaning(_ line: [UInt8]) -> String? {
     guard let message = try? Message(parsing: line) else { return nil }
@@ -308,7 +309,7 @@ import Testing
 
   private func isReadAlike(_ line: [UInt8]) -> Bool { meaning(line) == meaning([UInt8(ascii: " ")] + line) }
 
-  @Test(arguments: sample(UInt64(0)..<8))
+  @Test(arguments: [UInt64(0)])
   func bothWaysSayTheSame(seed: UInt64) {
     var generator = JSONGenerator(seed: seed)
     var quick = 0
@@ -337,6 +338,15 @@ import Testing
     #expect(try Message(parsing: line).id == Int(number))
     for bad in ["0\(number)", "\(number).0", "\(number)e1", "-", "+\(number)"] {
       #expect(throws: JSONError.self) { _ = try Message(parsing: line.replacing(number, with: bad)) }
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = QuickIndexTests()
+
+    @Test(arguments: UInt64(1)..<8)
+    func bothWaysSayTheSame(seed: UInt64) {
+      suite.bothWaysSayTheSame(seed: seed)
     }
   }
 }

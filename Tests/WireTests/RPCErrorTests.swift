@@ -1,7 +1,8 @@
 import EddyWire
+import TestThreads
 import Testing
 
-@Suite struct RPCErrorTests {
+@Suite(.threaded) struct RPCErrorTests {
   /// The table in "Errors" of Maelstrom's protocol document.
   @Test(arguments: [
     (RPCError.timeout(), 0, "timeout", false),

@@ -4,10 +4,11 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// `--ack replicated`: what is acknowledged is in the memory of two nodes at least.
-@Suite struct AcknowledgementTests {
+@Suite(.threaded) struct AcknowledgementTests {
   /// A workload that shares values, and how its clients talk to it.
   struct SetWorkload: Sendable, CustomTestStringConvertible {
     var add: String
@@ -84,29 +85,6 @@ import Testing
     #expect(try read(cluster, "n1", workload) == [1], "it is known here all the same")
   }
 
-  /// Whoever is killed right after an acknowledgement: the value is there.
-  @Test(.long, arguments: workloads, [UInt64(1), 2, 3, 4, 5])
-  func anAcknowledgedValueSurvivesTheDeathOfAnyNode(workload: SetWorkload, seed: UInt64) throws {
-    for victim in 0..<4 {
-      for publisher in 0..<4 {
-        let cluster = cluster(workload, 4, seed: seed)
-        cluster.loss = 0.2
-        try add("before", at: "n\(publisher)", cluster, workload)
-        cluster.advance(by: .milliseconds(Int(seed) * 100))
-        try add("acknowledged", at: "n\(publisher)", cluster, workload)
-        cluster.kill(victim)
-        cluster.loss = 0
-        cluster.advance(by: .seconds(3))
-        cluster.restart(victim)
-        cluster.advance(by: .seconds(8))
-        for node in cluster.nodes {
-          #expect(
-            Set(try read(cluster, node, workload)) == ["before", "acknowledged"], "n\(victim) was killed")
-        }
-      }
-    }
-  }
-
   /// A client that got no answer asks again: the same node, which waits still, and another, which has
   /// learnt the value meanwhile.
   @Test(arguments: workloads)
@@ -154,5 +132,33 @@ import Testing
     }
     let rounds = 5_000 / 400
     #expect(gossipMessages(.replicated) <= gossipMessages(.local) + 2 * rounds)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = AcknowledgementTests()
+
+    /// Whoever is killed right after an acknowledgement: the value is there.
+    @Test(arguments: workloads, [UInt64(1), 2, 3, 4, 5])
+    func anAcknowledgedValueSurvivesTheDeathOfAnyNode(workload: SetWorkload, seed: UInt64) throws {
+      for victim in 0..<4 {
+        for publisher in 0..<4 {
+          let cluster = suite.cluster(workload, 4, seed: seed)
+          cluster.loss = 0.2
+          try suite.add("before", at: "n\(publisher)", cluster, workload)
+          cluster.advance(by: .milliseconds(Int(seed) * 100))
+          try suite.add("acknowledged", at: "n\(publisher)", cluster, workload)
+          cluster.kill(victim)
+          cluster.loss = 0
+          cluster.advance(by: .seconds(3))
+          cluster.restart(victim)
+          cluster.advance(by: .seconds(8))
+          for node in cluster.nodes {
+            #expect(
+              Set(try suite.read(cluster, node, workload)) == ["before", "acknowledged"],
+              "n\(victim) was killed")
+          }
+        }
+      }
+    }
   }
 }

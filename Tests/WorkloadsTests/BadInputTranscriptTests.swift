@@ -2,10 +2,11 @@ import EddyNode
 import EddyTiming
 import EddyWorkloads
 import GoldenFiles
+import TestThreads
 import Testing
 
 /// What nodes say to input that is wrong: `Transcripts/bad-input.txt` is the table of it.
-@Suite struct BadInputTranscriptTests {
+@Suite(.threaded) struct BadInputTranscriptTests {
   private static let workloads: [(name: String, make: @Sendable () -> any Handler)] = [
     ("echo", { Echo() }), ("unique-ids", { UniqueIDs() }), ("broadcast", { Broadcast() }),
     ("g-set", { GSet() }), ("g-counter", { Counter(.init(growsOnly: true)) }),

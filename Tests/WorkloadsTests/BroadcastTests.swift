@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Broadcast as its users see it.
-@Suite struct BroadcastTests {
+@Suite(.threaded) struct BroadcastTests {
   private func cluster(_ nodes: Int, seed: UInt64 = 7, window: Duration = .milliseconds(350)) -> Simulation {
     Simulation(nodes: nodes, seed: seed) { Broadcast(.init(window: window)) }
   }
@@ -230,7 +231,7 @@ import Testing
 }
 
 /// Scenes in which values were once lost, each as small as the shrinker made it.
-@Suite struct BroadcastRegressionTests {
+@Suite(.threaded) struct BroadcastRegressionTests {
   private func know(_ value: JSONValue, _ cluster: Simulation) throws -> [String] {
     try cluster.nodes.filter {
       guard case .array(let values)? = try cluster.request($0, "read")["messages"] else { return false }

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyRegistry
 import EddyTiming
+import TestThreads
 import Testing
 
 /// A node without a workload argument whose first request is a plain `read`.
-@Suite struct DetectedWorkloadTests {
+@Suite(.threaded) struct DetectedWorkloadTests {
   @Test func `a node that has guessed acknowledges no gossip`() throws {
     let node = ScriptedNode(DetectedWorkload(), place: 1, of: 2)
     node.receive("read")

@@ -2,9 +2,10 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
-@Suite struct EchoTests {
+@Suite(.threaded) struct EchoTests {
   @Test(arguments: [#""text""#, "null", "1.50", "9223372036854775807", #"{"a":[1,{"b":"\u00e9\n"}]}"#, "[]"])
   func payloadComesBackAsItWasWritten(payload: String) {
     let node = Node(Echo(), seed: 1)

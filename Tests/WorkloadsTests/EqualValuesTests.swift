@@ -4,6 +4,7 @@ import EddyNetwork
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// A cluster of one node and a linearizable store. The test writes the text of each request.
@@ -57,7 +58,7 @@ private final class LoneNode {
 }
 
 /// Equal JSON values are one value to nodes, services and checkers, however each is written.
-@Suite struct EqualValuesTests {
+@Suite(.threaded) struct EqualValuesTests {
   private static let pairs: [(String, String)] = {
     var spelling = JSONSpelling(seed: 11)
     return (0..<150).map { _ in spelling.value() }

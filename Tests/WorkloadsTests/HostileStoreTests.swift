@@ -1,11 +1,12 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
 /// Stores that hold, where a node's own data should be, what no node would have written.
-@Suite struct HostileStoreTests {
+@Suite(.threaded) struct HostileStoreTests {
   /// Draws JSON that is near to what a node stores, with numbers at the ends of their ranges.
   private struct Draw {
     var random: SeededGenerator

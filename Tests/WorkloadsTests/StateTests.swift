@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// What nodes offer of their state, for people who look at a run.
-@Suite struct StateTests {
+@Suite(.threaded) struct StateTests {
   @Test func echoOffersNothing() { #expect(ScriptedNode(Echo()).state == "{}") }
 
   @Test func uniqueIDsOffersTheNextID() throws {

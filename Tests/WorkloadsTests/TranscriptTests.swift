@@ -7,12 +7,13 @@ import Foundation
 import GoldenFiles
 import Synchronization
 import TestPaths
+import TestThreads
 import Testing
 
 /// The protocols' main scenes, message by message, as they were when a person last read them.
 ///
 /// `make transcripts` writes them anew.
-@Suite struct TranscriptTests {
+@Suite(.threaded) struct TranscriptTests {
   private func check(_ cluster: Simulation, _ name: String, from start: Instant = .zero) throws {
     let text = cluster.transcript { $0.type != "init" && $0.type != "init_ok" }
     #expect(try GoldenFile.text(of: name, now: text) == text, "\(name) differs from its golden file")
@@ -122,7 +123,7 @@ import Testing
   }
 }
 
-@Suite struct DrawingTests {
+@Suite(.threaded) struct DrawingTests {
   /// A cluster with something to draw, and where to.
   private func withCluster(_ body: (Simulation, String) throws -> Void) throws {
     let cluster = Simulation(nodes: 2, seed: 1) { Broadcast() }

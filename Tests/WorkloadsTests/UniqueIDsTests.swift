@@ -3,9 +3,10 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
-@Suite struct UniqueIDsTests {
+@Suite(.threaded) struct UniqueIDsTests {
   private func generate(_ cluster: Simulation, _ node: String) throws -> Int {
     guard case .integer(let id)? = try cluster.request(node, "generate")["id"] else {
       throw RPCError.malformedRequest("id is no integer")

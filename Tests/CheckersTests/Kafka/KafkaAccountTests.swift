@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// The explanations of logs against the replies that they cite.
-@Suite struct KafkaAccountTests {
+@Suite(.threaded) struct KafkaAccountTests {
   enum Mistake: CaseIterable { case twice, reversed, jump, again, swapped, forgotten, hidden, replaced }
 
   /// Three clients of a log of one key whose node makes a mistake now and then, and a last one that reads it all.
@@ -88,7 +89,7 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(Mistake.allCases))
+  @Test(arguments: Mistake.allCases.prefix(1))
   func everyAccountIsShownByWhatItCites(mistake: Mistake) {
     var random = SeededGenerator(seed: 5)
     var count = 0
@@ -144,5 +145,14 @@ import Testing
     let result = Self.recordAsString
     #expect(result.names.first == "unwritten-read")
     #expect(result.anomalies.first?.operations == [3])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = KafkaAccountTests()
+
+    @Test(arguments: Mistake.allCases.dropFirst())
+    func everyAccountIsShownByWhatItCites(mistake: Mistake) {
+      suite.everyAccountIsShownByWhatItCites(mistake: mistake)
+    }
   }
 }

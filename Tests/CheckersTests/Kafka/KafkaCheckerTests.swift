@@ -3,10 +3,11 @@ import EddyHistory
 import EddyNode
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// Histories that are right, and histories with one thing wrong in them.
-struct KafkaCheckerTests {
+@Suite(.threaded) struct KafkaCheckerTests {
   func check(_ build: (inout KafkaScript) -> Void) -> CheckResult {
     KafkaChecker().check(KafkaScript(build).history)
   }

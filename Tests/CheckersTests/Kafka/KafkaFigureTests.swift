@@ -1,10 +1,11 @@
 import EddyCheckers
 import EddyHistory
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The picture of a log by offset.
-struct KafkaFigureTests {
+@Suite(.threaded) struct KafkaFigureTests {
   private func matrix(_ name: String, _ build: (inout KafkaScript) -> Void) throws -> Matrix {
     let result = KafkaChecker().check(KafkaScript(build).history)
     let example = try #require(result.anomalies.first { $0.name == name }?.examples.first)

@@ -2,12 +2,13 @@ import EddyCheckers
 import EddyHistory
 import EddyNode
 import HistoryScripts
+import TestThreads
 import Testing
 
 @testable import EddyLinearizability
 
 /// Histories planted with one violation each, and right ones that look alike.
-@Suite struct LinearizabilityCheckerTests {
+@Suite(.threaded) struct LinearizabilityCheckerTests {
   private func check(_ spans: Span...) -> CheckResult { LinearizabilityChecker().check(History(spans)) }
 
   /// The invocation and completion of the operation that has no place.

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyNode
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyLinearizability
@@ -9,7 +10,7 @@ import Testing
 /// The checker against the definition, on every short trace and on random longer ones.
 ///
 /// Both verdicts are compared. An order that the checker finds is one, and the proof that it gives for a failure is one.
-@Suite struct LinearizabilityDifferentialTests {
+@Suite(.threaded) struct LinearizabilityDifferentialTests {
   private struct Tally {
     var (linearizable, impossible) = (0, 0)
   }
@@ -84,17 +85,10 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(1...3, first: 2))
+  @Test(arguments: 1...2)
   func everyShortTraceIsJudgedAsTheDefinitionHasIt(count: Int) {
     var tally = Tally()
     RegisterTraces.forEach(count: count, RegisterTraces.alphabet) { compare($0, &tally) }
-    #expect(tally.linearizable > 0 && tally.impossible > 0)
-  }
-
-  @Test(.long) func everyTraceOfFourOperationsOverASmallAlphabetIsJudgedAsTheDefinitionHasIt() {
-    var tally = Tally()
-    let alphabet: [RegisterStep] = [.read(1), .write(1), .write(2), .cas(1, 2), .lostWrite(1)]
-    RegisterTraces.forEach(count: 4, alphabet) { compare($0, &tally) }
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
@@ -123,7 +117,7 @@ import Testing
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
-  @Test(arguments: sample(4...8))
+  @Test(arguments: [4])
   func randomTracesAreJudgedAsTheDefinitionHasIt(count: Int) {
     var tally = Tally()
     var random = SeededGenerator(seed: UInt64(count))
@@ -133,32 +127,6 @@ import Testing
         RegisterTraces.random(count: count, overlap: overlap, RegisterTraces.alphabet, &random), &tally)
     }
     #expect(tally.linearizable > 0 && tally.impossible > 0)
-  }
-
-  /// Each value is written once, so the zones decide, and must blame the same operation as the search.
-  @Test(.long) func randomTracesOfDistinctValuesAreJudgedAsTheDefinitionHasIt() {
-    var tally = Tally()
-    var random = SeededGenerator(seed: 12)
-    for _ in 0..<3_000 {
-      let shape = RegisterTraces.random(
-        count: 3 + random.below(6), overlap: 4, RegisterTraces.alphabet, &random)
-      var last: Int32 = 0
-      let operations = shape.operations.map { operation in
-        var operation = operation
-        if operation.observes {
-          operation.expected = max(0, last + Int32(random.pick([0, 0, 0, 0, -1, 1])!))
-        }
-        if operation.function != .read {
-          last += 1
-          operation.written = last
-        }
-        return operation
-      }
-      let trace = RegisterTrace(operations, initial: 0)
-      compare(trace, &tally)
-      #expect(RegisterVerdict(trace, limit: 0) == RegisterVerdict(searching: trace), "\(operations)")
-    }
-    #expect(tally.linearizable > 500 && tally.impossible > 500)
   }
 
   /// Few reads, so that most traces have an order and the choices are many.
@@ -191,36 +159,7 @@ import Testing
     #expect(tally.linearizable > 0 && tally.impossible > 0)
   }
 
-  /// One read among 2,000 operations returns another value. 64 operations have an unknown outcome: their uses
-  /// have too many combinations for a search in depth.
-  @Test(.long, arguments: [1, 3] as [UInt64])
-  func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) throws {
-    var random = SeededGenerator(seed: seed)
-    let right = RegisterTraces.clients(10, operations: 2000, lost: 64, values: 100, &random)
-    #expect(RegisterVerdict(searching: right, limit: 100_000) == .linearizable)
-    random = SeededGenerator(seed: seed)
-    let wrong = RegisterTraces.clients(
-      10, operations: 2000, lost: 64, values: 100, wrongReadAt: 1500, &random)
-    guard case .impossible(let offender) = RegisterVerdict(searching: wrong, limit: 100_000) else {
-      Issue.record("the wrong read was not found")
-      return
-    }
-    let proof = RegisterProof(wrong, offender: offender, limit: 100_000)
-    try #require(proof.members.count <= 8)
-    compare(proof, wrong)
-  }
-
-  /// So many operations overlap that a search in depth gets lost among the ways that lead nowhere.
-  @Test(.long, arguments: 1...3 as ClosedRange<UInt64>) func aRightRegisterOfAHundredClientsIsLinearizable(
-    seed: UInt64
-  ) throws {
-    var random = SeededGenerator(seed: seed)
-    let trace = RegisterTraces.clients(100, operations: 600, lost: 0, values: 100, &random)
-    let order = try #require(RegisterVerdict.linearization(of: trace, limit: 100_000))
-    #expect(LinearizabilityReference.isLinearization(order, of: trace))
-  }
-
-  @Test(arguments: sample([100, 300] as [Int32]))
+  @Test(arguments: [100] as [Int32])
   func moreThan64OperationsAtATimeAreJudged(count: Int32) {
     var operations = (0..<count).map { RegisterOperation.write($0 % 5 + 1, $0, 1000 + $0) }
     operations.append(.read(3, 500, 2000))
@@ -231,5 +170,86 @@ import Testing
       return
     }
     #expect(offender == Int(count) + 1)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = LinearizabilityDifferentialTests()
+
+    @Test(arguments: 3...3)
+    func everyShortTraceIsJudgedAsTheDefinitionHasIt(count: Int) {
+      suite.everyShortTraceIsJudgedAsTheDefinitionHasIt(count: count)
+    }
+
+    @Test func everyTraceOfFourOperationsOverASmallAlphabetIsJudgedAsTheDefinitionHasIt() {
+      var tally = Tally()
+      let alphabet: [RegisterStep] = [.read(1), .write(1), .write(2), .cas(1, 2), .lostWrite(1)]
+      RegisterTraces.forEach(count: 4, alphabet) { suite.compare($0, &tally) }
+      #expect(tally.linearizable > 0 && tally.impossible > 0)
+    }
+
+    @Test(arguments: 5...8)
+    func randomTracesAreJudgedAsTheDefinitionHasIt(count: Int) {
+      suite.randomTracesAreJudgedAsTheDefinitionHasIt(count: count)
+    }
+
+    /// Each value is written once, so the zones decide, and must blame the same operation as the search.
+    @Test func randomTracesOfDistinctValuesAreJudgedAsTheDefinitionHasIt() {
+      var tally = Tally()
+      var random = SeededGenerator(seed: 12)
+      for _ in 0..<3_000 {
+        let shape = RegisterTraces.random(
+          count: 3 + random.below(6), overlap: 4, RegisterTraces.alphabet, &random)
+        var last: Int32 = 0
+        let operations = shape.operations.map { operation in
+          var operation = operation
+          if operation.observes {
+            operation.expected = max(0, last + Int32(random.pick([0, 0, 0, 0, -1, 1])!))
+          }
+          if operation.function != .read {
+            last += 1
+            operation.written = last
+          }
+          return operation
+        }
+        let trace = RegisterTrace(operations, initial: 0)
+        suite.compare(trace, &tally)
+        #expect(RegisterVerdict(trace, limit: 0) == RegisterVerdict(searching: trace), "\(operations)")
+      }
+      #expect(tally.linearizable > 500 && tally.impossible > 500)
+    }
+
+    /// One read among 2,000 operations returns another value. 64 operations have an unknown outcome: their uses
+    /// have too many combinations for a search in depth.
+    @Test(arguments: [1, 3] as [UInt64])
+    func aWrongReadAmongManyUnknownOutcomesIsFound(seed: UInt64) throws {
+      var random = SeededGenerator(seed: seed)
+      let right = RegisterTraces.clients(10, operations: 2000, lost: 64, values: 100, &random)
+      #expect(RegisterVerdict(searching: right, limit: 100_000) == .linearizable)
+      random = SeededGenerator(seed: seed)
+      let wrong = RegisterTraces.clients(
+        10, operations: 2000, lost: 64, values: 100, wrongReadAt: 1500, &random)
+      guard case .impossible(let offender) = RegisterVerdict(searching: wrong, limit: 100_000) else {
+        Issue.record("the wrong read was not found")
+        return
+      }
+      let proof = RegisterProof(wrong, offender: offender, limit: 100_000)
+      try #require(proof.members.count <= 8)
+      suite.compare(proof, wrong)
+    }
+
+    /// So many operations overlap that a search in depth gets lost among the ways that lead nowhere.
+    @Test(arguments: 1...3 as ClosedRange<UInt64>) func aRightRegisterOfAHundredClientsIsLinearizable(
+      seed: UInt64
+    ) throws {
+      var random = SeededGenerator(seed: seed)
+      let trace = RegisterTraces.clients(100, operations: 600, lost: 0, values: 100, &random)
+      let order = try #require(RegisterVerdict.linearization(of: trace, limit: 100_000))
+      #expect(LinearizabilityReference.isLinearization(order, of: trace))
+    }
+
+    @Test(arguments: [300] as [Int32])
+    func moreThan64OperationsAtATimeAreJudged(count: Int32) {
+      suite.moreThan64OperationsAtATimeAreJudged(count: count)
+    }
   }
 }

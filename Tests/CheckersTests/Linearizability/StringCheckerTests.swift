@@ -3,6 +3,7 @@ import EddyHistory
 import EddyNode
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyLinearizability
@@ -72,35 +73,7 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
   }
 }
 
-@Suite struct StringCheckerTests {
-  @Test(.long, arguments: [nil, ["a", "b"], ["", "a", "ab", "b", "ba"]] as [[String]?])
-  func `small histories get the verdict of the definition, and their proofs hold`(texts: [String]?) {
-    var random = SeededGenerator(seed: 43)
-    var invalid = 0
-    for _ in 0..<1_500 {
-      var script = Script(
-        count: 2 + random.below(6), clients: 1 + random.below(4), texts: texts, puts: 0.35, &random)
-      if random.chance(0.7) { script.spoil(&random) }
-      let (trace, expected) = (StringTrace(script.operations, initial: []), hasOrder(script.operations))
-      #expect(StringVerdict(trace) == (expected ? .linearizable : .impossible), "\(script.operations)")
-      var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
-      #expect(search.run(limit: .max) == expected, "\(script.operations)")
-      var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
-      #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
-      guard !expected else { continue }
-      invalid += 1
-      let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)
-      let free = trace.operations.indices.dropFirst().compactMap { index -> StringOperation? in
-        var operation = trace.operations[index]
-        if proof.contains(index) { return operation }
-        (operation.invocation, operation.completion) = (-1, RegisterOperation.never)
-        return operation.function == .get ? nil : operation
-      }
-      #expect(!hasOrder(free), "\(script.operations)")
-    }
-    #expect((250..<1_250).contains(invalid))
-  }
-
+@Suite(.threaded) struct StringCheckerTests {
   @Test func `texts of their own need no search, however many clients overlap`() throws {
     var random = SeededGenerator(seed: 1)
     var script = Script(count: 3_000, clients: 100, texts: nil, &random)
@@ -136,5 +109,35 @@ private func hasOrder(_ operations: [StringOperation], from value: [UInt8] = [])
   @Test func `a search that takes too long ends as unknown`() {
     let result = StringCases.searchTooLong
     #expect(result.validity == .unknown && result.detail("undecided") == #"["k"]"#)
+  }
+
+  @Suite(.long) struct Long {
+    @Test(arguments: [nil, ["a", "b"], ["", "a", "ab", "b", "ba"]] as [[String]?])
+    func `small histories get the verdict of the definition, and their proofs hold`(texts: [String]?) {
+      var random = SeededGenerator(seed: 43)
+      var invalid = 0
+      for _ in 0..<1_500 {
+        var script = Script(
+          count: 2 + random.below(6), clients: 1 + random.below(4), texts: texts, puts: 0.35, &random)
+        if random.chance(0.7) { script.spoil(&random) }
+        let (trace, expected) = (StringTrace(script.operations, initial: []), hasOrder(script.operations))
+        #expect(StringVerdict(trace) == (expected ? .linearizable : .impossible), "\(script.operations)")
+        var search = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace)
+        #expect(search.run(limit: .max) == expected, "\(script.operations)")
+        var relaxed = StringSearch(Array(trace.operations.indices.dropFirst()), of: trace, countsUses: false)
+        #expect(relaxed.run(limit: .max) == true || !expected, "\(script.operations)")
+        guard !expected else { continue }
+        invalid += 1
+        let proof = StringVerdict.proof(of: trace, limit: StringVerdict.workLimit)
+        let free = trace.operations.indices.dropFirst().compactMap { index -> StringOperation? in
+          var operation = trace.operations[index]
+          if proof.contains(index) { return operation }
+          (operation.invocation, operation.completion) = (-1, RegisterOperation.never)
+          return operation.function == .get ? nil : operation
+        }
+        #expect(!hasOrder(free), "\(script.operations)")
+      }
+      #expect((250..<1_250).contains(invalid))
+    }
   }
 }

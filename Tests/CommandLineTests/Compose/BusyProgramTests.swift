@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Programs that never block, and what their system calls cost in virtual time.
-@Suite(.needsNamespaces) struct BusyProgramTests {
+@Suite(.threaded, .needsNamespaces) struct BusyProgramTests {
   /// Runs a script in the service `app`. The real-time timeout only keeps a regression from hanging the suite.
   private func expectDone(_ script: String, in project: ProjectFolder) throws {
     try project.write("script", script)
@@ -14,52 +15,6 @@ import Testing
 
   private func makeProject() throws -> ProjectFolder {
     try ProjectFolder(services: "app: {command: [bash, -e, /p/script], volumes: ['.:/p']}")
-  }
-
-  @Test(.long) func `a shell loop over 50000 lines ends within its timeout`() throws {
-    let script = #"""
-      seq 50000 > /tmp/lines
-      timeout 10 sh -c 'n=0; while read line; do n=$((n + 1)); done; test $n = 50000' < /tmp/lines
-      echo done
-      """#
-    try expectDone(script, in: makeProject())
-  }
-
-  @Test(.long) func `a loop that only logs lets virtual time pass`() throws {
-    let project = try ProjectFolder(
-      services: """
-        loop: {command: [bash, /p/script], volumes: ['.:/p:ro', 'data:/data']}
-        app: {command: sleep 0.03}
-        """)
-    try project.write("script", "while :; do echo $((++count)); done")
-    let (code, text) = try project.shell("timeout 120 eddy simulate . --until app --disk")
-    #expect(code == 0, "\(text)")
-    let counts = try project.lines("node-logs/loop.log").compactMap {
-      Int($0.split(separator: " ").last ?? "")
-    }
-    #expect((1_000..<150_000).contains(counts.max() ?? 0))
-  }
-
-  @Test(.long) func `a retry loop on loopback reaches its deadline`() throws {
-    let script = #"""
-      python3 -S - <<'END'
-      import os, socket, time
-      listener = socket.create_server(("127.0.0.1", 0))
-      if os.fork() == 0:
-          connection = listener.accept()[0]
-          while connection.recv(1):
-              connection.send(b"n")
-          os._exit(0)
-      with socket.create_connection(listener.getsockname()) as connection:
-          deadline = time.monotonic() + 0.05
-          while time.monotonic() < deadline:
-              connection.send(b"?")
-              assert connection.recv(1) == b"n"
-      os.wait()
-      print("done")
-      END
-      """#
-    try expectDone(script, in: makeProject())
   }
 
   #if arch(x86_64)
@@ -81,50 +36,100 @@ import Testing
     }
   #endif
 
-  @Test(.long, .needs("cc")) func `a print does not change which seeds fail with a random schedule`() throws {
-    let source = #"""
-      #include <poll.h>
-      #include <pthread.h>
-      #include <stdio.h>
-      #include <unistd.h>
-      static volatile int counter, verbose;
-      static void *increment(void *unused) {
-        sleep(1);
-        for (int i = 0; i < 2; i++) {
-          if (verbose) fputs("incrementing\n", stderr);
-          int before = counter;
-          poll(NULL, 0, 0);
-          counter = before + 1;
-        }
-        return NULL;
-      }
-      int main(int count, char **arguments) {
-        verbose = arguments[1][0] == '1';
-        sleep(1);
-        pthread_t threads[2];
-        for (int i = 0; i < 2; i++) pthread_create(&threads[i], NULL, increment, NULL);
-        for (int i = 0; i < 2; i++) pthread_join(threads[i], NULL);
-        return counter != 4;
-      }
-      """#
-    let project = try ProjectFolder(services: "app: {command: [/p/race, '${VERBOSE}'], volumes: ['.:/p']}")
-    try project.write("race.c", source)
-    let build = try project.shell("cc -pthread -o race race.c")
-    try #require(build.code == 0, "\(build.text)")
+  @Suite(.long) struct Long {
+    private let suite = BusyProgramTests()
 
-    func failingSeeds(verbose: Int) throws -> Set<String> {
-      let (code, text) = try project.shell(
-        "VERBOSE=\(verbose) eddy simulate . --random-schedule --seeds 1..20")
-      #expect(code == 1, "\(text)")
-      var seeds: Set<String> = []
-      for line in text.split(separator: "\n") where line.hasPrefix("seed ") {
-        seeds.insert(String(line.prefix { $0 != ":" }))
+    @Test(.needs("cc")) func `a print does not change which seeds fail with a random schedule`() throws {
+      let source = #"""
+        #include <poll.h>
+        #include <pthread.h>
+        #include <stdio.h>
+        #include <unistd.h>
+        static volatile int counter, verbose;
+        static void *increment(void *unused) {
+          sleep(1);
+          for (int i = 0; i < 2; i++) {
+            if (verbose) fputs("incrementing\n", stderr);
+            int before = counter;
+            poll(NULL, 0, 0);
+            counter = before + 1;
+          }
+          return NULL;
+        }
+        int main(int count, char **arguments) {
+          verbose = arguments[1][0] == '1';
+          sleep(1);
+          pthread_t threads[2];
+          for (int i = 0; i < 2; i++) pthread_create(&threads[i], NULL, increment, NULL);
+          for (int i = 0; i < 2; i++) pthread_join(threads[i], NULL);
+          return counter != 4;
+        }
+        """#
+      let project = try ProjectFolder(services: "app: {command: [/p/race, '${VERBOSE}'], volumes: ['.:/p']}")
+      try project.write("race.c", source)
+      let build = try project.shell("cc -pthread -o race race.c")
+      try #require(build.code == 0, "\(build.text)")
+
+      func failingSeeds(verbose: Int) throws -> Set<String> {
+        let (code, text) = try project.shell(
+          "VERBOSE=\(verbose) eddy simulate . --random-schedule --seeds 1..20")
+        #expect(code == 1, "\(text)")
+        var seeds: Set<String> = []
+        for line in text.split(separator: "\n") where line.hasPrefix("seed ") {
+          seeds.insert(String(line.prefix { $0 != ":" }))
+        }
+        return seeds
       }
-      return seeds
+      let quiet = try failingSeeds(verbose: 0)
+      let verbose = try failingSeeds(verbose: 1)
+      #expect(!quiet.isEmpty && quiet.count < 20, "\(quiet)")
+      #expect(quiet == verbose)
     }
-    let quiet = try failingSeeds(verbose: 0)
-    let verbose = try failingSeeds(verbose: 1)
-    #expect(!quiet.isEmpty && quiet.count < 20, "\(quiet)")
-    #expect(quiet == verbose)
+
+    @Test func `a shell loop over 50000 lines ends within its timeout`() throws {
+      let script = #"""
+        seq 50000 > /tmp/lines
+        timeout 10 sh -c 'n=0; while read line; do n=$((n + 1)); done; test $n = 50000' < /tmp/lines
+        echo done
+        """#
+      try suite.expectDone(script, in: suite.makeProject())
+    }
+
+    @Test func `a loop that only logs lets virtual time pass`() throws {
+      let project = try ProjectFolder(
+        services: """
+          loop: {command: [bash, /p/script], volumes: ['.:/p:ro', 'data:/data']}
+          app: {command: sleep 0.03}
+          """)
+      try project.write("script", "while :; do echo $((++count)); done")
+      let (code, text) = try project.shell("timeout 120 eddy simulate . --until app --disk")
+      #expect(code == 0, "\(text)")
+      let counts = try project.lines("node-logs/loop.log").compactMap {
+        Int($0.split(separator: " ").last ?? "")
+      }
+      #expect((1_000..<150_000).contains(counts.max() ?? 0))
+    }
+
+    @Test func `a retry loop on loopback reaches its deadline`() throws {
+      let script = #"""
+        python3 -S - <<'END'
+        import os, socket, time
+        listener = socket.create_server(("127.0.0.1", 0))
+        if os.fork() == 0:
+            connection = listener.accept()[0]
+            while connection.recv(1):
+                connection.send(b"n")
+            os._exit(0)
+        with socket.create_connection(listener.getsockname()) as connection:
+            deadline = time.monotonic() + 0.05
+            while time.monotonic() < deadline:
+                connection.send(b"?")
+                assert connection.recv(1) == b"n"
+        os.wait()
+        print("done")
+        END
+        """#
+      try suite.expectDone(script, in: suite.makeProject())
+    }
   }
 }

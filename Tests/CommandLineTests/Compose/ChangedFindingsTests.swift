@@ -1,17 +1,17 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// The results in a file of `--findings` count only for what they have tested.
-@Suite(.needsPtrace) struct ChangedFindingsTests {
+@Suite(.threaded, .needsPtrace) struct ChangedFindingsTests {
   private let idle = "client: {command: sleep infinity}"
 
   @Test(
     .needsNamespaces,
-    arguments: sample([
-      ("export CODE=1", "the configuration"), ("echo '# edited' >> test/anytime_a", "./test/anytime_a"),
-      ("echo changed > lib/helper", "./lib"),
-    ])) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws
+    arguments: [
+      ("export CODE=1", "the configuration")
+    ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws
   {
     let project = try ProjectFolder(
       services:
@@ -36,22 +36,7 @@ import Testing
     #expect(code == 254 && text.contains("before ./library.sh changed"), "\(text)")
   }
 
-  @Test(
-    .long,
-    .needsNamespaces,
-    arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
-  func importedPackagesAndInstalledProgramsCount(target: String, changed: String) throws {
-    let project = try ProjectFolder(services: "client: {command: server}")
-    try project.write("bin/server", "#!/bin/sh\n")
-    try project.write("node.py", "#!/usr/bin/python3\nimport lib.core\n")
-    try project.write("lib/core.py", "")
-    let sweep = "PATH=$PWD/bin:$PATH eddy simulate \(target) --seeds 1..1 --findings found.jsonl"
-    #expect(try project.shell("\(sweep) && \(sweep)").code == 0)
-    let (code, text) = try project.shell("echo false >> \(changed); \(sweep)")
-    #expect(code == 254 && text.contains("before ./\(changed) changed"), "\(text)")
-  }
-
-  @Test(.needsNamespaces, arguments: sample(["old new", "new old"]))
+  @Test(.needsNamespaces, arguments: ["old new"])
   func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws {
     let project = try ProjectFolder(services: idle, commands: ["serial_driver_a": "true"])
     let sweep =
@@ -92,6 +77,39 @@ import Testing
       let (code, text) = try project.shell("\(command) --junit out.xml")
       #expect(code == 2 && text.contains("singleton_driver_a in client was killed"), "\(text)")
       #expect(try project.text(of: "out.xml").contains("from an earlier version"))
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ChangedFindingsTests()
+
+    @Test(
+      .needsNamespaces,
+      arguments: [
+        ("echo '# edited' >> test/anytime_a", "./test/anytime_a"),
+        ("echo changed > lib/helper", "./lib"),
+      ]) func findingsOfAnEarlierProjectAreNotReused(change: String, input: String) throws
+    {
+      try suite.findingsOfAnEarlierProjectAreNotReused(change: change, input: input)
+    }
+
+    @Test(
+      .needsNamespaces,
+      arguments: [("--bin ./node.py --check none", "lib/core.py"), ("compose.yaml", "bin/server")])
+    func importedPackagesAndInstalledProgramsCount(target: String, changed: String) throws {
+      let project = try ProjectFolder(services: "client: {command: server}")
+      try project.write("bin/server", "#!/bin/sh\n")
+      try project.write("node.py", "#!/usr/bin/python3\nimport lib.core\n")
+      try project.write("lib/core.py", "")
+      let sweep = "PATH=$PWD/bin:$PATH eddy simulate \(target) --seeds 1..1 --findings found.jsonl"
+      #expect(try project.shell("\(sweep) && \(sweep)").code == 0)
+      let (code, text) = try project.shell("echo false >> \(changed); \(sweep)")
+      #expect(code == 254 && text.contains("before ./\(changed) changed"), "\(text)")
+    }
+
+    @Test(.needsNamespaces, arguments: ["new old"])
+    func aSummaryKeepsTwoVersionsOfAProjectApart(files: String) throws {
+      try suite.aSummaryKeepsTwoVersionsOfAProjectApart(files: files)
     }
   }
 }

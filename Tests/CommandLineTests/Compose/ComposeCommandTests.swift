@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// `eddy simulate compose.yaml`: when test commands run, and what becomes of their ends and their lines.
-@Suite(.needsNamespaces) struct ComposeCommandTests {
+@Suite(.threaded, .needsNamespaces) struct ComposeCommandTests {
   private let client = "client: {command: sleep infinity}"
 
   @Test func commandsRunInTheOrderOfTheirPrefixesAndShareTheirServicesFiles() throws {
@@ -37,22 +38,6 @@ import Testing
     let (code, text) = try project.simulate("--time-limit 10 --fault 'kill client 6..8'")
     #expect(code == 0, "\(text)")
     #expect(Set(try project.log()) == ["[parallel_driver_a] begun", "[eventually_b] end"])
-  }
-
-  /// The run has timers of the nemesis left then.
-  @Test(.long, arguments: ["eventually_b", "finally_b"]) func theLastCommandRunsToItsEndAfterAnyFaults(
-    name: String
-  )
-    throws
-  {
-    let project = try ProjectFolder(
-      services: """
-        client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: kill}}
-        db: {command: sleep infinity, volumes: [data:/data]}
-        """,
-      commands: ["parallel_driver_a": "sleep 1", name: "sleep 50; exit 1"])
-    let (code, text) = try project.simulate("--swarm --time-limit 4 --seeds 1..12 --jobs 1")
-    #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
   }
 
   @Test func theEndOfAServiceCanBeThatOfTheDrivers() throws {
@@ -141,22 +126,6 @@ import Testing
     #expect(report.contains("\"test/singleton_driver_a\""), "\(report)")
   }
 
-  @Test(.long) func shrinkingLeavesOutCommandsAndFaults() throws {
-    let project = try ProjectFolder(
-      services: client,
-      commands: [
-        "serial_driver_a":
-          "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
-      ])
-    let (code, text) = try project.simulate(
-      "--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
-    let replay = try #require(text.firstMatch(of: /replay: .*/)).0
-    #expect(
-      code == 1 && text.contains(/after: +1 service, 3 test command runs, no faults/)
-        && !replay.contains("--nemesis "),
-      "\(text)")
-  }
-
   @Test(arguments: [
     ("compose.yaml -w echo", "Remove --workload"),
     ("compose.yaml --node-count 2", "the Compose file defines the services"),
@@ -169,5 +138,41 @@ import Testing
   ]) func flagsThatDoNotFitAreRefused(flags: String, words: String) throws {
     let (code, text) = try ProjectFolder(services: client).eddy("simulate \(flags)")
     #expect(code == 254 && text.contains(words), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ComposeCommandTests()
+
+    /// The run has timers of the nemesis left then.
+    @Test(arguments: ["eventually_b", "finally_b"]) func theLastCommandRunsToItsEndAfterAnyFaults(
+      name: String
+    )
+      throws
+    {
+      let project = try ProjectFolder(
+        services: """
+          client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: kill}}
+          db: {command: sleep infinity, volumes: [data:/data]}
+          """,
+        commands: ["parallel_driver_a": "sleep 1", name: "sleep 50; exit 1"])
+      let (code, text) = try project.simulate("--swarm --time-limit 4 --seeds 1..12 --jobs 1")
+      #expect(code == 1 && text.contains("12 seeds, 12 failing"), "\(text)")
+    }
+
+    @Test func shrinkingLeavesOutCommandsAndFaults() throws {
+      let project = try ProjectFolder(
+        services: suite.client,
+        commands: [
+          "serial_driver_a":
+            "echo x >> /tmp/count; always 'at most two' $([ $(wc -l < /tmp/count) -le 2 ] && echo true || echo false)"
+        ])
+      let (code, text) = try project.simulate(
+        "--nemesis pause --time-limit 5 --rate 2 --operations 5 --seed 1 --shrink")
+      let replay = try #require(text.firstMatch(of: /replay: .*/)).0
+      #expect(
+        code == 1 && text.contains(/after: +1 service, 3 test command runs, no faults/)
+          && !replay.contains("--nemesis "),
+        "\(text)")
+    }
   }
 }

@@ -1,7 +1,8 @@
 import Skipping
+import TestThreads
 import Testing
 
-@Suite(.needsNamespaces) struct ComposeControlTests {
+@Suite(.threaded, .needsNamespaces) struct ComposeControlTests {
   private func makeProject() throws -> ProjectFolder {
     try ProjectFolder(
       services: """

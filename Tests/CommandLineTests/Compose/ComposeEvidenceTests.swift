@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// Faults that reach nothing, exits after disk errors, and the evidence in sweeps and stored runs.
-@Suite(.needsNamespaces) struct ComposeEvidenceTests {
+@Suite(.threaded, .needsNamespaces) struct ComposeEvidenceTests {
   private let client = "client: {command: sleep infinity, volumes: [data:/data]}"
   private let durability = [
     "parallel_driver_add": "echo $$ >> /data/log; echo $$ >> /var/tmp/acknowledged",
@@ -32,20 +33,7 @@ import Testing
     #expect(code == 2 && text.contains("because job and db can write to it"), "\(text)")
   }
 
-  @Test(.long, arguments: [("1..2", 2), ("15..16", 0)])
-  func aPowerLossBeforeTheFirstWriteHasNoEffect(time: String, expected: Int32) throws {
-    let project = try ProjectFolder(
-      services: """
-        db: {command: [sh, -c, 'sleep 12; echo a >> /data/log; sleep infinity'], volumes: [data:/data]}
-        client: {command: sleep infinity}
-        """, commands: ["anytime_a": "true"])
-    let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
-    #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
-    #expect(text.contains("before the first write of db") == (expected == 2), "\(text)")
-    #expect(!text.contains("Keep the data in"), "\(text)")
-  }
-
-  @Test(arguments: sample(["--seed 1", "--seeds 1..1", "--seeds 1..4 --part 1/2"]))
+  @Test(arguments: ["--seed 1"])
   func aSwarmThatCanHitNothingSaysSo(flags: String) throws {
     let project = try ProjectFolder(
       services:
@@ -57,7 +45,7 @@ import Testing
         && text.contains("--swarm injected no fault: the services are exempt"), "\(text)")
   }
 
-  @Test(arguments: sample(["--seed 10", "--seeds 10..11"])) func aSeedWithoutFaultsIsNormalInASweep(
+  @Test(arguments: ["--seed 10"]) func aSeedWithoutFaultsIsNormalInASweep(
     flags: String
   ) throws {
     let project = try ProjectFolder(
@@ -65,52 +53,6 @@ import Testing
     let (code, text) = try project.simulate("--swarm \(flags)")
     #expect(
       code == 0 && text.contains(/warning.*--swarm injected no fault/) == (flags == "--seed 10"), "\(text)")
-  }
-
-  @Test(.long) func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
-    let project = try ProjectFolder(
-      services: "\(client)\nother: {command: sleep infinity, volumes: [data:/data]}", commands: durability)
-    let warning = "warning (3 seeds): power losses and disk faults do not affect the volume data"
-    let sweep = try project.simulate("\(powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
-    #expect(sweep.code == 2 && sweep.text.ranges(of: warning).count == 1, "\(sweep.text)")
-    #expect(sweep.text.contains(/\nUnknown: .*affected no files.*\n$/), "\(sweep.text)")
-    let summary = try project.eddy("summary found.jsonl --junit summary.xml --sarif summary.sarif")
-    #expect(summary.code == 2 && summary.text.contains(warning), "\(summary.text)")
-    for text in try ["sweep.xml", "summary.xml"].map(project.text) {
-      #expect(text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
-    }
-    #expect(try project.text(of: "summary.sarif").contains(warning))
-    #expect(try project.shell("cat store/sweeps/*.html").text.contains(warning))
-    #expect(try project.text(of: "store/latest/index.html").contains("do not affect the volume data"))
-    let stored = try project.eddy("check store/latest")
-    #expect(stored.code == 2 && stored.text.contains("affected no files"), "\(stored.text)")
-  }
-
-  @Test(.long) func seedsMakeUpForEachOthersKilledCommands() throws {
-    let project = try ProjectFolder(
-      services: client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
-    let (code, text) = try project.simulate("--nemesis kill --time-limit 6 --seeds 1..8")
-    #expect(
-      code == 0 && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
-      "\(text)")
-  }
-
-  @Test(.long) func aHangInOneSeedIsNotOutweighedByOthers() throws {
-    let project = try ProjectFolder(
-      services: client, commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
-    let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
-    #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
-  }
-
-  @Test(.long) func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
-    let project = try ProjectFolder(
-      services: client,
-      commands: ["parallel_driver_a": "true", "finally_b": "true", "finally_c": "true", "finally_d": "true"])
-    let whole = try project.simulate("--time-limit 3 --seeds 1..2")
-    #expect(whole.code == 2 && whole.text.contains("did not run in any seed"), "\(whole.text)")
-    #expect(try project.simulate("--time-limit 3 --seeds 1..2 --require-seen").code == 1)
-    #expect(try project.simulate("--time-limit 3 --seeds 1..4 --part 1/2").code == 0)
-    #expect(try project.simulate("--time-limit 3 --seeds 1..1").code == 0)
   }
 
   @Test func noCheckerPassesThatHasNotRun() throws {
@@ -122,102 +64,183 @@ import Testing
     #expect(text.contains(/never seen +checker/), "\(text)")
   }
 
-  @Test(
-    .long,
-    arguments: [
-      ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("sh -c 'kill -SEGV $$'; exit $?", "", 1),
-      ("exit 1", "--until client", 1), ("exit 0", "", 0),
-    ]) func aDiskErrorExcusesOnlyAPromptExit(reaction: String, flags: String, expected: Int32) throws
-  {
-    let project = try ProjectFolder(services: "client: {command: /app, volumes: [data:/data, ./app:/app]}")
-    try project.write(
-      "app",
-      "#!/bin/bash\necho [start\nwhile head -c 4096 /dev/zero >> /data/log 2>&-; do sleep 0.1; ((SECONDS < 30)) || exit 0; done\n\(reaction)\n"
-    )
-    let (code, text) = try project.eddy("simulate --disk-faults full \(flags)")
-    #expect(code == expected, "\(text)")
-    #expect(try project.log().count { $0 == "[start" } == 1)
-    #expect(text.contains("Only an exit within 3 s") == reaction.hasPrefix("sleep"), "\(text)")
-  }
-
-  @Test(.long) func aPromptExitAfterADiskErrorIsNamed() throws {
-    let project = try ProjectFolder(
-      services: """
-        db: {command: [sh, -c, 'while head -c 4096 /dev/zero >> /data/log; do sleep 1; done; exit 1'], volumes: [data:/data]}
-        client: {command: sleep infinity}
-        """, commands: ["anytime_a": "true"])
-    let (code, text) = try project.simulate("--disk-faults full")
-    #expect(code == 0 && text.contains("warning: db exited after a disk error"), "\(text)")
-  }
-
-  @Test(.long) func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
-    let project = try ProjectFolder(
-      services: """
-        db: {command: [sh, -c, 'while echo >> /data/log; do sleep 0.5; done'], volumes: [data:/data]}
-        client: {command: sleep infinity}
-        """, commands: ["anytime_a": "true"])
-    let (code, text) = try project.simulate("--disk-faults full")
-    #expect(code == 2 && text.contains("no write needed more space"), "\(text)")
-  }
-
   @Test func diskFaultsThatMeetNoWriteLeaveTheRunUnknown() throws {
     let (code, text) = try ProjectFolder(services: client, commands: ["anytime_a": "true"]).simulate(
       "--disk-faults full")
     #expect(code == 2 && text.contains("--disk-faults full had no effect"), "\(text)")
   }
 
-  @Test(.long) func aShrunkRunKeepsTheFaultAndTheFailure() throws {
-    let project = try ProjectFolder(services: client, commands: durability)
-    let (code, text) = try project.simulate("\(powerLoss) --seed 1 --shrink")
-    #expect(
-      code == 1 && text.contains(/replay: .*power-loss/) && text.contains("needs the loss of unsynced data"),
-      "\(text)")
-    #expect(text.contains("cmp: EOF on /data/log") && text.contains("exited with code 1"), "\(text)")
-  }
+  @Suite(.long) struct Long {
+    private let suite = ComposeEvidenceTests()
 
-  /// Without any driver's work the check fails too, with the same exit code and no output.
-  @Test(.long) func aShrunkRunDoesNotTradeItsFaultForAShortRun() throws {
-    let project = try ProjectFolder(
-      services: client,
-      commands: [
-        "parallel_driver_add": "echo >> /data/log",
-        "eventually_check": "[ $(cat /data/log 2>&- | wc -l) -ge 3 ]",
-      ])
-    let (code, text) = try project.simulate("\(powerLoss) --seed 1 --shrink")
-    #expect(code == 1 && text.contains(/replay: .*power-loss/), "\(text)")
-    #expect(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
-  }
-
-  @Test(.long) func slowNodesDelayPackets() throws {
-    let project = try ProjectFolder(
-      services: """
-        server: {command: python3 -m http.server 80, healthcheck: {test: 'true', interval: 1s}}
-        client: {command: sleep infinity}
-        """,
-      commands: [
-        "singleton_driver_a":
-          "timeout 0.1 bash -c 'exec 3<> /dev/tcp/server/80; echo GET / >&3; echo >&3; read <&3'"
-      ])
-    #expect(try project.simulate().code == 0)
-    #expect(try project.simulate("--slow-nodes 2 --processing-delay 5000").code == 1)
-  }
-
-  @Test(.long, arguments: ["", "--seeds 1..3"]) func aFullTmpOnTheHostIsNoFailureOfAService(flags: String)
-    throws
-  {
-    guard getuid() == 0, try output(of: "/bin/sh", ["-c", "unshare -m true"]).code == 0 else {
-      return try skip("mounting /tmp needs root")
+    @Test(arguments: [("1..2", 2), ("15..16", 0)])
+    func aPowerLossBeforeTheFirstWriteHasNoEffect(time: String, expected: Int32) throws {
+      let project = try ProjectFolder(
+        services: """
+          db: {command: [sh, -c, 'sleep 12; echo a >> /data/log; sleep infinity'], volumes: [data:/data]}
+          client: {command: sleep infinity}
+          """, commands: ["anytime_a": "true"])
+      let (code, text) = try project.simulate("--init-timeout 1 --fault 'power-loss db \(time)'")
+      #expect(code == expected && text.contains("it affected no files") == (expected == 2), "\(text)")
+      #expect(text.contains("before the first write of db") == (expected == 2), "\(text)")
+      #expect(!text.contains("Keep the data in"), "\(text)")
     }
-    let project = try ProjectFolder(
-      services:
-        "client: {command: [sh, -c, 'head -c 20000000 /dev/zero > /data/f || rm /data/f /none'], volumes: [data:/data]}"
-    )
-    // The project and the program may be below /tmp, so both move to another file system.
-    let (code, text) = try project.shell(
-      """
-      unshare -m sh -ec 'mount -t tmpfs spare /mnt; cp compose.yaml "$(command -v eddy)" /mnt; cd /mnt
-        mount -t tmpfs -o size=8m,mode=1777 small /tmp; ./eddy simulate \(flags)'
-      """)
-    #expect(code == 255 && text.contains("The host's /tmp is full") && !text.contains("1 failing"), "\(text)")
+
+    @Test(arguments: ["--seeds 1..1", "--seeds 1..4 --part 1/2"])
+    func aSwarmThatCanHitNothingSaysSo(flags: String) throws {
+      try suite.aSwarmThatCanHitNothingSaysSo(flags: flags)
+    }
+
+    @Test(arguments: ["--seeds 10..11"]) func aSeedWithoutFaultsIsNormalInASweep(
+      flags: String
+    ) throws {
+      try suite.aSeedWithoutFaultsIsNormalInASweep(flags: flags)
+    }
+
+    @Test func aSweepWhosePowerLossReachesNoFileIsUnknownEverywhere() throws {
+      let project = try ProjectFolder(
+        services: "\(suite.client)\nother: {command: sleep infinity, volumes: [data:/data]}",
+        commands: suite.durability)
+      let warning = "warning (3 seeds): power losses and disk faults do not affect the volume data"
+      let sweep = try project.simulate(
+        "\(suite.powerLoss) --seeds 1..3 --findings found.jsonl --junit sweep.xml")
+      #expect(sweep.code == 2 && sweep.text.ranges(of: warning).count == 1, "\(sweep.text)")
+      #expect(sweep.text.contains(/\nUnknown: .*affected no files.*\n$/), "\(sweep.text)")
+      let summary = try project.eddy("summary found.jsonl --junit summary.xml --sarif summary.sarif")
+      #expect(summary.code == 2 && summary.text.contains(warning), "\(summary.text)")
+      for text in try ["sweep.xml", "summary.xml"].map(project.text) {
+        #expect(text.contains(warning) && text.contains(/<error message="[^"]*affected no files/), "\(text)")
+      }
+      #expect(try project.text(of: "summary.sarif").contains(warning))
+      #expect(try project.shell("cat store/sweeps/*.html").text.contains(warning))
+      #expect(try project.text(of: "store/latest/index.html").contains("do not affect the volume data"))
+      let stored = try project.eddy("check store/latest")
+      #expect(stored.code == 2 && stored.text.contains("affected no files"), "\(stored.text)")
+    }
+
+    @Test func seedsMakeUpForEachOthersKilledCommands() throws {
+      let project = try ProjectFolder(
+        services: suite.client, commands: ["parallel_driver_a": "sleep 0.5", "finally_b": "true"])
+      let (code, text) = try project.simulate("--nemesis kill --time-limit 6 --seeds 1..8")
+      #expect(
+        code == 0
+          && text.contains(/warning \(\d seeds?, first in seed \d\): finally_b in client did not run/),
+        "\(text)")
+    }
+
+    @Test func aHangInOneSeedIsNotOutweighedByOthers() throws {
+      let project = try ProjectFolder(
+        services: suite.client,
+        commands: ["singleton_driver_a": "[ $((SRANDOM % 3)) = 0 ] && sleep infinity; true"])
+      let (code, text) = try project.simulate("--swarm --nemesis pause --time-limit 20 --seeds 1..8")
+      #expect(code == 2 && text.contains(/passed +command/) && text.contains("It may be hanging"), "\(text)")
+    }
+
+    @Test func aCommandThatNoSeedChoosesKeepsAWholeSweepFromPassing() throws {
+      let project = try ProjectFolder(
+        services: suite.client,
+        commands: [
+          "parallel_driver_a": "true", "finally_b": "true", "finally_c": "true", "finally_d": "true",
+        ])
+      let whole = try project.simulate("--time-limit 3 --seeds 1..2")
+      #expect(whole.code == 2 && whole.text.contains("did not run in any seed"), "\(whole.text)")
+      #expect(try project.simulate("--time-limit 3 --seeds 1..2 --require-seen").code == 1)
+      #expect(try project.simulate("--time-limit 3 --seeds 1..4 --part 1/2").code == 0)
+      #expect(try project.simulate("--time-limit 3 --seeds 1..1").code == 0)
+    }
+
+    @Test(
+      arguments: [
+        ("sleep 5; exit 1", "", 1), ("kill -SEGV $$", "", 1), ("sh -c 'kill -SEGV $$'; exit $?", "", 1),
+        ("exit 1", "--until client", 1), ("exit 0", "", 0),
+      ]) func aDiskErrorExcusesOnlyAPromptExit(reaction: String, flags: String, expected: Int32) throws
+    {
+      let project = try ProjectFolder(services: "client: {command: /app, volumes: [data:/data, ./app:/app]}")
+      try project.write(
+        "app",
+        "#!/bin/bash\necho [start\nwhile head -c 4096 /dev/zero >> /data/log 2>&-; do sleep 0.1; ((SECONDS < 30)) || exit 0; done\n\(reaction)\n"
+      )
+      let (code, text) = try project.eddy("simulate --disk-faults full \(flags)")
+      #expect(code == expected, "\(text)")
+      #expect(try project.log().count { $0 == "[start" } == 1)
+      #expect(text.contains("Only an exit within 3 s") == reaction.hasPrefix("sleep"), "\(text)")
+    }
+
+    @Test func aPromptExitAfterADiskErrorIsNamed() throws {
+      let project = try ProjectFolder(
+        services: """
+          db: {command: [sh, -c, 'while head -c 4096 /dev/zero >> /data/log; do sleep 1; done; exit 1'], volumes: [data:/data]}
+          client: {command: sleep infinity}
+          """, commands: ["anytime_a": "true"])
+      let (code, text) = try project.simulate("--disk-faults full")
+      #expect(code == 0 && text.contains("warning: db exited after a disk error"), "\(text)")
+    }
+
+    @Test func writesThatNeedNoSpaceDoNotTestAFullDisk() throws {
+      let project = try ProjectFolder(
+        services: """
+          db: {command: [sh, -c, 'while echo >> /data/log; do sleep 0.5; done'], volumes: [data:/data]}
+          client: {command: sleep infinity}
+          """, commands: ["anytime_a": "true"])
+      let (code, text) = try project.simulate("--disk-faults full")
+      #expect(code == 2 && text.contains("no write needed more space"), "\(text)")
+    }
+
+    @Test func aShrunkRunKeepsTheFaultAndTheFailure() throws {
+      let project = try ProjectFolder(services: suite.client, commands: suite.durability)
+      let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
+      #expect(
+        code == 1 && text.contains(/replay: .*power-loss/)
+          && text.contains("needs the loss of unsynced data"),
+        "\(text)")
+      #expect(text.contains("cmp: EOF on /data/log") && text.contains("exited with code 1"), "\(text)")
+    }
+
+    /// Without any driver's work the check fails too, with the same exit code and no output.
+    @Test func aShrunkRunDoesNotTradeItsFaultForAShortRun() throws {
+      let project = try ProjectFolder(
+        services: suite.client,
+        commands: [
+          "parallel_driver_add": "echo >> /data/log",
+          "eventually_check": "[ $(cat /data/log 2>&- | wc -l) -ge 3 ]",
+        ])
+      let (code, text) = try project.simulate("\(suite.powerLoss) --seed 1 --shrink")
+      #expect(code == 1 && text.contains(/replay: .*power-loss/), "\(text)")
+      #expect(!text.contains("also fails without") && !text.contains("also occurs without"), "\(text)")
+    }
+
+    @Test func slowNodesDelayPackets() throws {
+      let project = try ProjectFolder(
+        services: """
+          server: {command: python3 -m http.server 80, healthcheck: {test: 'true', interval: 1s}}
+          client: {command: sleep infinity}
+          """,
+        commands: [
+          "singleton_driver_a":
+            "timeout 0.1 bash -c 'exec 3<> /dev/tcp/server/80; echo GET / >&3; echo >&3; read <&3'"
+        ])
+      #expect(try project.simulate().code == 0)
+      #expect(try project.simulate("--slow-nodes 2 --processing-delay 5000").code == 1)
+    }
+
+    @Test(arguments: ["", "--seeds 1..3"]) func aFullTmpOnTheHostIsNoFailureOfAService(flags: String)
+      throws
+    {
+      guard getuid() == 0, try output(of: "/bin/sh", ["-c", "unshare -m true"]).code == 0 else {
+        return try skip("mounting /tmp needs root")
+      }
+      let project = try ProjectFolder(
+        services:
+          "client: {command: [sh, -c, 'head -c 20000000 /dev/zero > /data/f || rm /data/f /none'], volumes: [data:/data]}"
+      )
+      // The project and the program may be below /tmp, so both move to another file system.
+      let (code, text) = try project.shell(
+        """
+        unshare -m sh -ec 'mount -t tmpfs spare /mnt; cp compose.yaml "$(command -v eddy)" /mnt; cd /mnt
+          mount -t tmpfs -o size=8m,mode=1777 small /tmp; ./eddy simulate \(flags)'
+        """)
+      #expect(
+        code == 255 && text.contains("The host's /tmp is full") && !text.contains("1 failing"), "\(text)")
+    }
   }
 }

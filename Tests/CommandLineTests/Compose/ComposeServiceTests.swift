@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// `eddy simulate compose.yaml` and `--bin … --check`: how services start and end.
-@Suite(.needsNamespaces) struct ComposeServiceTests {
+@Suite(.threaded, .needsNamespaces) struct ComposeServiceTests {
   @Test func aServiceWaitsForHealthAndForTheEndOfAnother() throws {
     let project = try ProjectFolder(
       services: """
@@ -16,23 +17,6 @@ import Testing
     let (code, text) = try project.eddy("simulate compose.yaml --until client")
     #expect(code == 0, "\(text)")
     #expect(try project.log() == ["[09"])
-  }
-
-  @Test(
-    .long,
-    arguments: [
-      ("{command: sh -c 'echo no config; exit 4'}", "no config"),
-      ("{command: no-such-program}", "no-such-program"),
-      (
-        "{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}\n"
-          + "app: {command: 'true', depends_on: {client: {condition: service_healthy}}}", "3 times in a row"
-      ),
-      ("{command: 'true'}", "its test commands cannot run"),
-    ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws
-  {
-    let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
-      .simulate()
-    #expect(code != 0 && text.contains(words), "\(text)")
   }
 
   @Test func commandsAndFaultsWaitUntilAProgramSaysThatTheSetUpIsComplete() throws {
@@ -108,26 +92,43 @@ import Testing
     }
   }
 
-  @Test(
-    .long, arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])
-  func programsOfBinAreTheirOwnClients(file: String, error: Int, expected: Int32) throws {
-    let project = try ProjectFolder(services: "")
-    try project.write(
-      "node.py",
-      """
-      #!/usr/bin/python3
-      import json, os, sys
-      def say(type, f, value): print(json.dumps({"eddy_operation": dict(type=type, f=f, value=value)}), file=\(file), flush=True)
-      print("no message")
-      if json.loads(input())["body"]["node_id"] == "n0":
-          say("invoke", "write", [1, 5]); say("ok", "write", [1, 5])
-          print(json.dumps({"src": "n0", "dest": "n1", "body": {"type": "written", "value": 5}}))
-      else:
-          value = json.loads(input())["body"]["value"]
-          say("invoke", "read", [1, None]); say("ok", "read", [1, value + \(error)])
-      """)
-    let (code, text) = try project.eddy("simulate --bin ./node.py --node-count 2 --check lin-kv --verify")
-    #expect(code == expected && text.contains("reproducible: yes"), "\(text)")
-    #expect(try project.lines("history.jsonl").count == 4)
+  @Suite(.long) struct Long {
+    @Test(
+      arguments: [
+        ("{command: sh -c 'echo no config; exit 4'}", "no config"),
+        ("{command: no-such-program}", "no-such-program"),
+        (
+          "{command: sleep infinity, healthcheck: {test: echo refused; false, interval: 1s}}\n"
+            + "app: {command: 'true', depends_on: {client: {condition: service_healthy}}}", "3 times in a row"
+        ),
+        ("{command: 'true'}", "its test commands cannot run"),
+      ]) func aSetUpThatFailsIsNamed(service: String, words: String) throws
+    {
+      let (code, text) = try ProjectFolder(services: "client: \(service)", commands: ["anytime_a": "true"])
+        .simulate()
+      #expect(code != 0 && text.contains(words), "\(text)")
+    }
+
+    @Test(arguments: [("sys.stdout", 0, 0), ("open(os.environ['ANTITHESIS_SDK_LOCAL_OUTPUT'], 'a')", 1, 1)])
+    func programsOfBinAreTheirOwnClients(file: String, error: Int, expected: Int32) throws {
+      let project = try ProjectFolder(services: "")
+      try project.write(
+        "node.py",
+        """
+        #!/usr/bin/python3
+        import json, os, sys
+        def say(type, f, value): print(json.dumps({"eddy_operation": dict(type=type, f=f, value=value)}), file=\(file), flush=True)
+        print("no message")
+        if json.loads(input())["body"]["node_id"] == "n0":
+            say("invoke", "write", [1, 5]); say("ok", "write", [1, 5])
+            print(json.dumps({"src": "n0", "dest": "n1", "body": {"type": "written", "value": 5}}))
+        else:
+            value = json.loads(input())["body"]["value"]
+            say("invoke", "read", [1, None]); say("ok", "read", [1, value + \(error)])
+        """)
+      let (code, text) = try project.eddy("simulate --bin ./node.py --node-count 2 --check lin-kv --verify")
+      #expect(code == expected && text.contains("reproducible: yes"), "\(text)")
+      #expect(try project.lines("history.jsonl").count == 4)
+    }
   }
 }

@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// The faults of time, and what a swarm makes of a project and its flags.
-@Suite(.needsNamespaces) struct ComposeSwarmTests {
+@Suite(.threaded, .needsNamespaces) struct ComposeSwarmTests {
   private func makeProject(db: String = "sleep infinity", check: String = "true") throws -> ProjectFolder {
     try ProjectFolder(
       services: """

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// What programs expect of a container.
-@Suite(.needsNamespaces) struct ContainerBehaviorTests {
+@Suite(.threaded, .needsNamespaces) struct ContainerBehaviorTests {
   /// Runs a script in the service `app` until it exits.
   private func expectSuccess(_ script: String, keys: String = "", others: String = "") throws -> ProjectFolder
   {

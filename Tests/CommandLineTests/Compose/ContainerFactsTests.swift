@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// What runtimes and entrypoint scripts find out about their container.
-@Suite(.needsNamespaces) struct ContainerFactsTests {
+@Suite(.threaded, .needsNamespaces) struct ContainerFactsTests {
   private func simulate(_ script: String, keys: String = "mem_limit: 0", flags: String = "") throws -> (
     passes: Bool, text: String
   ) {
@@ -45,14 +46,18 @@ import Testing
     #expect(passes, "\(text)")
   }
 
-  @Test(.long, .needs("java")) func `the JVM sizes its heap by mem_limit`() throws {
-    let script = "java -XX:+PrintFlagsFinal -version | grep ' MaxHeapSize *= 268435456 '"
-    let (passes, text) = try simulate(script, keys: "mem_limit: 1g")
-    #expect(passes, "\(text)")
-  }
-
   @Test(arguments: [0, 1]) func `only a failed run suggests a date for a new certificate`(code: Int) throws {
     let (_, text) = try simulate("echo certificate is not yet valid; exit \(code)", flags: "--date 86400")
     #expect(text.contains("1970-01-02") == (code == 1), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ContainerFactsTests()
+
+    @Test(.needs("java")) func `the JVM sizes its heap by mem_limit`() throws {
+      let script = "java -XX:+PrintFlagsFinal -version | grep ' MaxHeapSize *= 268435456 '"
+      let (passes, text) = try suite.simulate(script, keys: "mem_limit: 1g")
+      #expect(passes, "\(text)")
+    }
   }
 }

@@ -1,12 +1,13 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// Lists of seeds, and SARIF as GitHub requires it.
-@Suite struct ContinuousIntegrationTests {
+@Suite(.threaded) struct ContinuousIntegrationTests {
   private let echo = "eddy simulate -w echo --time-limit 1"
 
-  @Test(arguments: sample(["iconv -t utf-16", "cat", "sed 's/$/\\r/'"]))
+  @Test(arguments: ["iconv -t utf-16"])
   func `the parts of a list of seeds run each seed once`(filter: String) throws {
     let project = try ProjectFolder(services: "")
     try project.write("clean", "# Regression seeds\n17  # lost write\n\n18446744073709551615\n40..42\n17\n")
@@ -33,33 +34,6 @@ import Testing
     #expect(code == 254 && text.contains(words), "\(text)")
   }
 
-  @Test(.long, .needsNamespaces)
-  func `every result has a place in the repository, and every run has its own category`() throws {
-    let project = try ProjectFolder(services: "")
-    try project.write(
-      "app/compose.yaml",
-      "services:\n  client: {command: sleep infinity}\n  db: {command: [sh, -c, 'sleep 40; exit 1']}")
-    try project.writeScript("app/test/first_a", "always \(String(repeating: "x", count: 900)) false")
-    try project.writeScript("app/test/anytime_b", "exit 1")
-    try project.shell(
-      """
-      mkdir .git; cd app
-      eddy simulate --test client:test --time-limit 60 --seeds 1..1 --findings a.findings
-      for rate in $(seq 21); do \(echo) --rate $rate --operations 0 --seeds 1..1 --findings $rate.findings; done
-      eddy summary a.findings [0-9]*.findings --sarif out.sarif
-      """)
-    let log = try JSONDecoder().decode(Log.self, from: Data(project.text(of: "app/out.sarif").utf8))
-    #expect(log.runs.count == 20 && Set(log.runs.map(\.automationDetails.id)).count == 20)
-    #expect(log.runs.flatMap(\.results).allSatisfy { $0.ruleId.utf8.count <= 255 })
-    let places = log.runs.map {
-      $0.results.map(\.locations[0].physicalLocation).map {
-        "\($0.artifactLocation.uri):\($0.region.startLine)"
-      }
-    }
-    #expect(places[0] == ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
-    #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
-  }
-
   @Test(.needsNamespaces) func `dummy values and URLs of the SDKs are not taken for paths`() throws {
     let locations = [
       #""file": "file", "function": "function""#, #""file": "file:///p/a%20b.mjs", "begin_line": 2"#,
@@ -73,6 +47,42 @@ import Testing
     #expect(
       text.split(separator: "\n").filter { $0.contains("Location: ") } == ["  Location: a b.mjs:2"], "\(text)"
     )
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ContinuousIntegrationTests()
+
+    @Test(arguments: ["cat", "sed 's/$/\\r/'"])
+    func `the parts of a list of seeds run each seed once`(filter: String) throws {
+      try suite.`the parts of a list of seeds run each seed once`(filter: filter)
+    }
+
+    @Test(.needsNamespaces)
+    func `every result has a place in the repository, and every run has its own category`() throws {
+      let project = try ProjectFolder(services: "")
+      try project.write(
+        "app/compose.yaml",
+        "services:\n  client: {command: sleep infinity}\n  db: {command: [sh, -c, 'sleep 40; exit 1']}")
+      try project.writeScript("app/test/first_a", "always \(String(repeating: "x", count: 900)) false")
+      try project.writeScript("app/test/anytime_b", "exit 1")
+      try project.shell(
+        """
+        mkdir .git; cd app
+        eddy simulate --test client:test --time-limit 60 --seeds 1..1 --findings a.findings
+        for rate in $(seq 21); do \(suite.echo) --rate $rate --operations 0 --seeds 1..1 --findings $rate.findings; done
+        eddy summary a.findings [0-9]*.findings --sarif out.sarif
+        """)
+      let log = try JSONDecoder().decode(Log.self, from: Data(project.text(of: "app/out.sarif").utf8))
+      #expect(log.runs.count == 20 && Set(log.runs.map(\.automationDetails.id)).count == 20)
+      #expect(log.runs.flatMap(\.results).allSatisfy { $0.ruleId.utf8.count <= 255 })
+      let places = log.runs.map {
+        $0.results.map(\.locations[0].physicalLocation).map {
+          "\($0.artifactLocation.uri):\($0.region.startLine)"
+        }
+      }
+      #expect(places[0] == ["app/test/first_a:7", "app/test/anytime_b:1", "app/compose.yaml:3"])
+      #expect(places[1] == ["app/1.findings:1"] && places[19].count == 3)
+    }
   }
 }
 

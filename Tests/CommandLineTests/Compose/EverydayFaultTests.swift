@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// The faults `stop`, `reset` and `split` in Compose tests.
-@Suite(.needsNamespaces) struct EverydayFaultTests {
+@Suite(.threaded, .needsNamespaces) struct EverydayFaultTests {
   @Test func `services are stopped as by docker stop`() throws {
     let project = try ProjectFolder(
       services: """
@@ -50,13 +51,6 @@ import Testing
       .text
   }
 
-  @Test(.long, arguments: ["split", "reset"]) func `a TCP fault breaks a careless client`(fault: String)
-    throws
-  {
-    let text = try download(of: 4000, fault: fault)
-    #expect(text.contains("Invalid"), "\(text)")
-  }
-
   @Test func `a split without a long write has no effect`() throws {
     let text = try download(of: 100, fault: "split")
     #expect(text.contains("Unknown") && text.contains("1,448"), "\(text)")
@@ -65,5 +59,16 @@ import Testing
   @Test(arguments: ["simulate", "test"]) func `a reset requires simulated TCP`(command: String) throws {
     let (code, text) = try ProjectFolder(services: "").eddy("\(command) -w echo --nemesis reset")
     #expect(code == 254 && text.contains("the fault reset"), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = EverydayFaultTests()
+
+    @Test(arguments: ["split", "reset"]) func `a TCP fault breaks a careless client`(fault: String)
+      throws
+    {
+      let text = try suite.download(of: 4000, fault: fault)
+      #expect(text.contains("Invalid"), "\(text)")
+    }
   }
 }

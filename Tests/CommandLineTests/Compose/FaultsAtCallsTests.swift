@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// Faults that start at the system calls of services, or at their restarts.
-@Suite(.needsNamespaces) struct FaultsAtCallsTests {
+@Suite(.threaded, .needsNamespaces) struct FaultsAtCallsTests {
   /// The script runs one second after the first start of `db`. Each restart lists the volume.
   private func makeProject(_ script: String) throws -> ProjectFolder {
     let project = try ProjectFolder(

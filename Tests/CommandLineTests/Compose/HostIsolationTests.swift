@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Nothing of the host shows through unnoticed: programs see only the seed and the virtual clock.
-@Suite(.needsNamespaces) struct HostIsolationTests {
+@Suite(.threaded, .needsNamespaces) struct HostIsolationTests {
   /// A project whose service `app` runs a script that stops at the first failing command.
   private func makeProject(_ script: String) throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -106,9 +107,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample([
-      "uptime", "loadavg", "stat", "meminfo", "cpuinfo", "mounts", "self/status", "self/stat",
-    ]))
+    arguments: [
+      "uptime"
+    ])
   func `a file in proc is identical in two runs`(name: String) throws {
     let project = try makeProject("sleep 1; grep . /proc/\(name)")
     let first = try run(project)
@@ -141,38 +142,6 @@ import Testing
   }
 
   // MARK: - File timestamps
-
-  @Test(.long, arguments: ["/data", "/tmp"])
-  func `file timestamps follow the virtual clock`(directory: String) throws {
-    // Prints each timestamp in whole minutes since the start, or "none" if the file system does not record it.
-    let script = #"""
-      start=$(date -u -d 2026-01-01 +%s)
-      show() {
-        local minutes=()
-        for time in $(stat -c "$2" "$3"); do
-          if test $time = 0; then minutes+=(none); else minutes+=($(((time - start + 30) / 60))); fi
-        done
-        (IFS=,; echo "$1=${minutes[*]}")
-      }
-      mkdir work
-      sleep 60; echo one > work/file; show created '%Y %Z' work/file
-      sleep 60; echo two >> work/file; show appended '%Y %Z' work/file
-      sleep 60; touch work/file; show touched '%Y %Z' work/file
-      sleep 60; mv work/file work/renamed; show directory '%Y %Z' work; show renamed %Y work/renamed
-      sleep 60; touch -d '2025-12-31 23:58:30 UTC' work/renamed; show explicit '%Y %Z' work/renamed
-      show birth %W work/renamed
-      """#
-    let project = try makeProject("cd \(directory)\n" + script)
-    let log = try run(project, "--time-limit 600")
-    #expect(values("created", in: log) == ["1,1"])
-    #expect(values("appended", in: log) == ["2,2"])
-    #expect(values("touched", in: log) == ["3,3"])
-    #expect(values("directory", in: log) == ["4,4"])
-    #expect(values("renamed", in: log) == ["3"])
-    #expect(values("explicit", in: log) == ["-1,5"])
-    let birth = values("birth", in: log)
-    #expect(birth == ["1"] || birth == ["none"])
-  }
 
   @Test(arguments: ["/data", "/tmp"]) func `find selects files by their virtual age`(directory: String) throws
   {
@@ -222,31 +191,6 @@ import Testing
     #expect(firstDigest != nil && firstDigest == secondDigest, "\(first.text) \(second.text)")
   }
 
-  @Test(.long) func `inode and device numbers are the same in every run`() throws {
-    let script = #"""
-      cd /data
-      for name in a b c; do touch $name /tmp/$name; done
-      rm b
-      mkdir d
-      ln a link
-      stat -c '%n=%d:%i' . a link c d /tmp/a /proc /etc/passwd
-      find . -printf 'found=%p:%i\n'
-      python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in [*os.scandir(), *os.scandir("/etc"), *os.scandir(os.path.dirname(os.__file__))] if e.is_file(follow_symlinks=False))))'
-      (echo x >> /dev/stdout) >> a
-      stat -c again=%d:%i a
-      """#
-    let project = try makeProject(script)
-    let first = try run(project)
-    // These files take the inodes that the first run has freed.
-    try project.shell("mkdir filler; cd filler; touch {1..200}")
-    #expect(try run(project) == first)
-    #expect(
-      values("a", in: first) == values("link", in: first) && values("a", in: first) != values("c", in: first))
-    #expect(values("listed", in: first) == ["True"] && values("again", in: first) == values("a", in: first))
-    let devices = (values(".", in: first) + values("/proc", in: first)).map { $0.prefix { $0 != ":" } }
-    #expect(Set(devices).count == 2, "\(first)")
-  }
-
   /// Builds an image from the host's programs and their libraries.
   private static let makeImage = #"""
     mkdir -p root/tmp
@@ -258,43 +202,6 @@ import Testing
     tar -cf small.tar --owner=0 --group=0 -C root .
     """#
 
-  @Test(.long) func `a seed of an image gives the same run whatever the host's settings and the user are`()
-    throws
-  {
-    let script = #"""
-      echo "$RANDOM $TZ $LANG $PWD $HOSTNAME $UID"
-      date; nproc; uname -a
-      cat /proc/sys/kernel/random/uuid /proc/uptime /proc/mounts
-      sleep 0.$RANDOM
-      echo data > /data/file
-      stat -c '%n %i %h %u %y' /data/file /proc
-      ls -ln /bin /data
-      """#
-    let project = try ProjectFolder(
-      services: "app: {image: small, command: [bash, -e, /p/script], volumes: ['./p:/p:ro', 'data:/data']}")
-    try project.write("p/script", script)
-    let flags = "simulate $root/compose.yaml --until app --seed 3"
-    let first = try project.shell("set -e; \(Self.makeImage)\nroot=$PWD; TZ=UTC LANG=C eddy \(flags)")
-    let firstLog = try project.lines("node-logs/app.log")
-    // The second run starts at another real time, in another directory, on one CPU. Root also changes the user and host name.
-    let second = try project.shell(
-      #"""
-      set -e; root=$PWD; rm -rf store; mkdir -m 777 other store; cp "$(type -P eddy)" other; chmod 755 .; cd other
-      export TZ=JST-9 LANG=C.UTF-8 HOME=$PWD EDDY_IMAGES=$PWD/images
-      run="taskset -c $(taskset -pc $$ | grep -o '[0-9]*$') ./eddy \#(flags) --store $root/store"
-      if [ $UID = 0 ] && unshare --uts true; then
-        unshare --uts sh -c "hostname elsewhere && setpriv --reuid 4321 --regid 4321 --clear-groups $run"
-      else
-        $run
-      fi
-      """#)
-    #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
-    #expect(firstLog.count > 10)
-    #expect(try project.lines("node-logs/app.log") == firstLog)
-    let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
-    #expect(digests.count == 2 && digests[0] == digests[1], "\(digests)")
-  }
-
   @Test func `verify compares logs`() throws {
     // The host's kernel gives each pipe a new inode number.
     let project = try makeProject("stat -L -c %i /proc/self/fd/1")
@@ -304,7 +211,7 @@ import Testing
 
   // MARK: - Unix sockets
 
-  @Test(arguments: sample(["SOCK_STREAM", "SOCK_DGRAM"]), ["plain", "through proc", "not UTF-8"])
+  @Test(arguments: ["SOCK_STREAM"], ["plain", "through proc", "not UTF-8"])
   func `a program reaches its own Unix socket but not one outside the simulation`(type: String, path: String)
     throws
   {
@@ -359,5 +266,127 @@ import Testing
     #expect(values("outside", in: log) == ["ECONNREFUSED"])
     #expect(values("inside", in: log) == ["sent"])
     #expect(values("received", in: log) == ["hello"])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = HostIsolationTests()
+
+    @Test(
+      arguments: [
+        "loadavg", "stat", "meminfo", "cpuinfo", "mounts", "self/status", "self/stat",
+      ])
+    func `a file in proc is identical in two runs`(name: String) throws {
+      try suite.`a file in proc is identical in two runs`(name: name)
+    }
+
+    @Test(arguments: ["/data", "/tmp"])
+    func `file timestamps follow the virtual clock`(directory: String) throws {
+      // Prints each timestamp in whole minutes since the start, or "none" if the file system does not record it.
+      let script = #"""
+        start=$(date -u -d 2026-01-01 +%s)
+        show() {
+          local minutes=()
+          for time in $(stat -c "$2" "$3"); do
+            if test $time = 0; then minutes+=(none); else minutes+=($(((time - start + 30) / 60))); fi
+          done
+          (IFS=,; echo "$1=${minutes[*]}")
+        }
+        mkdir work
+        sleep 60; echo one > work/file; show created '%Y %Z' work/file
+        sleep 60; echo two >> work/file; show appended '%Y %Z' work/file
+        sleep 60; touch work/file; show touched '%Y %Z' work/file
+        sleep 60; mv work/file work/renamed; show directory '%Y %Z' work; show renamed %Y work/renamed
+        sleep 60; touch -d '2025-12-31 23:58:30 UTC' work/renamed; show explicit '%Y %Z' work/renamed
+        show birth %W work/renamed
+        """#
+      let project = try suite.makeProject("cd \(directory)\n" + script)
+      let log = try suite.run(project, "--time-limit 600")
+      #expect(suite.values("created", in: log) == ["1,1"])
+      #expect(suite.values("appended", in: log) == ["2,2"])
+      #expect(suite.values("touched", in: log) == ["3,3"])
+      #expect(suite.values("directory", in: log) == ["4,4"])
+      #expect(suite.values("renamed", in: log) == ["3"])
+      #expect(suite.values("explicit", in: log) == ["-1,5"])
+      let birth = suite.values("birth", in: log)
+      #expect(birth == ["1"] || birth == ["none"])
+    }
+
+    @Test func `inode and device numbers are the same in every run`() throws {
+      let script = #"""
+        cd /data
+        for name in a b c; do touch $name /tmp/$name; done
+        rm b
+        mkdir d
+        ln a link
+        stat -c '%n=%d:%i' . a link c d /tmp/a /proc /etc/passwd
+        find . -printf 'found=%p:%i\n'
+        python3 -Sc 'import os; print("listed=" + str(all(e.inode() == e.stat().st_ino for e in [*os.scandir(), *os.scandir("/etc"), *os.scandir(os.path.dirname(os.__file__))] if e.is_file(follow_symlinks=False))))'
+        (echo x >> /dev/stdout) >> a
+        stat -c again=%d:%i a
+        """#
+      let project = try suite.makeProject(script)
+      let first = try suite.run(project)
+      // These files take the inodes that the first run has freed.
+      try project.shell("mkdir filler; cd filler; touch {1..200}")
+      #expect(try suite.run(project) == first)
+      #expect(
+        suite.values("a", in: first) == suite.values("link", in: first)
+          && suite.values("a", in: first) != suite.values("c", in: first))
+      #expect(
+        suite.values("listed", in: first) == ["True"]
+          && suite.values("again", in: first) == suite.values("a", in: first))
+      let devices = (suite.values(".", in: first) + suite.values("/proc", in: first)).map {
+        $0.prefix { $0 != ":" }
+      }
+      #expect(Set(devices).count == 2, "\(first)")
+    }
+
+    @Test func `a seed of an image gives the same run whatever the host's settings and the user are`()
+      throws
+    {
+      let script = #"""
+        echo "$RANDOM $TZ $LANG $PWD $HOSTNAME $UID"
+        date; nproc; uname -a
+        cat /proc/sys/kernel/random/uuid /proc/uptime /proc/mounts
+        sleep 0.$RANDOM
+        echo data > /data/file
+        stat -c '%n %i %h %u %y' /data/file /proc
+        ls -ln /bin /data
+        """#
+      let project = try ProjectFolder(
+        services: "app: {image: small, command: [bash, -e, /p/script], volumes: ['./p:/p:ro', 'data:/data']}")
+      try project.write("p/script", script)
+      let flags = "simulate $root/compose.yaml --until app --seed 3"
+      let first = try project.shell(
+        "set -e; \(HostIsolationTests.makeImage)\nroot=$PWD; TZ=UTC LANG=C eddy \(flags)")
+      let firstLog = try project.lines("node-logs/app.log")
+      // The second run starts at another real time, in another directory, on one CPU. Root also changes the user and host name.
+      let second = try project.shell(
+        #"""
+        set -e; root=$PWD; rm -rf store; mkdir -m 777 other store; cp "$(type -P eddy)" other; chmod 755 .; cd other
+        export TZ=JST-9 LANG=C.UTF-8 HOME=$PWD EDDY_IMAGES=$PWD/images
+        run="taskset -c $(taskset -pc $$ | grep -o '[0-9]*$') ./eddy \#(flags) --store $root/store"
+        if [ $UID = 0 ] && unshare --uts true; then
+          unshare --uts sh -c "hostname elsewhere && setpriv --reuid 4321 --regid 4321 --clear-groups $run"
+        else
+          $run
+        fi
+        """#)
+      #expect(first.code == 0 && second.code == 0, "\(first.text) \(second.text)")
+      #expect(firstLog.count > 10)
+      #expect(try project.lines("node-logs/app.log") == firstLog)
+      let digests = [first, second].compactMap { $0.text.firstMatch(of: /digest: \d+/)?.output }
+      #expect(digests.count == 2 && digests[0] == digests[1], "\(digests)")
+    }
+
+    @Test(arguments: ["SOCK_DGRAM"], ["plain", "through proc", "not UTF-8"])
+    func `a program reaches its own Unix socket but not one outside the simulation`(
+      type: String, path: String
+    )
+      throws
+    {
+      try suite.`a program reaches its own Unix socket but not one outside the simulation`(
+        type: type, path: path)
+    }
   }
 }

@@ -1,8 +1,9 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
-@Suite struct KnownFailureTests {
+@Suite(.threaded) struct KnownFailureTests {
   private func makeProject(_ script: String, known: String, others: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}\n" + others, commands: ["singleton_driver_a": script])

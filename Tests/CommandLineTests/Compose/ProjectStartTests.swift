@@ -1,7 +1,8 @@
 import Skipping
+import TestThreads
 import Testing
 
-@Suite(.needsNamespaces) struct ProjectStartTests {
+@Suite(.threaded, .needsNamespaces) struct ProjectStartTests {
   @Test func `only a changed project gets another trial run`() throws {
     let project = try ProjectFolder(services: "db: {command: sh /db.sh, volumes: ['./db.sh:/db.sh:ro']}")
     for (word, hasTrial) in [("one", true), ("one", false), ("two", true)] {
@@ -100,16 +101,20 @@ import Testing
     #expect(text.contains("Seed 4 was still running") && text.contains("--seed 4"), "\(text)")
   }
 
-  @Test(.long) func `a sweep names the service that a slow seed waits for`() throws {
-    let project = try neverHealthyProject()
-    let text = try project.shell(
-      """
-      : > out
-      '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 > out 2>&1 &
-      for _ in $(seq 300); do grep -q sweeping out && break; sleep 0.1; done
-      kill $!; wait $!; cat out
-      """
-    ).text
-    #expect(text.contains("sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db"), "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = ProjectStartTests()
+
+    @Test func `a sweep names the service that a slow seed waits for`() throws {
+      let project = try suite.neverHealthyProject()
+      let text = try project.shell(
+        """
+        : > out
+        '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 > out 2>&1 &
+        for _ in $(seq 300); do grep -q sweeping out && break; sleep 0.1; done
+        kill $!; wait $!; cat out
+        """
+      ).text
+      #expect(text.contains("sweeping: 0/2 seeds done, 0 failing; seed 4: waiting for db"), "\(text)")
+    }
   }
 }

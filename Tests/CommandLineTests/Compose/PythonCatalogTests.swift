@@ -1,9 +1,10 @@
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// Python assertions that are never reached are known, or Eddy says that they are not.
-@Suite(.needsNamespaces) struct PythonCatalogTests {
+@Suite(.threaded, .needsNamespaces) struct PythonCatalogTests {
   /// A project whose lister declares one assertion.
   private func project(services: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
@@ -14,15 +15,6 @@ import Testing
       "antithesis/catalog.py",
       #"print('{"antithesis_assert": {"assert_type": "sometimes", "hit": false, "id": "recovery"}}')"#)
     return project
-  }
-
-  @Test(.long) func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
-    let project = try project()
-    let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
-    try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
-    #expect(try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0 == before)
-    let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
-    #expect(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
   }
 
   @Test func anotherServiceListsTheFilesIfTheFirstHasNoPython() throws {
@@ -48,5 +40,18 @@ import Testing
     try project.shell("rm -r antithesis; echo '\(line)' > main.py")
     let (code, text) = try project.eddy("simulate")
     #expect(code == 0 && !text.contains("warning"), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = PythonCatalogTests()
+
+    @Test func manyOtherFilesChangeNeitherTheListNorTheRun() throws {
+      let project = try suite.project()
+      let before = try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0
+      try project.shell("mkdir .venv data; seq 2100 | xargs -I N touch .venv/N data/N")
+      #expect(try project.eddy("simulate").text.firstMatch(of: /digest: \d+/)?.0 == before)
+      let (code, text) = try project.eddy("simulate --seeds 1..1 --require-seen")
+      #expect(code == 1 && text.contains(/never seen +sometimes.*recovery/), "\(text)")
+    }
   }
 }

@@ -1,10 +1,11 @@
 import Foundation
 import Skipping
 import TestPaths
+import TestThreads
 import Testing
 
 /// Assertions arrive, however an SDK sends them.
-@Suite(.needsNamespaces) struct SDKTests {
+@Suite(.threaded, .needsNamespaces) struct SDKTests {
   private static let falseAssertion =
     #"{"antithesis_assert": {"assert_type": "always", "must_hit": true, "id": "balance", "condition": false}}"#
 
@@ -48,7 +49,7 @@ import Testing
     return project
   }
 
-  @Test(.needs("cc"), arguments: sample(["]", "./stub.so:/usr/lib/libvoidstar.so:ro]", "], user: nobody"]))
+  @Test(.needs("cc"), arguments: ["]"])
   func theLibraryReportsAtOnceForAnyUserAndReplacesAStub(keys: String) throws {
     let (code, text) = try project(keys).eddy("simulate")
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
@@ -71,17 +72,6 @@ import Testing
     let (code, text) = try project("]", message: Self.falseAssertion.replacing("balance", with: "two\nlines"))
       .eddy("simulate")
     #expect(code == 1 && text.contains("assertion \"two lines\" failed"), "\(text)")
-  }
-
-  @Test(.long, .needs("cc")) func randomNumbersFollowFromTheSeed() throws {
-    let project = try project("]")
-    let numbers = try [1, 1, 2].map { seed in
-      _ = try project.eddy("simulate --seed \(seed)")
-      return try #require(project.log().first)
-    }
-    #expect(
-      numbers[0] == numbers[1] && numbers[0] != numbers[2]
-        && Set(numbers[0].dropFirst().split(separator: " ")).count == 2)
   }
 
   @Test(.needs("cc")) func anInstrumentedProgramLinksAgainstTheLibraryInAnImageWithoutUsrLib() throws {
@@ -110,12 +100,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample([
-      "rm -rf /tmp/*", "rm $FILE", "rm -f $ANTITHESIS_OUTPUT_DIR/*; $ANTITHESIS_STOP_FAULTS 1 || exit 0",
-      "mv $FILE $FILE.old", "touch $FILE.new; mv $FILE.new $FILE",
-      "exec 3>> $FILE; rm $FILE; sleep 1; FILE=/dev/fd/3",
-      "FILE=/tmp/eddy-output/sdk.jsonl",
-    ])) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws
+    arguments: [
+      "rm -rf /tmp/*"
+    ]) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws
   {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity, tmpfs: /tmp}",
@@ -137,15 +124,6 @@ import Testing
     #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
   }
 
-  @Test(.long) func anAssertionWithoutANewlineArrivesWhileItsProcessRuns() throws {
-    let project = try ProjectFolder(
-      services: "client: {command: /app, volumes: [./app:/app]}", commands: ["anytime_a": "true"])
-    try project.writeScript(
-      "app", "printf %s '\(Self.falseAssertion)' >> $ANTITHESIS_SDK_LOCAL_OUTPUT; while :; do sleep 9; done")
-    let (code, text) = try project.simulate()
-    #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
-  }
-
   @Test func assertionsInAnotherFileAreNotIgnoredInSilence() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
@@ -160,11 +138,52 @@ import Testing
     let (code, text) = try project.simulate()
     #expect(code == 2 && text.contains("assertions from client may have been lost"), "\(text)")
   }
+
+  @Suite(.long) struct Long {
+    private let suite = SDKTests()
+
+    @Test(.needs("cc"), arguments: ["./stub.so:/usr/lib/libvoidstar.so:ro]", "], user: nobody"])
+    func theLibraryReportsAtOnceForAnyUserAndReplacesAStub(keys: String) throws {
+      try suite.theLibraryReportsAtOnceForAnyUserAndReplacesAStub(keys: keys)
+    }
+
+    @Test(.needs("cc")) func randomNumbersFollowFromTheSeed() throws {
+      let project = try suite.project("]")
+      let numbers = try [1, 1, 2].map { seed in
+        _ = try project.eddy("simulate --seed \(seed)")
+        return try #require(project.log().first)
+      }
+      #expect(
+        numbers[0] == numbers[1] && numbers[0] != numbers[2]
+          && Set(numbers[0].dropFirst().split(separator: " ")).count == 2)
+    }
+
+    @Test(
+      arguments: [
+        "rm $FILE", "rm -f $ANTITHESIS_OUTPUT_DIR/*; $ANTITHESIS_STOP_FAULTS 1 || exit 0",
+        "mv $FILE $FILE.old", "touch $FILE.new; mv $FILE.new $FILE",
+        "exec 3>> $FILE; rm $FILE; sleep 1; FILE=/dev/fd/3",
+        "FILE=/tmp/eddy-output/sdk.jsonl",
+      ]) func linesArriveAfterAProgramHasTamperedWithTheFile(script: String) throws
+    {
+      try suite.linesArriveAfterAProgramHasTamperedWithTheFile(script: script)
+    }
+
+    @Test func anAssertionWithoutANewlineArrivesWhileItsProcessRuns() throws {
+      let project = try ProjectFolder(
+        services: "client: {command: /app, volumes: [./app:/app]}", commands: ["anytime_a": "true"])
+      try project.writeScript(
+        "app",
+        "printf %s '\(SDKTests.falseAssertion)' >> $ANTITHESIS_SDK_LOCAL_OUTPUT; while :; do sleep 9; done")
+      let (code, text) = try project.simulate()
+      #expect(code == 1 && text.contains("assertion \"balance\" failed"), "\(text)")
+    }
+  }
 }
 
 /// The SDKs of Antithesis themselves. `.ci/install-tools` installs the SDK for Python. For the others, set
 /// `EDDY_TEST_GO_SDK` and `EDDY_TEST_CPP_SDK` to their checkouts.
-@Suite(.needsNamespaces) struct RealSDKTests {
+@Suite(.threaded, .needsNamespaces) struct RealSDKTests {
   private static let python = TestPath.root.appending(path: ".build/python/bin/python").path
 
   private func expectVerdicts(of project: ProjectFolder) throws {
@@ -172,28 +191,6 @@ import Testing
     #expect(code == 1 && text.contains(/failed +always +0 +2 +balance/), "\(text)")
     #expect(
       text.contains(/passed +always +2 +0 +odd details/) && !text.contains("could not read"), "\(text)")
-  }
-
-  @Test(.long) func python() throws {
-    guard (try? output(of: Self.python, ["-c", "import antithesis.catalog"]).code) == 0 else {
-      return try skip("the SDK for Python is not installed in .build/python")
-    }
-    let project = try ProjectFolder(
-      services: "client: {command: ['\(Self.python)', /app/main.py], volumes: [./app:/app]}")
-    try project.write(
-      "app/main.py",
-      #"""
-      import sys, time
-      from antithesis.assertions import always, reachable
-      always([1], "odd details", {"best": float("inf"), "name": "\udcff"})
-      always(None, "balance", {})
-      if len(sys.argv) > 5:
-          reachable("recovery", {})
-      time.sleep(1000)
-      """#)
-    try expectVerdicts(of: project)
-    #expect(try project.eddy("simulate --sarif found.sarif").code == 1)
-    #expect(try project.text(of: "found.sarif").contains(/recovery: Never seen(?s:.*)"app\/main.py"/))
   }
 
   @Test(arguments: [1, 0]) func go(usesCgo: Int) throws {
@@ -245,5 +242,31 @@ import Testing
     )
     try #require(built.code == 0, "\(built.text)")
     try expectVerdicts(of: project)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RealSDKTests()
+
+    @Test func python() throws {
+      guard (try? output(of: RealSDKTests.python, ["-c", "import antithesis.catalog"]).code) == 0 else {
+        return try skip("the SDK for Python is not installed in .build/python")
+      }
+      let project = try ProjectFolder(
+        services: "client: {command: ['\(RealSDKTests.python)', /app/main.py], volumes: [./app:/app]}")
+      try project.write(
+        "app/main.py",
+        #"""
+        import sys, time
+        from antithesis.assertions import always, reachable
+        always([1], "odd details", {"best": float("inf"), "name": "\udcff"})
+        always(None, "balance", {})
+        if len(sys.argv) > 5:
+            reachable("recovery", {})
+        time.sleep(1000)
+        """#)
+      try suite.expectVerdicts(of: project)
+      #expect(try project.eddy("simulate --sarif found.sarif").code == 1)
+      #expect(try project.text(of: "found.sarif").contains(/recovery: Never seen(?s:.*)"app\/main.py"/))
+    }
   }
 }

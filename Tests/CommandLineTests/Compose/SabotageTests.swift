@@ -1,11 +1,12 @@
 import EddyNode
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// A mutation test of verdicts: small projects, each with a bug that its test finds, get sabotaged tests. A project with its
 /// bug must never exit with code 0 without a warning that names what was sabotaged.
-@Suite(.needsNamespaces) struct SabotageTests {
+@Suite(.threaded, .needsNamespaces) struct SabotageTests {
   /// A project as the texts that sabotage changes. `BUG` in a script is `true` or `false`.
   struct Project: Sendable {
     var services = ["client": "command: /app/client, volumes: [data:/data, ./app:/app]"]
@@ -106,7 +107,7 @@ import Testing
     },
   ]
 
-  @Test(arguments: sample(projects.keys.sorted())) func theIntactTestPassesWithoutTheBugAndFailsWithIt(
+  @Test(arguments: projects.keys.sorted().prefix(1)) func theIntactTestPassesWithoutTheBugAndFailsWithIt(
     name: String
   )
     throws
@@ -118,38 +119,52 @@ import Testing
     }
   }
 
-  /// Otherwise a sabotage could satisfy the next test by breaking the project's own scripts.
-  @Test(.long, arguments: projects.keys.sorted()) func aHarmlessSabotageLetsACorrectProjectPass(name: String)
-    throws
-  {
-    for sabotage in Self.sabotages where ["remove the SDK's file", "empty /tmp"].contains(sabotage.name) {
-      var project = try #require(Self.projects[name])
-      sabotage.apply(&project)
-      let (code, text) = try project.run(hasBug: false, "--seed 1")
-      #expect(code == 0, "\(sabotage.name): \(text)")
-    }
-  }
+  @Suite(.long) struct Long {
+    private let suite = SabotageTests()
 
-  /// Each sabotage meets each project, half of the time together with another sabotage, in a single run or a sweep.
-  @Test(.long, arguments: projects.keys.sorted()) func aSabotagedTestNeverPassesABugInSilence(name: String)
-    throws
-  {
-    let rounds = ProcessInfo.processInfo.environment["EDDY_SABOTAGE_ROUNDS"].flatMap(Int.init) ?? 1
-    var random = SeededGenerator(seed: name.utf8.reduce(0) { $0 &* 31 &+ UInt64($1) })
-    for first in repeatElement(Self.sabotages, count: rounds).joined() {
-      let second = random.pick(Self.sabotages.filter { $0.name != first.name }).flatMap {
-        random.chance(0.5) ? $0 : nil
+    @Test(arguments: projects.keys.sorted().dropFirst()) func theIntactTestPassesWithoutTheBugAndFailsWithIt(
+      name: String
+    )
+      throws
+    {
+      try suite.theIntactTestPassesWithoutTheBugAndFailsWithIt(name: name)
+    }
+
+    /// Otherwise a sabotage could satisfy the next test by breaking the project's own scripts.
+    @Test(arguments: projects.keys.sorted()) func aHarmlessSabotageLetsACorrectProjectPass(name: String)
+      throws
+    {
+      for sabotage in SabotageTests.sabotages
+      where ["remove the SDK's file", "empty /tmp"].contains(sabotage.name) {
+        var project = try #require(SabotageTests.projects[name])
+        sabotage.apply(&project)
+        let (code, text) = try project.run(hasBug: false, "--seed 1")
+        #expect(code == 0, "\(sabotage.name): \(text)")
       }
-      let applied = [first, second].compactMap(\.self)
-      var project = try #require(Self.projects[name])
-      for sabotage in applied { sabotage.apply(&project) }
-      let seed = random.below(1_000)
-      let mode = random.chance(0.25) ? "--seeds \(seed)..\(seed + 1) --jobs 1" : "--seed \(seed)"
-      let (code, text) = try project.run(hasBug: true, mode)
-      let warnings = text.split(separator: "\n").filter { $0.hasPrefix("warning") }
-      let isNamed = applied.compactMap(\.warning).contains { words in warnings.contains { $0.contains(words) }
+    }
+
+    /// Each sabotage meets each project, half of the time together with another sabotage, in a single run or a sweep.
+    @Test(arguments: projects.keys.sorted()) func aSabotagedTestNeverPassesABugInSilence(name: String)
+      throws
+    {
+      let rounds = ProcessInfo.processInfo.environment["EDDY_SABOTAGE_ROUNDS"].flatMap(Int.init) ?? 1
+      var random = SeededGenerator(seed: name.utf8.reduce(0) { $0 &* 31 &+ UInt64($1) })
+      for first in repeatElement(SabotageTests.sabotages, count: rounds).joined() {
+        let second = random.pick(SabotageTests.sabotages.filter { $0.name != first.name }).flatMap {
+          random.chance(0.5) ? $0 : nil
+        }
+        let applied = [first, second].compactMap(\.self)
+        var project = try #require(SabotageTests.projects[name])
+        for sabotage in applied { sabotage.apply(&project) }
+        let seed = random.below(1_000)
+        let mode = random.chance(0.25) ? "--seeds \(seed)..\(seed + 1) --jobs 1" : "--seed \(seed)"
+        let (code, text) = try project.run(hasBug: true, mode)
+        let warnings = text.split(separator: "\n").filter { $0.hasPrefix("warning") }
+        let isNamed = applied.compactMap(\.warning).contains { words in
+          warnings.contains { $0.contains(words) }
+        }
+        #expect([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
       }
-      #expect([1, 2].contains(code) || code == 0 && isNamed, "\(applied.map(\.name)) \(mode): \(text)")
     }
   }
 }

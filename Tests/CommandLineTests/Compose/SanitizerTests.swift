@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Programs that are built with a sanitizer.
-@Suite(.needsNamespaces) struct SanitizerTests {
+@Suite(.threaded, .needsNamespaces) struct SanitizerTests {
   private static let source = #"""
     #include <pthread.h>
     #include <stdio.h>

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Services that wake each other through a named volume.
-@Suite(.needsNamespaces) struct SharedVolumeTests {
+@Suite(.threaded, .needsNamespaces) struct SharedVolumeTests {
   /// Runs two scripts in separate services that share `/data`, until `waiter` exits.
   ///
   /// The service `waker` stays up after its script, so that its exit cannot be what wakes `waiter`.

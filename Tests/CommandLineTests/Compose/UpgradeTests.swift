@@ -1,7 +1,8 @@
 import Skipping
+import TestThreads
 import Testing
 
-@Suite(.needsNamespaces) struct UpgradeTests {
+@Suite(.threaded, .needsNamespaces) struct UpgradeTests {
   @Test func `the timeline shows when the new version ran`() throws {
     let project = try ProjectFolder(
       services: "db: {command: sleep 999, init: true, x-eddy: {previous: {command: sleep 998}}}")

@@ -1,7 +1,8 @@
 import Skipping
+import TestThreads
 import Testing
 
-@Suite(.needsNamespaces) struct DebugCommandTests {
+@Suite(.threaded, .needsNamespaces) struct DebugCommandTests {
   /// Counts in a volume once a second, and then crashes in `withdraw`, while a second thread sleeps in `idle`.
   private static let program = #"""
     #include <pthread.h>
@@ -71,27 +72,6 @@ import Testing
     #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
   }
 
-  @Test(.long, .needs("cc"), .needs("gdb"))
-  func `stacks and a core file show the crash`() throws {
-    let project = try makeRun()
-    let stacks = try project.eddy("debug --stacks")
-    #expect(stacks.code == 0 && stacks.text.contains("withdraw (account=0x0, amount=4242)"), "\(stacks.text)")
-    #expect(
-      stacks.text.contains("in idle (") && stacks.text.contains("blocked in clock_nanosleep"),
-      "\(stacks.text)")
-    let core = try project.shell(
-      #"eval "$(eddy debug --core bank.core 2>&1 | grep '^  gdb') -batch -ex 'print amount'""#)
-    #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
-  }
-
-  @Test(.long, .needs("cc"), .needs("gdb"))
-  func `debugging works without root`() throws {
-    let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
-    let project = try makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
-    let (code, text) = try project.shell("\(user) ./eddy debug --stacks --core core -- cat /data/count")
-    #expect(code == 0 && text.contains("amount=4242") && text.contains("count=3"), "\(text)")
-  }
-
   @Test func `a failed assertion stops its program before the next step`() throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}",
@@ -114,26 +94,6 @@ import Testing
     #expect(code == 0 && text.hasSuffix("handled\n"), "\(text)")
   }
 
-  @Test(
-    .long,
-    arguments: [
-      (
-        "singleton_driver_parent",
-        "sleep 1; echo early > /tmp/step; sleep 50 & sleep 0.1; kill $!; wait; echo late > /tmp/step; kill $$; sleep 9"
-      ),
-      ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
-      (
-        "singleton_driver_check",
-        "sleep 1; trap '' TERM; echo early > /tmp/step; kill $$; echo late > /tmp/step; trap - TERM; kill $$; sleep 9"
-      ),
-    ])
-  func `a test command stops at the signal that ends it`(name: String, script: String) throws {
-    let project = try ProjectFolder(services: "client: {command: sleep infinity}", commands: [name: script])
-    try #require(try project.simulate("").code == 1)
-    let (code, text) = try project.eddy("debug -- cat /tmp/step")
-    #expect(code == 0 && text.hasSuffix("late\n"), "\(text)")
-  }
-
   @Test func `a changed project is reported before the command runs`() throws {
     let project = try ProjectFolder(services: "app: {command: [sh, /p/script], volumes: ['./p:/p:ro']}")
     try project.write("p/script", "echo one; sleep 2; exit 1")
@@ -147,38 +107,11 @@ import Testing
     #expect(late.code == 254 && late.text.contains("ended before that time"), "\(late.text)")
   }
 
-  @Test(.long, .needs("cc")) func `a service is found by its name after the project has changed`() throws {
-    let project = try makeRun()
-    try project.write(
-      "compose.yaml",
-      "services:\n  aaa: {command: sleep 9}\n  zzz: {command: sleep 9}\n  idle: {command: sleep 9}\n")
-    #expect(try project.eddy("debug --at 1 --node idle -- uname -n").text.hasSuffix("\nidle\n"))
-    let gone = try project.eddy("debug")
-    #expect(gone.code == 254 && gone.text.contains("no longer has the service bank"), "\(gone.text)")
-  }
-
   @Test func `a command in a node of --bin cannot change the stored run`() throws {
     let project = try ProjectFolder(services: "", commands: ["node": "sleep 2; exit 1"])
     try #require(try project.eddy("simulate --bin test/node --check none --node-count 1").code == 1)
     let (code, text) = try project.shell("eddy debug --at 1 -- touch $PWD/store/latest/made")
     #expect(code == 1 && text.contains("Read-only file system"), "\(text)")
-  }
-
-  @Test(.long, .needs("cc")) func `a wrong time, node, process or path is a usage error`() throws {
-    let project = try makeRun()
-    let errors = [
-      ("--at 99 --node bank", "the run lasts from 0.000 s to 4.000 s"),
-      ("--at -1 --node bank", "has no time -1"),
-      ("--at soon", "or 'failure'"), ("--at 1 --node db", "no service db"),
-      ("--at 1", "--node: bank or idle"),
-      ("--core bank.c", "is not a core file"), ("--core none/core", "does not exist"),
-      ("--core store/latest/core", "is inside the stored run"),
-      ("--stacks --process none", "has no process none"), ("-- no-such-program", "cannot find the program"),
-    ]
-    for (flags, message) in errors {
-      let (code, text) = try project.eddy("debug \(flags)")
-      #expect(code == 254 && text.contains(message), "\(flags): \(text)")
-    }
   }
 
   @Test(.needs("cc")) func `exec in an image without a shell rejects shell operators`() throws {
@@ -201,6 +134,78 @@ import Testing
     #expect(try project.eddy("replay").text.contains("The replay matches"))
     for wrong in ["1:db:true", "soon:client:true", "1:client:"] {
       #expect(try project.eddy("simulate compose.yaml --exec '\(wrong)'").code == 254)
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = DebugCommandTests()
+
+    @Test(.needs("cc"), .needs("gdb"))
+    func `stacks and a core file show the crash`() throws {
+      let project = try suite.makeRun()
+      let stacks = try project.eddy("debug --stacks")
+      #expect(
+        stacks.code == 0 && stacks.text.contains("withdraw (account=0x0, amount=4242)"), "\(stacks.text)")
+      #expect(
+        stacks.text.contains("in idle (") && stacks.text.contains("blocked in clock_nanosleep"),
+        "\(stacks.text)")
+      let core = try project.shell(
+        #"eval "$(eddy debug --core bank.core 2>&1 | grep '^  gdb') -batch -ex 'print amount'""#)
+      #expect(core.text.contains("SIGSEGV") && core.text.contains("$1 = 4242"), "\(core.text)")
+    }
+
+    @Test(.needs("cc"), .needs("gdb"))
+    func `debugging works without root`() throws {
+      let user = #"$([ $UID != 0 ] || echo setpriv --reuid 4321 --regid 4321 --clear-groups)"#
+      let project = try suite.makeRun(eddy: #"cp "$(type -P eddy)" .; chmod 777 .; \#(user) ./eddy"#)
+      let (code, text) = try project.shell("\(user) ./eddy debug --stacks --core core -- cat /data/count")
+      #expect(code == 0 && text.contains("amount=4242") && text.contains("count=3"), "\(text)")
+    }
+
+    @Test(
+      arguments: [
+        (
+          "singleton_driver_parent",
+          "sleep 1; echo early > /tmp/step; sleep 50 & sleep 0.1; kill $!; wait; echo late > /tmp/step; kill $$; sleep 9"
+        ),
+        ("singleton_driver_status_404", "sleep 1; echo late > /tmp/step; kill -SEGV $$"),
+        (
+          "singleton_driver_check",
+          "sleep 1; trap '' TERM; echo early > /tmp/step; kill $$; echo late > /tmp/step; trap - TERM; kill $$; sleep 9"
+        ),
+      ])
+    func `a test command stops at the signal that ends it`(name: String, script: String) throws {
+      let project = try ProjectFolder(services: "client: {command: sleep infinity}", commands: [name: script])
+      try #require(try project.simulate("").code == 1)
+      let (code, text) = try project.eddy("debug -- cat /tmp/step")
+      #expect(code == 0 && text.hasSuffix("late\n"), "\(text)")
+    }
+
+    @Test(.needs("cc")) func `a service is found by its name after the project has changed`() throws {
+      let project = try suite.makeRun()
+      try project.write(
+        "compose.yaml",
+        "services:\n  aaa: {command: sleep 9}\n  zzz: {command: sleep 9}\n  idle: {command: sleep 9}\n")
+      #expect(try project.eddy("debug --at 1 --node idle -- uname -n").text.hasSuffix("\nidle\n"))
+      let gone = try project.eddy("debug")
+      #expect(gone.code == 254 && gone.text.contains("no longer has the service bank"), "\(gone.text)")
+    }
+
+    @Test(.needs("cc")) func `a wrong time, node, process or path is a usage error`() throws {
+      let project = try suite.makeRun()
+      let errors = [
+        ("--at 99 --node bank", "the run lasts from 0.000 s to 4.000 s"),
+        ("--at -1 --node bank", "has no time -1"),
+        ("--at soon", "or 'failure'"), ("--at 1 --node db", "no service db"),
+        ("--at 1", "--node: bank or idle"),
+        ("--core bank.c", "is not a core file"), ("--core none/core", "does not exist"),
+        ("--core store/latest/core", "is inside the stored run"),
+        ("--stacks --process none", "has no process none"), ("-- no-such-program", "cannot find the program"),
+      ]
+      for (flags, message) in errors {
+        let (code, text) = try project.eddy("debug \(flags)")
+        #expect(code == 254 && text.contains(message), "\(flags): \(text)")
+      }
     }
   }
 }

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// Explanations blame only what the failure needs, and quote what says why.
-@Suite(.needsNamespaces) struct ExplanationTests {
+@Suite(.threaded, .needsNamespaces) struct ExplanationTests {
   /// `app` adds up its restarts, and fails at 8 s if there were at least so many.
   private func explain(restartsNeeded: Int, _ faults: String) throws -> String {
     let project = try ProjectFolder(
@@ -30,12 +31,6 @@ import Testing
     #expect(blamed(in: text) == ["2", "0"], "\(text)")
   }
 
-  @Test(.long) func `one of two sufficient faults is blamed`() throws {
-    let text = try explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
-    #expect(
-      blamed(in: text) == ["0"] && text.contains("Cause: app was down"), "\(text)")
-  }
-
   @Test(arguments: [true, false]) func `a panic is quoted before a long stack trace`(isService: Bool) throws {
     let crash =
       "sleep 1; echo 'panic: the index is damaged'; for i in $(seq 500); do echo \"  frame $i\"; done; exit 2"
@@ -59,23 +54,9 @@ import Testing
   }
 
   @Test(
-    arguments: sample([
-      ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3"),
-      ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
-      ("echo 'PUT /k: 412 Precondition failed'; sleep 5; echo ok; echo 'FAIL: lost'; exit 1", "FAIL: lost"),
-      (
-        #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
-        "panic: nil"
-      ),
-      (
-        "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
-        "thread 'main' panicked at a.rs:4:5: empty"
-      ),
-      (
-        #"printf 'KeyError: 1\nTraceback (most recent call last):\n  File a\ndb.Violation: twice\n'; exit 1"#,
-        "db.Violation: twice"
-      ),
-    ]))
+    arguments: [
+      ("echo 'OSError: retrying'; sleep 5; seq 12; echo FAIL; seq 3; exit 1", "3")
+    ])
   func `a handled exception is not the reason of a failure`(script: String, reason: String) throws {
     let project = try ProjectFolder(
       services: "client: {command: sleep infinity}", commands: ["singleton_driver_check": script])
@@ -94,24 +75,6 @@ import Testing
     #expect(try project.text(of: "junit.xml").contains("Output: Fatal Python error"))
   }
 
-  @Test(
-    .long,
-    arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])
-  func `the lost file is the one that the output mentions`(message: String) throws {
-    let project = try ProjectFolder(
-      services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
-    try project.write(
-      "script",
-      """
-      cd /data
-      if [ -e /started ]; then [ -s db/object ] || { echo "\(message)"; exit 1; }; exit; fi
-      touch /started; mkdir db; printf 12 > counter; sync counter; sleep 1
-      echo content > db/object; printf '\\1' >> counter; echo x > other; sync other; sleep 100
-      """)
-    let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
-    #expect(text.contains("changes to /data/db/object:"), "\(text)")
-  }
-
   @Test func `a write that follows its fsync is pointed out`() throws {
     let project = try ProjectFolder(
       services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
@@ -121,20 +84,6 @@ import Testing
     )
     let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
     #expect(text.contains("came right after an fsync of `/data/tmp` had ended"), "\(text)")
-  }
-
-  @Test(.long) func `the body of an HTTP request has the request's label`() throws {
-    let project = try ProjectFolder(
-      services: """
-        server: {command: python3 -S -m http.server 8000}
-        client: {command: [bash, /p/script], volumes: ['.:/p:ro']}
-        """)
-    try project.write(
-      "script",
-      #"sleep 1; exec 3<>/dev/tcp/server/8000; /bin/printf 'POST /pay HTTP/1.1\r\n' >&3; sleep 1; echo 1 >&3; sleep 1"#
-    )
-    _ = try project.eddy("simulate compose.yaml --until client")
-    #expect(try project.lines("messages.jsonl").count { $0.contains(#""type":"POST /pay body""#) } == 1)
   }
 
   /// A lin-kv node in which n0 has the data. `forward` is what another node does with a message.
@@ -170,17 +119,6 @@ import Testing
     ).text
   }
 
-  @Test(.long) func `a partition is not the cause of what also happens without it`() throws {
-    let forward = """
-          elif me == "n0": send(src, **execute(body))
-          elif "in_reply_to" not in body: send("n0", **body)
-      """
-    let text = try simulate(
-      forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
-    #expect(text.contains("After that reply, the node sent nothing to the client"), "\(text)")
-    #expect(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
-  }
-
   @Test func `one-way messages between working nodes are no deadlock`() throws {
     let forward = """
           elif time.monotonic() < start + 0.5: pass
@@ -191,5 +129,78 @@ import Testing
       """
     let text = try simulate(forward: forward, "--rate 40 --time-limit 5")
     #expect(text.contains("Invalid:") && !text.contains("deadlock"), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = ExplanationTests()
+
+    @Test func `one of two sufficient faults is blamed`() throws {
+      let text = try suite.explain(restartsNeeded: 1, "kill app 1..2; pause other 2..3; kill app 4..5")
+      #expect(
+        suite.blamed(in: text) == ["0"] && text.contains("Cause: app was down"), "\(text)")
+    }
+
+    @Test(
+      arguments: [
+        ("echo 'OSError: ignored'; seq 12; kill -SEGV $$", "12"),
+        ("echo 'PUT /k: 412 Precondition failed'; sleep 5; echo ok; echo 'FAIL: lost'; exit 1", "FAIL: lost"),
+        (
+          #"printf 'panic: nil\n[signal SIGSEGV]\n\ngoroutine 1:\nmain.main()\n\t/x.go:3\n'; exit 2"#,
+          "panic: nil"
+        ),
+        (
+          "echo \"thread 'main' panicked at a.rs:4:5:\"; echo empty; exit 101",
+          "thread 'main' panicked at a.rs:4:5: empty"
+        ),
+        (
+          #"printf 'KeyError: 1\nTraceback (most recent call last):\n  File a\ndb.Violation: twice\n'; exit 1"#,
+          "db.Violation: twice"
+        ),
+      ])
+    func `a handled exception is not the reason of a failure`(script: String, reason: String) throws {
+      try suite.`a handled exception is not the reason of a failure`(script: script, reason: reason)
+    }
+
+    @Test(
+      arguments: ["the file /data/db/object is empty", "cannot parse db/object.", "bad magic in 'object'"])
+    func `the lost file is the one that the output mentions`(message: String) throws {
+      let project = try ProjectFolder(
+        services: "app: {command: [sh, /p/script], volumes: ['.:/p:ro', 'data:/data']}")
+      try project.write(
+        "script",
+        """
+        cd /data
+        if [ -e /started ]; then [ -s db/object ] || { echo "\(message)"; exit 1; }; exit; fi
+        touch /started; mkdir db; printf 12 > counter; sync counter; sleep 1
+        echo content > db/object; printf '\\1' >> counter; echo x > other; sync other; sleep 100
+        """)
+      let text = try project.eddy("simulate compose.yaml --fault 'power-loss app 2..3'").text
+      #expect(text.contains("changes to /data/db/object:"), "\(text)")
+    }
+
+    @Test func `the body of an HTTP request has the request's label`() throws {
+      let project = try ProjectFolder(
+        services: """
+          server: {command: python3 -S -m http.server 8000}
+          client: {command: [bash, /p/script], volumes: ['.:/p:ro']}
+          """)
+      try project.write(
+        "script",
+        #"sleep 1; exec 3<>/dev/tcp/server/8000; /bin/printf 'POST /pay HTTP/1.1\r\n' >&3; sleep 1; echo 1 >&3; sleep 1"#
+      )
+      _ = try project.eddy("simulate compose.yaml --until client")
+      #expect(try project.lines("messages.jsonl").count { $0.contains(#""type":"POST /pay body""#) } == 1)
+    }
+
+    @Test func `a partition is not the cause of what also happens without it`() throws {
+      let forward = """
+            elif me == "n0": send(src, **execute(body))
+            elif "in_reply_to" not in body: send("n0", **body)
+        """
+      let text = try suite.simulate(
+        forward: forward, "--rate 10 --latency 5 --time-limit 3 --fault 'partition n0|n1 0..1' --liveness 3")
+      #expect(text.contains("After that reply, the node sent nothing to the client"), "\(text)")
+      #expect(!text.contains("(partition)") && !text.contains("`read`."), "\(text)")
+    }
   }
 }

@@ -1,7 +1,8 @@
 import Skipping
+import TestThreads
 import Testing
 
-@Suite(.needsNamespaces) struct LogsCommandTests {
+@Suite(.threaded, .needsNamespaces) struct LogsCommandTests {
   private func makeRun() throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: """
@@ -74,8 +75,12 @@ import Testing
     }
   }
 
-  @Test(.long) func `a transcript has the service of each line`() throws {
-    let text = try makeRun().simulate("--transcript").text
-    #expect(text.contains("# a: hello") && text.contains("# client: hello"), "\(text)")
+  @Suite(.long) struct Long {
+    private let suite = LogsCommandTests()
+
+    @Test func `a transcript has the service of each line`() throws {
+      let text = try suite.makeRun().simulate("--transcript").text
+      #expect(text.contains("# a: hello") && text.contains("# client: hello"), "\(text)")
+    }
   }
 }

@@ -1,8 +1,9 @@
 import Skipping
+import TestThreads
 import Testing
 
 /// A stored run keeps its data, and can be replayed from anywhere.
-@Suite(.needsNamespaces) struct ReplayCommandTests {
+@Suite(.threaded, .needsNamespaces) struct ReplayCommandTests {
   private func makeRun(_ flags: String = "") throws -> ProjectFolder {
     let project = try ProjectFolder(
       services: "app: {command: [sh, /p/script], environment: [MARK], volumes: ['./p:/p:ro', 'data:/data']}")
@@ -17,53 +18,6 @@ import Testing
       "MARK=first eddy simulate compose.yaml --fault 'kill app 2..3' \(flags)")
     try #require(code == 1, "\(text)")
     return project
-  }
-
-  @Test(.long) func `each run keeps its own volumes, also with --quiet`() throws {
-    let project = try makeRun("--quiet --store first")
-    try project.shell("MARK=second eddy simulate compose.yaml --fault 'kill app 2..3'")
-    #expect(try project.text(of: "first/latest/node-data/app/volumes/data/mark") == "first\n")
-    #expect(try project.text(of: "store/latest/node-data/app/volumes/data/mark") == "second\n")
-    let files = try project.shell("cd store/latest/node-data; find . ! -type d | sort; du -sm . | cut -f1")
-      .text
-    #expect(
-      files.hasPrefix(["large", "mark", "sparse"].map { "./app/volumes/data/\($0)\n" }.joined()), "\(files)")
-    #expect(try #require(Int(files.split(separator: "\n").last ?? "")) < 10)
-  }
-
-  @Test(.long) func `a file beyond the size limit is reported`() throws {
-    let project = try makeRun()
-    let text = try project.eddy("simulate compose.yaml --fault 'kill app 2..3' --keep-data 1").text
-    #expect(
-      text.contains("1 data file did not fit into the limit of --keep-data: app/volumes/data/large"),
-      "\(text)")
-    #expect(try project.shell("ls store/latest/node-data/app/volumes/data").text == "mark\nsparse\n")
-  }
-
-  @Test(.long) func `a replay from another directory matches, without reruns, and leaves the run as it is`()
-    throws
-  {
-    let project = try makeRun()
-    let (code, text) = try project.shell(
-      """
-      run=$(readlink -f store/latest); cp -a $run before; mkdir other; cd other
-      MARK=first eddy replay $run; code=$?; diff -r ../before $run && exit $code
-      """)
-    #expect(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
-    #expect(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
-    #expect(text.contains("The failure disappears in a rerun without faults."), "\(text)")
-    #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
-  }
-
-  @Test(.long) func `a copy of the project is replayed where it is, and the differences are listed`() throws {
-    let project = try makeRun()
-    let (code, text) = try project.shell(
-      "mkdir copy; cp -a compose.yaml p store copy; echo 'sleep 99' > copy/p/script; MARK=other eddy replay copy/store/latest"
-    )
-    #expect(code == 0 && text.contains("does NOT match"), "\(text)")
-    #expect(text.contains("differs: the file ./p/script has changed"), "\(text)")
-    #expect(text.contains("differs: the environment variable MARK has changed"), "\(text)")
-    #expect(try !project.text(of: "copy/store/latest/replay.json").contains("first"))
   }
 
   @Test(arguments: ["replay", "debug -- true"])
@@ -104,16 +58,6 @@ import Testing
     #expect(code == 0 && text.contains("does NOT match"), "\(text)")
   }
 
-  @Test(.long) func `a replay reports a changed log, and does not keep added commands`() throws {
-    let project = try makeRun()
-    for word in ["one", "two"] {
-      let text = try project.eddy("replay --exec '1:app:echo \(word)'").text
-      #expect(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) } == [word], "\(text)")
-    }
-    let text = try project.shell("sed -i '2i echo added' p/script; eddy replay").text
-    #expect(text.contains("but its log differs from 0.000 s on"), "\(text)")
-  }
-
   @Test func `a stored run cannot choose where Eddy writes`() throws {
     let (code, text) = try makeRun().shell(
       #"sed -i '/"replay"/! s/"compose.yaml"/&, "--junit", "chosen.xml"/' store/latest/options.json; eddy replay"#
@@ -135,27 +79,6 @@ import Testing
         == "d\neddy-output\nempty\n1\n")
   }
 
-  @Test(.long) func `a run without its project asks for the directory`() throws {
-    let project = try makeRun()
-    let missing = try project.shell("mkdir moved; mv compose.yaml p moved; eddy replay")
-    #expect(missing.code == 254 && missing.text.contains("--directory"), "\(missing.text)")
-    let found = try project.shell("MARK=first eddy replay --directory moved")
-    #expect(found.code == 1 && found.text.contains("The replay matches"), "\(found.text)")
-  }
-
-  @Test(.long) func `another version is listed, and a run of an earlier version is compared by its history`()
-    throws
-  {
-    let project = try makeRun()
-    let version = try project.shell(
-      #"sed -i 's/"version": "[^"]*"/"version": "0.0.1"/' store/latest/replay.json; eddy replay --quiet"#)
-    #expect(version.text.contains("and was 0.0.1"), "\(version.text)")
-    let old = try project.shell("rm store/latest/replay.json; eddy replay")
-    #expect(old.text.contains("The replay matches"), "\(old.text)")
-    let changed = try project.shell("rm store/latest/replay.json; echo 'exit 3' > p/script; eddy replay")
-    #expect(changed.text.contains("does NOT match"), "\(changed.text)")
-  }
-
   @Test func `the built-in nodes are replayed, but cannot be debugged`() throws {
     let project = try ProjectFolder(services: "")
     try project.shell("rm compose.yaml; eddy simulate -w broadcast --swarm --seed 6")
@@ -165,29 +88,113 @@ import Testing
     #expect(debug.code == 254 && debug.text.contains("are not processes"), "\(debug.text)")
   }
 
-  @Test(.long) func `shrinking prints each smaller command`() throws {
-    let text = try makeRun().eddy(
-      "simulate compose.yaml --fault 'kill app 2..3; pause app 0.5..1' --shrink --quiet"
-    ).text
-    let commands = text.split(separator: "\n").filter { $0.hasPrefix("smaller: eddy simulate") }
-    let last = try #require(commands.last, "\(text)").dropFirst("smaller: ".count)
-    #expect(text.contains("\nreplay: \(last)\n"), "\(text)")
-  }
+  @Suite(.long) struct Long {
+    private let suite = ReplayCommandTests()
 
-  @Test(.long) func `a sweep's report links each failure to a stored run`() throws {
-    let project = try ProjectFolder(
-      services: "client: {command: sleep infinity}",
-      commands: [
-        "singleton_driver_coin":
-          "if (( $(od -An -N1 -tu1 /dev/urandom) % 2 )); then always odd false; else always even false; fi"
-      ])
-    let (code, text) = try project.simulate("--seeds 1..8")
-    try #require(code == 1, "\(text)")
-    let links = try project.shell("cat store/sweeps/*.html").text.matches(of: /href="(\.\.\/[^"]*)"/).map(\.1)
-    let reports = try links.map { try project.text(of: "store/sweeps/\($0)") }
-    #expect(reports.count == 2)
-    for (report, name) in zip(reports, ["even", "odd"]) {
-      #expect(report.contains("&quot;\(name)&quot; was false"))
+    @Test func `each run keeps its own volumes, also with --quiet`() throws {
+      let project = try suite.makeRun("--quiet --store first")
+      try project.shell("MARK=second eddy simulate compose.yaml --fault 'kill app 2..3'")
+      #expect(try project.text(of: "first/latest/node-data/app/volumes/data/mark") == "first\n")
+      #expect(try project.text(of: "store/latest/node-data/app/volumes/data/mark") == "second\n")
+      let files = try project.shell("cd store/latest/node-data; find . ! -type d | sort; du -sm . | cut -f1")
+        .text
+      #expect(
+        files.hasPrefix(["large", "mark", "sparse"].map { "./app/volumes/data/\($0)\n" }.joined()), "\(files)"
+      )
+      #expect(try #require(Int(files.split(separator: "\n").last ?? "")) < 10)
+    }
+
+    @Test func `a file beyond the size limit is reported`() throws {
+      let project = try suite.makeRun()
+      let text = try project.eddy("simulate compose.yaml --fault 'kill app 2..3' --keep-data 1").text
+      #expect(
+        text.contains("1 data file did not fit into the limit of --keep-data: app/volumes/data/large"),
+        "\(text)")
+      #expect(try project.shell("ls store/latest/node-data/app/volumes/data").text == "mark\nsparse\n")
+    }
+
+    @Test func `a replay from another directory matches, without reruns, and leaves the run as it is`()
+      throws
+    {
+      let project = try suite.makeRun()
+      let (code, text) = try project.shell(
+        """
+        run=$(readlink -f store/latest); cp -a $run before; mkdir other; cd other
+        MARK=first eddy replay $run; code=$?; diff -r ../before $run && exit $code
+        """)
+      #expect(code == 1 && text.hasSuffix("The replay matches the stored run.\n"), "\(text)")
+      #expect(!text.contains("differs:") && !text.contains("Rerunning"), "\(text)")
+      #expect(text.contains("The failure disappears in a rerun without faults."), "\(text)")
+      #expect(text.contains(/[Cc]ause: .*fault 0/), "\(text)")
+    }
+
+    @Test func `a copy of the project is replayed where it is, and the differences are listed`() throws {
+      let project = try suite.makeRun()
+      let (code, text) = try project.shell(
+        "mkdir copy; cp -a compose.yaml p store copy; echo 'sleep 99' > copy/p/script; MARK=other eddy replay copy/store/latest"
+      )
+      #expect(code == 0 && text.contains("does NOT match"), "\(text)")
+      #expect(text.contains("differs: the file ./p/script has changed"), "\(text)")
+      #expect(text.contains("differs: the environment variable MARK has changed"), "\(text)")
+      #expect(try !project.text(of: "copy/store/latest/replay.json").contains("first"))
+    }
+
+    @Test func `a replay reports a changed log, and does not keep added commands`() throws {
+      let project = try suite.makeRun()
+      for word in ["one", "two"] {
+        let text = try project.eddy("replay --exec '1:app:echo \(word)'").text
+        #expect(text.matches(of: /\[exec\] (one|two)/).map { String($0.1) } == [word], "\(text)")
+      }
+      let text = try project.shell("sed -i '2i echo added' p/script; eddy replay").text
+      #expect(text.contains("but its log differs from 0.000 s on"), "\(text)")
+    }
+
+    @Test func `a run without its project asks for the directory`() throws {
+      let project = try suite.makeRun()
+      let missing = try project.shell("mkdir moved; mv compose.yaml p moved; eddy replay")
+      #expect(missing.code == 254 && missing.text.contains("--directory"), "\(missing.text)")
+      let found = try project.shell("MARK=first eddy replay --directory moved")
+      #expect(found.code == 1 && found.text.contains("The replay matches"), "\(found.text)")
+    }
+
+    @Test func `another version is listed, and a run of an earlier version is compared by its history`()
+      throws
+    {
+      let project = try suite.makeRun()
+      let version = try project.shell(
+        #"sed -i 's/"version": "[^"]*"/"version": "0.0.1"/' store/latest/replay.json; eddy replay --quiet"#)
+      #expect(version.text.contains("and was 0.0.1"), "\(version.text)")
+      let old = try project.shell("rm store/latest/replay.json; eddy replay")
+      #expect(old.text.contains("The replay matches"), "\(old.text)")
+      let changed = try project.shell("rm store/latest/replay.json; echo 'exit 3' > p/script; eddy replay")
+      #expect(changed.text.contains("does NOT match"), "\(changed.text)")
+    }
+
+    @Test func `shrinking prints each smaller command`() throws {
+      let text = try suite.makeRun().eddy(
+        "simulate compose.yaml --fault 'kill app 2..3; pause app 0.5..1' --shrink --quiet"
+      ).text
+      let commands = text.split(separator: "\n").filter { $0.hasPrefix("smaller: eddy simulate") }
+      let last = try #require(commands.last, "\(text)").dropFirst("smaller: ".count)
+      #expect(text.contains("\nreplay: \(last)\n"), "\(text)")
+    }
+
+    @Test func `a sweep's report links each failure to a stored run`() throws {
+      let project = try ProjectFolder(
+        services: "client: {command: sleep infinity}",
+        commands: [
+          "singleton_driver_coin":
+            "if (( $(od -An -N1 -tu1 /dev/urandom) % 2 )); then always odd false; else always even false; fi"
+        ])
+      let (code, text) = try project.simulate("--seeds 1..8")
+      try #require(code == 1, "\(text)")
+      let links = try project.shell("cat store/sweeps/*.html").text.matches(of: /href="(\.\.\/[^"]*)"/).map(
+        \.1)
+      let reports = try links.map { try project.text(of: "store/sweeps/\($0)") }
+      #expect(reports.count == 2)
+      for (report, name) in zip(reports, ["even", "odd"]) {
+        #expect(report.contains("&quot;\(name)&quot; was false"))
+      }
     }
   }
 }

@@ -1,12 +1,13 @@
 import ArgumentParser
 import EddySimulation
 import Foundation
+import TestThreads
 import Testing
 
 @testable import EddyCommandLine
 
 /// The command that a plan is written as, and the parser that reads it.
-@Suite struct PlanCommandTests {
+@Suite(.threaded) struct PlanCommandTests {
   @Test func theCommandOfAPlanIsReadBackAsThePlan() throws {
     var generator = PlanGenerator(seed: 3)
     for _ in 0..<20 {

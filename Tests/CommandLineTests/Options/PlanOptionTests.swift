@@ -4,10 +4,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 /// The one table of options: what it writes it reads.
-@Suite struct PlanOptionTests {
+@Suite(.threaded) struct PlanOptionTests {
   @Test func aFileOfOptionsGivesThePlanBack() throws {
     var generator = PlanGenerator(seed: 1)
     for _ in 0..<500 {
@@ -27,18 +28,6 @@ import Testing
     var plan = generator.plan()
     plan.programFlags = ["--bin", "./node.py", "--env", "A=b"]
     #expect(try SimulationPlan(json: plan.json) == plan)
-  }
-
-  @Test(.long) func theTextOfEachOptionGivesItsValueBack() throws {
-    var generator = PlanGenerator(seed: 2)
-    for _ in 0..<500 {
-      let plan = generator.plan()
-      var texts: [String: String] = [:]
-      for option in PlanOption.all { texts[option.name] = option.text(plan) }
-      var copy = try SimulationPlan(texts)
-      copy.nodeArguments = plan.nodeArguments
-      #expect(copy == plan)
-    }
   }
 
   @Test func withoutOptionsAPlanIsAsTestOptionsSays() throws {
@@ -147,5 +136,19 @@ import Testing
     var plan = try SimulationPlan([:])
     plan.options.skippedOperations = Set(0...17).union([20, 22, 23])
     #expect(PlanOption.without.text(plan) == "0-17,20,22-23")
+  }
+
+  @Suite(.long) struct Long {
+    @Test func theTextOfEachOptionGivesItsValueBack() throws {
+      var generator = PlanGenerator(seed: 2)
+      for _ in 0..<500 {
+        let plan = generator.plan()
+        var texts: [String: String] = [:]
+        for option in PlanOption.all { texts[option.name] = option.text(plan) }
+        var copy = try SimulationPlan(texts)
+        copy.nodeArguments = plan.nodeArguments
+        #expect(copy == plan)
+      }
+    }
   }
 }

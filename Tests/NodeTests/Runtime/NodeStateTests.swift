@@ -1,8 +1,9 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct NodeStateTests {
+@Suite(.threaded) struct NodeStateTests {
   private final class Known: Handler {
     func receive(_ message: Message, on node: Node) throws(RPCError) {}
     func writeState(to state: inout JSONWriter, on node: Node) { state.field("peers", node.peers) }

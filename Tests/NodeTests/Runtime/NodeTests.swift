@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Answers `ping`, and does what a test tells it to.
@@ -63,7 +64,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   output.count == 1 && output[0].contains(#""type":"error","in_reply_to":7,"code":\#(code),"#)
 }
 
-@Suite struct InitializationTests {
+@Suite(.threaded) struct InitializationTests {
   @Test func initIsAnsweredAndStartsTheWorkloadOnce() {
     let subject = Subject(initialized: false)
     subject.receive(request(#""type":"init","node_id":"n1","node_ids":["n0","n1","n2"]"#))
@@ -127,7 +128,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   }
 }
 
-@Suite struct DispatchTests {
+@Suite(.threaded) struct DispatchTests {
   @Test func unknownTypeGetsError10() {
     let subject = Subject()
     subject.receive(request(#""type":"frobnicate""#))
@@ -171,7 +172,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   }
 }
 
-@Suite struct CallTests {
+@Suite(.threaded) struct CallTests {
   @Test func replyRunsTheClosureOnce() {
     let subject = Subject()
     var values: [Int] = []
@@ -271,7 +272,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   }
 }
 
-@Suite struct NodeTimerTests {
+@Suite(.threaded) struct NodeTimerTests {
   @Test func timersRunInTheOrderOfTheirDeadlinesFirstSetFirst() {
     let subject = Subject()
     var order: [Int] = []
@@ -344,7 +345,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   }
 }
 
-@Suite struct SeededGeneratorTests {
+@Suite(.threaded) struct SeededGeneratorTests {
   @Test func sameSeedGivesTheSameNumbers() {
     var (a, b, c) = (SeededGenerator(seed: 42), SeededGenerator(seed: 42), SeededGenerator(seed: 43))
     let (first, second, third) = (
@@ -371,7 +372,7 @@ private func errorReply(_ code: Int, in output: [String]) -> Bool {
   }
 }
 
-@Suite struct ReentrancyTests {
+@Suite(.threaded) struct ReentrancyTests {
   /// Exclusivity is not checked on the way of a message, so the node itself must notice.
   @Test func aBodyThatCallsBackIntoItsNodeStopsTheProcess() async {
     await #expect(processExitsWith: .failure) {

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// A node and the test as the service that it talks to.
@@ -55,7 +56,7 @@ private final class Outcomes<Success> {
   func note(_ result: Result<Success, RPCError>, _ node: Node) { all.append(result) }
 }
 
-struct KeyValueStoreTests {
+@Suite(.threaded) struct KeyValueStoreTests {
   private let store = KeyValueStore.linearizable
 
   @Test func aReadGivesTheValueAsItWasWritten() throws {
@@ -210,7 +211,7 @@ struct KeyValueStoreTests {
   }
 }
 
-struct TimestampOracleTests {
+@Suite(.threaded) struct TimestampOracleTests {
   @Test func aTimestampIsAskedForUntilAnswered() throws {
     let conversation = try Conversation()
     let outcomes = Outcomes<Int>()

@@ -1,9 +1,10 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The timeouts of `KeyValueStore`.
-@Suite struct ServiceTimeoutTests {
+@Suite(.threaded) struct ServiceTimeoutTests {
   /// The seconds between the requests of a read that gets no reply.
   private func pauses(_ store: KeyValueStore, attempts: Int, _ talk: Conversation) throws -> [Double] {
     store.read("k", attempts: attempts, on: talk.node) { _, _ in }

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyNode
 
-@Suite struct CRC32CTests {
+@Suite(.threaded) struct CRC32CTests {
   private func checksum(_ bytes: [UInt8]) -> UInt32 {
     var checksum = CRC32C()
     bytes.withUnsafeBytes { checksum.add($0) }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Does with its disk what a test tells it to.
@@ -16,7 +17,7 @@ private final class Keeper: Handler {
   func receive(_ message: Message, on node: Node) { onMessage(message, node) }
 }
 
-@Suite struct NodeStorageTests {
+@Suite(.threaded) struct NodeStorageTests {
   private let keeper = Keeper()
   private let storage: NodeStorage
   private let node: Node

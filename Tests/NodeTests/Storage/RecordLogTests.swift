@@ -1,9 +1,10 @@
+import TestThreads
 import Testing
 
 @testable import EddyNode
 
 /// The format of a node's file, cut and changed at every byte.
-@Suite struct RecordLogTests {
+@Suite(.threaded) struct RecordLogTests {
   private static let records: [[UInt8]] = [
     Array("first".utf8), [], [UInt8](repeating: 0, count: 40), Array("the last one".utf8),
   ]

@@ -5,10 +5,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// `--final-reads` from the options to the verdict: reads of every key when the cluster has recovered.
-@Suite struct FinalReadsTests {
+@Suite(.threaded) struct FinalReadsTests {
   /// A list store on one node that has lost everything when it is asked again after five idle seconds.
   private final class Dozing: Handler {
     private var store = ToyTransactions(.whole)

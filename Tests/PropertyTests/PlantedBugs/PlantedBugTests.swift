@@ -6,11 +6,12 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// Wrong nodes, each wrong in a known way: simulation must find them within a few seeds, and the
 /// shrinker must take the failing run down to something a person can read.
-@Suite struct PlantedBugTests {
+@Suite(.threaded) struct PlantedBugTests {
   /// Nodes with what they are run for.
   struct Design: Sendable, CustomTestStringConvertible {
     var workload: String
@@ -146,7 +147,7 @@ import Testing
     Design("broadcast", "floods") { WrongSet(.fireAndForget) },
   ]
 
-  @Test(arguments: sample(bugs))
+  @Test(arguments: bugs.prefix(1))
   func simulationFindsItAndShrinksIt(design: Design) throws {
     func symptom(_ plan: SimulationPlan) -> Symptom? { plan.run { _ in design.make() }?.symptom }
 
@@ -165,11 +166,25 @@ import Testing
     #expect(outcome.results.anomalies.first?.operations.isEmpty == false)
   }
 
-  @Test(arguments: sample(right))
+  @Test(arguments: right.prefix(1))
   func aDesignWithoutTheMistakeIsValid(design: Design) throws {
     for seed in 1...6 as ClosedRange<UInt64> {
       let outcome = try #require(design.plan(seed: seed).run { _ in design.make() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
+    }
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = PlantedBugTests()
+
+    @Test(arguments: bugs.dropFirst())
+    func simulationFindsItAndShrinksIt(design: Design) throws {
+      try suite.simulationFindsItAndShrinksIt(design: design)
+    }
+
+    @Test(arguments: right.dropFirst())
+    func aDesignWithoutTheMistakeIsValid(design: Design) throws {
+      try suite.aDesignWithoutTheMistakeIsValid(design: design)
     }
   }
 }

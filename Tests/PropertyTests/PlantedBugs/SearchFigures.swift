@@ -3,10 +3,11 @@ import EddyRun
 import EddySimulation
 import Foundation
 import Skipping
+import TestThreads
 import Testing
 
 /// The number of runs that a swarm and a search take to find the planted bugs.
-@Suite struct SearchFigures {
+@Suite(.threaded) struct SearchFigures {
   private static let limit = 100
 
   /// The number of runs up to the first that shows the bug.
@@ -18,20 +19,6 @@ import Testing
       if symptom?.contains(design.symptom ?? "") == true { return number + 1 }
     }
     return Self.limit
-  }
-
-  /// A sample: bugs that a swarm does not find at once.
-  @Test(.long) func aSearchFindsBugsInFewerRuns() {
-    let sample = ["retries blindly", "deltas get lost", "deltas come twice", "half visible", "asks n0"]
-    let designs = PlantedBugTests.bugs.filter { sample.contains($0.name) }
-    let seeds: [UInt64] = Array(stride(from: 1, to: 8000, by: 1000))
-    let totals = [false, true].map { isSearched in
-      let counts: [Int] = designs.flatMap { design in
-        seeds.map { count(design, from: $0, isSearched: isSearched) }
-      }
-      return counts.reduce(0, +)
-    }
-    #expect(3 * totals[1] < 2 * totals[0], "\(totals)")
   }
 
   /// For `make search-figures`.
@@ -77,5 +64,23 @@ import Testing
       "",
     ]
     try rows.joined(separator: "\n").write(toFile: path, atomically: true, encoding: .utf8)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = SearchFigures()
+
+    /// A sample: bugs that a swarm does not find at once.
+    @Test func aSearchFindsBugsInFewerRuns() {
+      let sample = ["retries blindly", "deltas get lost", "deltas come twice", "half visible", "asks n0"]
+      let designs = PlantedBugTests.bugs.filter { sample.contains($0.name) }
+      let seeds: [UInt64] = Array(stride(from: 1, to: 8000, by: 1000))
+      let totals = [false, true].map { isSearched in
+        let counts: [Int] = designs.flatMap { design in
+          seeds.map { suite.count(design, from: $0, isSearched: isSearched) }
+        }
+        return counts.reduce(0, +)
+      }
+      #expect(3 * totals[1] < 2 * totals[0], "\(totals)")
+    }
   }
 }

@@ -3,10 +3,11 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// The client's side of the protocol, message by message.
-struct KafkaClientTests {
+@Suite(.threaded) struct KafkaClientTests {
   private struct Talk {
     var client: any Client
 
@@ -147,7 +148,7 @@ struct KafkaClientTests {
   }
 }
 
-struct KafkaMicroOperationTests {
+@Suite(.threaded) struct KafkaMicroOperationTests {
   @Test(arguments: [
     (#"[["poll"]]"#, 1), (#"[["poll"],["send","1",2]]"#, 2), (#"[["send"],["send","1"]]"#, 2), (#"[[]]"#, 1),
     (#"[["poll",{"1":[[],[5]]}],["poll"]]"#, 2), ("[]", 0),

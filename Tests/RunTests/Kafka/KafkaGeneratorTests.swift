@@ -3,10 +3,11 @@ import EddyNode
 import EddyRun
 import EddyTiming
 import HistoryScripts
+import TestThreads
 import Testing
 
 /// What kafka clients are told to do.
-struct KafkaGeneratorTests {
+@Suite(.threaded) struct KafkaGeneratorTests {
   private func options(rate: Double = 100, keyCount: Int? = nil, maxWritesPerKey: Int = 16) -> TestOptions {
     var options = TestOptions(workload: "kafka", nodes: ["n0"], concurrency: 10, rate: rate)
     options.keyCount = keyCount

@@ -7,10 +7,11 @@ import EddySimulation
 import EddyTiming
 import HistoryScripts
 import Skipping
+import TestThreads
 import Testing
 
 /// Whole runs against nodes that are right, and against nodes of well-known wrong designs.
-struct KafkaRunTests {
+@Suite(.threaded) struct KafkaRunTests {
   private func run(_ design: ToyLog.Design, nodes: Int = 3, seed: UInt64 = 3) throws -> SimulationOutcome {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(nodes), concurrency: 2 * nodes, timeLimit: .seconds(10),
@@ -33,16 +34,6 @@ struct KafkaRunTests {
     let results = try run(.counterOnEachNode).results
     #expect(results.workload.validity == .invalid)
     #expect(results.workload.names.contains("inconsistent-offsets"))
-  }
-
-  @Test(.long) func offsetsFromLocalClocksAppearBehindTheReader() throws {
-    // A record that travels for longer than another one is written behind what has been read. It
-    // takes a reader at the wrong moment to see it, so not every run does.
-    let seen = try (31...40 as ClosedRange<UInt64>).contains {
-      let workload = try run(.localClock, seed: $0).results.workload
-      return workload.validity == .invalid && workload.names.contains("poll-skip")
-    }
-    #expect(seen)
   }
 
   @Test func aRecordThatIsAcknowledgedAndForgottenIsLost() throws {
@@ -77,12 +68,9 @@ struct KafkaRunTests {
 
   /// Assignments count, too, of which a client needs one before it polls.
   @Test(
-    arguments: sample(
-      [
-        (.counterOnEachNode, "inconsistent-offsets"), (.localClock, "poll-skip"), (.forgetful, "lost-write"),
-        (.retrying, "duplicate"), (.refusing, "G1a"),
-        (.newestOnly, "lost-write"),
-      ] as [(ToyLog.Design, String)]))
+    arguments: [
+      (.counterOnEachNode, "inconsistent-offsets")
+    ] as [(ToyLog.Design, String)])
   func aWrongDesignIsTakenDownToAFewOperations(design: ToyLog.Design, symptom: String) throws {
     func shown(_ plan: SimulationPlan) -> Symptom? { plan.run { _ in ToyLog(design) }?.symptom }
 
@@ -118,5 +106,29 @@ struct KafkaRunTests {
 
   @Test func theSameSeedGivesTheSameRun() throws {
     #expect(try run(.leader).digest == run(.leader).digest)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = KafkaRunTests()
+
+    @Test func offsetsFromLocalClocksAppearBehindTheReader() throws {
+      // A record that travels for longer than another one is written behind what has been read. It
+      // takes a reader at the wrong moment to see it, so not every run does.
+      let seen = try (31...40 as ClosedRange<UInt64>).contains {
+        let workload = try suite.run(.localClock, seed: $0).results.workload
+        return workload.validity == .invalid && workload.names.contains("poll-skip")
+      }
+      #expect(seen)
+    }
+
+    @Test(
+      arguments: [
+        (.localClock, "poll-skip"), (.forgetful, "lost-write"),
+        (.retrying, "duplicate"), (.refusing, "G1a"),
+        (.newestOnly, "lost-write"),
+      ] as [(ToyLog.Design, String)])
+    func aWrongDesignIsTakenDownToAFewOperations(design: ToyLog.Design, symptom: String) throws {
+      try suite.aWrongDesignIsTakenDownToAFewOperations(design: design, symptom: symptom)
+    }
   }
 }

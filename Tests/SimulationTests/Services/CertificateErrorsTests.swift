@@ -1,9 +1,10 @@
 import EddyHistory
+import TestThreads
 import Testing
 
 @testable import EddyRunner
 
-@Suite struct CertificateErrorsTests {
+@Suite(.threaded) struct CertificateErrorsTests {
   private func hint(_ line: String, date: Int? = nil) -> String? {
     var errors = CertificateErrors()
     errors.read(line, of: 1)

@@ -4,10 +4,11 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// What eddy-ctl does, on fake hosts.
-@Suite struct ControlTests {
+@Suite(.threaded) struct ControlTests {
   private typealias Run = (outcome: SimulationOutcome, hosts: FakeHosts)
 
   /// The driver makes one call each second from time 1 on, and exits at time 9.

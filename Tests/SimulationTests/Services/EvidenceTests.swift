@@ -4,12 +4,13 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyRunner
 
 /// What a self-driven test must have done to be valid, on fake hosts.
-@Suite struct EvidenceTests {
+@Suite(.threaded) struct EvidenceTests {
   @Test func servicesThatOnlyRunCheckNothing() throws {
     let outcome = try FakeProject(services: ["server", "workload"], ["workload": [.exits(1, after: 25)]])
       .run()

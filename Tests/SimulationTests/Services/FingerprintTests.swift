@@ -1,10 +1,11 @@
 import EddyServices
 import EddySimulation
+import TestThreads
 import Testing
 
 @testable import EddyRunner
 
-@Suite struct FingerprintTests {
+@Suite(.threaded) struct FingerprintTests {
   private func fingerprint(_ edit: (inout ServiceDefinition) -> Void) -> Fingerprint {
     var service = ServiceDefinition(name: "db", program: ServiceProgram(["echo"]))
     service.program.environment = ["HOSTNAME=db", "LANG=C.UTF-8", "PATH=/usr/bin"]

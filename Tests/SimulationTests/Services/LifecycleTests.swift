@@ -4,6 +4,7 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 extension SimulationOutcome {
@@ -15,7 +16,7 @@ extension SimulationOutcome {
 }
 
 /// When the commands of a self-driven test run, on fake hosts.
-@Suite struct LifecycleTests {
+@Suite(.threaded) struct LifecycleTests {
   @Test(arguments: [#"{"status": "complete"}"#, #""complete""#])
   func commandsWaitForAServiceThatReportsItsSetupLate(report: String) throws {
     var project = FakeProject([

@@ -4,9 +4,10 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
-@Suite struct RolloutTests {
+@Suite(.threaded) struct RolloutTests {
   /// `api` depends on `db`. Their previous versions run forever, and pass their health checks.
   private func makeProject(_ programs: KeyValuePairs<String, [FakeProgram]>) -> FakeProject {
     var project = FakeProject(services: ["client", "api", "db"], programs)

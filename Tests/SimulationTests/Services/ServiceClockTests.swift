@@ -4,10 +4,11 @@ import EddyRun
 import EddyServices
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// The times of a self-driven test, and the numbers of its faults.
-@Suite struct ServiceClockTests {
+@Suite(.threaded) struct ServiceClockTests {
   @Test func aServiceThatSleepsAndFailsEndsAtThatTime() throws {
     let outcome = try FakeProject(["client": [.exits(1, after: 7)]]).run()
     #expect(outcome.run.testRecord.endedServices.map(\.end) == [.zero + .seconds(7)])

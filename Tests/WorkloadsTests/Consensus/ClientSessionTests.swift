@@ -1,10 +1,11 @@
 import EddyNode
 import EddySimulation
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct ClientSessionTests {
+@Suite(.threaded) struct ClientSessionTests {
   @Test func `clients are told apart by their bytes and types`() throws {
     let cluster = try Subject.raft[1].cluster()
     let clients: [JSONValue] = ["\u{E9}", "e\u{301}", 7, "7"]

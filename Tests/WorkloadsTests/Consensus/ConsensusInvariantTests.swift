@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Raft's invariants in clusters of the nodes that it replicates, after every event.
-@Suite struct ConsensusInvariantTests {
+@Suite(.threaded) struct ConsensusInvariantTests {
   @Test(arguments: UInt64(1)...8) func theyHoldAfterEveryEvent(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     let latency = Latency(

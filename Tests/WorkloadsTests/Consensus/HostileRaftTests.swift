@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Messages between nodes that no node of the cluster can have sent. The node ignores them, and lives.
-@Suite struct HostileRaftTests {
+@Suite(.threaded) struct HostileRaftTests {
   /// The first of three nodes, which answers a write after the message if it still can.
   private final class Script {
     let node = Node(LinKV(), seed: 1)

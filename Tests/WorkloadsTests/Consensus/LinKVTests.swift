@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// The replicated store as its clients see it.
-@Suite struct LinKVTests {
+@Suite(.threaded) struct LinKVTests {
   private func cluster(_ nodes: Int, latency: Latency = Latency(mean: 10), disks: DiskConditions? = nil)
     -> Simulation
   {

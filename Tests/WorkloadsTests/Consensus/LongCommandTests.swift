@@ -1,12 +1,13 @@
 import EddyNode
 import EddyRaft
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
 /// Values up to the longest line in the workloads that Raft replicates.
-@Suite struct LongCommandTests {
+@Suite(.threaded) struct LongCommandTests {
   enum Workload: CaseIterable {
     case linKV, listAppend
 

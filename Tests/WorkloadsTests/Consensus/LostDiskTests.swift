@@ -1,9 +1,10 @@
 import EddyHistory
 import EddyNode
 import EddySimulation
+import TestThreads
 import Testing
 
-@Suite struct LostDiskTests {
+@Suite(.threaded) struct LostDiskTests {
   private func hasRejoined(_ cluster: Simulation) -> Bool {
     cluster.log.contains { $0.text.contains("may vote again") }
   }

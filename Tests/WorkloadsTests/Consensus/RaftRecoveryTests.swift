@@ -6,10 +6,11 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// Raft on slow networks, with lasting faults, and with nodes that have lost their logs.
-@Suite struct RaftRecoveryTests {
+@Suite(.threaded) struct RaftRecoveryTests {
   /// A cluster that has stored one value and has fallen silent. Its leader is n0.
   private func quietCluster(nodes: Int = 3, handler: @escaping () -> any Handler = { LinKV() }) throws
     -> Simulation
@@ -87,7 +88,7 @@ import Testing
     #expect(cluster.traffic { cluster.advance(by: .seconds(30)) }.count == 0)
   }
 
-  @Test(arguments: sample([1000, 2500, 3000]), [3, 5]) func aLeaderStaysOnASlowNetwork(
+  @Test(arguments: [1000], [3, 5]) func aLeaderStaysOnASlowNetwork(
     latency: Int, nodes: Int
   )
     throws
@@ -125,5 +126,17 @@ import Testing
       cluster.advance(by: .milliseconds(200))
     }
     #expect(read(on: "n1", cluster, attempts: 5) == 1)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = RaftRecoveryTests()
+
+    @Test(arguments: [2500, 3000], [3, 5]) func aLeaderStaysOnASlowNetwork(
+      latency: Int, nodes: Int
+    )
+      throws
+    {
+      try suite.aLeaderStaysOnASlowNetwork(latency: latency, nodes: nodes)
+    }
   }
 }

@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Transactions on replicated lists as their clients see them.
-@Suite struct TxnListAppendTests {
+@Suite(.threaded) struct TxnListAppendTests {
   private func cluster(_ nodes: Int) -> Simulation {
     let cluster = Simulation(nodes: nodes, seed: 7, latency: Latency(mean: 10)) { TxnListAppend() }
     cluster.advance(by: .seconds(1))

@@ -1,12 +1,13 @@
 import EddyNode
 import EddyTiming
 import Synchronization
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
 /// What it costs to ask whether a command that is not committed may change an outcome.
-@Suite struct UncommittedCommandTests {
+@Suite(.threaded) struct UncommittedCommandTests {
   /// With a hundred clients, decoding the log's commands for each of their requests took most of a node's time.
   @Test func aCommandInTheLogIsDecodedOnceHoweverManyRequestsAskForIt() {
     let node = Node(ConsensusHost<CountingMachine>(ConsensusOptions()), seed: 1, storage: NodeStorage())

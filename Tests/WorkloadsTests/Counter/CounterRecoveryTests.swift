@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Counters with a store that is stale, slow or failing, and with nodes that stay dead.
-@Suite struct CounterRecoveryTests {
+@Suite(.threaded) struct CounterRecoveryTests {
   @Test func aStateOfAnEarlierProcessIsNotTakenForTheNodesOwnWrite() throws {
     let node = ScriptedNode(Counter(.init(growsOnly: true)), of: 1)
     node.receive("add", ["delta": 1])

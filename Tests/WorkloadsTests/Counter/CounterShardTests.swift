@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// One node and its store, which answers late, from the past, or not at all.
-@Suite struct CounterShardTests {
+@Suite(.threaded) struct CounterShardTests {
   /// A node whose shard has been found to hold `total`, and stored anew under version 8.
   private func started(holding total: Int) throws -> ScriptedNode {
     let node = ScriptedNode(Counter(.init(growsOnly: false)))

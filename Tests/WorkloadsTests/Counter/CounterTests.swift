@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Both counters as their users see them.
-@Suite struct CounterTests {
+@Suite(.threaded) struct CounterTests {
   private func cluster(
     _ nodes: Int, seed: UInt64 = 7, latency: Latency = Latency(mean: 10), growsOnly: Bool = false,
     flush: Duration = .milliseconds(500)

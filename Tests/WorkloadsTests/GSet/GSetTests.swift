@@ -2,10 +2,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// The grow-only set as its users see it.
-@Suite struct GSetTests {
+@Suite(.threaded) struct GSetTests {
   private func cluster(_ nodes: Int, seed: UInt64 = 7) -> Simulation {
     Simulation(nodes: nodes, seed: seed) { GSet() }
   }

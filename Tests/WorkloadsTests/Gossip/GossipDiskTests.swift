@@ -4,6 +4,7 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// A single node whose disk the test operates.
@@ -62,7 +63,7 @@ private final class DiskNode {
 }
 
 /// Sets and registers on a disk.
-@Suite struct GossipDiskTests {
+@Suite(.threaded) struct GossipDiskTests {
   @Test func updatesAndReadsWaitForOneSharedSync() {
     let node = DiskNode(Broadcast())
     for value in 1...3 { node.send("broadcast", ["message": JSONValue(value)]) }

@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// The invariants of `Gossip` between any two events of simulated runs with faults.
-@Suite struct GossipInvariantTests {
+@Suite(.threaded) struct GossipInvariantTests {
   /// Workloads that gossip, with a request that leaves something in each.
   private enum Workload: String, CaseIterable {
     case broadcast, direct, replicated, set, counter, transactions

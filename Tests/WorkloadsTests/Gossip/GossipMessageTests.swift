@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct GossipMessageTests {
+@Suite(.threaded) struct GossipMessageTests {
   @Test func everyFieldSurvivesTheWire() throws {
     let message = GossipMessage(
       incarnation: 7, receiver: 9, stamp: Timestamp(microseconds: 123_456),

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct PeerProgressTests {
+@Suite(.threaded) struct PeerProgressTests {
 
   private func vector(_ counts: Int...) -> VersionVector {
     var vector = VersionVector()
@@ -57,7 +58,7 @@ import Testing
   }
 }
 
-@Suite struct PeerTests {
+@Suite(.threaded) struct PeerTests {
   @Test func aPeerIsAskedOnceAnInterval() {
     var peer = Peer()
     let asked = [0, 99, 100, 150, 200].map {
@@ -67,7 +68,7 @@ import Testing
   }
 }
 
-@Suite struct FailureDetectorTests {
+@Suite(.threaded) struct FailureDetectorTests {
 
   private func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
@@ -96,7 +97,7 @@ import Testing
 
 }
 
-@Suite struct PacingTests {
+@Suite(.threaded) struct PacingTests {
   private let fresh = Pacing(peers: 2, options: .init(window: .milliseconds(400)), at: .zero)
 
   private func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
@@ -146,7 +147,7 @@ import Testing
   }
 }
 
-@Suite struct RejoinProbesTests {
+@Suite(.threaded) struct RejoinProbesTests {
   @Test func aNodeIntroducesItselfOnceAndTriesToReturnMoreAndMoreRarely() {
     var probes = RejoinProbes(interval: .seconds(2), at: .zero)
     #expect((0...10).filter { probes.takeIntroduction(at: .zero + .seconds($0)) } == [2])

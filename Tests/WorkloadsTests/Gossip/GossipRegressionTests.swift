@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Scenes in which values were once lost, played to one node by a test that is all of its peers.
-@Suite struct GossipRegressionTests {
+@Suite(.threaded) struct GossipRegressionTests {
   /// A value published while a node was choosing a parent was forgotten when it chose the same.
   @Test func valuePublishedWhileChoosingAParentIsSentToTheOneChosen() throws {
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// What a node makes of messages that are about a former incarnation, its own or a peer's.
-@Suite struct IncarnationTests {
+@Suite(.threaded) struct IncarnationTests {
   /// The first messages to a peer within some seconds in which nobody answers.
   private func messages(to peer: String, _ node: ScriptedNode, within seconds: Int = 6) -> [Message] {
     node.advance(by: .seconds(seconds))

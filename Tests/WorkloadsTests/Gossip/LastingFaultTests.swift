@@ -4,6 +4,7 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// A cluster of a workload that gossips, with 100 ms between nodes, that has been idle since one update.
@@ -65,7 +66,7 @@ private final class Scene {
 }
 
 /// Gossip under faults that never heal.
-@Suite struct LastingFaultTests {
+@Suite(.threaded) struct LastingFaultTests {
   private static let workloads = ["broadcast", "g-set", "counter", "txn"]
 
   @Test(arguments: workloads, [0, 1, 2])
@@ -140,7 +141,7 @@ private final class Scene {
   }
 
   /// The running nodes are connected by a random tree of links and few others.
-  @Test(arguments: sample(UInt64(1)...40, first: 3), [true, false])
+  @Test(arguments: UInt64(1)...3, [true, false])
   func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
     var random = SeededGenerator(seed: seed)
     let count = 3 + random.below(7)
@@ -184,7 +185,7 @@ private final class Scene {
     #expect(try scene.lacking(0..<3) == [])
   }
 
-  @Test(arguments: sample([5, 25]), [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
+  @Test(arguments: [5], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
     nodes: Int, victim: Int
   ) throws {
     let scene = try Scene("broadcast", nodes: nodes)
@@ -212,5 +213,20 @@ private final class Scene {
     scene.cluster.advance(by: .seconds(20))
     #expect(scene.cluster.traffic { scene.cluster.advance(by: .seconds(60)) }.count == 0)
     #expect(try scene.lacking(0..<7) == [])
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = LastingFaultTests()
+
+    @Test(arguments: UInt64(4)...40, [true, false])
+    func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
+      try suite.updatesCrossAnyConnectedGraph(seed: seed, isBusy: isBusy)
+    }
+
+    @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
+      nodes: Int, victim: Int
+    ) throws {
+      try suite.messagesToADeadNodeBecomeRareAndSmall(nodes: nodes, victim: victim)
+    }
   }
 }

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// What a node does whose parent falls silent, and what others do for it.
-@Suite struct LostParentTests {
+@Suite(.threaded) struct LostParentTests {
 
   /// Nodes may take each other for parents in a circle. Rounds that kept a promise and had nothing to
   /// say went round in it, ever more of them.

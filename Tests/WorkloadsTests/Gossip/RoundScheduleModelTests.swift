@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
@@ -125,7 +126,7 @@ private struct Model {
   }
 }
 
-@Suite struct RoundScheduleModelTests {
+@Suite(.threaded) struct RoundScheduleModelTests {
   @Test(arguments: UInt64(1)...12)
   func aLongRandomHistoryGivesTheTimesThatTheDefinitionsGive(seed: UInt64) {
     var random = SeededGenerator(seed: seed)

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct SpanningTreeTests {
+@Suite(.threaded) struct SpanningTreeTests {
   @Test func starHangsEverybodyFromTheFirst() {
     #expect(SpanningTree.star(4).parents == [nil, 0, 0, 0])
   }

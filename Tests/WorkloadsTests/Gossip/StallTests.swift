@@ -3,10 +3,11 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// A process that was frozen finds its input, and its timers, long due.
-@Suite struct StallTests {
+@Suite(.threaded) struct StallTests {
   /// Messages between 25 nodes in the second after one of them has been frozen.
   private func thaw(_ victim: Int, after duration: Duration) -> (total: Int, byVictim: Int) {
     let cluster = Simulation(nodes: 25, seed: 7) { Broadcast(.init(window: .milliseconds(400))) }
@@ -38,7 +39,7 @@ import Testing
     #expect(messages.total <= 13 * 24)
   }
 
-  @Test(arguments: sample([Duration.seconds(3), .seconds(45)]))
+  @Test(arguments: [Duration.seconds(3)])
   func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
     let messages = thaw(0, after: duration)
     #expect(messages.byVictim <= 8 * 24)
@@ -60,5 +61,14 @@ import Testing
     let answer = try #require(node.take("gossip"))
     #expect(answer.contains("complete"))
     #expect(node.take("gossip") == nil)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = StallTests()
+
+    @Test(arguments: [Duration.seconds(45)])
+    func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
+      suite.aRootThatWasFrozenSendsAFewMessagesAPeer(duration: duration)
+    }
   }
 }

@@ -1,5 +1,6 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
@@ -144,7 +145,7 @@ private struct Model {
   }
 }
 
-@Suite struct TreeMembershipModelTests {
+@Suite(.threaded) struct TreeMembershipModelTests {
   @Test(arguments: UInt64(1)...12)
   func aLongRandomHistoryGivesThePlaceThatTheDefinitionsGive(seed: UInt64) {
     var random = SeededGenerator(seed: seed)

@@ -4,10 +4,11 @@ import EddyRegistry
 import EddyRun
 import EddySimulation
 import EddyTiming
+import TestThreads
 import Testing
 
 /// Checks each guarantee of docs/reference/eddy-node.md against every workload that it names.
-@Suite struct GuaranteeTests {
+@Suite(.threaded) struct GuaranteeTests {
   struct Guarantee: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let check: @Sendable (Subject) throws -> Void

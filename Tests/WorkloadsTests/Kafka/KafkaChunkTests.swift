@@ -1,11 +1,12 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
 /// Chunks: copies of many segments from which a node that starts reads them at once.
-@Suite struct KafkaChunkTests {
+@Suite(.threaded) struct KafkaChunkTests {
   /// What lin-kv holds after `count` segments of one record each, all of them written by one node.
   private func store(after count: Int) throws -> [String: JSONValue] {
     let node = ScriptedNode(Kafka(), of: 1)

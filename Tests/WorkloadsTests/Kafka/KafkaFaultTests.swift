@@ -8,10 +8,11 @@ import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// Kafka when something goes wrong.
-@Suite struct KafkaFaultTests {
+@Suite(.threaded) struct KafkaFaultTests {
   private func cluster(_ nodes: Int, seed: UInt64 = 7, latency: Latency = Latency(mean: 20)) -> Simulation {
     Simulation(nodes: nodes, seed: seed, latency: latency) { Kafka() }
   }
@@ -148,14 +149,14 @@ import Testing
   }
 
   /// Nodes, rates, latencies, faults and clocks drawn from the seed.
-  @Test(arguments: sample(1...60, first: 3))
+  @Test(arguments: 1...3)
   func swarm(seed: UInt64) throws {
     let plan = SimulationPlan.swarm(workload: "kafka", faults: Fault.allCases, seed: seed)
     let outcome = try #require(plan.run { _ in Kafka() })
     #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
   }
 
-  @Test(arguments: sample([UInt64(1), 2, 3]))
+  @Test(arguments: [UInt64(1)])
   func everyFaultTogetherForAMinute(seed: UInt64) throws {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(3), concurrency: 6, timeLimit: .seconds(60), rate: 50,
@@ -164,5 +165,19 @@ import Testing
     let outcome = try #require(SimulationPlan(options).run { _ in Kafka() })
     #expect(outcome.symptom == nil, "\(outcome.results.consoleText)")
     #expect(outcome.run.progress.ok > 500)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = KafkaFaultTests()
+
+    @Test(arguments: 4...60)
+    func swarm(seed: UInt64) throws {
+      try suite.swarm(seed: seed)
+    }
+
+    @Test(arguments: [UInt64(2), 3])
+    func everyFaultTogetherForAMinute(seed: UInt64) throws {
+      try suite.everyFaultTogetherForAMinute(seed: seed)
+    }
   }
 }

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct KafkaLogsTests {
+@Suite(.threaded) struct KafkaLogsTests {
   private let first = Origin(node: 0, incarnation: 7)
   private let second = Origin(node: 1, incarnation: 9)
 
@@ -116,7 +117,7 @@ import Testing
 }
 
 /// What no node of the cluster would have written.
-@Suite struct KafkaStrangersTests {
+@Suite(.threaded) struct KafkaStrangersTests {
   /// A node that has found `value` in slot 0, and nothing in slots 1 and 2.
   private func node(found value: JSONValue) throws -> ScriptedNode {
     let node = ScriptedNode(Kafka())

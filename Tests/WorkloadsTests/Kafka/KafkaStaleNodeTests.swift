@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Kafka nodes that miss segments, and a store that does not answer.
-@Suite struct KafkaStaleNodeTests {
+@Suite(.threaded) struct KafkaStaleNodeTests {
   /// A cluster in which n2 has missed a record and its committed offset.
   private func clusterWithStaleNode() throws -> Simulation {
     let cluster = Simulation(nodes: 3, seed: 1) { Kafka() }

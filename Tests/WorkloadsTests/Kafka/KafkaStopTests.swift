@@ -1,9 +1,10 @@
 import EddyNode
 import EddySimulation
 import EddyWorkloads
+import TestThreads
 import Testing
 
-@Suite struct KafkaStopTests {
+@Suite(.threaded) struct KafkaStopTests {
   @Test func `offsets survive when all inputs end together`() throws {
     let kafka: Subject = "kafka"
     let cluster = try kafka.cluster(wrap: WithoutInput.init)

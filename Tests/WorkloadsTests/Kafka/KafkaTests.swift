@@ -7,10 +7,11 @@ import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// Kafka as its users see it.
-@Suite struct KafkaTests {
+@Suite(.threaded) struct KafkaTests {
   private func cluster(
     _ nodes: Int, seed: UInt64 = 7, latency: Latency = Latency(mean: 100),
     window: Duration = .milliseconds(50)
@@ -157,7 +158,7 @@ import Testing
   }
 
   /// Challenge 5c: two nodes, two clients each, a thousand operations a second.
-  @Test(arguments: sample([UInt64(1), 2, 3]))
+  @Test(arguments: [UInt64(1)])
   func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
     let options = TestOptions(
       workload: "kafka", nodes: TestOptions.nodeNames(2), concurrency: 4, timeLimit: .seconds(3), rate: 1_000,
@@ -205,5 +206,14 @@ import Testing
     #expect(try poll(cluster, "n0", ["a": 0, "b": 0]) == ["a": [[0, 1]]])
     #expect(try cluster.request("n0", "list_committed_offsets", ["keys": ["a", "b"]])["offsets"] == [:])
     #expect(try send(cluster, "n0", "a", 2) == 1)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = KafkaTests()
+
+    @Test(arguments: [UInt64(2), 3])
+    func challenge5cTakesLessThanHalfAMessageAnOperation(seed: UInt64) throws {
+      try suite.challenge5cTakesLessThanHalfAMessageAnOperation(seed: seed)
+    }
   }
 }

@@ -4,10 +4,11 @@ import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import Skipping
+import TestThreads
 import Testing
 
 /// Workloads that gossip, with backlogs and values that do not fit into a line.
-@Suite struct GossipLongLineTests {
+@Suite(.threaded) struct GossipLongLineTests {
   /// A workload that keeps values.
   enum Keeper: CaseIterable, Sendable {
     case broadcast, direct, replicated, set, registers
@@ -62,7 +63,7 @@ import Testing
     }
   }
 
-  @Test(arguments: sample(Keeper.allCases), Absence.allCases)
+  @Test(arguments: Keeper.allCases.prefix(1), Absence.allCases)
   func aNodeThatWasAwayCatchesUp(keeper: Keeper, absence: Absence) throws {
     let cluster = cluster(keeper)
     let away = [.childRestarted, .childCutOff].contains(absence) ? 2 : 0
@@ -83,7 +84,7 @@ import Testing
   }
 
   /// Four peers have the backlog. Pieces that are lost are sent again, and no others.
-  @Test(arguments: sample([300, 1200]), [0, 0.2])
+  @Test(arguments: [300], [0, 0.2])
   func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
     let cluster = cluster(.broadcast, nodes: 5)
     cluster.partition([[4]])
@@ -217,5 +218,19 @@ import Testing
       try cluster.request("n1", "echo", ["echo": longValue(0, length: Self.line)])
     }
     #expect(cluster.droppedLines == 1)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = GossipLongLineTests()
+
+    @Test(arguments: Keeper.allCases.dropFirst(), Absence.allCases)
+    func aNodeThatWasAwayCatchesUp(keeper: Keeper, absence: Absence) throws {
+      try suite.aNodeThatWasAwayCatchesUp(keeper: keeper, absence: absence)
+    }
+
+    @Test(arguments: [1200], [0, 0.2])
+    func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
+      try suite.aBacklogTravelsAboutOnce(count: count, loss: loss)
+    }
   }
 }

@@ -3,10 +3,11 @@ import EddyNode
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Kafka with records, backlogs and logs that do not fit into a line.
-@Suite struct KafkaLongLineTests {
+@Suite(.threaded) struct KafkaLongLineTests {
   private static let line = 4096
 
   private let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 5), maximumLineLength: line) {

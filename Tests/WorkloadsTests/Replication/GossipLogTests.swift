@@ -1,9 +1,10 @@
 import EddyNode
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct GossipLogTests {
+@Suite(.threaded) struct GossipLogTests {
   private let origin = Origin(node: 3, incarnation: 99)
 
   private func run(_ first: Int, _ entries: Int...) -> GossipLog.Run {

@@ -1,11 +1,12 @@
 import EddyNode
 import EddyTiming
 import Skipping
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct GroupCommitTests {
+@Suite(.threaded) struct GroupCommitTests {
   private func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
 
   @Test func aBatchIsCompleteWhenEverybodyWaits() {
@@ -41,7 +42,7 @@ import Testing
   }
 
   /// Forgetting is allowed to make a batch wait, never to send it while somebody is awaited.
-  @Test(arguments: sample(UInt64(0)..<20))
+  @Test(arguments: [UInt64(0)])
   func aBatchIsNeverCalledCompleteTooEarly(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     var clients = GroupCommit(memory: .milliseconds(100))
@@ -63,5 +64,14 @@ import Testing
       }
     }
     #expect(names > 10 || completed > 10)
+  }
+
+  @Suite(.long) struct Long {
+    private let suite = GroupCommitTests()
+
+    @Test(arguments: UInt64(1)..<20)
+    func aBatchIsNeverCalledCompleteTooEarly(seed: UInt64) {
+      suite.aBatchIsNeverCalledCompleteTooEarly(seed: seed)
+    }
   }
 }

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct RoundTripEstimatorTests {
+@Suite(.threaded) struct RoundTripEstimatorTests {
   /// RFC 6298, section 2.
   @Test func firstSampleSetsHalfOfItselfAsVariation() {
     var estimator = RoundTripEstimator()

@@ -1,8 +1,9 @@
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct VersionVectorTests {
+@Suite(.threaded) struct VersionVectorTests {
   @Test func mergeTakesTheLargerCountOfEachOrigin() {
     var a = VersionVector()
     var b = VersionVector()

@@ -1,10 +1,11 @@
 import EddyNode
 import EddyTiming
+import TestThreads
 import Testing
 
 @testable import EddyWorkloads
 
-@Suite struct HybridClockTests {
+@Suite(.threaded) struct HybridClockTests {
   private func at(_ microseconds: Int) -> Instant { Instant(nanoseconds: microseconds * 1_000) }
 
   @Test func readingsGrowThoughTimeStandsStill() {
@@ -22,7 +23,7 @@ import Testing
 }
 
 /// A peer's stamp that leaves no later one.
-@Suite struct StampLimitTests {
+@Suite(.threaded) struct StampLimitTests {
   @Test func writesAreRefusedWhereNoLaterStampExistsAndReadsAreNot() throws {
     let node = ScriptedNode(TxnRegister())
     let peer = ScriptedPeer("n1", route: [1, 0, 0])
@@ -36,7 +37,7 @@ import Testing
   }
 }
 
-@Suite struct RegistersTests {
+@Suite(.threaded) struct RegistersTests {
   private func set(_ time: Int, _ writer: Int, _ writes: (String, Int)...) -> WriteSet {
     WriteSet(
       stamp: TransactionStamp(time: time, writer: writer),

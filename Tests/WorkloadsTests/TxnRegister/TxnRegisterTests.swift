@@ -6,10 +6,11 @@ import EddyRun
 import EddySimulation
 import EddyTiming
 import EddyWorkloads
+import TestThreads
 import Testing
 
 /// Transactions over registers as their users see them.
-@Suite struct TxnRegisterTests {
+@Suite(.threaded) struct TxnRegisterTests {
   private func cluster(_ nodes: Int, seed: UInt64 = 7, latency: Latency = Latency(mean: 100)) -> Simulation {
     Simulation(nodes: nodes, seed: seed, latency: latency) { TxnRegister() }
   }

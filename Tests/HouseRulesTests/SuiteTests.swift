@@ -1,0 +1,43 @@
+import Foundation
+import Synchronization
+import TestThreads
+import Testing
+
+/// The conventions by which tests are scheduled and selected.
+@Suite(.threaded) struct SuiteTests {
+  private static let running = Atomic(0)
+
+  /// The lines of the test targets that match a pattern.
+  private func lines(matching pattern: String) throws -> [String] {
+    let line = try Pattern("(?m)^(?:\(pattern)).*")
+    let targets = try SourceTree.names(in: "Tests").filter { $0.hasSuffix("Tests") }
+    return try SourceTree.files(targets.map { "Tests/\($0)" }).flatMap { file in
+      line.matches(in: file.text).map { "\(file.path): \($0)" }
+    }
+  }
+
+  @Test func everyTopLevelSuiteIsThreaded() throws {
+    let bareType = #"(?<!\)\n)(?:struct|enum|(?:final )?class) (?=.*\n(?:(?: .*)?\n)*? +@Test)"#
+    #expect(try lines(matching: #"@Test|@Suite(?!\(\s*\.threaded)|"# + bareType) == [])
+  }
+
+  /// With only the trait a test would never run, and with only the name it would run twice.
+  @Test func theTraitAndTheNameOfLongSuitesGoTogether() throws {
+    let named = try lines(matching: #".*(?:struct|class) Long \{"#)
+    #expect(!named.isEmpty)
+    #expect(try lines(matching: #".*[( ]\.long[,)]"#) == named)
+  }
+
+  @Test(arguments: 0..<3 * ThreadPool.size) func onlyAFewCasesRunAtATime(_: Int) async throws {
+    let running = Self.running.add(1, ordering: .sequentiallyConsistent).newValue
+    defer { Self.running.subtract(1, ordering: .sequentiallyConsistent) }
+    #expect(running <= ThreadPool.size)
+    try await Task.sleep(for: .milliseconds(20))
+  }
+
+  @Test(arguments: 0..<ThreadPool.size) func blockedTestsLeaveTheCooperativeThreadsFree(_: Int) {
+    let hasRun = DispatchSemaphore(value: 0)
+    Task.detached { hasRun.signal() }
+    #expect(hasRun.wait(timeout: .now() + 300) == .success)
+  }
+}
