@@ -112,7 +112,8 @@ import Testing
     }
     #expect(try run("simulate -w echo --operations 0 --junit junit.xml").code == 2)
     #expect(try cases() == ["judge error"])
-    #expect(try run("test -w echo --time-limit 0.2 --rate 100 --node-count 1 --junit junit.xml").code == 0)
+    let real = "test -w echo --time-limit 0.2 --rate 100 --node-count 1 --init-timeout \(hangLimit)"
+    #expect(try run("\(real) --junit junit.xml").code == 0)
     #expect(try cases() == ["judge"])
     #expect(try run("simulate -w echo --junit junit.xml/below").code == 254)
   }

@@ -160,7 +160,7 @@ import Testing
     run.executableURL = URL(filePath: Files.executable("eddy"))
     run.arguments = [
       "test", "-w", workload, "--bin", Files.executable("eddy-node"), "--node-count", "3", "--concurrency",
-      "2n",
+      "2n", "--time-limit", "6000", "--init-timeout", "\(hangLimit)",
       "--rate", "100", "--latency", "100", "--availability", "total", "--store", store, "--", workload,
     ]
     (run.standardOutput, run.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)

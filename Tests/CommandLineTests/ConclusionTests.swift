@@ -120,8 +120,7 @@ import Testing
 @Suite(.threaded) struct LingeringNodeTests {
   @Test(.needsPtrace) func aRunWaitsOnlyFiveSecondsForAProcessThatDoesNotEnd() throws {
     let run = try WorkbenchRun(
-      "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet",
-      "--init-timeout", "60")
+      "echo", on: "lingering", "--node-count", "1", "--time-limit", "0.5", "--rate", "20", "--quiet")
     try run.start()
     try #require(holdsSoon { !run.nodeProcesses(1).isEmpty })
     // It is none of the node's processes, which the run kills.

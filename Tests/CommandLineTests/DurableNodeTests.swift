@@ -168,12 +168,12 @@ import Testing
 
   // MARK: Under eddy test
 
+  /// The first kill waits as long as a client does, so that the node has acknowledged something by then.
   private func judged(_ nodeArguments: [String]) throws -> WorkbenchRun {
     try WorkbenchRun(
-      [
-        "-q", "-w", "g-set", "--bin", Files.executable("DurableNode"), "--node-count", "1", "--concurrency",
-        "3",
-        "--rate", "50", "--time-limit", "6", "--nemesis", "kill", "--nemesis-interval", "0.5", "--seed", "1",
+      patientFlags + [
+        "-q", "-w", "g-set", "--bin", Files.executable("DurableNode"), "--node-count", "1", "--rate", "10",
+        "--time-limit", "6", "--fault", "kill n0 5..5.1; kill n0 5.8..5.9", "--seed", "1",
       ], nodeArguments: nodeArguments)
   }
 

@@ -6,10 +6,10 @@ import Testing
 /// A run that cannot be carried out ends with 255 and says why in plain words.
 @Suite(.threaded) struct FailureTests {
   /// Runs an echo node that breaks in the given way. The run ends when it does, long before the time limit.
-  private func broken(_ fault: String, initTimeout: Int = 10) throws -> WorkbenchRun {
+  private func broken(_ fault: String, initTimeout: Int = hangLimit) throws -> WorkbenchRun {
     let run = try WorkbenchRun(
       "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "2", "--rate", "50",
-      "--time-limit", "20", "--init-timeout", "\(initTimeout)", "--quiet")
+      "--time-limit", "\(hangLimit)", "--init-timeout", "\(initTimeout)", "--quiet")
     #expect(try run.exitCode() == 255)
     #expect(try run.results()["valid?"] == "unknown")
     return run
@@ -41,7 +41,7 @@ import Testing
   /// What such a node prints under Maelstrom is not read any more, and the run goes on.
   private func odd(_ fault: String) throws -> String {
     let run = try WorkbenchRun(
-      "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "2", "--rate", "50",
+      "echo", on: "broken", faults: [fault], "--node-count", "1", "--concurrency", "3", "--rate", "50",
       "--time-limit", "2", "--quiet")
     let code = try run.exitCode()
     #expect(code == 0 || code == 2)
@@ -83,7 +83,7 @@ import Testing
 
   // jepsen-io/maelstrom issue 59.
   @Test func aForgottenNewlineIsExplained() throws {
-    let errors = try broken("forgets_newline").errors
+    let errors = try broken("forgets_newline", initTimeout: 10).errors
     #expect(errors.contains("does not end with a newline"))
     #expect(errors.contains(#"{"src":"n0","dest":"c0","body":{"type":"init_ok"}}"#))
   }

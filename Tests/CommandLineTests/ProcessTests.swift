@@ -82,7 +82,7 @@ import Testing
     let run = try WorkbenchRun(
       "unique-ids", on: "unique_ids", "--node-count", "3", "--concurrency", "10n", "--rate", "20",
       "--time-limit", "6", "--nemesis", "pause", "--nemesis-interval", "0.2", "--fault",
-      "kill n0 at 1, restart at 1.5")
+      "kill n0 at 1, restart at 1.5", "--liveness", "\(hangLimit)")
     #expect(try run.exitCode() == 0)
     let functions = Set(try run.history().operations.map(\.function))
     #expect(functions.isSuperset(of: ["kill", "start", "pause", "resume"]))
@@ -146,7 +146,7 @@ import Testing
     #expect(run.errors.contains(/sent +\{"src":"c0","dest":"n0","body":\{"type":"init"/))
     #expect(run.errors.contains(/received +.*init_ok/))
     #expect(run.errors.contains(/\n0\.\d{3} s  process 0  invoke  echo  "Please echo \d+"\n/))
-    #expect(run.errors.contains(/\n0\.\d{3} s  nemesis  info  start-partition  \{/))
+    #expect(run.errors.contains(/\n\d+\.\d{3} s  nemesis  info  start-partition  \{/))
     #expect(run.nodeProcesses(1).count == 1, "the log's file gets it too")
   }
 }

@@ -5,7 +5,8 @@ import Testing
 
 /// How `--bin` finds a program.
 @Suite(.threaded) struct ProgramLookupTests {
-  private static let run = ["-w", "echo", "--node-count", "1", "--rate", "20", "--time-limit", "0.3"]
+  private static let run =
+    ["-w", "echo", "--node-count", "1", "--rate", "20", "--time-limit", "0.3"] + patientFlags
 
   private static let echo = """
     import json, sys

@@ -7,7 +7,8 @@ import Testing
 /// A broken Raft rule has the same verdict in every mode.
 @Suite(.threaded) final class RaftStateTests {
   private static let flags =
-    "-w echo --node-count 2 --rate 20 --time-limit 1 --bin \(Files.node("claiming_leader"))"
+    "-w echo --node-count 2 --rate 20 --time-limit 1 --bin \(Files.node("claiming_leader")) "
+    + patientFlags.joined(separator: " ")
   private let directory = TestPath.temporary()
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }

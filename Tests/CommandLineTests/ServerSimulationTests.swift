@@ -198,10 +198,11 @@ import Testing
   func nodesOfRealRunsHaveHostsToo() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)
+    // The partition lasts until the first request has timed out, and the run until all nodes have answered.
     let run = try eddy([
       "test", "--hosts", "-w", "echo", "--bin", program, "--store", directory.path, "--node-count", "3",
-      "--rate", "10", "--time-limit", "3", "--latency", "20", "--fault", "partition n0|n1,n2 1..1.5",
-      "--quiet",
+      "--rate", "10", "--time-limit", "0.3", "--latency", "20", "--fault", "partition n0|n1,n2 0..",
+      "--init-timeout", "\(hangLimit)", "--liveness", "\(hangLimit)", "--quiet",
       "--env", "DAEMON=sleep 917.25",
     ])
     #expect(run.code == 0, "\(run.text)")

@@ -8,7 +8,8 @@ import Testing
   private func run(_ command: String, _ faults: String, _ reaction: String) throws -> String {
     try ProjectFolder(services: "").shell(
       """
-      eddy \(command) -w echo --bin '\(Files.node("stoppable"))' --node-count 1 --time-limit 2 --liveness 30 \
+      eddy \(command) -w echo --bin '\(Files.node("stoppable"))' --node-count 1 --time-limit 2 \
+        --init-timeout \(hangLimit) --liveness \(hangLimit) \
         --fault '\(faults)' -- '{dir}' \(reaction)
       grep -oE 'start [0-9]|stopped' store/latest/node-logs/n0.log | xargs
       """

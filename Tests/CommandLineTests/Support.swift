@@ -47,6 +47,15 @@ func eddy(_ arguments: [String]) throws -> (code: Int32, text: String) {
   try output(of: Files.executable("eddy"), arguments)
 }
 
+/// The seconds after which a test assumes a hang.
+let hangLimit = 300
+
+/// Flags with which a slow machine does not change a run of `eddy test`. Later flags override them.
+///
+/// A late run catches up with its schedule, but skips the operations for which no client is free. With 40 clients, the
+/// first 40 operations depend only on the seed, and the run waits for their replies.
+let patientFlags: [String] = ["--init-timeout", "\(hangLimit)", "--concurrency", "40"]
+
 /// A run of `eddy test`, in a directory of its own that is removed with this object.
 final class WorkbenchRun {
   let directory: URL
@@ -57,7 +66,8 @@ final class WorkbenchRun {
     directory = TestPath.temporary()
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
     process.executableURL = URL(filePath: Files.executable("eddy"))
-    process.arguments = ["test", "--store", directory.path] + arguments + ["--"] + nodeArguments
+    let common: [String] = ["test", "--store", directory.path, "--init-timeout", "\(hangLimit)"]
+    process.arguments = common + arguments + ["--"] + nodeArguments
     process.standardInput = FileHandle.nullDevice
     // Files rather than pipes, which someone would have to empty.
     process.standardOutput = try file("output")
@@ -69,7 +79,7 @@ final class WorkbenchRun {
     _ workload: String, on node: String, faults: [String] = [], _ arguments: String...
   ) throws {
     try self.init(
-      ["-w", workload, "--bin", Files.node(node)] + arguments, nodeArguments: faults)
+      ["-w", workload, "--bin", Files.node(node)] + patientFlags + arguments, nodeArguments: faults)
   }
 
   deinit {

@@ -49,7 +49,7 @@ import Testing
   @Test func aBroadcastThatDropsEveryTenthGossipIsInvalid() throws {
     let run = try WorkbenchRun(
       "broadcast", on: "broadcast", faults: ["drops"], "--node-count", "3", "--rate", "50",
-      "--time-limit", "2")
+      "--time-limit", "2", "--seed", "1")
     #expect(try run.exitCode() == 1)
     #expect(try run.anomalies().contains("lost"))
   }

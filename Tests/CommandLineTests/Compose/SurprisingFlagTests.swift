@@ -22,7 +22,10 @@ import Testing
     arguments: [
       ("simulate -w echo --time-limit 1", "Testing the built-in nodes of echo."),
       ("simulate --bin /bin/true --check none", "Testing /bin/true with --check none."),
-      ("test -w echo --time-limit 0.1 --rate 100", "Testing eddy-node with the workload echo."),
+      (
+        "test -w echo --time-limit 0.1 --rate 100 --init-timeout \(hangLimit)",
+        "Testing eddy-node with the workload echo."
+      ),
     ]) func theFirstLineSaysWhatIsTested(command: String, line: String) throws
   {
     let (code, text) = try project("'false'").eddy(command)
