@@ -94,7 +94,7 @@ import Testing
     try write("#!/bin/sh\n: > \(directory.path)/started\nexec \(Files.node("odd")) plain\n", to: "node")
     let script = """
       chmod +x node; "$0" simulate -w echo --time-limit 100000 --bin ./node &
-      for _ in $(seq 600); do [ -e started ] || sleep 0.1; done; kill $!; wait $!
+      for _ in $(seq \(hangLimit * 10)); do [ -e started ] && break; sleep 0.1; done; kill $!; wait $!
       """
     let end = try output(of: "/bin/bash", ["-c", script, Files.executable("eddy")], in: directory)
     #expect(end.code == 143 && end.text.contains("The run was interrupted by signal 15"), "\(end.text)")

@@ -17,7 +17,8 @@ import Testing
     let directory = TestPath.temporary().path
     try FileSystem.makeDirectories(directory)
     defer { try? FileManager.default.removeItem(atPath: directory) }
-    let options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(5), rate: 50)
+    var options = TestOptions(workload: "echo", nodes: ["n0"], timeLimit: .seconds(hangLimit), rate: 50)
+    options.initTimeout = .seconds(hangLimit)
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits = limits
     let loop = try EventLoop()
@@ -33,9 +34,9 @@ import Testing
   @Test func ofALogThatGrowsWithoutEndTheBeginningAndTheEndAreKept() throws {
     var limits = ResourceLimits()
     limits.logFiles = 1 << 20
-    let (_, log) = try broken("logs_without_end", limits: limits)
-    // The node rests after each 64 KiB, so that little is added between two looks.
-    #expect(log.count > 1 << 19 && log.count < 64 << 20)
+    let (report, log) = try broken("logs_too_much", limits: limits)
+    #expect(report?.description.contains("exit status 3") == true, "the node has logged everything")
+    #expect(log.count > 1 << 19 && log.count < 4 << 20)
     #expect(!log.contains(0), "the gap is closed")
     let notes = String(decoding: log, as: UTF8.self).split(separator: "\n").filter { $0.hasPrefix("… ") }
     #expect(notes.count == 1 && notes[0].hasSuffix(" bytes are left out here."))

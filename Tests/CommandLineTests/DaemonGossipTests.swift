@@ -45,8 +45,11 @@ import Testing
   {
     let daemon = try start([], values: 7..<8)
     _ = try batches(of: daemon)
+    // While the daemon is stopped, its timeout cannot begin between the signals.
+    daemon.child.signal(.stop)
     daemon.child.signal(.terminate)
     if signals == 2 { daemon.child.signal(.interrupt) }
+    daemon.child.signal(.continue)
     let outcome = try daemon.waitForEnd()
     #expect(outcome.exit == .code(0))
     #expect(

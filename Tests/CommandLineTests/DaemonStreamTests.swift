@@ -139,10 +139,7 @@ import Testing
     daemon.outputReader?.pause()
     let payload = "\"" + String(repeating: "x", count: 1_000_000) + "\""
     for id in 2..<32 { daemon.write(Line.echo(id, payload)) }
-    for _ in 0..<20_000 where daemon.input.count > 20_000_000 {
-      try daemon.loop.runOnce(maximumWait: .milliseconds(1))
-    }
-    #expect(daemon.input.count <= 20_000_000)
+    try daemon.run { daemon.input.count <= 20_000_000 }
     for _ in 0..<500 { try daemon.loop.runOnce(maximumWait: .milliseconds(1)) }
     #expect(daemon.input.count > 10_000_000)
     daemon.outputReader?.resume()
@@ -157,6 +154,8 @@ import Testing
     // The answer comes although nobody reads the log.
     #expect(try daemon.ask(Line.initialize) == Line.initializeReply)
     daemon.logReader?.resume()
+    // A daemon that exits waits only a second for the reader of its log.
+    try daemon.run { daemon.log.last?.hasPrefix("warning - - dropped ") == true }
     let outcome = try daemon.finish()
     #expect(outcome.exit == .code(0))
     let notices = outcome.log.filter { $0.hasPrefix("warning - - dropped ") }

@@ -27,6 +27,7 @@ import Testing
     #expect(try first.ask(Line.initialize) == Line.initializeReply)
     #expect(try first.ask(Line.request(write + #","msg_id":2"#)).contains("_ok"))
     kill(first.child.id, SIGKILL)
+    first.child.wait()
     let second = try start(workload)
     #expect(try second.ask(Line.initialize) == Line.initializeReply)
     #expect(try second.ask(Line.request(read + #","msg_id":3"#)).contains(value))

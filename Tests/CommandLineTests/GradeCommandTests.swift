@@ -39,7 +39,8 @@ import Testing
 
   /// Grades a submission with a disk limit of 2 MB, on one CPU, so that each run finds the files of the previous run.
   private func gradeInTurn(runs: Int, _ submission: String) throws {
-    let text = #"{"runs": \#(runs), "disk": 2, "time": 60, "challenges": [{"challenge": "1", "points": 1}]}"#
+    let text =
+      #"{"runs": \#(runs), "disk": 2, "time": \#(hangLimit), "challenges": [{"challenge": "1", "points": 1}]}"#
     let command = ["grade", try write("plan.json", Data(text.utf8)), "--bin", submission + "/node.py"]
     _ = try output(
       of: "/usr/bin/taskset", ["-c", "\(System.allowedProcessors[0])", Files.executable("eddy")] + command,
@@ -63,7 +64,7 @@ import Testing
   private static let wrongEcho = echo.replacing("body[\"echo\"]", with: "body[\"echo\"][1:]")
 
   private static let plan = """
-    {"name": "Echoes", "runs": 2, "memory": 300, "processes": 20, "time": 60, "challenges": [
+    {"name": "Echoes", "runs": 2, "memory": 300, "processes": 20, "time": \(hangLimit), "challenges": [
       {"name": "one", "points": 3, "flags": ["-w", "echo", "--node-count", "1", "--time-limit", "1"]}]}
     """
 

@@ -25,10 +25,10 @@ import Testing
   }
 
   @Test func aStepThatDoesNotEndIsNamedAndFailsTheRun() throws {
-    let (code, text) = try simulate("--seed 7 --step-timeout 1 -- loop")
+    let (code, text) = try simulate("--seed 7 --step-timeout 5 -- block")
     #expect(code == 255)
     #expect(
-      text.contains(/Seed 7: the code of n0 has not returned for 1 s .* in the phase "running"/), "\(text)")
+      text.contains(/Seed 7: the code of n0 has not returned for 3 s .* in the phase "running"/), "\(text)")
     #expect(text.contains(/node n0 crashed: its code did not return within --step-timeout, at \d/), "\(text)")
     #expect(FileManager.default.fileExists(atPath: store.appending(path: "latest/index.html").path))
   }

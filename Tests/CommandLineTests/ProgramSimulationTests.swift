@@ -217,20 +217,15 @@ import Testing
       Files.executable("eddy"), arguments, standardInput: input, standardOutput: output, standardError: output
     )
     defer { run.signalGroup(.kill) }
-    wait { FileManager.default.fileExists(atPath: note.path) }
+    try eventually("the node") { FileManager.default.fileExists(atPath: note.path) }
     let place = try String(contentsOf: note, encoding: .utf8).trimmingCharacters(in: .newlines)
     let data = URL(filePath: place).deletingLastPathComponent().path
     #expect(data.hasPrefix("/tmp/eddy-data-") && FileManager.default.fileExists(atPath: place))
     run.signal(signal)
-    #expect(run.wait(until: System.monotonicNow + .seconds(20)) != nil)
+    #expect(run.wait(until: System.monotonicNow + .seconds(hangLimit)) != nil)
     let rest = [data, data + ".lock"]
-    wait { !rest.contains { FileManager.default.fileExists(atPath: $0) } }
-    #expect(rest.filter { FileManager.default.fileExists(atPath: $0) } == [])
-  }
-
-  /// Waits without giving its thread to another test: the run would compute until this one has its turn again.
-  private func wait(until condition: () -> Bool) {
-    for _ in 0..<1000 where !condition() { usleep(20_000) }
+    // A run of another test may take the same path as soon as it is free.
+    try eventually("the removal of \(data)") { !rest.contains { FileManager.default.fileExists(atPath: $0) } }
   }
 
   @Suite(.long) struct Long {

@@ -118,9 +118,9 @@ func eventually(_ what: String, _ condition: () throws -> Bool) throws {
   if try !holdsSoon(condition) { Issue.record("no sign of \(what)") }
 }
 
-/// Whether `condition` holds within a minute.
+/// Whether `condition` holds within ``hangLimit``.
 func holdsSoon(_ condition: () throws -> Bool) rethrows -> Bool {
-  for _ in 0..<3_000 {
+  for _ in 0..<(hangLimit * 50) {
     if try condition() { return true }
     usleep(20_000)
   }

@@ -169,8 +169,11 @@ import Testing
       try #require(!data.isEmpty, "\(text)")
       text += String(decoding: data, as: UTF8.self)
     }
-    let processes = try batches(of: sweep.processIdentifier)
-    #expect(!processes.isEmpty)
+    var processes: [Int32] = []
+    try eventually("a batch") {
+      processes = try batches(of: sweep.processIdentifier)
+      return !processes.isEmpty
+    }
     sweep.terminate()
     text += String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     sweep.waitUntilExit()

@@ -253,7 +253,7 @@ extension Simulation {
       cluster.advance(by: .seconds(1))
       cluster.post("n0", "sleep")
       // Keeps this thread: the task must not find it free.
-      usleep(20_000_000)
+      usleep(300_000_000)
     }
     let first = String(decoding: sleeping?.standardErrorContent ?? [], as: UTF8.self)
     #expect(first.contains("wait with `node.sleep(for:)`"), "\(first)")

@@ -7,7 +7,7 @@ import Testing
   /// Runs a script in the service `app`. The real-time timeout only keeps a regression from hanging the suite.
   private func expectDone(_ script: String, in project: ProjectFolder) throws {
     try project.write("script", script)
-    let (code, text) = try project.shell("timeout 120 eddy simulate . --until app")
+    let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
     #expect(code == 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
     #expect(log.contains { $0.hasSuffix("done") }, "\(log)")
@@ -102,7 +102,7 @@ import Testing
           app: {command: sleep 0.03}
           """)
       try project.write("script", "while :; do echo $((++count)); done")
-      let (code, text) = try project.shell("timeout 120 eddy simulate . --until app --disk")
+      let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app --disk")
       #expect(code == 0, "\(text)")
       let counts = try project.lines("node-logs/loop.log").compactMap {
         Int($0.split(separator: " ").last ?? "")

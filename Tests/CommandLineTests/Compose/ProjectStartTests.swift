@@ -71,7 +71,7 @@ import Testing
       """
       : > out
       nohup '\(Files.executable("eddy"))' simulate compose.yaml --log-stderr \(flags) > out 2>&1 &
-      for _ in $(seq 600); do grep -q 'db: rebuilding' out && break; sleep 0.1; done
+      for _ in $(seq \(hangLimit * 10)); do grep -q 'db: rebuilding' out && break; sleep 0.1; done
       kill -HUP $!; sleep 0.05; kill $!; wait $!; echo code=$?; eddy logs && eddy debug -- true
       """)
     #expect(code == 0 && text.contains("code=143") && text.contains("db | rebuilding"), "\(text)")
@@ -91,7 +91,7 @@ import Testing
     let text = try project.shell(
       """
       '\(Files.executable("eddy"))' simulate compose.yaml --awaits-setup false --seeds 4..5 --jobs 1 &
-      for _ in $(seq 600); do
+      for _ in $(seq \(hangLimit * 10)); do
         for child in $(cat /proc/$!/task/$!/children); do grep -qsF 4..4 /proc/$child/cmdline && break 2; done
         sleep 0.1
       done

@@ -24,14 +24,15 @@ import Testing
   private static func build(_ sanitizer: String) throws -> ProjectFolder? {
     let project = try ProjectFolder(services: "app: {command: /p/app, volumes: ['.:/p']}")
     try project.write("app.c", source)
-    let native = try project.shell("cc -pthread -fsanitize=\(sanitizer) -o app app.c && timeout 60 ./app")
+    let native = try project.shell(
+      "cc -pthread -fsanitize=\(sanitizer) -o app app.c && timeout \(hangLimit) ./app")
     return native.code == 0 ? project : nil
   }
 
   private func expectValid(_ sanitizer: String) throws {
     let built = try Self.build(sanitizer)
     let project = try #require(built)
-    let (code, text) = try project.shell("timeout 120 eddy simulate . --until app")
+    let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until app")
     #expect(code == 0, "\(text)")
     let log = try project.lines("node-logs/app.log")
     #expect(log.contains { $0.hasSuffix("finished") }, "\(log)")

@@ -16,7 +16,7 @@ import Testing
         """)
     try project.write("waiter", waiter)
     try project.write("waker", waker + "\nsleep infinity\n")
-    let (code, text) = try project.shell("timeout 120 eddy simulate . --until waiter --verify")
+    let (code, text) = try project.shell("timeout \(hangLimit) eddy simulate . --until waiter --verify")
     #expect(code == 0, "\(text)")
     let log = try project.lines("node-logs/waiter.log")
     #expect(log.contains { $0.hasSuffix("received hello") }, "\(log)")

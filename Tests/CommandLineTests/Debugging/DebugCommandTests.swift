@@ -68,7 +68,7 @@ import Testing
           os.write(terminal, typed)
       print(seen.decode())
       """)
-    let (code, text) = try project.shell("timeout 60 python3 -S terminal.py")
+    let (code, text) = try project.shell("timeout \(hangLimit) python3 -S terminal.py")
     #expect(code == 0 && text.contains(/flags=\w*m/), "\(text)")
   }
 

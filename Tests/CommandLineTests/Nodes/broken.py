@@ -50,24 +50,27 @@ def writes_as_nobody():
 
 def closes_output():
     os.close(1)
-    time.sleep(60)
+    time.sleep(6000)
 
 
 def closes_input():
     os.close(0)
-    time.sleep(60)
+    time.sleep(6000)
 
 
-def logs_without_end():
-    while True:
-        sys.stderr.write(("x" * 63 + "\n") * 1024)
-        time.sleep(0.001)
+def logs_too_much():
+    """Logs 80 MiB and exits. After each 16 MiB, it waits until the middle of the log has been freed."""
+    for _ in range(5):
+        node.log(("x" * 63 + "\n") * (1 << 18))
+        while os.fstat(2).st_blocks * 512 > 2 << 20:
+            time.sleep(0.02)
+    sys.exit(3)
 
 
 def reads_nothing():
     for _ in range(30):
         node.send(node.id, {"type": "noise", "text": "x" * 100_000})
-    time.sleep(60)
+    time.sleep(6000)
 
 
 @node.on("echo")

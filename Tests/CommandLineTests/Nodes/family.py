@@ -16,14 +16,19 @@ node = Node()
 os.chdir(sys.argv[1])
 lock = open("lock", "w")
 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)  # Fails if a process of an earlier life is left.
-end = time.monotonic() + 120
 ready, tell = os.pipe()
+
+
+def rest():
+    """Returns when the test has removed its directory, so that a failed test leaves no process."""
+    while os.path.exists("lock"):
+        time.sleep(1)
 
 
 def stay():
     open(f"pid-{os.getpid()}", "w").close()
     os.write(tell, b".")
-    time.sleep(120)
+    rest()
 
 
 def daemon():
@@ -32,7 +37,7 @@ def daemon():
 
 def hop():
     os.write(tell, b".")
-    while time.monotonic() < end and os.fork() == 0:
+    while os.path.exists("lock") and os.fork() == 0:
         os.setsid()
         with open("hops", "a") as file:
             file.write(".")
@@ -51,7 +56,7 @@ start(os.setsid, stay)
 start(os.setpgrp, stay)
 start(os.setsid, daemon)
 start(hop)
-threading.Thread(target=lambda: (start(os.setsid, stay), time.sleep(120)), daemon=True).start()
+threading.Thread(target=lambda: (start(os.setsid, stay), rest()), daemon=True).start()
 for _ in range(5):
     os.read(ready, 1)
 if "ends" in sys.argv:

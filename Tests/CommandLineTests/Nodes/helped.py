@@ -11,5 +11,5 @@ def echo(body):
     return {"echo": body["echo"]}
 
 
-node.log(f"helper {subprocess.Popen(['sleep', '600']).pid}")
+node.log(f"helper {subprocess.Popen(['sleep', '6000']).pid}")
 node.run()

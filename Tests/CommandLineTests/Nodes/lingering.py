@@ -22,7 +22,7 @@ def echo(body):
 
 if len(sys.argv) > 1:
     assert libc.ptrace(PTRACE_SEIZE, int(sys.argv[1]), None, None) == 0
-    time.sleep(120)
+    time.sleep(6000)
     sys.exit()
 libc.prctl(PR_SET_PTRACER, ANY, 0, 0, 0)
 node.log(f"pid {os.getpid()}")

@@ -1,6 +1,7 @@
 import Eddy
 import EddyCommandLine
 import EddyWorkbench
+import Glibc
 
 /// A workload of one's own whose nodes make a mistake with their third request. `MistakenHandler daemon MISTAKE` is such a
 /// node; else it has the command line of `eddy`, with `-- MISTAKE`.
@@ -22,6 +23,7 @@ private final class Pinged: Handler {
     count += 1
     switch count == 3 ? mistake : "" {
     case "loop": while true { _ = node.random.next() }
+    case "block": while true { Glibc.sleep(1) }
     case "thread": Task { node.reply(to: request, type: "ping_ok") }
     case "clock": node.task { _ in try? await ContinuousClock().sleep(for: .seconds(600)) }
     case "later":
