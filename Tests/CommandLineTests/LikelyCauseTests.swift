@@ -23,7 +23,7 @@ import Testing
       ["simulate", "--store", store.path, "--seed", "1"] + words + ["--bin"] + bin
     ).text
     return text.split(separator: "\n").filter {
-      !$0.contains(/^(Testing|replay:|digest:|Rerunning)|of virtual time after/)
+      !$0.contains(/^(Testing|replay:|digest:|Rerunning)/)
     }
   }
 

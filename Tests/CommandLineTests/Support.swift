@@ -21,7 +21,7 @@ enum Files {
   static func node(_ name: String) -> String { nodes.appending(path: "\(name).py").path }
 }
 
-/// Runs a program to its end; returns its exit code and what it printed on either stream.
+/// Runs a program to its end; returns its exit code and what it printed on either stream, without progress lines.
 func output(of program: String, _ arguments: [String], in directory: URL? = nil) throws -> (
   code: Int32, text: String
 ) {
@@ -35,7 +35,15 @@ func output(of program: String, _ arguments: [String], in directory: URL? = nil)
   try process.run()
   let output = pipe.fileHandleForReading.readDataToEndOfFile()
   process.waitUntilExit()
-  return (process.terminationStatus, String(decoding: output, as: UTF8.self))
+  let lines = String(decoding: output, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+  let text: String = lines.filter { !isProgress($0) }.joined(separator: "\n")
+  return (process.terminationStatus, text)
+}
+
+/// Whether `eddy` prints this line into a pipe only because real time has passed.
+private func isProgress(_ line: Substring) -> Bool {
+  if line.first?.isNumber == true { return line.contains(" of virtual time after ") }
+  return line.hasPrefix("sweeping: ") || line.hasPrefix("explaining: rerun ")
 }
 
 /// Whether `--hosts` works on this machine.
