@@ -18,6 +18,7 @@ import Testing
 
   /// Opens the disk, carries out work with a sync, and closes it.
   private func write(_ operations: [StorageOperation], sync: Bool = true) throws -> RecoveredStorage {
+    waitUntilUnlocked(path)
     let disk = try FileStorage(path)
     #expect(try disk.carryOut(StorageWork(operations: operations, sync: sync ? 1 : nil)) == nil)
     return disk.recovered
@@ -90,6 +91,7 @@ import Testing
     let whole = try log().dropLast(RecordLog.entryHeaderLength)
     for missing in 1...RecordLog.entryHeaderLength {
       try write(log: Array(whole.dropLast(missing)))
+      waitUntilUnlocked(path)
       let disk = try FileStorage(path)
       #expect(disk.recovered.records == [[1], [2]])
       #expect(disk.tornBytes == RecordLog.entryHeaderLength + 1 - missing)
@@ -103,12 +105,14 @@ import Testing
     var bytes = try log()
     bytes[RecordLog.headerLength] ^= 1
     try write(log: bytes)
+    waitUntilUnlocked(path)
     #expect(
       failure()
         == "cannot use \(path)/log: the entry at byte 20 is damaged, and all before byte 54 was durable"
     )
     #expect(try log() == bytes)
     try write(log: [])
+    waitUntilUnlocked(path)
     #expect(failure() == "cannot use \(path)/log: it is empty")
   }
 

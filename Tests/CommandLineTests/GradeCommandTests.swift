@@ -28,9 +28,10 @@ import Testing
   }
 
   private func submission(_ name: String, _ program: String) throws -> String {
-    let path = try write("\(name)/node.py", Data("#!/usr/bin/env python3\n\(program)\n".utf8))
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
-    return directory.appending(path: name).path
+    let folder = directory.appending(path: name)
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    try writeProgram("#!/usr/bin/env python3\n\(program)\n", to: folder.appending(path: "node.py"))
+    return folder.path
   }
 
   private func grade(_ plan: String, _ arguments: String...) throws -> (code: Int32, text: String) {

@@ -117,8 +117,7 @@ import Testing
   /// Writes a program. Returns its path.
   private func write(_ name: String, _ source: String) throws -> String {
     let program = directory.appending(path: name)
-    try source.write(to: program, atomically: true, encoding: .utf8)
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program.path)
+    try writeProgram(source, to: program)
     return program.path
   }
 

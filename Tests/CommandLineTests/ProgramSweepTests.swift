@@ -29,9 +29,7 @@ import Testing
           reply = dict(body, type=body["type"] + "_ok", in_reply_to=body["msg_id"])
           print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
       """
-    #expect(
-      FileManager.default.createFile(
-        atPath: program, contents: Data(text.utf8), attributes: [.posixPermissions: 0o755]))
+    try writeProgram(text, to: URL(filePath: program))
     return try eddy([
       "simulate", "-w", "echo", "--bin", program, "--node-count", "1", "--rate", "10", "--time-limit", "9",
       "--seeds", "1..2", "--jobs", "1", "--store", directory.path,

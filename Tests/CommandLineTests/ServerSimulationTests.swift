@@ -150,8 +150,7 @@ import Testing
 
   private func script(_ name: String, _ text: String) throws -> String {
     let program = directory.appending(path: name)
-    try text.write(to: program, atomically: true, encoding: .utf8)
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program.path)
+    try writeProgram(text, to: program)
     return program.path
   }
 

@@ -46,6 +46,27 @@ private func isProgress(_ line: Substring) -> Bool {
   return line.hasPrefix("sweeping: ") || line.hasPrefix("explaining: rerun ")
 }
 
+/// Writes a file that can be executed at once, without ETXTBSY.
+func writeProgram(_ text: String, to url: URL) throws {
+  let descriptor = open(url.path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o755)
+  try #require(descriptor >= 0, "cannot create \(url.path)")
+  let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+  fchmod(descriptor, 0o755)
+  _ = flock(descriptor, LOCK_EX)
+  try file.write(contentsOf: Data(text.utf8))
+  try file.close()
+  waitUntilUnlocked(url.path)
+}
+
+/// Waits until a locked file is closed everywhere. A process that another test forks inherits all open files.
+func waitUntilUnlocked(_ path: String) {
+  let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+  guard descriptor >= 0 else { return }
+  while flock(descriptor, LOCK_SH) < 0, errno == EINTR {}
+  _ = flock(descriptor, LOCK_UN)
+  close(descriptor)
+}
+
 /// Whether `--hosts` works on this machine.
 let hasHosts = (try? output(of: "/usr/bin/unshare", ["-Urnm", "sh", "-c", ": </dev/net/tun"]).code) == 0
 let withoutHosts: Comment = "no user namespaces or no /dev/net/tun"

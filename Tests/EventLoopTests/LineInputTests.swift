@@ -90,6 +90,8 @@ import Testing
     try pipe.write("one\ntwo\nthree")
     pipe.writeEnd = nil
     for expected in [["one"], ["one", "two"], ["one", "two", "three"], ["one", "two", "three", "end"]] {
+      // A process that another test is just starting may hold the pipe open for a moment.
+      try loop.run { events.all.count >= expected.count }
       try loop.runOnce(maximumWait: .zero)
       try loop.runOnce(maximumWait: .zero)
       #expect(events.all == expected)

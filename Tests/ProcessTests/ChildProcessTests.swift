@@ -23,14 +23,19 @@ import Testing
   }
 
   /// Linux before 5.11 cannot mark them all by one call.
-  @Test func descriptorsAreMarkedAndClosedOneByOne() throws {
-    let descriptors = (0..<40).map { _ in fcntl(0, F_DUPFD, 500) }
+  @Test func descriptorsAreMarkedAndClosedOneByOne() async {
+    // In this process, the call would close the descriptors of other tests.
+    await #expect(processExitsWith: .success) { ChildProcessTests.markAndCloseDescriptors() }
+  }
+
+  static func markAndCloseDescriptors() {
+    let descriptors = (0..<40).map { _ in fcntl(0, F_DUPFD, 980) }
     defer { for descriptor in descriptors { close(descriptor) } }
-    #expect(descriptors.allSatisfy { $0 >= 500 && fcntl($0, F_GETFD) == 0 })
-    #expect(eddy_close_one_by_one(501, true) == 0)
+    #expect(descriptors.allSatisfy { $0 >= 980 && fcntl($0, F_GETFD) == 0 })
+    #expect(eddy_close_one_by_one(981, true) == 0)
     #expect(fcntl(descriptors[0], F_GETFD) == 0)
     #expect(descriptors.dropFirst().allSatisfy { fcntl($0, F_GETFD) == FD_CLOEXEC })
-    #expect(eddy_close_one_by_one(501, false) == 0)
+    #expect(eddy_close_one_by_one(981, false) == 0)
     #expect(descriptors.map { fcntl($0, F_GETFD) } == [0] + Array(repeating: -1, count: 39))
   }
 

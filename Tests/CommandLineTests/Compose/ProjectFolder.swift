@@ -36,8 +36,7 @@ final class ProjectFolder {
     let file = url.appending(path: path)
     try FileManager.default.createDirectory(
       at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-    try Data(text.utf8).write(to: file)
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: file.path)
+    try writeProgram(text, to: file)
   }
 
   /// Runs `eddy` here, with the words of a shell's command line.
