@@ -81,6 +81,11 @@ raft-lab-figures: build
 raft-lab-variants: build
 	$(with_programs) python3 Benchmarks/raft_variants.py $(ARGS)
 
+## designs: runs correct designs for challenges 3 to 6 with the default seeds; ARGS=kafka or ARGS=5b selects a part
+.PHONY: designs
+designs: build
+	$(with_programs) python3 Tests/Designs/run.py $(ARGS)
+
 ## build-times: the CPU time per module of `make build` in an empty directory; TARGET=test-build for the tests
 .PHONY: build-times
 build-times:

@@ -1,0 +1,1 @@
+../../Examples/Nodes/Python/maelstrom.py
