@@ -45,6 +45,8 @@ package final class Kernel {
   package var didAbandonControl: (_ id: Int) -> Void = { _ in }
   /// Whether the node has a simulated disk, which handles fsync.
   package var hasDisk = false
+  /// Whether the node gets Maelstrom's messages on standard input.
+  package var readsMessages = false
   /// Whether data has moved between sockets or pipes since the driver last reset this flag.
   package var hasMovedData = false
 

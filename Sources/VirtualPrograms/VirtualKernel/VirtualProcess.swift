@@ -22,6 +22,8 @@ package final class VirtualProcess {
   var unreportedChange: Int32 = 0
   /// Nil unless the process is `eddy-ctl`.
   var control: PendingControl?
+  /// Whether the process is a Maelstrom node in Go. See ``GoRuntime``.
+  var isGoNode = false
 
   /// The number of signals that a redirected `rdtsc` would have saved.
   package var counterFaultCount = 0

@@ -62,6 +62,7 @@ extension Kernel {
     process.sharedClock = nil
     process.restartingSignals = 0
     process.segvAction = nil
+    process.isGoNode = false
     for thread in process.threads { endCall(of: thread) }
     let leader = caller.id == process.id ? caller : VirtualThread(id: process.id, process: process)
     leader.clearChildTID = 0

@@ -63,9 +63,14 @@ extension Kernel {
         processCount: 100)
       return host.returning(information, at: address, of: process)
     case .getAffinity(let size, let mask):
-      let onlyFirstCPU: UInt64 = 1
+      if readsMessages, size == GoRuntime.affinitySize {
+        // A server that a node starts has no pipe or socket as its input.
+        let input: OpenFile.Channel = host.inspect(0, forWriting: false, by: thread)?.channel ?? .other
+        if input != .other { process.isGoNode = true }
+      }
+      let cpus: UInt64 = process.isGoNode ? 0b11 : 0b1
       guard size >= MemoryLayout<UInt64>.size else { return .fail(.EINVAL) }
-      return host.store(onlyFirstCPU, at: mask, of: process)
+      return host.store(cpus, at: mask, of: process)
         ? .emulate(MemoryLayout<UInt64>.size) : .fail(.EFAULT)
     case .setAffinity: return .emulate(0)
     case .getcpu(let cpu, let node):

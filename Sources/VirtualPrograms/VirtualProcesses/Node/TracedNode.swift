@@ -136,6 +136,7 @@ final class TracedNode {
       }
     }
     kernel.hasDisk = disk != nil
+    kernel.readsMessages = setup.stdout == .messages && setup.services == nil
     kernel.nodeName = name
     kernel.totalMemory = setup.limits.nodeMemory
     kernel.serviceMounts = namespaces?.serviceMounts
