@@ -27,7 +27,8 @@ extension ProgramTests {
       let input = try Descriptor.null()
       let errors = try Descriptor(duplicating: 2)
       let child = try ChildProcess(
-        Self.path, arguments, standardInput: input, standardOutput: pipe.writeEnd, standardError: errors)
+        Self.path, ["real"] + arguments, standardInput: input, standardOutput: pipe.writeEnd,
+        standardError: errors)
       #expect(child.wait() == .code(0))
       // It prints less than the pipe holds.
       var bytes = [UInt8](repeating: 0, count: 1 << 16)
@@ -74,7 +75,7 @@ extension ProgramTests {
     ) throws {
       let run = ProgramRun(Self.path, arguments, order: order)
       run.runToEnd()
-      // On a busy machine, a thread of the real run may be later than the probe allows for. Then it runs again.
+      // On a busy machine, a packet on loopback or an alarm may miss its place in the real run. Then it runs again.
       var expected = try native(nativeArguments ?? arguments)
       for _ in 1..<5 where expected != run.lines { expected = try native(nativeArguments ?? arguments) }
       #expect(run.failure == .ended)

@@ -25,6 +25,7 @@ static pid_t child(int delay, int code) {
   fflush(stdout);
   pid_t pid = fork();
   if (pid != 0) return pid;
+  if (is_real_time) await_process(getppid());
   struct timespec time = milliseconds(delay);
   nanosleep(&time, NULL);
   _exit(code);
@@ -83,6 +84,7 @@ static void probe_abandoned_lock(void) {
   if (owner == 0) pthread_mutex_lock(mutex), pause();
   struct timespec time = milliseconds(20);
   nanosleep(&time, NULL);
+  await_process(owner);
   fflush(stdout);
   pid_t killer = fork();
   if (killer == 0) nanosleep(&time, NULL), _exit(kill(owner, SIGKILL));
@@ -157,7 +159,7 @@ void probe_children(void) {
   struct sigaction action = {.sa_handler = note_end, .sa_flags = 0};
   sigaction(SIGCHLD, &action, NULL);
   child(20, 0);
-  struct timespec time = milliseconds(1000), rest;
+  struct timespec time = milliseconds(unreached(1000)), rest;
   SHOW("a sleep until a child ends", nanosleep(&time, &rest));
   printf("ended %d\n", ended);
   SHOW("wait", wait(NULL) > 0);

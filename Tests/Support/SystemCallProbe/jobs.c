@@ -42,7 +42,7 @@ static void stop_and_continue(pid_t child, int signal) {
   kill(child, signal);
   SHOW("stopped", status_of(child, WUNTRACED));
   SHOW("reported once", status_of(child, WUNTRACED | WNOHANG));
-  int ticks = counts->ticks;
+  int ticks = counts->ticks, continues = counts->continues;
   usleep(10000);
   SHOW("ticks while stopped", counts->ticks - ticks);
   SHOW("state T", is_shown_as_stopped(child));
@@ -50,6 +50,7 @@ static void stop_and_continue(pid_t child, int signal) {
   SHOW("continued", status_of(child, WCONTINUED));
   await_ticks();
   SHOW("state T", is_shown_as_stopped(child));
+  AWAIT(counts->continues > continues);
   SHOW("handled", counts->continues);
 }
 

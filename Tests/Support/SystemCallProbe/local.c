@@ -56,7 +56,7 @@ static void show_equal(void) { SHOW("the same bytes", memcmp(sent, taken, LENGTH
 /// Makes SIGALRM interrupt the next call that waits.
 static void ring_soon(void) {
   sigaction(SIGALRM, &(struct sigaction){.sa_handler = ignore}, NULL);
-  setitimer(ITIMER_REAL, &(struct itimerval){.it_value.tv_usec = 30000}, NULL);
+  interrupt_next_wait();
 }
 
 static void probe_full_streams(void) {

@@ -16,6 +16,8 @@ int main(int count, char **arguments) {
       {"batches", probe_batches},     {"local", probe_local},       {"files", probe_files},
       {"jobs", probe_jobs},
   };
+  is_real_time = count > 1 && strcmp(arguments[1], "real") == 0;
+  if (is_real_time) count--, arguments++;
 #if defined(__x86_64__)
   if (count == 2 && strcmp(arguments[1], "numbers") == 0) draw_numbers();
 #endif

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 /// Prints a result by the name of what was asked; an error as its name.
 #define SHOW(name, call)                                                              \
@@ -36,10 +37,29 @@ static inline int64_t now_of(clockid_t clock) {
 #define __rdtscp(processor) ((void)(processor), __rdtsc())
 #endif
 
-/// Whether at least so many milliseconds have passed since `start`, and not ten seconds more.
+/// Whether the first argument is `real`. A sleep then says nothing about how far other threads have come.
+extern bool is_real_time;
+
+/// In real time, waits for a condition. In virtual time, it must hold already.
+#define AWAIT(condition) \
+  while (is_real_time && !(condition)) usleep(1000)
+
+/// In real time, waits until all threads of another process are blocked.
+void await_process(pid_t process);
+
+/// Sleeps for so many milliseconds while all other threads of this process are blocked.
+void let_others_wait(int count);
+
+/// Sends SIGALRM once this thread has been blocked for 20 ms.
+void interrupt_next_wait(void);
+
+/// The milliseconds of a timeout that must not expire. In real time, it only catches a hang.
+static inline int unreached(int count) { return is_real_time ? count + 300000 : count; }
+
+/// Whether at least so many milliseconds have passed since `start`, and in virtual time not ten seconds more.
 static inline bool has_passed(int64_t start, int milliseconds) {
   int64_t passed = now_of(CLOCK_MONOTONIC) - start;
-  return passed >= milliseconds * 1000000LL && passed < (milliseconds + 10000) * 1000000LL;
+  return passed >= milliseconds * 1000000LL && passed < unreached(milliseconds + 10000) * 1000000LL;
 }
 
 static inline struct timespec milliseconds(int count) {

@@ -26,10 +26,9 @@ static void install(int flags) {
 
 /// Sends the main thread a signal after 20 ms, and writes a byte into a pipe after 20 ms more.
 static void *disturb(void *descriptor) {
-  struct timespec delay = milliseconds(20);
-  nanosleep(&delay, NULL);
+  let_others_wait(20);
   pthread_kill(main_thread, SIGUSR1);
-  nanosleep(&delay, NULL);
+  let_others_wait(20);
   if (descriptor != NULL) {
     ssize_t written = write((int)(intptr_t)descriptor, "x", 1);
     (void)written;
@@ -53,14 +52,15 @@ static void probe_interruptions(int flags) {
   SHOW("read", read(ends[0], &byte, 1));
   printf("handled %d\n", handled);
   pthread_join(thread, NULL);
-  struct timespec time = milliseconds(100), rest = {0};
+  struct timespec time = milliseconds(unreached(100)), rest = {0};
   thread = disturbance(0);
   SHOW("nanosleep", nanosleep(&time, &rest));
-  printf("left: %d\n", rest.tv_nsec > 0 && rest.tv_nsec < 90000000);
+  int64_t left = rest.tv_sec * 1000000000LL + rest.tv_nsec;
+  printf("left: %d\n", left > 0 && left < unreached(90) * 1000000LL);
   pthread_join(thread, NULL);
   struct pollfd polled = {.fd = -1};
   thread = disturbance(0);
-  SHOW("poll", poll(&polled, 1, 100));
+  SHOW("poll", poll(&polled, 1, unreached(100)));
   pthread_join(thread, NULL);
   thread = disturbance(0);
   SHOW("pause", pause());
@@ -73,18 +73,21 @@ static void probe_interruptions(int flags) {
 static void probe_masks(void) {
   sigset_t none, usual;
   sigemptyset(&none), sigemptyset(&usual), sigaddset(&usual, SIGUSR1);
-  struct timespec timeout = milliseconds(60);
+  struct timespec timeout;
   struct epoll_event event;
   int epoll = epoll_create1(0);
   for (int is_let_in = 0; is_let_in < 2; is_let_in++) {
     pthread_sigmask(is_let_in ? SIG_BLOCK : SIG_UNBLOCK, &usual, NULL);
     const sigset_t *mask = is_let_in ? &none : &usual;
+    int limit = is_let_in ? unreached(60) : 60;
+    timeout = milliseconds(limit);
     for (int call = 0; call < 3; call++) {
       handled = 0;
       pthread_t thread = disturbance(0);
       if (call == 0) SHOW("ppoll with a mask", ppoll(NULL, 0, &timeout, mask));
       if (call == 1) SHOW("pselect with a mask", pselect(0, NULL, NULL, NULL, &timeout, mask));
-      if (call == 2) SHOW("epoll_pwait with a mask", epoll_pwait(epoll, &event, 1, 60, mask));
+      if (call == 2) SHOW("epoll_pwait with a mask", epoll_pwait(epoll, &event, 1, limit, mask));
+      AWAIT(handled > 0);
       printf("handled %d\n", handled);
       pthread_join(thread, NULL);
     }

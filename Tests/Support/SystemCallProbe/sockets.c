@@ -50,10 +50,7 @@ void settle(void) {
   nanosleep(&delay, NULL);
 }
 
-void let_wait(void) {
-  struct timespec delay = milliseconds(50);
-  nanosleep(&delay, NULL);
-}
+void let_wait(void) { let_others_wait(50); }
 
 void show_events(const char *name, int socket) {
   settle();

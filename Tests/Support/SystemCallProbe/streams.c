@@ -95,8 +95,7 @@ static void *send_later(void *socket) {
   sigemptyset(&alarm);
   sigaddset(&alarm, SIGALRM);
   pthread_sigmask(SIG_BLOCK, &alarm, NULL);
-  struct timespec delay = milliseconds(100);
-  nanosleep(&delay, NULL);
+  let_others_wait(100);
   return (void *)(intptr_t)send((int)(intptr_t)socket, "hi", 2, 0);
 }
 
@@ -110,12 +109,12 @@ static void probe_interruptions(void) {
   struct sigaction ignored = {.sa_handler = ignore}, before;
   struct itimerval soon = {.it_value.tv_usec = 20000};
   sigaction(SIGALRM, &ignored, &before);
-  setitimer(ITIMER_REAL, &soon, NULL);
+  interrupt_next_wait();
   SHOW("recv that is interrupted", recv(ends[1], bytes, 8, 0));
-  setitimer(ITIMER_REAL, &soon, NULL);
+  interrupt_next_wait();
   SHOW("accept that is interrupted", accept(server, NULL, NULL));
   send(ends[0], "abc", 3, 0);
-  setitimer(ITIMER_REAL, &soon, NULL);
+  interrupt_next_wait();
   SHOW("recv of all that is interrupted", recv(ends[1], bytes, 8, MSG_WAITALL));
   ignored.sa_flags = SA_RESTART;
   sigaction(SIGALRM, &ignored, NULL);
@@ -125,9 +124,9 @@ static void probe_interruptions(void) {
   SHOW("recv that goes on", recv(ends[1], bytes, 8, 0));
   pthread_join(thread, NULL);
   // With a timeout it never does.
-  struct timeval timeout = {.tv_sec = 1};
+  struct timeval timeout = {.tv_sec = unreached(1000) / 1000};
   setsockopt(ends[1], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-  setitimer(ITIMER_REAL, &soon, NULL);
+  interrupt_next_wait();
   SHOW("recv with a timeout", recv(ends[1], bytes, 8, 0));
   sigaction(SIGALRM, &before, NULL);
   close(ends[0]), close(ends[1]), close(server);

@@ -46,12 +46,6 @@ static void *wait_at_word(void *operation) {
   return (void *)futex(&words[0], (int)(intptr_t)operation, 1, NULL, NULL, 2);
 }
 
-/// Waits until so many threads sleep at the words: each has a moment to get there.
-static void settle(void) {
-  struct timespec moment = milliseconds(50);
-  nanosleep(&moment, NULL);
-}
-
 static void probe_futex(void) {
   struct timespec timeout = milliseconds(20);
   words[0] = 1, words[1] = 7;
@@ -68,7 +62,7 @@ static void probe_futex(void) {
 
   pthread_t threads[4];
   for (int i = 0; i < 4; i++) pthread_create(&threads[i], NULL, wait_at_word, (void *)FUTEX_WAIT_PRIVATE);
-  settle();
+  let_others_wait(50);
   SHOW("futex wake", futex(&words[0], FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0));
   SHOW("futex requeue of another value", futex(&words[0], FUTEX_CMP_REQUEUE_PRIVATE, 1, (void *)1, &words[1], 5));
   SHOW("futex requeue", futex(&words[0], FUTEX_CMP_REQUEUE_PRIVATE, 1, (void *)1, &words[1], 1));
@@ -79,7 +73,7 @@ static void probe_futex(void) {
   printf("word %u\n", words[1]);
   for (int i = 0; i < 4; i++) pthread_join(threads[i], NULL);
   pthread_create(&threads[0], NULL, wait_at_word, (void *)FUTEX_WAIT_BITSET_PRIVATE);
-  settle();
+  let_others_wait(50);
   SHOW("futex wake of other bits", futex(&words[0], FUTEX_WAKE_BITSET_PRIVATE, 9, NULL, NULL, 4));
   SHOW("futex wake of its bits", futex(&words[0], FUTEX_WAKE_BITSET_PRIVATE, 9, NULL, NULL, 6));
   pthread_join(threads[0], NULL);
@@ -127,7 +121,7 @@ void probe_threads(void) {
   sem_init(&semaphore, 0, 0);
   pthread_rwlock_wrlock(&rwlock);
   for (int i = 0; i < 4; i++) SHOW("thread", pthread_create(&threads[i], NULL, count, (void *)(intptr_t)i));
-  settle();
+  let_others_wait(50);
   pthread_rwlock_unlock(&rwlock);
   for (int i = 0; i < 4; i++) {
     SHOW("semaphore", sem_wait(&semaphore));

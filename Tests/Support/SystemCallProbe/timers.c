@@ -75,6 +75,7 @@ static void probe_posix(void) {
   rings = 0;
   SHOW("timer_settime", timer_settime(timer, 0, &time, NULL));
   sleep_through(55);
+  AWAIT(rings >= 4);
   printf("rang: %d, value %d\n", rings >= 4, value_seen);
   SHOW("timer_gettime", timer_gettime(timer, &old));
   printf("interval %ld\n", old.it_interval.tv_nsec);
@@ -89,6 +90,7 @@ static void probe_posix(void) {
   time.it_interval = (struct timespec){0};
   SHOW("timer_settime", timer_settime(timer, 0, &time, NULL));
   sleep_through(60);
+  AWAIT(notified > 0);
   printf("notified %d\n", notified);
   SHOW("timer_delete", timer_delete(timer));
   SHOW("timer_settime of no timer", syscall(SYS_timer_settime, 99, 0, &time, NULL));
@@ -101,9 +103,9 @@ void probe_timers(void) {
   sigaction(SIGRTMIN + 2, &action, NULL);
   rings = 0;
   SHOW("alarm", alarm(1));
-  SHOW("alarm again", alarm(1));
   int64_t start = now_of(CLOCK_MONOTONIC);
-  SHOW("pause", pause());
+  SHOW("alarm again", alarm(1));
+  SHOW("pause", rings == 0 ? pause() : 0);
   printf("waited: %d, rang %d\n", has_passed(start, 900), rings);
   SHOW("no alarm", alarm(0));
   struct itimerval time = {.it_interval = {.tv_usec = 10000}, .it_value = {.tv_usec = 10000}}, old;
@@ -111,6 +113,7 @@ void probe_timers(void) {
   SHOW("setitimer", setitimer(ITIMER_REAL, &time, NULL));
   sleep_through(55);
   SHOW("getitimer", getitimer(ITIMER_REAL, &old));
+  AWAIT(rings >= 4);
   printf("rang: %d, interval %ld\n", rings >= 4, (long)old.it_interval.tv_usec);
   time = (struct itimerval){0};
   SHOW("setitimer to stop", setitimer(ITIMER_REAL, &time, &old));

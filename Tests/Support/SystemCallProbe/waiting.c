@@ -17,8 +17,7 @@
 
 /// Writes a byte into a descriptor after 20 ms.
 static void *write_later(void *descriptor) {
-  struct timespec delay = milliseconds(20);
-  nanosleep(&delay, NULL);
+  let_others_wait(20);
   ssize_t written = write((int)(intptr_t)descriptor, "x", 1);
   return (void *)written;
 }
@@ -74,9 +73,10 @@ static void probe_select(int in, int out) {
   printf("left: %ld\n", timeout.tv_sec * 1000000 + timeout.tv_usec);
   pthread_t thread = later(out);
   only(in, &readable);
-  timeout.tv_sec = 5;
+  timeout.tv_sec = unreached(5000) / 1000;
   SHOW("select for a byte", select(in + 1, &readable, NULL, NULL, &timeout));
-  printf("left: %ld, less than before: %d\n", (long)timeout.tv_sec, timeout.tv_usec < 980001);
+  int64_t left = timeout.tv_sec * 1000000LL + timeout.tv_usec;
+  printf("most is left: %d, less than before: %d\n", left >= 4000000, left <= unreached(4980) * 1000LL);
   pthread_join(thread, NULL);
   char first;
   SHOW("read", read(in, &first, 1));
@@ -137,8 +137,7 @@ static void probe_epoll(int in, int out) {
 
 /// Connects to the socket of this address after 20 ms.
 static void *connect_later(void *address) {
-  struct timespec delay = milliseconds(20);
-  nanosleep(&delay, NULL);
+  let_others_wait(20);
   int client = socket(AF_UNIX, SOCK_STREAM, 0);
   intptr_t result = connect(client, address, sizeof(struct sockaddr_un));
   close(client);
