@@ -19,7 +19,7 @@ VARIANTS = [
     "pre-vote",
     "batch-1+reads-in-log+eager-sync",
     "batch-unlimited+empty-entry+txn-in-log+few-sessions",
-    "noisy-logs",
+    "noisy-logs+trusts-match",
     "pipelining+empty-entry",
     "heartbeat-only",
 ]

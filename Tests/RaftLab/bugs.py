@@ -80,6 +80,7 @@ BUGS = [
     Bug("no-directory-sync", 5, "power-loss", 1, MINORITY, "does not fsync the directory"),
     Bug("leftover-file-kept", 5, "mid-write", 1, "crashed", "expects no temporary file after a crash"),
     Bug("torn-record-read", 5, "mid-write", 1, "crashed", "appends records without checksums"),
+    Bug("log-saved-by-length", 5, "replaced-entries", 1, MINORITY, "stores its log only when the length changes"),
     Bug("no-compaction", 6, "follower-away", 1, "directory-too-large", "takes no snapshots"),
     Bug("snapshot-has-current-term", 6, "churn5", 1, "applied-differs", "stores its current term in a snapshot"),
     Bug("old-snapshot-installed", 6, "old-snapshots", 1, "snapshot-went-back", "installs an older snapshot"),
@@ -91,6 +92,8 @@ BUGS = [
     Bug("snapshot-changes-keys", 6, "late", 1, "applied-differs", "has other keys after it loads a snapshot"),
     Bug("checksum-by-hash", 6, "late", 1, "applied-differs", "uses a hash that differs between processes"),
     Bug("overlap-not-handled", 6, "late", 1, "crashed", "looks up the term of a deleted entry"),
+    Bug("install-not-saved+trusts-match", 6, "after-install", 1, "follower-behind", "does not store an installed snapshot"),
+    Bug("installed-data-not-saved", 6, "power-loss", 1, "applied-differs", "stores only the index of an installed snapshot"),
     Bug("local-read", 7, "isolate", 1, "deposed-leader-answered", "reads without confirming that it leads"),
     Bug("reads-in-log", 7, "speed", 1, "reads-in-log", "appends an entry for each read"),
     Bug("no-batches", 7, "speed", 1, "too-many-messages", "sends messages for each request"),
@@ -112,5 +115,5 @@ UNDETECTED = {
     "no-outdated-message": "A mistaken rejection usually only makes the leader resend entries.",
     "session-keeps-reply-id": "The client takes the reply for a late one, and a timeout is allowed during faults.",
     "restarts-as-leader": "The node still has its term and its log, so it acts much like a leader that was paused.",
-    "install-not-saved": "A majority has stored the snapshot's entries, and the leader sends the snapshot again.",
+    "install-not-saved": "A majority has stored the entries, and without `trusts-match` the leader resends the snapshot.",
 }

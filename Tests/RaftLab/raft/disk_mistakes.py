@@ -108,6 +108,18 @@ class TornRecordRead(_OwnFiles):
         write(self.path, state, os.O_APPEND)
 
 
+class LogSavedByLength(_OwnFiles):
+    """Skips the write if the term, the vote and the log's length are unchanged. The next write stores everything."""
+
+    stored_summary = None
+
+    def save(self, directory: str, state: Body) -> None:
+        summary = (self.term, self.vote, self.log.base, self.log.last)
+        if summary != self.stored_summary:
+            self.stored_summary = summary
+            replace(directory, "state", state)
+
+
 # Step 6
 
 
@@ -126,3 +138,20 @@ class SnapshotInSecondFile(_OwnFiles):
         if os.path.exists(path := f"{self.runtime._directory}/snapshot.json"):
             with open(path, "rb") as file:
                 self.log.snapshot = json.load(file)
+
+
+class InstalledDataNotSaved(_OwnFiles):
+    """Stores an installed snapshot's index with the data of its own last snapshot, until it takes the next one."""
+
+    own_snapshot = None
+
+    def take_snapshot(self) -> None:
+        super().take_snapshot()
+        self.own_snapshot = self.log.snapshot
+
+    def restore(self, stored: Body) -> None:
+        super().restore(stored)
+        self.own_snapshot = self.log.snapshot
+
+    def save(self, directory: str, state: Body) -> None:
+        replace(directory, "state", {**state, "log": {**state["log"], "snapshot": self.own_snapshot}})

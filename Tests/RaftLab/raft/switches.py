@@ -14,6 +14,7 @@ SWITCHES = {
     "few-sessions": [variants.SessionsOnlyForRetries],
     "eager-sync": [variants.EagerSync],
     "pipelining": [variants.Pipelining],
+    "trusts-match": [variants.TrustsMatch],
     "noisy-logs": [variants.NoisyLogs],
 }
 

@@ -139,6 +139,15 @@ class Pipelining(Node):
         super().on_appended(src, body)
 
 
+class TrustsMatch(Node):
+    """Never resends entries that a follower has acknowledged."""
+
+    def replicate(self, peer):
+        follower = self.followers[peer]
+        follower.next = max(follower.next, follower.match + 1)
+        super().replicate(peer)
+
+
 class NoisyLogs(Node):
     """Prints each message between its state lines, with fields that have the same names."""
 

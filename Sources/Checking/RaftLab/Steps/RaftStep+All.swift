@@ -216,6 +216,13 @@ extension RaftStep {
     RaftSchedule(
       "mid-write", seeds: 4,
       "\(retries) \(busyDisks) --disk-faults tear --raft replication,recovery", faults: blackouts),
+    // Two leaders cannot send, and each has one client, so their logs grow to the same length. The second leader then
+    // replaces the first one's entries, and commits while its voter is down.
+    RaftSchedule(
+      "replaced-entries", seeds: 6,
+      "\(lists) --concurrency 1n --rate 30/T --time-limit 7T --raft replication,recovery",
+      faults: "on leader#1: partition it>others; on leader#2: partition it>others for 0.5T; "
+        + "on vote#3: kill it for 2T; on commit#1: power-loss n0,n1,n2 for 0.1T"),
   ]
 
   private static let snapshots = [
@@ -247,6 +254,12 @@ extension RaftStep {
     RaftSchedule(
       "mid-snapshot", seeds: 4,
       "\(retries) \(busyDisks) --snapshot-entries 2 --raft snapshots,recovery", faults: blackouts),
+    // n2 acknowledges a snapshot, and loses power before its next write. The clients are done, so no newer one follows.
+    RaftSchedule(
+      "after-install", seeds: 4,
+      "\(retries) --rate 12/T --operations 60 --time-limit 12T --snapshot-entries 2 --raft snapshots,installation,recovery",
+      faults:
+        "on leader#1: partition n2|others for 6T; on snapshot#1 in n2 after 0.01T: power-loss it for 0.1T"),
   ]
 
   private static let reads = [
