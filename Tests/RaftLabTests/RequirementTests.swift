@@ -48,6 +48,21 @@ import Testing
     #expect(TraceScript(script + "3000 n2 log=3:1", end: 9000).results(.replication).validity == .valid)
   }
 
+  @Test(arguments: ["3:1", "0:0"])
+  func aLostSnapshotExplainsWhyAFollowerIsBehind(snapshot: String) {
+    let script = """
+      n0 log=3:1
+      n1 log=3:1
+      n0 commit=3
+      n2 role=follower term=1 vote=- log= commit=0 snapshot=\(snapshot)
+      n2 restarts
+      n2 role=follower term=1 vote=- log= commit=0 snapshot=0:0
+      """
+    let results = TraceScript(TraceScript.election + script, end: 9000).results(.replication)
+    #expect(names(results) == ["follower-behind"])
+    #expect(results.consoleText.contains("n2 lost one in a restart") == (snapshot == "3:1"))
+  }
+
   @Test func aSlowFollowerDoesNotHideAMissingLeader() {
     let script = TraceScript(TraceScript.election + "n0 log=3:1\n4000 n0 role=follower", end: 9000)
     #expect(names(script.results(.replication)) == ["no-leader", "follower-behind"])

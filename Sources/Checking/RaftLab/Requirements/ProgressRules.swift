@@ -80,10 +80,19 @@ struct ProgressRules {
         "\(name) did not catch up with the leader \(trace.nodes[debt.leader]) within \(options.patience.short).",
         "The leader had entry \(debt.entry.index) of term \(debt.entry.term) at \(debt.since.seconds).",
         "\(name) still lacked the entry at \(deadline.seconds), although the two nodes were connected.",
-        question:
-          "Does the leader retry after a rejection, and how many round trips does it need to find where the logs agree?"
+        question: hasLostSnapshot(node, by: deadline)
+          ? "Does a follower store a snapshot before it acknowledges it? \(name) lost one in a restart."
+          : "Does the leader retry after a rejection, and how many round trips does it need to find where the logs agree?"
       ).at(deadline, on: node, in: trace).resting(on: [debt.leader], at: debt.since).resting(
         on: [node], at: deadline)
+    }
+  }
+
+  private func hasLostSnapshot(_ node: Int, by time: Instant) -> Bool {
+    guard let kept = cluster.members[node].state?.log?.snapshot.index else { return false }
+    return trace.changes.contains { change in
+      guard change.node == node, change.time <= time, let log = change.state?.log else { return false }
+      return log.snapshot.index > kept
     }
   }
 
