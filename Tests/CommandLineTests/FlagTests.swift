@@ -201,14 +201,10 @@ import Testing
   }
 
   @Test func inASwarmWhatFlagsSayIsNotDrawn() throws {
+    let words = ["-w", "broadcast", "--swarm", "--node-count", "4", "--latency", "7", "--nemesis", "kill"]
+    let planner = try Planner(SimulateCommand.parse(words).flags)
     for seed in 1...5 as ClosedRange<UInt64> {
-      let plan = try Planner(
-        PlanFlags.parse([
-          "-w", "broadcast", "--swarm", "--seed", "\(seed)", "--node-count", "4", "--latency", "7",
-          "--nemesis",
-          "kill",
-        ])
-      ).plan()
+      let plan = try planner.plan(seed: seed)
       #expect(plan.options.nodes.count == 4 && plan.options.concurrency % 4 == 0)
       #expect(plan.options.latency.mean == 7 && plan.options.faults == [.kill])
     }

@@ -14,8 +14,9 @@ import Testing
 
   private func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
 
-  private func plan(_ flags: String, seed: UInt64 = 1) throws -> SimulationPlan {
-    try Planner(PlanFlags.parse(words(flags))).plan(seed: seed)
+  private func plans(_ flags: String, seeds: ClosedRange<UInt64>) throws -> [SimulationPlan] {
+    let planner = try Planner(SimulateCommand.parse(words(flags)).flags)
+    return try seeds.map { try planner.plan(seed: $0) }
   }
 
   @Test(
@@ -56,14 +57,14 @@ import Testing
       "\(program) --nemesis kill --disk-faults strict,lose,fail --disk-latency 3 -- --data={dir}/a",
     ])
   func aRunWithDisksIsRepeatedByItsCommandAndByItsFile(flags: String) throws {
-    let plan = try plan(flags)
+    let plan = try plans(flags, seeds: 1...1)[0]
     #expect(plan.disks != nil && plan.losesPower)
-    #expect(try Planner(PlanFlags.parse(plan.arguments)).plan() == plan)
+    #expect(try Planner(SimulateCommand.parse(plan.arguments).flags).plan() == plan)
     #expect(try SimulationPlan(json: plan.json) == plan)
   }
 
   @Test(.needsPtrace) func aSwarmDrawsForProgramsOnlyWhatEveryRightServerSurvives() throws {
-    let plans = try (1...40).map { try plan("\(Self.program) --swarm -- {dir}", seed: $0) }
+    let plans = try plans("\(Self.program) --swarm -- {dir}", seeds: 1...40)
     #expect((8...25).contains(plans.count { $0.losesPower }))
     for plan in plans {
       #expect((plan.disks != nil) == plan.options.has(.powerLoss))
@@ -77,12 +78,12 @@ import Testing
       "\(program) --swarm"
     ])
   func aSwarmOfNodesWithoutDisksHasNoLossOfPower(flags: String) throws {
-    for seed in 1...15 as ClosedRange<UInt64> { #expect(try plan(flags, seed: seed).disks == nil) }
+    for plan in try plans(flags, seeds: 1...15) { #expect(plan.disks == nil) }
   }
 
   @Test(.needsPtrace) func aStrictSwarmAlwaysLosesPower() throws {
-    for seed in 1...10 as ClosedRange<UInt64> {
-      #expect(try plan("\(Self.program) --swarm --disk-faults strict -- {dir}", seed: seed).losesPower)
+    for plan in try plans("\(Self.program) --swarm --disk-faults strict -- {dir}", seeds: 1...10) {
+      #expect(plan.losesPower)
     }
   }
 
@@ -102,29 +103,25 @@ import Testing
     }
 
     @Test func aSwarmKillsBroadcastNodesOnlyIfTheyHaveDisks() throws {
-      let plans = try (1...40).map { try suite.plan("-w broadcast --swarm", seed: $0) }
+      let plans = try suite.plans("-w broadcast --swarm", seeds: 1...40)
       #expect(plans.contains { $0.options.has(.kill) })
       #expect(plans.allSatisfy { !$0.options.faults.contains(.kill) || $0.disks != nil })
-      let diskless = try (1...40).map { try suite.plan("-w broadcast --swarm --no-disk", seed: $0) }
+      let diskless = try suite.plans("-w broadcast --swarm --no-disk", seeds: 1...40)
       #expect(diskless.allSatisfy { !$0.options.faults.contains(.kill) })
     }
 
     @Test func aSwarmFitsItsNodesAndItsLoadToTheFlags() throws {
-      #expect(
-        try (1...30).contains {
-          try suite.plan("-w broadcast --swarm --no-heal", seed: $0).options.livenessBound != nil
-        })
-      for seed in 1...30 as ClosedRange<UInt64> {
-        #expect(
-          try suite.plan("-w broadcast --swarm --read-only-nodes 2", seed: seed).options.nodes.count > 2)
-        #expect(
-          try suite.plan("-w broadcast --swarm --no-heal -- --ack replicated", seed: seed).options
-            .livenessBound
-            == nil)
-        #expect(
-          try suite.plan("\(PowerLossFlagTests.program) --swarm --no-heal", seed: seed).options.capacity
-            == nil)
+      func options(_ flags: String) throws -> [TestOptions] {
+        try suite.plans(flags, seeds: 1...30).map(\.options)
       }
+      #expect(try options("-w broadcast --swarm --no-heal").contains { $0.livenessBound != nil })
+      #expect(try options("-w broadcast --swarm --read-only-nodes 2").allSatisfy { $0.nodes.count > 2 })
+      #expect(
+        try options("-w broadcast --swarm --no-heal -- --ack replicated").allSatisfy {
+          $0.livenessBound == nil
+        })
+      #expect(
+        try options("\(PowerLossFlagTests.program) --swarm --no-heal").allSatisfy { $0.capacity == nil })
     }
 
     @Test(arguments: ["lin-kv", "txn-list-append"])

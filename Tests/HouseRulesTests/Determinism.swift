@@ -35,11 +35,18 @@ struct Determinism {
 
   /// All violations in a file that must be deterministic.
   func violations(in file: SourceFile) throws -> [Violation] {
-    let iteration = try iteration(over: unorderedNames(in: file))
+    let code = file.code
+    let text = code.joined(separator: "\n")
+    // Searching line by line is slow, and few files need it.
+    let forbidden = forbidden.filter { $0.pattern.isFound(in: text) }
+    let iteration = try iteration(over: unorderedNames(in: text))
+    guard !forbidden.isEmpty || iteration?.isFound(in: text) == true else { return [] }
     let lines = file.lines
-    return file.code.enumerated().flatMap { index, line in
+    return code.enumerated().flatMap { index, line in
       var reasons = forbidden.filter { $0.pattern.isFound(in: line) }.map(\.reason)
-      if isExcused(index, of: lines, "Any thread") { reasons.removeAll { $0 == Self.threads } }
+      if !reasons.isEmpty, isExcused(index, of: lines, "Any thread") {
+        reasons.removeAll { $0 == Self.threads }
+      }
       if let iteration, iteration.isFound(in: line), !line.contains("sorted"),
         !isExcused(index, of: lines, "Any order")
       {
@@ -51,10 +58,11 @@ struct Determinism {
 
   /// The names that a file declares only as sets or dictionaries. Scopes are ignored: a name that is also
   /// declared with another type is left out.
-  private func unorderedNames(in file: SourceFile) -> Set<String> {
-    let code = file.code.joined(separator: "\n")
-    return Set(unordered.matches(in: code, group: 1))
-      .subtracting(ordered.matches(in: code, group: 1)).subtracting(ordered.matches(in: code, group: 2))
+  private func unorderedNames(in code: String) -> Set<String> {
+    let names = Set(unordered.matches(in: code, group: 1))
+    guard !names.isEmpty else { return [] }
+    return names.subtracting(ordered.matches(in: code, group: 1)).subtracting(
+      ordered.matches(in: code, group: 2))
   }
 
   /// A pattern for a loop over one of these sets and dictionaries, over its keys or values, or for a method

@@ -25,7 +25,26 @@ struct SimulateCommand: ParsableCommand {
         eddy simulate -w broadcast --bin ./node.py --swarm --seeds 1..100 --shrink
       """)
 
-  @OptionGroup var flags: PlanFlags
+  @OptionGroup private var runFlags: RunFlags
+  @OptionGroup private var simulationFlags: SimulationFlags
+  @OptionGroup private var programFlags: ProgramFlags
+  @OptionGroup private var projectFlags: ProjectFlags
+  @OptionGroup private var checkerFlags: CheckerFlags
+
+  @Argument(
+    help: ArgumentHelp(
+      """
+      A Compose file, or the arguments for the nodes. Without -w and --bin, Eddy looks for a Compose file in \
+      the working directory. Put -- before node arguments that begin with a dash. With --bin, {dir} stands \
+      for the node's data directory, which survives a restart.
+      """, valueName: "file-or-arguments"))
+  private var nodeArguments: [String] = []
+
+  var flags: PlanFlags {
+    PlanFlags(
+      run: runFlags, simulation: simulationFlags, programs: programFlags, project: projectFlags,
+      checker: checkerFlags, nodeArguments: nodeArguments)
+  }
 
   @OptionGroup var logs: LogFlags
 

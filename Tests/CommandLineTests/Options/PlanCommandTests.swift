@@ -12,15 +12,17 @@ import Testing
     var generator = PlanGenerator(seed: 3)
     for _ in 0..<20 {
       var plan = generator.planOfOwnNodes()
+      // After such a first argument, the parser does not ask the nodes about the others.
+      if !plan.nodeArguments.isEmpty { plan.nodeArguments.insert("first", at: 0) }
       do {
-        var flags = try PlanFlags.parse(plan.arguments)
+        var flags = try SimulateCommand.parse(plan.arguments).flags
         #expect(flags.nodeArguments == plan.nodeArguments)
         // No node takes these arguments.
         flags.nodeArguments = []
         plan.nodeArguments = []
         #expect(try Planner(flags).plan() == plan, "\(plan.command)")
       } catch {
-        Issue.record("\(PlanFlags.message(for: error)) \(plan.command)")
+        Issue.record("\(SimulateCommand.message(for: error)) \(plan.command)")
       }
     }
   }
