@@ -16,7 +16,7 @@ final class LazyNode: Handler {
     case local, sendsOnce
     /// Forwards requests to the first node.
     case asksFirst
-    case localCommits, listsEnds, keepsFirstWrites
+    case localCommits, listsEnds, listsNextOffsets, keepsFirstWrites
     /// Uses one code for every failed `cas`.
     case casError(Int)
   }
@@ -126,7 +126,7 @@ final class LazyNode: Handler {
     for key in keys.strings ?? [] {
       let end: Int? = state.logs[key].map { $0.count - 1 }
       if let offset = shortcut == .listsEnds ? end : commitState.commits[key] {
-        listed[key] = JSONValue(offset)
+        listed[key] = JSONValue(shortcut == .listsNextOffsets ? offset + 1 : offset)
       }
     }
     return .object(listed)

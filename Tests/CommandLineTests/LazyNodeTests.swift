@@ -60,6 +60,8 @@ import Testing
     Attempt("txn-list-append", .local, "incompatible-order"),
     Attempt("txn-list-append", .ignores("txn"), "incompatible-order"),
     Attempt("g-set", .local, "lost"),
+    // This is the convention of Apache Kafka.
+    Attempt("kafka-5a", .listsNextOffsets, nil),
     // Without partitions, one copy is enough.
     Attempt("txn-6b-healthy", .sendsOnce, nil),
   ]

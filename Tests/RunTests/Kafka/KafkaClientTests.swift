@@ -43,9 +43,17 @@ import Testing
     return Talk(client: workload.makeClient(process: 0, node: "n0"))
   }
 
-  @Test(arguments: [(#"{"1":9,"3":0}"#, true), (#"{"1":10}"#, false), (#"{"3":1}"#, false)])
-  func aListedOffsetMustNotExceedAllCommits(offsets: String, isLegal: Bool) throws {
+  /// Keys 1 and 2 are committed up to 9.
+  @Test(arguments: [
+    (#"{"1":9,"3":0}"#, true), (#"{"1":10}"#, true), (#"{"2":20}"#, true), (#"{"3":1000}"#, true),
+    (#"{"1":11}"#, false), (#"{"2":21}"#, false), (#"{"3":1001}"#, false),
+  ])
+  func aListedOffsetMustNotSkipAnUncommittedRecord(offsets: String, isLegal: Bool) throws {
     var talk = talk()
+    for (key, offset) in [(1, 9), (1, 10), (2, 20), (3, 1000)] {
+      _ = talk.invoke("send", #"[["send","\#(key)",\#(offset)]]"#)
+      _ = try talk.receive(#"{"type":"send_ok","offset":\#(offset)}"#)
+    }
     _ = talk.invoke("assign", #"["1","3"]"#)
     let outcome = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":\#(offsets)}"#)
     #expect(outcome == (isLegal ? #"ok ["1","3"]"# : "fail uncommitted-offset"))

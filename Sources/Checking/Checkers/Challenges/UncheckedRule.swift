@@ -16,14 +16,18 @@ package struct UncheckedRule {
     let finals = history.entries(where: { $0.isClient && $0.isFinal })
     var asked: Set<String> = []
     var answered: Set<String> = []
+    var errors: [String: OperationError] = [:]
     for entry in finals where entry.function == function {
       guard let node = entry.node else { continue }
       asked.insert(node)
       if entry.kind == .ok { answered.insert(node) }
+      errors[node] = errors[node] ?? entry.error
     }
     let nodes: [String] = asked.subtracting(answered).sorted()
     guard !nodes.isEmpty else { return nil }
-    let reason = "no final `\(function)` succeeded on \(nodes.enumerated(limit: 4))"
+    let request = function == KafkaListings.function ? "list_committed_offsets" : function
+    let error: String = errors[nodes[0]].map { " (\($0))" } ?? ""
+    let reason = "no final `\(request)` succeeded on \(nodes.enumerated(limit: 4))\(error)"
     return UncheckedRule(name: rule, reason: reason, isRequired: true)
   }
 }

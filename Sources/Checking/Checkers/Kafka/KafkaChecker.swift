@@ -9,7 +9,7 @@ import EddyWire
 /// of a message that no client sent makes the history invalid; Jepsen's analysis throws and the verdict is
 /// unknown. A history in which no poll returns a record is unknown; in Jepsen it is valid. Polls need not return recent
 /// messages, but every acknowledged message must have been polled by the end of the history.
-/// Unlike Jepsen, it also rejects a listed offset that no client has committed.
+/// Unlike Jepsen, it also rejects a listed offset that skips an uncommitted record.
 ///
 /// - Complexity: O(n log n) in the size of the history, and the cost of `KafkaLag.worst`.
 public struct KafkaChecker: Checker {

@@ -6,7 +6,7 @@ import EddyWire
 package enum KafkaListings {
   /// The final operation that lists keys with acknowledged commits above 0. Its result is the reply's `offsets`.
   package static let function = "list-offsets"
-  /// The error with which a client rejects an offset that nobody committed. Only the clients can tell, because Jepsen's form
+  /// The error with which a client rejects an offset beyond an uncommitted record. Only the clients can tell, because Jepsen's form
   /// of an `assign` has no offsets.
   package static let uncommitted = "uncommitted-offset"
 
@@ -15,7 +15,7 @@ package enum KafkaListings {
     let wrong: [Operation] = failures.filter { $0.error?.name == uncommitted }
     let anomalies = Anomaly.group(
       uncommitted, .other, wrong,
-      "\(wrong.count.grouped) replies to `list_committed_offsets` had an offset that no client had committed."
+      "\(wrong.count.grouped) replies to `list_committed_offsets` skipped a record that no client had committed."
     ) { entry in
       Anomaly.Example(
         """

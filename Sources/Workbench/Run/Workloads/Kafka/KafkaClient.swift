@@ -113,6 +113,7 @@ extension KafkaClient {
     case .sending(let key, let message):
       try Schema("send_ok", fields: ["offset"]).check(reply)
       let offset = try reply.integer("offset")
+      commits?.noteRecord(at: offset, of: key)
       return .complete(.ok(KafkaMicroOperation.encode(send: message, to: key, at: offset)))
     case .polling:
       try Schema("poll_ok", fields: ["msgs"]).check(reply)

@@ -18,6 +18,12 @@ final class KafkaCommits {
   private var keys: [String: Key] = [:]
   /// In the order of their first acknowledged commits.
   private var acknowledged: [String] = []
+  /// By key: the offsets of the acknowledged records above all commits.
+  private var uncommitted: [String: [Int]] = [:]
+
+  func noteRecord(at offset: Int, of name: String) {
+    if offset > keys[name]?.highest ?? .min { uncommitted[name, default: []].append(offset) }
+  }
 
   func noteRequest(_ offsets: [String: Int], to node: String) {
     for (name, offset) in offsets {
@@ -26,6 +32,7 @@ final class KafkaCommits {
       key.highest = max(key.highest, offset)
       if key.soleNode != node { key.soleNode = nil }
       keys[name] = key
+      uncommitted[name]?.removeAll { $0 <= offset }
     }
   }
 
@@ -36,14 +43,17 @@ final class KafkaCommits {
     }
   }
 
-  /// The error for a listed offset above all commits of its key. A key without a commit may be listed with 0.
+  /// The error for a listed offset that skips an uncommitted record. A node may list the offset after a commit, as Apache
+  /// Kafka does, and offsets may be sparse.
   func error(in listed: [String: Int]) -> OperationError? {
-    let wrong = listed.filter { $0.value > max(0, keys[$0.key]?.highest ?? 0) }
-    guard let first = wrong.min(by: { $0.key < $1.key }) else { return nil }
-    let limit: String = keys[first.key].map { "more than \($0.highest)" } ?? "an offset for it"
-    return OperationError(
-      name: KafkaListings.uncommitted,
-      text: "key \(first.key) has the offset \(first.value), but no client had committed \(limit)")
+    for (name, offset) in listed.sorted(by: { $0.key < $1.key }) {
+      guard let skipped = uncommitted[name]?.min(), skipped < offset else { continue }
+      return OperationError(
+        name: KafkaListings.uncommitted,
+        text:
+          "key \(name) has the offset \(offset), but no client had committed the record at offset \(skipped)")
+    }
+    return nil
   }
 
   /// The final operations that ask a node for the oldest commits that only another node got, and then for its own.
