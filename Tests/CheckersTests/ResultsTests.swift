@@ -114,8 +114,8 @@ import Testing
       workload: SetFullChecker(add: "add")
     ).consoleText
     #expect(text.hasSuffix("Invalid: 3 unexpected values, 1,990 lost values.\n"))
-    // Two anomalies with three examples each, the statistics and the verdict.
-    #expect(text.split(separator: "\n").count == 17)
+    // Two anomalies with three examples each, a remark on Maelstrom, the statistics and the verdict.
+    #expect(text.split(separator: "\n").count == 18)
   }
 
   @Test func aRunWithoutOperationsIsUnknownWhateverTheWorkload() {

@@ -291,6 +291,15 @@ import Testing
     #expect(result.detail("lost") == "[2]")
   }
 
+  @Test(arguments: [Operation.Kind.fail, .info])
+  func aFailedFinalReadDoesNotTurnAStaleReadIntoALostValue(outcome: Operation.Kind) {
+    var last = read("null", 10_000...15_000, outcome)
+    last.isFinal = true
+    let result = check(add("1", 0...5), add("2", 0...5), read("[1]", 6...7), last)
+    #expect(result.validity == .unknown)
+    #expect(result.detail("lost-count") == "0")
+  }
+
   @Test func theLastFinalReadOfANodeCounts() {
     let result = check(add("1", 0...5), finalRead("[]", 10...12), finalRead("[1]", 13...14))
     #expect(result.validity == .valid)

@@ -29,6 +29,20 @@ import Testing
     #expect(table.text.hasSuffix("Next: eddy challenge 2 --bin ./node.py\n"))
   }
 
+  @Test(.needsPtrace, arguments: [true, false])
+  func theAdviceMentionsPartitionsOnlyIfTheFailureNeedsThem(needsThem: Bool) throws {
+    let node = needsThem ? [Files.example("BuggyNodes/flood.py")] : [Files.node("mistaken"), "--", "twice"]
+    let flags = "simulate -w broadcast --node-count 2 --time-limit 2 --rate 10 --seed 1".components(
+      separatedBy: " ")
+    let run = try eddy(flags + ["--fault", "partition n0|n1 0..2", "--store", store.path, "--bin"] + node)
+    let results = try JSONValue(
+      parsing: String(contentsOf: store.appending(path: "latest/results.json"), encoding: .utf8))
+    let row = ChallengeTable.Row(Challenge.named("3e")[0], RunFigures(results: results))
+    let advice = ChallengeVerdict(row: row, command: { $0.word }).text
+    #expect(run.code == 1 && advice.contains("survive partitions") == needsThem, "\(run.text)")
+    #expect(run.text.contains("Maelstrom does not check for this anomaly") == !needsThem, "\(run.text)")
+  }
+
   /// Each process has begun one seed when the first fails.
   @Test(.needsPtrace) func aSweepEndsAtItsFirstFailure() throws {
     let result = try eddy([

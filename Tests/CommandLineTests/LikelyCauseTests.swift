@@ -47,7 +47,11 @@ import Testing
       (
         "-w broadcast --time-limit 3 --rate 20 --latency 50", "lock",
         #"Requests are deadlocked: n\d sent `gossip`"#
-      )
+      ),
+      (
+        "-w broadcast --node-count 1 --time-limit 2 --latency 100", "many-reads",
+        #"made 25 round trips one after another, with a latency of 200 ms"#
+      ),
     ])
   func theFirstCauseNamesTheMistake(flags: String, program: String, pattern: String) throws {
     let lines = try report(flags, program)

@@ -82,7 +82,7 @@ public struct CounterChecker: Checker {
       + Anomaly.group(
         "impossible-sum", .impossibleSum, impossible,
         "\(impossible.count.grouped) reads returned a value that is not the sum of any subset of the adds invoked so far."
-      ) { explainImpossible($0, history) }
+      ) { explainImpossible($0, history) }.beyondMaelstrom(in: history)
       + CounterWitnesses.anomalies(shortfalls)
     let isKnown = !reads.isEmpty && (adds.definiteCount > 0 || reads.contains { $0.integer != 0 })
     return CheckResult(

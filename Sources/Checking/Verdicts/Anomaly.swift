@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 package import EddyTiming
 public import EddyWire
 
@@ -24,6 +24,8 @@ public struct Anomaly: Sendable {
     public var concernsWholeRun = false
     /// Sentences about relevant faults and messages; see `Results.explained(by:)` of EddyDiagnosis.
     public var circumstances: [String] = []
+    /// Whether the circumstances name faults as a cause.
+    package var blamesFaults = false
     /// What brought it about; nil if that is not known, or if the run has nothing to blame.
     package var cause: FailureCause?
     /// The `id`s of the messages that the circumstances are about.
@@ -162,6 +164,7 @@ public struct Anomaly: Sendable {
       object["circumstances"] = .array(example.circumstances.map { .string($0) })
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
+    if example.blamesFaults { object["blames-faults"] = true }
     object["cause"] = example.cause?.json
     object["moment"] = example.moment?.json
     return .object(object)
@@ -213,4 +216,11 @@ extension Anomaly {
 
   /// Whether it is the failure of an assertion, a command or a service.
   package var isSighted: Bool { examples[0].sighting != nil }
+}
+
+extension [Anomaly] {
+  /// The anomalies with the remark that Eddy is stricter than Maelstrom, unless the history is a user's own file.
+  package func beyondMaelstrom(in history: History) -> [Anomaly] {
+    history.source.places.isEmpty ? map(\.beyondMaelstrom) : self
+  }
 }

@@ -17,6 +17,8 @@ public struct RunSummary: Sendable {
     package let moment: Anomaly.Moment?
     /// What brought that example about; nil if it is not known.
     package let cause: FailureCause?
+    /// Whether the explanation of that example names faults as a cause.
+    package let blamesFaults: Bool
   }
 
   /// Nil if the run was not checked.
@@ -56,7 +58,8 @@ public struct RunSummary: Sendable {
         name: anomaly["name"]?.text ?? "", explanation: anomaly["explanation"]?.text,
         operations: operations.compactMap(\.integer), messages: messages.compactMap(\.integer),
         moment: anomaly["examples"]?[0]?["moment"].flatMap(Anomaly.Moment.init),
-        cause: FailureCause(json: anomaly["examples"]?[0]?["cause"]))
+        cause: FailureCause(json: anomaly["examples"]?[0]?["cause"]),
+        blamesFaults: anomaly["examples"]?[0]?["blames-faults"] == true)
     }
     (operations, okOperations) = (results["stats"]?["count"]?.integer, results["stats"]?["ok-count"]?.integer)
     messagesPerOperation = results["net"]?["servers"]?["msgs-per-op"]?.number

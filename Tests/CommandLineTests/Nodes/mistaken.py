@@ -134,6 +134,13 @@ def count(body):
 
 @on("read")
 def read(body):
+    if mistake == "twice":
+        return {"messages": sorted(values) * 2}
+    for key in range(30 if mistake == "many-reads" else 0):
+        try:
+            call("lin-kv", "read", key=key)
+        except RPCError:
+            pass
     if mistake in ("counted-again", "spin"):
         return {"value": commits.get("sum", 0)}
     if mistake == "busy":

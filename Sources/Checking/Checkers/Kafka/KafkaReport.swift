@@ -33,9 +33,28 @@ struct KafkaReport {
       )
       if kind == .unseen, !anomalies.isEmpty {
         anomalies[0].count = found.map(\.records.count).reduce(0, +)
+        anomalies[0] = anomalies[0].remarking(failedFinalPolls)
       }
       return anomalies
     }
+  }
+
+  /// Sentences on the final polls that ended with an error; nil if none did.
+  private var failedFinalPolls: String? {
+    let ends: [Operation] = history.entries { $0.isClient && $0.isFinal && $0.kind != .invoke }.map(\.self)
+    let polls = ends.filter { $0.function == "poll" }
+    let failed = polls.filter { $0.kind != .ok }
+    guard let first = failed.first, let error = first.error else { return nil }
+    let assign = ends.last {
+      $0.function == "assign" && $0.process == first.process && $0.index < first.index
+    }
+    let keys: [JSONValue]? = assign?.value?.decoded().elements
+    let request: String = keys.map { "asked for \($0.count.counted("key")), and " } ?? ""
+    let doubt = polls.last?.kind == .ok ? "" : ", so the records may still exist"
+    return """
+      \(failed.count.grouped) of \(polls.count.counted("final poll")) failed\(doubt). The first \
+      \(request)ended \(first.whereAndWhen) with the error \(error). A poll also fails if its `commit_offsets` does.
+      """
   }
 
   /// The explanation of several findings of one kind. For `unseen` there is one finding per key.

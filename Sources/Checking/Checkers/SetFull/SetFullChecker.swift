@@ -11,6 +11,8 @@ import EddyWire
 /// - *stable* if it is not lost and the latest-invoked read returned it,
 /// - *never read* otherwise: it is not checked.
 ///
+/// If all final reads failed, no element is lost, and a missing one makes the verdict unknown.
+///
 /// If the run did not heal its faults, an element is lost only if a final read lacks it and the element was acknowledged or
 /// read in the same connected component.
 ///
@@ -36,6 +38,10 @@ public struct SetFullChecker: Checker {
   public func check(_ history: History) -> CheckResult {
     let report = SetFullReport(SetTimelines(history, add: add, read: read), history)
     let anomalies = report.anomalies
+    if anomalies.isEmpty, report.hasUnconfirmedLoss {
+      let reason = "no final read succeeded, so the values that earlier reads missed may have arrived later."
+      return CheckResult(.unknown, details: report.details, reason: reason)
+    }
     return CheckResult(
       !anomalies.isEmpty ? .invalid : report.hasStable ? .valid : .unknown, details: report.details,
       anomalies: anomalies,
@@ -53,6 +59,8 @@ struct SetFullReport {
   private var stable: [ClassifiedElement] = []
   private(set) var lost: [ClassifiedElement] = []
   private var neverRead: [ClassifiedElement] = []
+  /// Whether the last successful read missed an element, and all final reads failed.
+  private(set) var hasUnconfirmedLoss = false
 
   /// An element and its latency.
   struct ClassifiedElement {
@@ -77,6 +85,10 @@ struct SetFullReport {
     } else if lastAbsent < lastPresent || timelines.components != nil && lastPresent >= 0 {
       stable.append(ClassifiedElement(id: id, latency: latency(from: known, to: element.lastAbsent)))
     } else if lastPresent < lastAbsent, known < lastAbsent, timelines.components == nil {
+      if timelines.finals.areMarked, timelines.finals.reads.isEmpty {
+        hasUnconfirmedLoss = true
+        return neverRead.append(ClassifiedElement(id: id))
+      }
       lost.append(ClassifiedElement(id: id, latency: latency(from: known, to: element.lastPresent)))
     } else {
       // A read concurrent with the add may take effect before it, so its miss proves nothing.

@@ -14,12 +14,14 @@ extension SetFullReport {
       "malformed-read", .malformed, timelines.malformed,
       "\(timelines.malformed.count.grouped) reads did not return an array.", explain: explainMalformed)
       + Anomaly.group(
-        "unexpected", .fabricated, unexpected, unexpectedInAll(unexpected), explain: explainUnexpected)
+        "unexpected", .fabricated, unexpected, unexpectedInAll(unexpected), explain: explainUnexpected
+      ).beyondMaelstrom(in: history)
       + Anomaly.group("lost", .lost, lost.map(\.id), lostInAll, explain: explainLost)
       + Anomaly.group(
         "duplicated", .duplicated, duplicated,
         "\(duplicated.count.grouped) values occurred more than once in one read.",
-        explain: explainDuplicate)
+        explain: explainDuplicate
+      ).beyondMaelstrom(in: history)
   }
 
   private func name(_ id: Int) -> String { timelines.interner.values[id].excerpt }

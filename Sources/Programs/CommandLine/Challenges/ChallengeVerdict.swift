@@ -26,10 +26,10 @@ struct ChallengeVerdict {
     // A failed run may be one with further faults, whose figures have no limits.
     let mayBeFaulty = !row.challenge.faultFlags.isEmpty && !row.challenge.limits.isEmpty
     let hasLimits = !mayBeFaulty || row.figures?.validity == .valid
-    let limits: [String] =
-      hasLimits
-      ? Challenge.Figure.allCases.compactMap(line)
-      : ["  The nodes must also survive partitions, as in challenge 3c."]
+    var limits: [String] = hasLimits ? Challenge.Figure.allCases.compactMap(line) : []
+    if mayBeFaulty, row.figures?.summary.anomalies.contains(where: \.blamesFaults) == true {
+      limits.append("  The nodes must also survive partitions, as in challenge 3c.")
+    }
     return (["Challenge \(row.challenge.word) \(verdict)."] + limits + [next]).joined(separator: "\n")
   }
 

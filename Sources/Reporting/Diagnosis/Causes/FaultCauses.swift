@@ -96,6 +96,7 @@ struct FaultCauses {
     }
     if isNeeded == true { examineLosses(of: &account, example, name) }
     account.sentences = sentences(on: causes, scope) + account.sentences
+    account.blamesFaults = isNeeded == true || !causes.isEmpty
   }
 
   /// Repeats the run with the account's lost messages delivered. If the anomaly occurs again, they are no cause, and the account

@@ -43,6 +43,7 @@ extension Results {
         var example = example
         example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
         example.messages = account.messages
+        example.blamesFaults = account.blamesFaults
         return (example, account)
       }
       // Readers stop at the first example.
@@ -263,6 +264,8 @@ struct AnomalyAccount {
   var headline: String?
   /// Whether a repetition of the run, or a change that a disk lost, has confirmed the cause.
   var isConfirmed = false
+  /// Whether the sentences name faults as a cause.
+  var blamesFaults = false
 
   var isEmpty: Bool { sentences.isEmpty && headline == nil }
 

@@ -90,6 +90,11 @@ struct Standstill {
     if let (last, sentence) = retries(among: made) {
       return cause("\(head) \(sentence)", end, [asked.request, last.request])
     }
+    // If the node never replied, the calls may serve other operations. A run does not wait for a late final reply.
+    if asked.reply != nil || end.isFinal, let sentence = roundTrips(among: made, from: arrival, to: end.time)
+    {
+      return cause("\(head) \(sentence)", end, [asked.request])
+    }
     if let call = made.first(where: { call in call.end.map { $0 > end.time } ?? true }) {
       return cause("\(head) \(fate(of: call, among: made))", end, [asked.request, call.request])
     }
@@ -107,10 +112,17 @@ struct Standstill {
     return cause("\(head) \(activity(after: asked.request, made, messages))", end, [asked.request])
   }
 
-  /// The last of a node's attempts that were each refused, with a sentence; nil if there are at most three.
+  /// The last of a node's refused attempts at one request, with a sentence; nil if there are at most three.
   private func retries(among made: [RemoteCalls.Call]) -> (last: RemoteCalls.Call, sentence: String)? {
     var attempts: [RemoteCalls.Call] = []
-    for call in made where call.code != nil {
+    let refused = made.filter { $0.code != nil }
+    let byRequest = Dictionary(grouping: refused) {
+      [$0.request.type, $0.key?.description, $0.code?.description]
+    }
+    let repeated = byRequest.values.max { ($0.count, $0[0].request.id) < ($1.count, $1[0].request.id) } ?? []
+    // A missing key is an ordinary answer, such as the end of a log, unless the node does little else than ask for it.
+    if repeated.first?.code == RPCError.keyDoesNotExist().code, repeated.count * 3 < made.count { return nil }
+    for call in repeated {
       // An attempt follows the refusal of the one before.
       if let last = attempts.last, last.end.map({ $0 > call.request.sent }) ?? true { continue }
       attempts.append(call)
@@ -127,6 +139,23 @@ struct Standstill {
       \(code). The last request was \(last.words)\(key).\(question)
       """
     )
+  }
+
+  /// A sentence on calls that were each quick, but together fill the time of an operation; nil if they do not.
+  private func roundTrips(among made: [RemoteCalls.Call], from start: Instant, to end: Instant) -> String? {
+    var (count, total, busyUntil) = (0, Duration.zero, start)
+    for call in made where call.request.sent < end {
+      guard let reply = call.end, reply - call.request.sent < (end - start) / 4 else { return nil }
+      guard call.request.sent >= busyUntil else { continue }
+      count += 1
+      total += reply - call.request.sent
+      busyUntil = reply
+    }
+    guard count > 0, total > (end - start) * 3 / 4 else { return nil }
+    return """
+      In the meantime, the node made \(count.grouped) round trips one after another, with a latency of \
+      \((total / count).short) on average.
+      """
   }
 
   /// What a node did after a request, if it was waiting for no call.
