@@ -93,6 +93,8 @@ public struct TestOptions: Sendable, Equatable {
 
   /// Whether the run checks what the challenges ask for beyond Maelstrom's checks.
   package var hasChallengeRules = false
+  /// The mean latency of a simulation after its time limit, in milliseconds; nil if the delays never end.
+  package var finalLatency: Double?
   /// These do not make the run unknown if they have no effect.
   package var optionalFaults: [OptionalFault] = []
 

@@ -21,6 +21,8 @@ public final class SimulatedRun {
   private let disks: DiskConditions?
   private let hasFaultsAtCalls: Bool
   private var hasTestStarted = false
+  /// Nil without `--final-latency`.
+  private var finalLatency: FinalLatency?
 
   /// - Parameters:
   ///   - run: A run that has not begun.
@@ -67,6 +69,7 @@ public final class SimulatedRun {
     self.nodes = nodes
     serviceHosts = nodes as? any ServiceHosts
     hasFaultsAtCalls = run.options.hasFaultsAtCalls
+    finalLatency = run.options.finalLatency.map(FinalLatency.init)
     disks = conditions.disks(with: run.options)
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
@@ -191,6 +194,7 @@ extension SimulatedRun: MessageCarrier {
   var nextDeadline: Instant? { run.nextDeadline }
 
   func take(_ line: UnsafeRawBufferPointer, from node: Int, at now: Instant) {
+    finalLatency?.countMessage(in: run, at: now)
     run.receive(line, from: node, at: now)
   }
 
@@ -204,6 +208,7 @@ extension SimulatedRun: MessageCarrier {
 
   func advance(to now: Instant) {
     run.advance(to: now)
+    if hasTestStarted { finalLatency?.beginIfDue(in: run, nodes) }
     carryOut(at: now)
     guard !hasTestStarted, run.phase != .initializing, run.phase != .setup else { return }
     hasTestStarted = true

@@ -55,7 +55,7 @@ struct SimulationFlags: ParsableArguments {
   var search = false
 
   @Flag(
-    help: "Let each seed choose only the message latencies and the slow nodes.")
+    help: "Let each seed choose only the message latencies and the slow nodes. They end at the time limit.")
   var drawTiming = false
 
   /// Whether the seed determines what flags do not.
@@ -85,6 +85,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(formerly: .processingDelay) var sluggishness: PlanArgument?
   @Option(.longestStall) var stalls: PlanArgument?
   @Option(.linkSpread) var linkSpread: PlanArgument?
+  @Option(.finalLatency) var finalLatency: PlanArgument?
 
   @Flag(help: ArgumentHelp(PlanOption.randomSchedule.help)) var randomSchedule = false
   @Flag(help: ArgumentHelp(PlanOption.threadPriorities.help)) var threadPriorities = false

@@ -15,7 +15,7 @@ extension PlanOption {
       withoutFaults, drop, deliver, delay, clockSkew, clockDrift, clockJump, clockJumpTarget, longPause,
       slowNodes, processingDelay,
       longestStall,
-      linkSpread, disk, noDisk, diskLatency,
+      linkSpread, finalLatency, disk, noDisk, diskLatency,
       diskFaults, atCalls, optionalFaults,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
@@ -100,6 +100,11 @@ extension PlanOption {
   public static let latencyDistribution = PlanOption(
     "latency-dist", \.options.latency.distribution, .choice,
     help: "The probability distribution of the network latency.")
+
+  package static let finalLatency = PlanOption(
+    "final-latency", \.options.finalLatency, .optional(.number("ms", atMost: 1e6)), onlySimulated: true,
+    help: "The mean latency after the time limit, in milliseconds. Slow nodes also recover then."
+  ).limited(to: .clients)
 
   public static let deliveryOrder = PlanOption(
     "receivers", \.options.deliveryOrder, .choice,

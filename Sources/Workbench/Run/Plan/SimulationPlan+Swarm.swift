@@ -130,7 +130,10 @@ extension SimulationPlan {
   ///
   /// In virtual time neither the network nor a node's computation takes any unless a plan says so. Then what overlaps on
   /// every real machine does not, such as two nodes that each read a value and write it back.
+  ///
+  /// The added delays end at the time limit, so that a slow final read does not look like lost data.
   public mutating func drawTiming() {
+    if !options.isSelfDriven { options.finalLatency = options.latency.mean }
     // A separate generator, so that the rest of the run does not depend on whether this is drawn.
     var random = SeededGenerator(seed: options.seed ^ 0x71_3146)
     options.latency = Latency(
