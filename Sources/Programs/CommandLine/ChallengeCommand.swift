@@ -221,16 +221,14 @@ struct ChallengeCommand: ParsableCommand {
 
 extension ChallengeCommand {
   private func take(_ challenge: Challenge, _ console: Console) throws -> ChallengeTable.Row {
-    let latest = "\(store)/latest"
-    let former = try? FileSystem.realPath(latest)
+    let former = latestRun
     let faulty = challenge.flags + challenge.faultFlags
     var exit: ChildProcess.Exit
     if simulate {
       let seeds = seeds ?? 1...10
-      let sweep = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"] + jobFlags
       let (swept, measured) =
         challenge.hasScriptedFaults ? (challenge.flags, faulty) : (faulty, challenge.flags)
-      exit = try run("simulate", challenge, swept + Challenge.searchFlags + sweep, console)
+      exit = try search(seeds, challenge, swept, console)
       // A sweep keeps the files of a run that fails only. Limits apply under the page's own conditions.
       if exit == .code(0) {
         exit = try run("simulate", challenge, measured + ["--seed", "\(seeds.lowerBound)"], console)
@@ -253,11 +251,41 @@ extension ChallengeCommand {
     case .signal(let signal): throw ExitCode(interruptedBy: signal)
     case .unknown: throw ExitCode.notCarriedOut
     }
-    guard let run = try? FileSystem.realPath(latest), run != former else { return .init(challenge, nil) }
+    guard let run = latestRun, run != former else { return .init(challenge, nil) }
     try FileSystem.makeDirectories("\(store)/challenges")
     try FileSystem.link("\(store)/challenges/\(challenge.name)", to: run)
     return .init(challenge, try ResultsReader.read(run).map(RunFigures.init))
   }
+
+  /// Looks for races with drawn timing. A seed whose nodes may only be too slow for it is decided without it.
+  private func search(
+    _ seeds: ClosedRange<UInt64>, _ challenge: Challenge, _ flags: [String], _ console: Console
+  ) throws -> ChildProcess.Exit {
+    func simulate(_ further: [String]) throws -> (exit: ChildProcess.Exit, mayOnlyBeSlow: Bool) {
+      let former = latestRun
+      let exit = try run("simulate", challenge, flags + further, console)
+      guard exit == .code(1), let latest = latestRun, latest != former else { return (exit, false) }
+      return (exit, try ResultsReader.read(latest).map(RunFigures.init)?.mayOnlyBeSlow == true)
+    }
+    let range = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
+    let sweep = try simulate(Challenge.searchFlags + range + jobFlags)
+    guard sweep.mayOnlyBeSlow else { return sweep.exit }
+    console.report(
+      """
+
+      Requests failed, which the latency that Eddy adds can cause in a correct node.
+      Each seed now runs alone. If it fails only in this way, a rerun without --draw-timing decides.
+
+      """)
+    for seed in seeds {
+      var result = try simulate(Challenge.searchFlags + ["--seed", "\(seed)"])
+      if result.mayOnlyBeSlow { result = try simulate(["--seed", "\(seed)"]) }
+      guard result.exit == .code(0) else { return result.exit }
+    }
+    return .code(0)
+  }
+
+  private var latestRun: String? { try? FileSystem.realPath("\(store)/latest") }
 
   /// Prints and runs a command of a challenge.
   private func run(

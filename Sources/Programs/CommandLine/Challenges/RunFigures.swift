@@ -1,12 +1,37 @@
 public import EddyCheckers
 public import EddyNode
+import EddyText
 
 /// The figures of a run that challenges limit.
 public struct RunFigures: Sendable {
   let summary: RunSummary
+  /// Whether the run failed only in ways that added latency can cause in a correct node.
+  let mayOnlyBeSlow: Bool
 
   /// Reads the figures from results with Maelstrom's keys, written by Eddy or by Maelstrom.
-  public init(results: JSONValue) { summary = RunSummary(results) }
+  public init(results: JSONValue) {
+    summary = RunSummary(results)
+    var harmless: Set<String> = ["rarely-ok", "never-ok"]
+    if case .object(let functions)? = results["perf"]?["latencies"],
+      functions.allSatisfy({ Self.onlyMissesDeadlines($0.value) })
+    {
+      harmless.insert("unavailable")
+    }
+    // A silent node can be deadlocked.
+    let isSilent = if case .object? = results["silence"] { true } else { false }
+    let names: [String] = summary.anomalies.map(\.name)
+    mayOnlyBeSlow = !names.isEmpty && harmless.isSuperset(of: names) && !isSilent
+  }
+
+  /// Whether all failures of a function came late, and some success was slow too. A quick error, or a request that a quick
+  /// node never answers, points to a race instead.
+  private static func onlyMissesDeadlines(_ latencies: JSONValue) -> Bool {
+    // In milliseconds: ten round trips at the highest drawn latency.
+    let shortestDeadline: Double = 400
+    let slowestSuccess: Double = latencies["ok"]?["quantiles"]?["1"]?.number ?? 0
+    let quickestFailures: [Double] = ["fail", "info"].compactMap { latencies[$0]?["quantiles"]?["0"]?.number }
+    return quickestFailures.allSatisfy { $0 >= shortestDeadline && $0 <= 10 * slowestSuccess }
+  }
 
   /// The verdict of all checkers; unknown if the run was not checked.
   public var validity: Validity { summary.validity ?? .unknown }

@@ -17,6 +17,8 @@ final class ChallengeGrader: TaskGrader {
   private var finished: [Int: Grade.Run] = [:]
   /// The runs that have passed, and whose run with further faults has not started.
   private var passed: [Int: Grade.Run] = [:]
+  /// The runs that may only have been too slow for their drawn timing, and whose rerun without it has not started.
+  private var slow: [Int] = []
 
   init(_ task: GradePlan.Task, _ setup: GradingSetup) {
     (self.task, self.setup, neededCount) = (task, setup, task.seeds.count)
@@ -26,11 +28,23 @@ final class ChallengeGrader: TaskGrader {
     if let index = passed.keys.min(), index < neededCount, let first = passed.removeValue(forKey: index) {
       return faultyJob(at: index, after: first)
     }
+    if let index = slow.popLast() { return firstJob(at: index, drawsTiming: false) }
     guard startedCount < neededCount else { return nil }
-    let index = startedCount
     startedCount += 1
-    var job = GradedRun.job(arguments(at: index), bounds: setup.bounds) { [self] run in
-      let first = result(of: run, at: index, limits: task.limits)
+    return firstJob(at: startedCount - 1, drawsTiming: true)
+  }
+
+  private func firstJob(at index: Int, drawsTiming: Bool) -> Job {
+    let words = arguments(at: index, drawsTiming: drawsTiming)
+    let hasAddedDelays = words != arguments(at: index, drawsTiming: false)
+    var job = GradedRun.job(words, bounds: setup.bounds) { [self] run in
+      if hasAddedDelays, run.end.obstacle == nil, run.results.map(RunFigures.init)?.mayOnlyBeSlow == true {
+        return slow.append(index)
+      }
+      var first = result(of: run, at: index, limits: task.limits)
+      if !drawsTiming {
+        first.figures.append("Rerun without added latency, because too few requests succeeded with it.")
+      }
       if first.problem == nil, !task.faultFlags.isEmpty {
         passed[index] = first
       } else {
@@ -47,7 +61,8 @@ final class ChallengeGrader: TaskGrader {
     if setup.isRealTime, let text = GradePlan.value(of: ["--time-limit"], in: task.faultFlags) {
       bounds.time += Double(text) ?? 0
     }
-    var job = GradedRun.job(arguments(at: index, adding: task.faultFlags), bounds: bounds) { [self] run in
+    let words = arguments(at: index, drawsTiming: false, adding: task.faultFlags)
+    var job = GradedRun.job(words, bounds: bounds) { [self] run in
       var both = first
       if let problem = run.problem {
         both = result(of: run, at: index, limits: [:])
@@ -82,8 +97,10 @@ final class ChallengeGrader: TaskGrader {
       }
   }
 
-  private func arguments(at index: Int, adding flags: [String] = []) -> [String] {
-    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime) + flags + ["--store", setup.store]
+  private func arguments(at index: Int, drawsTiming: Bool = true, adding flags: [String] = []) -> [String] {
+    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime, drawsTiming: drawsTiming) + flags + [
+      "--store", setup.store,
+    ]
       + setup.program.replacing("{workload}", with: task.workload).words
   }
 

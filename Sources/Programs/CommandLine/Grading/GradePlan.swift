@@ -37,8 +37,8 @@ struct GradePlan {
     var faultFlags: [String] = []
 
     /// The arguments of a run, without its programs and its store.
-    func command(seed: UInt64, isRealTime: Bool) -> [String] {
-      let command = isRealTime ? ["test"] + flags : ["simulate"] + simulationFlags
+    func command(seed: UInt64, isRealTime: Bool, drawsTiming: Bool = true) -> [String] {
+      let command = isRealTime ? ["test"] + flags : ["simulate"] + (drawsTiming ? simulationFlags : flags)
       return command + restrictions + ["--seed", "\(seed)", "--quiet"]
     }
 

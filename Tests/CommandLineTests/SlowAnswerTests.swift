@@ -1,0 +1,136 @@
+import EddyCheckers
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddyTiming
+import Skipping
+import TestThreads
+import Testing
+
+@testable import EddyCommandLine
+
+/// A slow or failed answer is not reported as lost data.
+@Suite(.threaded) struct SlowAnswerTests {
+  /// A correct node that makes round trips to `lin-kv` before it serves a request, and gives up after 500 ms.
+  private final class SlowNode: Handler {
+    let inner: LazyNode
+    let trips: (Message, Node) -> Int
+
+    init(_ inner: LazyNode, trips: @escaping (Message, Node) -> Int) {
+      self.inner = inner
+      self.trips = trips
+    }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      serve(message, after: trips(message, node), until: node.now + .milliseconds(500), on: node)
+    }
+
+    private func serve(_ request: Message, after trips: Int, until deadline: Instant, on node: Node) {
+      if node.now > deadline { return node.reply(to: request, error: .crash("deadline exceeded")) }
+      guard trips > 0 else { return (try? inner.receive(request, on: node)) ?? () }
+      KeyValueStore.linearizable.read("\(trips)", on: node) { _, node in
+        self.serve(request, after: trips - 1, until: deadline, on: node)
+      }
+    }
+  }
+
+  private func plan(_ workload: String, _ flags: [String: String] = [:]) throws -> SimulationPlan {
+    let common = [
+      "workload": workload, "seed": "1", "node-count": "1", "time-limit": "2", "rate": "30", "latency": "20",
+      "consistency-models": "read-committed", "challenge-rules": "yes",
+    ]
+    return try SimulationPlan(common.merging(flags) { $1 })
+  }
+
+  private func run(_ plan: SimulationPlan, trips: @escaping (Message, Node) -> Int) throws -> Results {
+    let node = LazyNode(plan.options.workload, .nothing, LazyNode.State())
+    let outcome = plan.run(makeHandler: { _ in SlowNode(node, trips: trips) })
+    return try #require(outcome).results
+  }
+
+  private func longFinalReads(_ request: Message, _ node: Node) -> Int {
+    node.now > Instant.zero + .seconds(10) ? 100 : 0
+  }
+
+  @Test(arguments: ["broadcast", "g-counter", "kafka", "txn-rw-register"])
+  func drawnDelaysEndBeforeTheFinalReads(workload: String) throws {
+    var plan = try plan(workload, ["latency": "0"])
+    plan.drawTiming()
+    try plan.apply(["latency": "20", "slow-nodes": "1", "processing-delay": "20"])
+    #expect(plan.command.contains(" --final-latency 0 "))
+    let results = try run(plan, trips: longFinalReads)
+    #expect(results.validity == .valid, "\(results.consoleText)")
+  }
+
+  @Test func aGivenLatencyDoesNotEnd() throws {
+    var plan = try plan("broadcast", ["latency": "100"])
+    plan.drawTiming()
+    #expect(try run(plan, trips: longFinalReads).validity == .unknown)
+  }
+
+  @Test(arguments: ["broadcast", "g-counter", "kafka", "txn-rw-register"])
+  func aFailedFinalReadIsReportedWithItsError(workload: String) throws {
+    let results = try run(plan(workload), trips: longFinalReads)
+    let text = results.consoleText
+    #expect(results.validity != .valid && text.contains("deadline exceeded"), "\(text)")
+    if workload == "kafka" {
+      #expect(
+        text.contains(/(\d+) of \1 final polls failed/) && text.contains(/asked for \d+ keys/), "\(text)")
+    }
+  }
+
+  @Test func failedFinalListingsAreReportedOnceUnderTheNameOfTheirRequest() throws {
+    let results = try run(plan("kafka", ["rate": "1000", "concurrency": "2"])) {
+      $0.type == "list_committed_offsets" ? longFinalReads($0, $1) : 0
+    }
+    let reason = try #require(results.reason, "\(results.consoleText)")
+    #expect(reason.contains("no final `list_committed_offsets` succeeded on n0 (crash: deadline exceeded)"))
+  }
+
+  /// The slowest success takes 300 ms.
+  @Test(
+    arguments: [
+      (["rarely-ok"], 40, false, true), (["unavailable"], 500, false, true),
+      (["unavailable"], 40, false, false),
+      (["unavailable"], 5000, false, false),
+      (["unavailable"], 500, true, false), (["never-ok", "lost"], 500, false, false), ([], 500, false, false),
+    ] as [([String], Int, Bool, Bool)])
+  func onlySlowNodesEarnARerunWithoutDelays(names: [String], quickestFailure: Int, hangs: Bool, earnsIt: Bool)
+  {
+    let anomalies: [JSONValue] = names.map { ["name": .string($0)] }
+    let latencies: JSONValue = [
+      "ok": ["quantiles": ["1": 300]], "info": ["quantiles": ["0": JSONValue(quickestFailure)]],
+    ]
+    var results: JSONObject = [
+      "stats": ["anomalies": .array(anomalies)], "perf": ["latencies": ["txn": latencies]],
+    ]
+    if hangs { results["silence"] = ["valid?": true] }
+    #expect(RunFigures(results: .object(results)).mayOnlyBeSlow == earnsIt)
+  }
+
+  /// With a deadline of -1, the node fails at any latency.
+  @Test(
+    .needsPtrace, arguments: ["challenge 3a --simulate --seeds 1..2", "grade plan.json"], ["0.001", "-1"])
+  func aRerunWithoutDelaysDecidesAboutTimeouts(command: String, deadline: String) throws {
+    let project = try ProjectFolder(services: "")
+    try project.write(
+      "plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [{"challenge": "3a", "points": 1}]}"#)
+    let (code, text) = try project.eddy("\(command) --bin '\(Files.node("impatient"))' -- \(deadline)")
+    let hasPassed = command.hasPrefix("grade") ? text.contains("1 of 1") : code == 0
+    #expect(hasPassed == (deadline != "-1"), "\(text)")
+  }
+
+  @Test func aNodeThatPollsWithoutPauseDoesNotStopTheClock() throws {
+    func poll(on node: Node) {
+      KeyValueStore.sequential.read("sum", on: node) { _, node in poll(on: node) }
+    }
+    var isPolling = false
+    let results = try run(plan("g-counter", ["final-latency": "0"])) { _, node in
+      if !isPolling { poll(on: node) }
+      isPolling = true
+      return 0
+    }
+    #expect(results.validity == .valid, "\(results.consoleText)")
+  }
+}
