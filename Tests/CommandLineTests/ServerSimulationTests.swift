@@ -197,19 +197,21 @@ import Testing
   func nodesOfRealRunsHaveHostsToo() throws {
     defer { remove() }
     let program = try script("ring.py", Self.ring)
+    // Another checkout may be running this test too.
+    let daemon = "sleep 917.\(getpid())s"
     // The partition lasts until the first request has timed out, and the run until all nodes have answered.
     let run = try eddy([
       "test", "--hosts", "-w", "echo", "--bin", program, "--store", directory.path, "--node-count", "3",
       "--rate", "10", "--time-limit", "0.3", "--latency", "20", "--fault", "partition n0|n1,n2 0..",
       "--init-timeout", "\(hangLimit)", "--liveness", "\(hangLimit)", "--quiet",
-      "--env", "DAEMON=sleep 917.25",
+      "--env", "DAEMON=\(daemon)",
     ])
     #expect(run.code == 0, "\(run.text)")
     let messages = try String(
       contentsOf: directory.appending(path: "latest/messages.jsonl"), encoding: .utf8)
     #expect(messages.contains("\"partition\"") && messages.contains("\"tcp\":\"data\""))
     // What has left its node's process group ends with the host.
-    #expect(try output(of: "/usr/bin/pgrep", ["-f", "sleep 917.25"]).text == "")
+    #expect(try output(of: "/usr/bin/pgrep", ["-f", daemon]).text == "")
   }
 
   @Suite(.long) struct Long {
