@@ -53,6 +53,11 @@ image-tests: build
 raft-lab-tests: build
 	$(with_programs) python3 Tests/RaftLab/run.py $(ARGS)
 
+## design-tests: checks with one seed that correct designs pass challenges 3 to 6
+.PHONY: design-tests
+design-tests: build
+	$(with_programs) python3 Tests/Designs/run.py --quick $(ARGS)
+
 ## bug-tests: checks that one known seed per fault mechanism still finds its bug in Benchmarks/Bugs
 .PHONY: bug-tests
 bug-tests: build
