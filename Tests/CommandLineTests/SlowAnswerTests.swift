@@ -132,5 +132,7 @@ import Testing
       return 0
     }
     #expect(results.validity == .valid, "\(results.consoleText)")
+    let warnings = results.warnings.filter { $0.text.hasPrefix("--final-latency was undone") }
+    #expect(warnings.count == 1)
   }
 }

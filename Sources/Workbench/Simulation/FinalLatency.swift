@@ -14,6 +14,8 @@ struct FinalLatency {
 
   private let milliseconds: Double
   private var hasBegun = false
+  /// Whether the latency is now lower than it was before the time limit.
+  private var isLowered = false
   private var burst = (start: Instant.zero, count: 0)
 
   init(milliseconds: Double) { self.milliseconds = milliseconds }
@@ -22,18 +24,25 @@ struct FinalLatency {
   mutating func beginIfDue(in run: TestRun, _ nodes: any VirtualNodes) {
     guard !hasBegun, run.phase != .running else { return }
     hasBegun = true
+    isLowered = milliseconds < run.options.latency.mean
     run.network.latency.mean = milliseconds
     for node in run.options.nodes.indices { nodes.setProcessingDelay(.zero, of: node) }
   }
 
   mutating func countMessage(in run: TestRun, at now: Instant) {
     // A final read may need any number of messages.
-    guard hasBegun, run.phase != .final else { return }
+    guard isLowered, run.phase != .final else { return }
     if now - burst.start > Self.burstDuration { burst = (now, 0) }
     burst.count += 1
     let backlog = max(Self.smallestBurstLimit, Self.burstLimitPerHistoryEntry * run.history.count)
-    if burst.count > min(backlog, run.limits.messagesPerInstant / 2) {
-      run.network.latency = run.options.latency
-    }
+    let limit = min(backlog, run.limits.messagesPerInstant / 2)
+    guard burst.count > limit else { return }
+    isLowered = false
+    run.network.latency = run.options.latency
+    let text = """
+      --final-latency was undone, so the final reads had the earlier latency. The nodes sent more than \
+      \(limit.grouped) messages within \(Self.burstDuration.short). If a node polls in a loop, add a pause.
+      """
+    run.evidence.warnings.append(Diagnostic.warning(.unusedFlag, text, about: PlanOption.finalLatency.name))
   }
 }
