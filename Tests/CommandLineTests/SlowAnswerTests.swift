@@ -88,20 +88,18 @@ import Testing
     #expect(reason.contains("no final `list_committed_offsets` succeeded on n0 (crash: deadline exceeded)"))
   }
 
-  /// The slowest success takes 300 ms.
+  /// The slowest success takes 300 ms. `failures` are latencies in ascending order.
   @Test(
     arguments: [
-      (["rarely-ok"], 40, false, true), (["unavailable"], 500, false, true),
-      (["unavailable"], 40, false, false),
-      (["unavailable"], 5000, false, false),
-      (["unavailable"], 500, true, false), (["never-ok", "lost"], 500, false, false), ([], 500, false, false),
-    ] as [([String], Int, Bool, Bool)])
-  func onlySlowNodesEarnARerunWithoutDelays(names: [String], quickestFailure: Int, hangs: Bool, earnsIt: Bool)
-  {
+      (["rarely-ok"], [40], false, true), (["unavailable"], [500, 600], false, true),
+      (["unavailable"], [40, 500], false, false), (["unavailable"], [500, 5000], false, false),
+      (["unavailable"], [500], true, false), (["never-ok", "lost"], [500], false, false),
+      ([], [500], false, false),
+    ] as [([String], [Int], Bool, Bool)])
+  func onlySlowNodesEarnARerunWithoutDelays(names: [String], failures: [Int], hangs: Bool, earnsIt: Bool) {
     let anomalies: [JSONValue] = names.map { ["name": .string($0)] }
-    let latencies: JSONValue = [
-      "ok": ["quantiles": ["1": 300]], "info": ["quantiles": ["0": JSONValue(quickestFailure)]],
-    ]
+    let quantiles: JSONValue = ["0": JSONValue(failures.first!), "1": JSONValue(failures.last!)]
+    let latencies: JSONValue = ["ok": ["quantiles": ["1": 300]], "info": ["quantiles": quantiles]]
     var results: JSONObject = [
       "stats": ["anomalies": .array(anomalies)], "perf": ["latencies": ["txn": latencies]],
     ]

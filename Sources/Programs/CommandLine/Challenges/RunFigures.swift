@@ -29,8 +29,13 @@ public struct RunFigures: Sendable {
     // In milliseconds: ten round trips at the highest drawn latency.
     let shortestDeadline: Double = 400
     let slowestSuccess: Double = latencies["ok"]?["quantiles"]?["1"]?.number ?? 0
-    let quickestFailures: [Double] = ["fail", "info"].compactMap { latencies[$0]?["quantiles"]?["0"]?.number }
-    return quickestFailures.allSatisfy { $0 >= shortestDeadline && $0 <= 10 * slowestSuccess }
+    let longestDeadline: Double = 10 * slowestSuccess
+    let failures: [JSONValue] = [latencies["fail"], latencies["info"]].compactMap(\.self)
+    return failures.allSatisfy { failure in
+      let quickest: Double = failure["quantiles"]?["0"]?.number ?? 0
+      let slowest: Double = failure["quantiles"]?["1"]?.number ?? .infinity
+      return quickest >= shortestDeadline && slowest <= longestDeadline
+    }
   }
 
   /// The verdict of all checkers; unknown if the run was not checked.
