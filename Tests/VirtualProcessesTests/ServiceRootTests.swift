@@ -213,18 +213,19 @@ extension ProgramTests {
     }
 
     @Suite(.long) struct Long {
-      @Test(.enabled(if: mayBeNobody, "cannot run the tests as the user nobody"))
-      func allOfThatHoldsWithoutRoot() throws {
+      @Test(
+        .enabled(if: mayBeNobody, "cannot run the tests as the user nobody"),
+        arguments: ["ServiceRootTests", "StatusCacheTests"])
+      func aSuitePassesWithoutRoot(_ suite: String) throws {
         let log = try FilledFolder(by: "true")
         let command = [
-          ServiceRootTests.tests, "--testing-library", "swift-testing", "--filter", "ServiceRootTests",
-          "--skip",
+          ServiceRootTests.tests, "--testing-library", "swift-testing", "--filter", suite, "--skip",
           "IsExplained",
         ]
         let status = try ServiceRun.status(
           of: ["/bin/sh", "-c", #""$@" > "$0/log" 2>&1"#, log.path] + ServiceRootTests.asNobody + command)
         let text = try #require(log.text("log"))
-        #expect(status == 0 && text.contains("Suite ServiceRootTests passed"), "\(text)")
+        #expect(status == 0 && text.contains("Suite \(suite) passed"), "\(text)")
       }
     }
   }

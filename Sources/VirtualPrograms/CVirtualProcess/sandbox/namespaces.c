@@ -7,12 +7,14 @@
 #include "sandbox.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -72,6 +74,14 @@ static void skip_ids(int32_t last) {
   }
 }
 
+/// Lets programs open this process's descriptors in /proc. Linux requires them to have all of its capabilities, and without
+/// root they have none.
+static void drop_capabilities(void) {
+  struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+  struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
+  (void)syscall(SYS_capset, &header, none);
+}
+
 /// Main loop of a namespace's first process: it keeps the namespace alive, and the kernel reaps its orphans.
 /// The programs open its descriptor 0 for their clocks.
 static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) {
@@ -82,6 +92,7 @@ static void live(int clocks, int ready, int32_t last_id, const eddy_host *host) 
   if (host->root == NULL) eddy_make_own_files(host->hosts);
   if (last_id > 0) skip_ids(last_id);
   int32_t result = host->root == NULL ? 0 : eddy_enter_root(host->root);
+  if (host->root == NULL) drop_capabilities();
   signal(SIGCHLD, SIG_IGN);
   // Closes inherited pipes and sockets before the tracer continues, so that readers see their end without delay.
   bool has_clocks = clocks >= 0 && dup2(clocks, STDIN_FILENO) == STDIN_FILENO;
