@@ -75,9 +75,11 @@ extension ProgramTests {
     ) throws {
       let run = ProgramRun(Self.path, arguments, order: order)
       run.runToEnd()
-      // On a busy machine, a packet on loopback or an alarm may miss its place in the real run. Then it runs again.
       var expected = try native(nativeArguments ?? arguments)
-      for _ in 1..<5 where expected != run.lines { expected = try native(nativeArguments ?? arguments) }
+      if let nativeArguments {
+        // Linux delivers packets and frees TCP buffers on its own timers, so a socket probe has several correct outputs.
+        for _ in 1..<5 where expected != run.lines { expected = try native(nativeArguments) }
+      }
       #expect(run.failure == .ended)
       #expect(expected.count > 5)
       for (index, line) in expected.enumerated() {

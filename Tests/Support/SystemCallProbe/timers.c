@@ -102,10 +102,17 @@ void probe_timers(void) {
   sigaction(SIGALRM, &action, NULL);
   sigaction(SIGRTMIN + 2, &action, NULL);
   rings = 0;
-  SHOW("alarm", alarm(1));
+  // The signal stays pending if the alarm rings before the wait begins.
+  sigset_t blocked, former;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGALRM);
+  sigprocmask(SIG_BLOCK, &blocked, &former);
+  SHOW("alarm", alarm(1000));
   int64_t start = now_of(CLOCK_MONOTONIC);
-  SHOW("alarm again", alarm(1));
-  SHOW("pause", rings == 0 ? pause() : 0);
+  unsigned remaining = alarm(1);
+  printf("the replaced alarm had time left: %d\n", is_real_time ? remaining > 0 : remaining == 1000);
+  SHOW("sigsuspend", sigsuspend(&former));
+  sigprocmask(SIG_SETMASK, &former, NULL);
   printf("waited: %d, rang %d\n", has_passed(start, 900), rings);
   SHOW("no alarm", alarm(0));
   struct itimerval time = {.it_interval = {.tv_usec = 10000}, .it_value = {.tv_usec = 10000}}, old;
