@@ -7,6 +7,8 @@ import TestPaths
 import TestThreads
 import Testing
 
+@testable import EddyRunner
+
 /// `eddy simulate --bin`: programs in virtual time, as their users run them.
 ///
 /// One after another: the path of a node's directory names the first number that no other run uses.
@@ -179,18 +181,26 @@ import Testing
     }
   }
 
-  @Test(.needsNamespaces) func theDirectoryOfANodeIsTheSameInEachRun() throws {
+  /// It uses its own prefix, because other runs on this machine take and free numbers at any time.
+  @Test func aRunTakesTheFirstFreeDataDirectory() {
+    defer { remove() }
+    let prefix = directory.path + "/"
+    func pathOfNextRun() -> String { DataDirectory(isNeeded: true, prefix: prefix).path }
+    var paths: [String] = [pathOfNextRun()]
+    withExtendedLifetime(DataDirectory(isNeeded: true, prefix: prefix)) { paths.append(pathOfNextRun()) }
+    paths.append(pathOfNextRun())
+    let expected: [String] = ["000", "001", "000"].map { prefix + $0 }
+    #expect(paths == expected)
+  }
+
+  @Test(.needsNamespaces) func theDirectoryOfANodeDependsOnlyOnTheNumberOfItsRun() throws {
     defer { remove() }
     // The log shows it; a reply with another field is malformed.
     let program = try write(
       "place.sh", "#!/bin/sh\necho \"$1\" >&2\nexec \"\(Files.node("echo"))\"\n")
-    // Runs of other tests take and free directories meanwhile.
-    var logs: [String] = []
-    repeat {
-      _ = try simulate("echo", program, "--node-count", "1", "--time-limit", "1", "--", "{dir}")
-      logs.append(try file("node-logs/n0.log"))
-    } while logs.count < 10 && logs.dropLast().last != logs.last
-    #expect(logs.dropLast().last == logs.last && logs[0].contains("/tmp/eddy-data-"), "\(logs)")
+    _ = try simulate("echo", program, "--node-count", "1", "--time-limit", "1", "--", "{dir}")
+    let log = try file("node-logs/n0.log")
+    #expect(log.contains(/\/tmp\/eddy-data-\d{3}\/n0/), "\(log)")
   }
 
   @Test(.needsNamespaces, arguments: [Signal.interrupt, .terminate, .kill]) func aSignalLeavesNothingBehind(

@@ -17,9 +17,9 @@ final class DataDirectory {
   private static let mostRuns = 1_000
   fileprivate static let lockSuffix = ".lock"
 
-  init(isNeeded: Bool) {
+  init(isNeeded: Bool, prefix: String = Runner.dataDirectoryPrefix) {
     for number in 0..<(isNeeded ? Self.mostRuns : 0) {
-      let path = Runner.dataDirectoryPrefix + String(Self.mostRuns + number).dropFirst()
+      let path = prefix + String(Self.mostRuns + number).dropFirst()
       guard let lock = try? FileSystem.lock(path + Self.lockSuffix) else { continue }
       self.path = path
       removal = FileSystem.Removal(of: path, path + Self.lockSuffix, lock)
