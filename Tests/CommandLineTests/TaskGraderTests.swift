@@ -155,6 +155,36 @@ import Testing
     #expect(runs.map(\.problem) == [problem])
   }
 
+  /// Ends a job after two seconds, with too few successful requests.
+  private func endAsSlow(_ job: Job) throws {
+    let folder = try ProjectFolder(services: "")
+    try folder.write(
+      "results.json", #"{"valid?": false, "workload": {"anomalies": [{"name": "rarely-ok"}]}}"#)
+    job.reported(.stored(directory: folder.url.path, command: ""))
+    withExtendedLifetime(folder) { job.ended(Job.End(exit: .code(1), duration: .seconds(2))) }
+  }
+
+  @Test func aSlowSeedHasOneRerunAndTheTimeOfBothRuns() throws {
+    let task = try GradePlan(#"{"runs": 1, "challenges": [{"challenge": "3a", "points": 1}]}"#).tasks[0]
+    let grader = ChallengeGrader(task, Self.setup)
+    for drawsTiming in [true, false] {
+      let job = try #require(grader.nextJob(in: 0))
+      #expect(job.arguments.contains("--draw-timing") == drawsTiming)
+      try endAsSlow(job)
+    }
+    let runs = try #require(grader.results)
+    #expect(runs.map(\.seconds) == [4])
+  }
+
+  @Test func aSlowSeedHasNoRerunIfEarlierSeedsHang() throws {
+    let task = try GradePlan(#"{"runs": 3, "challenges": [{"challenge": "3a", "points": 1}]}"#).tasks[0]
+    let grader = ChallengeGrader(task, Self.setup)
+    let jobs: [Job] = task.seeds.compactMap { _ in grader.nextJob(in: 0) }
+    try endAsSlow(jobs[2])
+    for job in jobs.prefix(2) { job.ended(Self.timeout) }
+    #expect(grader.nextJob(in: 0)?.arguments == nil)
+  }
+
   @Test func aSecretGivesEachScheduleOtherSeeds() throws {
     let steps = try ["a", "b"].map { try step(plan: #""secret": "\#($0)""#) }
     #expect(steps[0].seeds.map(\.count) == steps[0].lab.schedules.map(\.seedCount))

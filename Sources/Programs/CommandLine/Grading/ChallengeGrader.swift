@@ -18,7 +18,7 @@ final class ChallengeGrader: TaskGrader {
   /// The runs that have passed, and whose run with further faults has not started.
   private var passed: [Int: Grade.Run] = [:]
   /// The runs that may only have been too slow for their drawn timing, and whose rerun without it has not started.
-  private var slow: [Int] = []
+  private var slow: [Int: Grade.Run] = [:]
 
   init(_ task: GradePlan.Task, _ setup: GradingSetup) {
     (self.task, self.setup, neededCount) = (task, setup, task.seeds.count)
@@ -28,21 +28,25 @@ final class ChallengeGrader: TaskGrader {
     if let index = passed.keys.min(), index < neededCount, let first = passed.removeValue(forKey: index) {
       return faultyJob(at: index, after: first)
     }
-    if let index = slow.popLast() { return firstJob(at: index, drawsTiming: false) }
+    if let index = slow.keys.min(), index < neededCount {
+      return firstJob(at: index, replacing: slow.removeValue(forKey: index))
+    }
     guard startedCount < neededCount else { return nil }
     startedCount += 1
-    return firstJob(at: startedCount - 1, drawsTiming: true)
+    return firstJob(at: startedCount - 1)
   }
 
-  private func firstJob(at index: Int, drawsTiming: Bool) -> Job {
-    let words = arguments(at: index, drawsTiming: drawsTiming)
+  private func firstJob(at index: Int, replacing slowRun: Grade.Run? = nil) -> Job {
+    let words = arguments(at: index, drawsTiming: slowRun == nil)
     let hasAddedDelays = words != arguments(at: index, drawsTiming: false)
     var job = GradedRun.job(words, bounds: setup.bounds) { [self] run in
-      if hasAddedDelays, run.end.obstacle == nil, run.results.map(RunFigures.init)?.mayOnlyBeSlow == true {
-        return slow.append(index)
-      }
       var first = result(of: run, at: index, limits: task.limits)
-      if !drawsTiming {
+      if hasAddedDelays, run.end.obstacle == nil, run.results.map(RunFigures.init)?.mayOnlyBeSlow == true {
+        slow[index] = first
+        return
+      }
+      if let slowRun {
+        first.seconds = seconds(of: slowRun, and: run)
         first.figures.append("Rerun without added latency, because too few requests succeeded with it.")
       }
       if first.problem == nil, !task.faultFlags.isEmpty {
@@ -69,12 +73,16 @@ final class ChallengeGrader: TaskGrader {
         both.problem = "In a second run, with added partitions: \(problem)"
         both.figures = first.figures + run.notes
       }
-      let seconds: Double = first.seconds + run.end.duration.gradedSeconds
-      both.seconds = (seconds * 1000).rounded() / 1000
+      both.seconds = seconds(of: first, and: run)
       finish(both, at: index)
     }
     job.isNeeded = { index < self.neededCount }
     return job
+  }
+
+  private func seconds(of earlier: Grade.Run, and run: GradedRun) -> Double {
+    let sum: Double = earlier.seconds + run.end.duration.gradedSeconds
+    return (sum * 1000).rounded() / 1000
   }
 
   private func finish(_ run: Grade.Run, at index: Int) {
@@ -98,9 +106,8 @@ final class ChallengeGrader: TaskGrader {
   }
 
   private func arguments(at index: Int, drawsTiming: Bool = true, adding flags: [String] = []) -> [String] {
-    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime, drawsTiming: drawsTiming) + flags + [
-      "--store", setup.store,
-    ]
+    task.command(seed: task.seeds[index], isRealTime: setup.isRealTime, drawsTiming: drawsTiming)
+      + flags + ["--store", setup.store]
       + setup.program.replacing("{workload}", with: task.workload).words
   }
 
