@@ -57,8 +57,6 @@ public struct StatsChecker: Checker {
 
   public func check(_ history: History) -> CheckResult {
     let (all, functions, details) = Self.tally(history)
-    // The challenge rules report the final listings of kafka.
-    let exempt = exempt + (functions.contains { $0.key == "assign" } ? ["list-offsets"] : [])
     let failed = functions.filter { $0.value.ok == 0 && !exempt.contains($0.key) }.map(\.key)
     guard !failed.isEmpty else {
       return CheckResult(

@@ -37,9 +37,8 @@ extension StoredRun {
 
   private func resultsOfClients(_ options: TestOptions, _ result: CheckResult) -> Results {
     let history = recording.history
-    var stats = StatsChecker()
+    var stats = WorkloadRegistry.statsChecker(options)
     stats.demandsSuccess = !isImported
-    stats.latency = options.latency.mean
     // Another tool may have faults that Eddy does not understand. Without any, nothing excuses a test whose reads all fail.
     if result.validity == .unknown, history.indices.allSatisfy({ history.outline(of: $0).isClient }) {
       stats.requiredFunctions = ["read", "get", "poll"]

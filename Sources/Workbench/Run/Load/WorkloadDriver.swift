@@ -49,12 +49,10 @@ final class WorkloadDriver: LoadDriver {
   func discardsMessages(to destination: String) -> Bool { false }
 
   func results(of run: TestRun, checker: any Checker) -> Results {
-    var stats = StatsChecker()
-    stats.latency = run.options.latency.mean
     let result = checker.check(run.history).includingChallengeRules(run.history, run.options)
     var results = Results(
       history: run.history, network: run.network.statistics, availability: run.options.availability,
-      workload: FixedResult(result), stats: stats)
+      workload: FixedResult(result), stats: WorkloadRegistry.statsChecker(run.options))
     results.clients?.advice = run.adviceForMoreOperations
     return results.including(
       run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history)

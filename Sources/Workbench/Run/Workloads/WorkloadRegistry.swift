@@ -1,4 +1,5 @@
 package import EddyCheckers
+import EddyNetwork
 
 /// The workloads by their names for `--workload`.
 public enum WorkloadRegistry {
@@ -25,6 +26,15 @@ public enum WorkloadRegistry {
   package static func checker(_ options: TestOptions) -> (any Checker)? {
     options.isSelfDriven || options.check.name != nil
       ? CheckerRegistry.checker(options) : workload(options)?.checker
+  }
+
+  /// The checker that counts the outcomes of a run with these options.
+  package static func statsChecker(_ options: TestOptions) -> StatsChecker {
+    var stats = StatsChecker()
+    stats.latency = options.latency.mean
+    // The challenge rules report failed final listings.
+    if options.workload == KafkaWorkload.name { stats.exempt.append(KafkaListings.function) }
+    return stats
   }
 
   /// The functions of a workload's operations, as Maelstrom and Jepsen name them; empty for an unknown
