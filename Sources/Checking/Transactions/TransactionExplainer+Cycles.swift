@@ -13,7 +13,7 @@ extension TransactionExplainer {
       cycles.count == 1 ? examples[0].explanation : diagnosis(first.kind, cycles.count.grouped, told),
       examples: examples)
     let isAssumed = told.allSatisfy { $0.contains { $0.overwrite?.assumed != nil } }
-    return [anomaly.remarking(isAssumed || first.kind.general != nil ? Self.notInMaelstrom : nil)]
+    return [isAssumed || first.kind.general != nil ? anomaly.beyondMaelstrom : anomaly]
   }
 
   /// What went wrong, and a step for each edge. If a lost append closes the cycle, the explanation begins with it.

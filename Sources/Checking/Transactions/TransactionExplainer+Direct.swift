@@ -10,22 +10,21 @@ extension TransactionExplainer {
     return Anomaly.group(kind.name, kind.category, findings, diagnosis(kind, findings.count.grouped)) {
       explain(kind, $0)
     }
-    .map { $0.remarking(remark(on: kind)) }
+    .map { comparedWithMaelstrom($0, kind) }
   }
 
-  /// Maelstrom's verdict on an anomaly, in a sentence; nil if it names the anomaly too.
-  private func remark(on kind: TransactionAnomaly) -> String? {
+  /// The anomaly with a remark on Maelstrom's verdict, unless Maelstrom reports it too.
+  private func comparedWithMaelstrom(_ anomaly: Anomaly, _ kind: TransactionAnomaly) -> Anomaly {
     switch (kind, index.type) {
     case (.garbageRead, .list):
-      "Maelstrom's checker stops at an element that was never appended and reports unknown."
+      anomaly.remarking(
+        "Maelstrom's checker stops at an element that was never appended and reports unknown.")
     case (.garbageRead, .register), (.futureRead, .register), (.missedConflict, _),
       (.cycle(.vanishedWrites, _), _), (.cycle(.fracturedRead, _), _):
-      Self.notInMaelstrom
-    default: nil
+      anomaly.beyondMaelstrom
+    default: anomaly
     }
   }
-
-  static let notInMaelstrom = "Maelstrom does not check for this anomaly."
 
   private func diagnosis(_ kind: TransactionAnomaly, _ count: String) -> String {
     let isList = index.type == .list

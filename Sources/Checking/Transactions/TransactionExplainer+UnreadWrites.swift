@@ -27,7 +27,7 @@ extension TransactionExplainer {
     let example = proof.example(claim, wrong: max(order.first, order.second))
     let anomaly = Anomaly(
       conflict.anomaly.name, conflict.anomaly.category, count: 1, example.explanation, examples: [example])
-    return [anomaly.remarking(Self.notInMaelstrom)]
+    return [anomaly.beyondMaelstrom]
   }
 
   /// "T1 precedes T2 in their appends of 3 and 4 to key 1".

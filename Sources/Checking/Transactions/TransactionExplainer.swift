@@ -58,7 +58,7 @@ extension TransactionExplainer {
       "altered", .fabricated, altered,
       "\(altered.count.grouped) replies contain a different transaction from the one requested.",
       explain: explainAltered
-    ).map { $0.remarking(Self.notInMaelstrom) }
+    ).map(\.beyondMaelstrom)
   }
 
   private func explainAltered(_ completion: Int) -> Anomaly.Example {

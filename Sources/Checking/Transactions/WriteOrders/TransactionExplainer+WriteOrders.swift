@@ -18,8 +18,7 @@ extension TransactionExplainer {
       wrong: wrong)
     let kind = conflict.anomaly
     return [
-      Anomaly(kind.name, kind.category, count: 1, example.explanation, examples: [example]).remarking(
-        Self.notInMaelstrom)
+      Anomaly(kind.name, kind.category, count: 1, example.explanation, examples: [example]).beyondMaelstrom
     ]
   }
 }
