@@ -7,9 +7,7 @@ import Testing
 @testable import EddyCommandLine
 
 /// `eddy new`: its nodes build and run, and only the echo node solves its challenge. `make examples` builds those in Swift.
-///
-/// One after another: compilers and simulations would slow down the tests that run in real time.
-@Suite(.threaded, .serialized) final class NewCommandTests {
+@Suite(.threaded) final class NewCommandTests {
   private let directory = TestPath.temporary()
 
   deinit { try? FileManager.default.removeItem(at: directory) }
