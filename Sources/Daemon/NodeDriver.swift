@@ -17,9 +17,6 @@ final class NodeDriver {
   /// each other's pipes would wait for ever if both paused at the first long message.
   private static let queuedSteps = (count: 16, bytes: 256 << 20)
 
-  /// The time that shutdown waits for a slow reader of the log.
-  private static let logFlushLimit = Duration.seconds(1)
-
   /// The maximum number of consecutive syncs at shutdown: the callback of one may ask for the next.
   private static let finalSyncs = 8
 
@@ -41,6 +38,8 @@ final class NodeDriver {
   @exclusivity(unchecked) private var isFlushScheduled = false
   /// The most bytes that one line of input had, or that one step wrote, as far as they matter for ``queuedSteps``.
   private var largestStep = 0
+  /// Bounds the whole stop: the hand-over, the output and the log.
+  private var stopTimer: TimerID?
   private var isFinishing = false
   private var wasInterrupted = false
   private var hasFailed = false
@@ -248,17 +247,33 @@ extension NodeDriver {
     input?.close()
     scheduleFlush()
     // After the flush of this turn, which queues the node's last output.
-    loop.atEndOfTurn { self.output.whenEmpty { self.finishLog() } }
+    loop.atEndOfTurn { [self] in
+      startStopTimer()
+      output.whenEmpty { self.log.whenEmpty { self.loop.stop() } }
+    }
   }
 
-  private func finishLog() {
-    log.whenEmpty { self.loop.stop() }
-    loop.schedule(after: Self.logFlushLimit) { self.loop.stop() }
+  private func startStopTimer() {
+    guard stopTimer == nil else { return }
+    stopTimer = loop.schedule(after: Node.stopTimeout) { [self, queued = output.count] in
+      stopTimer = nil
+      // Without a signal, the daemon may be part of a pipeline, whose slow reader must get all output.
+      if !wasInterrupted, output.count < queued { startStopTimer() } else { finishNow() }
+    }
+  }
+
+  /// Stops the loop after this turn, in which the disk is synced and the streams get what they take without blocking.
+  private func finishNow() {
+    finish()
+    if output.count > 0 { node.log(.warning, "drops unread output", ["bytes": "\(output.count)"]) }
+    scheduleFlush()
+    loop.stop()
   }
 
   private func interrupt() {
-    if wasInterrupted { loop.stop() }
+    guard !wasInterrupted else { return finishNow() }
     wasInterrupted = true
+    startStopTimer()
     stop()
   }
 

@@ -154,7 +154,7 @@ import Testing
     // The answer comes although nobody reads the log.
     #expect(try daemon.ask(Line.initialize) == Line.initializeReply)
     daemon.logReader?.resume()
-    // A daemon that exits waits only a second for the reader of its log.
+    // A daemon that exits waits only three seconds for the reader of its log.
     try daemon.run { daemon.log.last?.hasPrefix("warning - - dropped ") == true }
     let outcome = try daemon.finish()
     #expect(outcome.exit == .code(0))

@@ -5,8 +5,6 @@ public import EddyTiming
 extension Node {
   enum Phase {
     case new, serving, stopping
-    /// The time for a graceful stop has passed.
-    case overdue
   }
 
   @inline(never)
@@ -86,8 +84,9 @@ extension Node {
 // MARK: - Stopping
 
 extension Node {
-  /// Enough for several round trips on a slow network, and well within Docker's grace period.
-  private static let stopTimeout = Duration.seconds(3)
+  /// The time after which a driver ends a stop. Enough for several round trips on a slow network, and well within
+  /// Docker's grace period.
+  package static let stopTimeout = Duration.seconds(3)
 
   /// Tells the handler that the process is about to end. Nothing if the node has not started.
   public func stop(at now: Instant) {
@@ -96,18 +95,13 @@ extension Node {
     phase = .stopping
     guard !id.isEmpty, storageFailure == nil else { return }
     handler.stop(on: self)
-    guard !isReadyToExit else { return }
-    after(Self.stopTimeout) { node in
-      node.log(.warning, "exits before its last updates were confirmed")
-      node.phase = .overdue
-    }
   }
 
-  package var isStopping: Bool { phase == .stopping || phase == .overdue }
+  package var isStopping: Bool { phase == .stopping }
 
-  /// Whether the node was stopped, and has handed over its data or has run out of time.
+  /// Whether the node was stopped, and has nothing left to wait for.
   package var isReadyToExit: Bool {
-    guard phase == .stopping else { return phase == .overdue }
+    guard isStopping else { return false }
     return id.isEmpty || storageFailure != nil
       || handler.isReadyToExit(on: self) && storage?.isSyncing != true
   }

@@ -33,6 +33,8 @@ final class NodeHost: VirtualNodes {
     var inbox = Inbox()
     /// Whether SIGTERM arrived while the node was waiting.
     var hasPendingSignal = false
+    /// When a stopping node must exit, on its own clock.
+    var stopDeadline: Instant?
     /// The sync that ended while the node was waiting.
     var endedSync: Sync?
     var wakeUp: TimerID?
@@ -205,7 +207,9 @@ final class NodeHost: VirtualNodes {
   func drain(_ index: Int, at now: Instant) {
     if let wakeUp = slots[index].wakeUp.take() { events.remove(wakeUp) }
     guard let node = slots[index].node else { return }
-    slots[index].wakeUp = node.nextDeadline.map {
+    let stopDeadline = slots[index].stopDeadline
+    let deadline = stopDeadline.map { min($0, node.nextDeadline ?? $0) } ?? node.nextDeadline
+    slots[index].wakeUp = deadline.map {
       events.insert(.timers(node: index), at: max(now, slots[index].clock.virtual($0)))
     }
     for text in watch.takePrinted() { appendToLog(text, of: index, at: now) }
@@ -213,7 +217,7 @@ final class NodeHost: VirtualNodes {
     node.drainOutput { output in _ = output.forEachLine { printed($0, index) } }
     if node.hasStopped { return crash(index, node.storageFailure ?? "", at: now) }
     passStorageWork(of: index, at: now)
-    if node.isReadyToExit { return exit(index, at: now) }
+    if node.isReadyToExit || stopDeadline.map({ node.now >= $0 }) == true { return exit(index, at: now) }
     guard stateRecorder != nil else { return }
     calls?.resume()
     watch.step(of: node, index, at: now) { stateRecorder?.noteStep(node, index, at: now) }
@@ -256,6 +260,9 @@ extension NodeHost {
     slots[node].hasPendingSignal = slots[node].isWaiting
     guard !slots[node].isWaiting else { return }
     call(node, at: now) { $0.stop(at: $1) }
+    if slots[node].stopDeadline == nil {
+      slots[node].stopDeadline = slots[node].node.map { $0.now + Node.stopTimeout }
+    }
     drain(node, at: now)
   }
 
@@ -275,6 +282,7 @@ extension NodeHost {
     slots[node].isPaused = false
     slots[node].inbox = Inbox()
     slots[node].endedSync = nil
+    slots[node].stopDeadline = nil
   }
 
   /// Ends a node, if it runs.
