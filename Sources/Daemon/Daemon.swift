@@ -11,9 +11,10 @@ public import EddyNode
 /// **Output.** Only the node's messages reach standard output. What a handler prints goes to standard error.
 ///
 /// **Shutdown.** At the end of input, at SIGTERM and at SIGINT the daemon calls the handler's `stop(on:)`. After a
-/// signal it waits for `isReadyToExit(on:)`. It then writes all queued output and exits with 0. A second signal ends it at
-/// once. It also exits with 0 when its output has no reader any more. It
-/// logs the reason and exits with 1 when it cannot read its input or write its output.
+/// signal it waits for `isReadyToExit(on:)`. It then writes all queued output and exits with 0, or with 1 if it got a
+/// signal and `wouldLoseData(on:)` is true. It gives up three seconds after a signal, or at a second signal. At the end
+/// of input, it gives up when it could write nothing for three seconds. It also exits with 0 when its output has no
+/// reader any more. It logs the reason and exits with 1 when it cannot read its input or write its output.
 ///
 /// **The disk.** With ``Options/dataDirectory`` the node has a disk (`node.storage`). If the disk cannot be
 /// opened, because another process uses it or its contents are damaged, the node answers `init` with an error

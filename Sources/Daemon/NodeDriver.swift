@@ -247,7 +247,12 @@ extension NodeDriver {
     input?.close()
     scheduleFlush()
     // After the flush of this turn, which queues the node's last output.
-    loop.atEndOfTurn { [self] in
+    loop.atEndOfTurn { [self, wasInterrupted] in
+      // Only a stop that began with a signal has waited for confirmations.
+      if wasInterrupted, node.reportDataLoss() {
+        hasFailed = true
+        log.write(node.takeLog())
+      }
       startStopTimer()
       output.whenEmpty { self.log.whenEmpty { self.loop.stop() } }
     }

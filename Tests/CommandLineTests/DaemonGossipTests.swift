@@ -51,9 +51,8 @@ import Testing
     if signals == 2 { daemon.child.signal(.interrupt) }
     daemon.child.signal(.continue)
     let outcome = try daemon.waitForEnd()
-    #expect(outcome.exit == .code(0))
-    #expect(
-      outcome.log.contains { $0.contains("exits before its last updates were confirmed") } == (signals == 1))
+    #expect(outcome.exit == .code(1))
+    #expect(outcome.log.contains { $0.contains("neither stored nor handed over") })
   }
 
   @Test(arguments: [

@@ -60,6 +60,8 @@ final class ScriptedNode {
     collect()
   }
 
+  func reportDataLoss() -> Bool { node.reportDataLoss() }
+
   /// Lets time pass in which it does nothing, as in a process that is frozen.
   func stall(for duration: Duration) { now = now + duration }
 

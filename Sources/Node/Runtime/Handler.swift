@@ -18,6 +18,12 @@ public protocol Handler: AnyObject {
   /// client requests with error 11. At the end of its input, the process does not wait.
   func isReadyToExit(on node: Node) -> Bool
 
+  /// Whether the node has acknowledged data that no disk, service or peer is known to have. False by default.
+  ///
+  /// Called once, at the end of a stop that began with a signal. If it returns true, the node logs an error, and the
+  /// process exits with 1.
+  func wouldLoseData(on node: Node) -> Bool
+
   /// Called for every message that is neither `init` nor a reply to a
   /// ``Node/call(_:type:timeout:_:then:)-(_,StaticString,_,_,_)``.
   ///
@@ -46,5 +52,6 @@ extension Handler {
   public func start(on node: Node) {}
   public func stop(on node: Node) {}
   public func isReadyToExit(on node: Node) -> Bool { true }
+  public func wouldLoseData(on node: Node) -> Bool { false }
   public func writeState(to state: inout JSONWriter, on node: Node) {}
 }

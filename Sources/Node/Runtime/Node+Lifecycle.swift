@@ -106,6 +106,14 @@ extension Node {
       || handler.isReadyToExit(on: self) && storage?.isSyncing != true
   }
 
+  /// Logs an error and returns true if exiting now would lose acknowledged data. Call it at the end of a stop.
+  @discardableResult
+  package func reportDataLoss() -> Bool {
+    guard !id.isEmpty, storageFailure == nil, handler.wouldLoseData(on: self) else { return false }
+    log(.error, "exits with acknowledged data that was neither stored nor handed over")
+    return true
+  }
+
   /// Stops the node for good, because it cannot go on without being wrong: it cannot read what others have executed,
   /// for example.
   ///

@@ -59,6 +59,8 @@ package final class DetectedWorkload: Handler {
 
   package func isReadyToExit(on node: Node) -> Bool { chosen?.handler.isReadyToExit(on: node) ?? true }
 
+  package func wouldLoseData(on node: Node) -> Bool { chosen?.handler.wouldLoseData(on: node) ?? false }
+
   private func choose(_ name: String, on node: Node) {
     guard chosen == nil, let handler = (try? HandlerRegistry.flags(name, arguments: []))?.makeHandler() else {
       return

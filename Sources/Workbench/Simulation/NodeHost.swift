@@ -267,6 +267,8 @@ extension NodeHost {
   }
 
   private func exit(_ node: Int, at now: Instant) {
+    call(node, at: now) { node, _ in node.reportDataLoss() }
+    for text in slots[node].node?.takeLog() ?? [] { appendToLog(text, of: node, at: now) }
     end(node)
     if !disks.isEmpty { disks[node].close(at: now) }
     terminated(node)

@@ -75,6 +75,10 @@ package final class SimpleBroadcast: Handler {
     neighbors.allSatisfy { $0.unsent.isEmpty && $0.unacknowledged.isEmpty }
   }
 
+  package func wouldLoseData(on node: Node) -> Bool {
+    values.contains { value in neighbors.allSatisfy { $0.unacknowledged[value] != nil } }
+  }
+
   // MARK: Receiving
 
   /// Stores values, and queues the new ones for every neighbor except their sender.

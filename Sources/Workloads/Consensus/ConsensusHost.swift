@@ -105,6 +105,10 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
 
   func isReadyToExit(on node: Node) -> Bool { waiting.isEmpty && raft?.isTransferring != true }
 
+  func wouldLoseData(on node: Node) -> Bool {
+    disk == nil && node.peers.isEmpty && replicated.snapshot != ReplicatedState<Machine>().snapshot
+  }
+
   func receive(_ message: Message, on node: Node) throws(RPCError) {
     guard RaftMessage.types.contains(message.type) else {
       return try handle(message, Machine.Command(request: message), on: node)

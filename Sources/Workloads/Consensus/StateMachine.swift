@@ -65,6 +65,8 @@ extension ReplicatedHandler {
 
   public func isReadyToExit(on node: Node) -> Bool { host.isReadyToExit(on: node) }
 
+  public func wouldLoseData(on node: Node) -> Bool { host.wouldLoseData(on: node) }
+
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     try host.receive(message, on: node)
   }

@@ -66,6 +66,8 @@ public final class Counter: Handler, GossipingHandler {
   /// What is acknowledged is in `seq-kv`, so no peer has to confirm it.
   public func isReadyToExit(on node: Node) -> Bool { !shard.hasWaitingAdds }
 
+  public func wouldLoseData(on node: Node) -> Bool { false }
+
   public func receive(_ message: Message, on node: Node) throws(RPCError) {
     switch message.type {
     case "add":

@@ -13,8 +13,10 @@ extension Kafka {
     let peer = isOwner(node) ? (node.index + 1) % node.cluster.count : owner.index
     for (part, commits) in backlog.commitPortions(of: segmentRoom).enumerated() {
       let segment = KafkaSegment(slot: part, writer: node.index, batches: [], commits: commits)
+      unconfirmedOffsetWrites += 1
       KeyValueStore.linearizable.write(Self.offsetsKey(of: node.index, part: part), segment, on: node) {
-        _, _ in
+        [unowned self] result, _ in
+        if case .success = result { unconfirmedOffsetWrites -= 1 }
       }
       guard peer != node.index else { continue }
       sendAppend(KafkaBatch(origin: localOrigin, first: 0, records: []), commits, to: peer, on: node)
@@ -26,6 +28,11 @@ extension Kafka {
   }
 
   public func isReadyToExit(on node: Node) -> Bool { backlog.isEmpty }
+
+  /// Only offsets are acknowledged before they are stored. They are safe in the log or under this node's keys.
+  public func wouldLoseData(on node: Node) -> Bool {
+    backlog.oldestCommit != nil && unconfirmedOffsetWrites > 0
+  }
 
   /// Reads the log and the offsets that stopped nodes have left, and then runs `then`.
   func recover(on node: Node, then: @escaping (Node) -> Void) {

@@ -67,6 +67,8 @@ public final class Kafka: Handler {
   var flushTimer: TimerID?
   var lastFlush: Instant?
   var contention = SlotContention()
+  /// The number of writes of offsets that a stop has begun and lin-kv has not confirmed.
+  var unconfirmedOffsetWrites = 0
 
   /// Requests that wait for the node to catch up after its start; nil from then on.
   private var earlyRequests: [Message]? = []

@@ -1,0 +1,62 @@
+import EddyEventLoop
+import EddyProcess
+import TestThreads
+import Testing
+
+/// The deadline of a stop, and its exit code.
+@Suite(.threaded) struct DaemonStopTests {
+  /// Sends the signal, or else ends the input. Does not wait for the end of the output.
+  private func stop(_ daemon: DaemonProcess, by signal: Signal?) throws -> ChildProcess.Exit? {
+    var exit: ChildProcess.Exit?
+    try daemon.child.onExit(on: daemon.loop) { exit = $0 }
+    if let signal { daemon.child.signal(signal) } else { daemon.input.finish() }
+    try daemon.run { exit != nil }
+    return exit
+  }
+
+  /// A broadcast node that has acknowledged a long value, and whose peer never answers.
+  private func isolatedNode(_ arguments: [String]) throws -> DaemonProcess {
+    let daemon = try DaemonProcess(arguments)
+    _ = try daemon.ask(Line.request(#""type":"init","msg_id":1,"node_id":"n1","node_ids":["n1","n2"]"#))
+    let value = String(repeating: "x", count: 100_000)
+    daemon.write(Line.request(#""type":"broadcast","msg_id":2,"message":"\#(value)""#))
+    try daemon.run { daemon.output.contains { $0.contains("broadcast_ok") } }
+    return daemon
+  }
+
+  @Test(arguments: [Signal.terminate, nil]) func `a stop ends although nobody reads the output or the log`(
+    signal: Signal?
+  ) throws {
+    let daemon = try DaemonProcess()
+    _ = try daemon.ask(Line.initialize)
+    daemon.outputReader?.pause()
+    daemon.logReader?.pause()
+    for _ in 0..<3000 { daemon.write("no message") }
+    daemon.write(Line.echo(2, "\"" + String(repeating: "x", count: 200_000) + "\""))
+    try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
+    #expect(try stop(daemon, by: signal) == .code(0))
+  }
+
+  @Test func `a loss under backpressure is reported`() throws {
+    let daemon = try isolatedNode([])
+    daemon.outputReader?.pause()
+    // Less than PIPE_BUF, so that the daemon gets all requests in one read.
+    for id in 3..<53 { daemon.write(Line.request(#""type":"read","msg_id":\#(id)"#)) }
+    try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
+    #expect(try stop(daemon, by: .interrupt) == .code(1))
+    for text in ["drops unread output", "neither stored nor handed over"] {
+      try daemon.run { daemon.log.contains { $0.contains(text) } }
+    }
+  }
+
+  @Test func `the end of input is no failure`() throws {
+    #expect(try stop(isolatedNode(["broadcast"]), by: nil) == .code(0))
+  }
+
+  @Test func `the end of input after a signal does not hide a loss`() throws {
+    let daemon = try isolatedNode(["broadcast"])
+    daemon.child.signal(.terminate)
+    while try field("ShdPnd", of: "/proc/\(daemon.child.id)/status").contains(where: { $0 != "0" }) {}
+    #expect(try stop(daemon, by: nil) == .code(1))
+  }
+}

@@ -1,0 +1,93 @@
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddySimulation
+import EddyTiming
+import EddyWorkloads
+import TestThreads
+import Testing
+
+/// Which stops report a loss of acknowledged data.
+@Suite(.threaded) struct DataLossTests {
+  /// The workloads that acknowledge an update that only one node has.
+  private static let local = Subject.sets + ["txn-rw-register", "broadcast --simple"]
+  private static let others =
+    Subject.replicatedSets + Subject.counters + Subject.raft + ["kafka", "echo", "unique-ids"]
+
+  private func losesData(stopping node: Int, _ cluster: Simulation) -> Bool {
+    let start = cluster.now
+    cluster.stop(node)
+    #expect(cluster.now - start <= .seconds(3))
+    return cluster.log.contains { $0.node == node && $0.text.contains("neither stored nor handed over") }
+  }
+
+  private func losesUpdateInIsolation(_ subject: Subject, hasDisks: Bool = false) throws -> Bool {
+    let cluster = try subject.cluster(hasDisks: hasDisks)
+    cluster.partition([[0], [1, 2]])
+    let (type, fields) = subject.update(0)
+    cluster.post("n0", type, fields)
+    cluster.advance(by: .milliseconds(100))
+    return losesData(stopping: 0, cluster)
+  }
+
+  @Test(arguments: local) func `an isolated node loses its update`(subject: Subject) throws {
+    #expect(try losesUpdateInIsolation(subject))
+  }
+
+  @Test(arguments: others) func `an update that is stored elsewhere or not acknowledged is no loss`(
+    subject: Subject
+  ) throws {
+    #expect(try !losesUpdateInIsolation(subject))
+  }
+
+  @Test(arguments: Subject.durable) func `a node with a disk loses nothing`(subject: Subject) throws {
+    #expect(try !losesUpdateInIsolation(subject, hasDisks: true))
+  }
+
+  @Test(arguments: local + others, 0..<3) func `what spread before a partition is no loss`(
+    subject: Subject, node: Int
+  ) throws {
+    let cluster = try subject.cluster()
+    try subject.add(0, at: 1, cluster)
+    cluster.advance(by: .seconds(5))
+    cluster.partition([[0], [1], [2]])
+    #expect(!losesData(stopping: node, cluster))
+  }
+
+  @Test(arguments: local) func `one peer is enough`(subject: Subject) throws {
+    let cluster = try subject.cluster()
+    cluster.kill(2)
+    try subject.add(0, at: 0, cluster)
+    #expect(!losesData(stopping: 0, cluster))
+  }
+
+  @Test(arguments: Subject.sets + Subject.replicatedSets) func `the last node to stop loses the data`(
+    subject: Subject
+  ) throws {
+    let cluster = try subject.cluster()
+    try subject.add(0, at: 0, cluster)
+    #expect((0..<3).map { losesData(stopping: $0, cluster) } == [false, false, true])
+  }
+
+  @Test(arguments: Subject.durable, [false, true]) func `a single node needs a disk once it has data`(
+    subject: Subject, hasDisks: Bool
+  ) throws {
+    #expect(try !losesData(stopping: 0, subject.cluster(nodes: 1, hasDisks: hasDisks)))
+    let cluster = try subject.cluster(nodes: 1, hasDisks: hasDisks)
+    try subject.add(0, at: 0, cluster)
+    #expect(losesData(stopping: 0, cluster) == !hasDisks)
+  }
+
+  @Test func `a kafka offset is at risk until lin-kv confirms it`() throws {
+    let node = ScriptedNode(Kafka(), of: 1)
+    while let read = node.take("read") { node.answer(read, error: 20) }
+    node.receive("send", ["key": "a", "msg": 1])
+    node.advance(by: .milliseconds(100))
+    node.answer(try #require(node.take("cas")), "cas_ok")
+    node.receive("commit_offsets", ["offsets": ["a": 0]])
+    node.stop()
+    #expect(node.reportDataLoss())
+    node.answer(try #require(node.take("write")), "write_ok")
+    #expect(!node.reportDataLoss())
+  }
+}
