@@ -13,12 +13,9 @@ struct Durability {
   private var indices: [(record: Int, index: Int)] = []
   /// The last index of the log that is durable.
   private(set) var durableIndex: Int
-  /// The last index that this node, or a process before it, may have reported to a leader as stored. While this
-  /// node may read locally, nothing after that index is committed.
-  private(set) var reportedIndex: Int
 
   /// A log that is stored up to an index.
-  init(durableIndex: Int) { (self.durableIndex, reportedIndex) = (durableIndex, durableIndex) }
+  init(durableIndex: Int) { self.durableIndex = durableIndex }
 
   var isSettled: Bool { durable == written }
 
@@ -33,9 +30,6 @@ struct Durability {
     }
     indices.append((written, lastIndex))
   }
-
-  /// Notes that a report says that the log is stored up to an index.
-  mutating func noteReport(of index: Int) { reportedIndex = max(reportedIndex, index) }
 
   mutating func hold(_ message: RaftMessage, for receiver: Int) { held.append((written, message, receiver)) }
 

@@ -4,8 +4,8 @@ import EddyTiming
 struct Follower {
   /// The stamp of the latest append of this term; 0 before the first.
   var latestStamp = 0
-  /// The time until which the leader's grant lets this node read locally.
-  var grantExpiry: Instant?
+  /// The unanswered request that is being timed.
+  var timedRequest: TimedRequest?
   /// The send time of the last report.
   var lastReport: Instant?
   /// The index up to which the log matches, and the latest time at which to report it.
@@ -140,9 +140,9 @@ extension Raft {
       $0.hasNews = false
       $0.hasMoreCommands = report.hasMoreCommands
       if let batch = report.batch, !$0.mayForward(batch, at: now, options) { report.batch = nil }
+      $0.timedRequest = $0.timedRequest ?? TimedRequest(report, at: now)
     }
     activity.isRecent = false
-    if case .matches(let index) = outcome { durability.noteReport(of: index) }
     if outcome == .none {
       send(.report(report), to: leader)
     } else {
@@ -158,6 +158,12 @@ extension Raft {
     guard messageTerm == term, !isLeader else { return refuse(sender) }
     hear(sender, stamp: append.stamp)
     if append.hasLostLog { becomeLearner() }
+    measureRequest(answeredBy: append)
+    // A slow follower may always lag behind the commit index, so it keeps the confirmation until it has caught up.
+    if let confirmed = append.confirmedRead {
+      reads.confirm(confirmed, index: append.commit)
+      serveReads()
+    }
     guard agrees(at: append.previous) else {
       // Long entries are not worth sending twice. If the earlier ones are lost, a later round shows it.
       if keepIfEarly(append), options.isLong(append.entries.reduce(0) { $0 + $1.byteCount }) {
@@ -172,13 +178,8 @@ extension Raft {
     let end = storeEarlyEntries(after: append.previous.index + append.entries.count)
     advanceCommit(to: min(append.commit, end))
     if append.readmits != nil, append.readmits == rejoin { becomeVoter(under: sender) }
-    if let grant = append.grant { accept(grant: grant) }
-    if let confirmed = append.confirmedRead, commit >= append.commit {
-      reads.confirm(confirmed, index: append.commit)
-      serveReads()
-    }
     if append.isQuiet, rejoin == nil, log.last.index == end,
-      commit == append.commit, !queue.hasUnlogged, !reads.isWaiting
+      commit == append.commit, !queue.hasUnlogged, reads.isEmpty
     {
       contact.isQuiet = true
       contact.suspicion = nil
@@ -270,7 +271,7 @@ extension Raft {
     guard isKnown else { return false }
     if index < log.last.index {
       log.truncate(after: index)
-      noteTruncation()
+      queue.forgetLogged()
     }
     for entry in new {
       log.append(entry)
@@ -280,13 +281,11 @@ extension Raft {
     return true
   }
 
-  /// Accepts a read lease: from the stamp of this node's report on, nothing is committed without this node.
-  private mutating func accept(grant: Int) {
-    // Another process of this node may have sent that report, by another clock.
-    guard grant >= startStamp, grant <= stamp else { return }
-    contact.roundTrip.add(sent: Self.instant(ofStamp: grant), held: options.heartbeat, at: now)
-    let expiry = Self.instant(ofStamp: grant) + options.shortened(options.readLease)
-    withFollower { $0.grantExpiry = max($0.grantExpiry ?? .zero, expiry) }
+  /// Keeps the round trip up to date between elections.
+  private mutating func measureRequest(answeredBy append: RaftMessage.Append) {
+    guard let request = follower?.timedRequest, request.isAnswered(by: append, to: id) else { return }
+    contact.roundTrip.add(sent: request.sent, held: options.heartbeat, at: now)
+    withFollower { $0.timedRequest = nil }
   }
 }
 
@@ -320,7 +319,7 @@ extension Raft {
       log.compact(through: snapshot.position.index)
     } else {
       log.reset(to: snapshot.position)
-      noteTruncation()
+      queue.forgetLogged()
     }
     self.snapshot = snapshot
     commit = snapshot.position.index

@@ -57,11 +57,7 @@ extension Raft {
     for index in stride(from: commit + 1, through: log.last.index, by: 1) {
       if let batch = log[index].batch { _ = logged.take(batch) }
     }
-    var progress = Array(repeating: Progress(next: log.last.index + 1, at: now), count: count)
-    // Grants of the last leader may still hold. That leader itself has none: nobody grants it any.
-    for node in others where term > 1 && node != candidate.predecessor?.leader {
-      progress[node].grantedUntil = now + options.lengthened(options.readLease)
-    }
+    let progress = Array(repeating: Progress(next: log.last.index + 1, at: now), count: count)
     var leader = Leader(progress: progress, logged: logged, firstIndex: log.last.index + 1)
     leader.predecessor = candidate.predecessor?.leader
     // Campaigns may have failed because the network is slow, and no round trip may have been measured yet.
@@ -114,12 +110,6 @@ extension Raft {
     var deadline = roundTime(leader)
     if !leader.isQuiet { deadline = .earliest(deadline, quorumDeadline(leader)) }
     if let transfer = leader.transfer { deadline = .earliest(deadline, transfer.deadline) }
-    // A grant that ends lets entries be committed.
-    if commit < log.last.index {
-      for node in others {
-        if let end = leader.progress[node].grantedUntil, end > now { deadline = .earliest(deadline, end) }
-      }
-    }
     return deadline
   }
 }
@@ -231,16 +221,6 @@ extension Raft {
     let entries = progress.hasRoom ? log.entries(from: progress.next, limit: options.messageLimit) : []
     progress.next += entries.count
     if !entries.isEmpty { progress.inFlight.append(progress.next - 1) }
-    // With this append the follower has all that is committed. The commits of earlier leaders are known once
-    // the first entry of this term is committed.
-    let mayGrant =
-      progress.state == .replicating && commit >= leader.firstIndex && progress.next > commit
-      && holdsLease(leader)
-    let grant = mayGrant && progress.stamp > progress.grantedStamp ? progress.stamp : nil
-    if let grant {
-      progress.grantedStamp = grant
-      progress.grantedUntil = now + options.lengthened(options.readLease)
-    }
     let confirmedRead = progress.confirmedRead
     if confirmedRead != nil {
       progress.confirmedRead = nil
@@ -253,7 +233,7 @@ extension Raft {
     progress.lastSent = now
     withLeader { [progress] in $0.progress[node] = progress }
     var append = RaftMessage.Append(
-      previous: previous, entries: entries, commit: commit, stamp: leader.lastStamp, grant: grant,
+      previous: previous, entries: entries, commit: commit, stamp: leader.lastStamp,
       confirmedRead: confirmedRead, isQuiet: isQuiet)
     append.hasLostLog = progress.hasLostLog
     append.readmits = readmission(of: node, by: leader)
@@ -348,7 +328,7 @@ extension Raft {
       && !leader.pendingReads.contains { $0.id == report.read }
   }
 
-  /// Commits the entries that a majority has stored, if the followers that may read have them, too.
+  /// Commits the entries that a majority has stored.
   ///
   /// Only an entry of this term is committed by counting (Figure 8 of the paper), and all entries before it with it.
   private mutating func advanceLeaderCommit() {
@@ -358,11 +338,7 @@ extension Raft {
     matches.sort(by: >)
     let stored = matches[majority - 1]
     guard stored > commit, log.term(at: stored) == term else { return }
-    let granted = others.compactMap { node in
-      leader.progress[node].grantedUntil.flatMap { $0 > now ? leader.progress[node].match : nil }
-    }
-    let index = min(stored, granted.min() ?? stored)
-    if index > commit { advanceCommit(to: index) }
+    advanceCommit(to: stored)
   }
 
   /// Whether a majority has been heard lately (check-quorum).

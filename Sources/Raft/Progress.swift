@@ -1,6 +1,6 @@
 import EddyTiming
 
-/// A leader's knowledge of one follower, and its promises to it.
+/// A leader's knowledge of one follower.
 struct Progress {
   enum State: Equatable {
     /// Appends are sent one after the other, before the last is answered.
@@ -26,11 +26,8 @@ struct Progress {
   var lastReport: Instant
   /// The latest stamp of this leader's that the follower has echoed; nil before the first.
   var echo: Int?
-  /// The latest stamp of the follower's, and the latest that a grant has used.
+  /// The latest stamp of the follower's.
   var stamp = 0
-  var grantedStamp = 0
-  /// The time until which the follower may read locally, by this leader's clock.
-  var grantedUntil: Instant?
   /// The number of a read request that is confirmed, to be told with the next append.
   var confirmedRead: Int?
   /// The stamp of the append that has told the last confirmation.

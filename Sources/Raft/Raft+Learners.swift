@@ -70,9 +70,7 @@ extension Raft {
 
   /// Forgets the follower's previous process, whose clock may have been another one, and appends the barrier.
   mutating func beginReadmission(of process: Int, _ progress: inout Progress, stamp: Int) {
-    let previous = progress
-    progress = Progress(next: previous.next, at: now)
-    progress.grantedUntil = previous.grantedUntil
+    progress = Progress(next: progress.next, at: now)
     append(Entry(term: term))
     progress.rejoining = .init(process: process, barrier: log.last.index, since: stamp)
   }

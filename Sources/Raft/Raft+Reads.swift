@@ -4,7 +4,8 @@ public import EddyTiming
 public enum RaftReadability: Hashable, Sendable {
   /// Nothing: the state may be out of date.
   case nothing
-  /// Everything that no entry changes which others may know to be committed; see ``Raft/mayHaveCommitted(_:)``.
+  /// Never returned.
+  @available(*, deprecated, message: "Followers hold no read leases.")
   case exceptUncommitted
   /// Everything.
   case everything
@@ -16,34 +17,14 @@ extension Raft {
   /// `now` must have been read from the clock after the request arrived: a process that was paused must not
   /// rely on an instant from before the pause.
   public func readability(at now: Instant) -> RaftReadability {
-    switch role {
-    case .leader(let leader):
-      // Nothing is committed before this node says so.
-      return holdsLease(leader, at: now) && commit >= leader.firstIndex ? .everything : .nothing
-    case .follower(let follower):
-      guard contact.leader != nil, let expiry = follower.grantExpiry, now < expiry else { return .nothing }
-      return commit == possibleCommit ? .everything : .exceptUncommitted
-    case .candidate: return .nothing
-    }
+    guard case .leader(let leader) = role else { return .nothing }
+    return holdsLease(leader, at: now) && commit >= leader.firstIndex ? .everything : .nothing
   }
-
-  /// The last index that may be committed while this follower may read locally.
-  private var possibleCommit: Int { max(commit, min(durability.reportedIndex, log.last.index)) }
 
   /// Whether a batch that is in the log and not known to be committed satisfies `condition`. A position stands for
   /// the same batch in every log. O(batches).
   public func hasPending(_ condition: (Position, Batch) -> Bool) -> Bool {
-    hasPending(through: log.last.index, condition)
-  }
-
-  /// Whether a batch that others may know to be committed satisfies `condition`, while this follower may read
-  /// locally. It is one of those of ``hasPending(_:)``.
-  public func mayHaveCommitted(_ condition: (Position, Batch) -> Bool) -> Bool {
-    hasPending(through: possibleCommit, condition)
-  }
-
-  private func hasPending(through end: Int, _ condition: (Position, Batch) -> Bool) -> Bool {
-    stride(from: commit + 1, through: end, by: 1).contains { index in
+    stride(from: commit + 1, through: log.last.index, by: 1).contains { index in
       let entry = log[index]
       return entry.batch.map { condition(Position(term: entry.term, index: index), $0) } ?? false
     }
@@ -52,15 +33,12 @@ extension Raft {
   /// Asks for a read that cannot be served yet, and returns the number of the request. Call
   /// ``flush(isComplete:at:)`` after it. A directive `serveReads` follows, unless no leader is found.
   ///
-  /// If this node may read locally, the read waits for what may be committed. Otherwise it needs the leader's word that
-  /// the state is up to date. Thesis, section 6.4.
+  /// The read waits until the leader has confirmed a commit index, and this node has applied it. Thesis, section 6.4.
   public mutating func requestRead(at now: Instant) -> Int {
     self.now = max(self.now, now)
     noteActivity(at: now)
     let number = reads.request()
-    if readability(at: self.now) == .exceptUncommitted {
-      reads.confirm(number, index: possibleCommit)
-    } else if isLeader {
+    if isLeader {
       noteRead(number, of: id)
     } else {
       noteNews()
@@ -68,7 +46,7 @@ extension Raft {
     return number
   }
 
-  /// Notes that a client was served here: the leases are worth renewing.
+  /// Notes that a client was served here: the leader's lease is worth renewing.
   public mutating func noteActivity(at now: Instant) {
     activity.last = max(activity.last, now)
     activity.isRecent = true
@@ -78,12 +56,6 @@ extension Raft {
     guard let number = reads.serve(commit: commit) else { return }
     activity.isComplete = false
     directives.append(.serveReads(through: number))
-  }
-
-  /// Notes that entries were removed from the log: commands may have to be sent again, and no read waits for them.
-  mutating func noteTruncation() {
-    queue.forgetLogged()
-    reads.noteTruncation(after: log.last.index)
   }
 }
 

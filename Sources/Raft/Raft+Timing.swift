@@ -26,7 +26,25 @@ struct NetworkRoundTrip {
   }
 }
 
-/// The timeouts that follow the round trip. The leases do not: safety depends on all nodes having the same ones.
+/// A follower's request to its leader, whose answer measures the round trip.
+struct TimedRequest {
+  let sent: Instant
+  private let read: Int
+  private let command: Int?
+
+  /// Nil if the report asks for nothing.
+  init?(_ report: RaftMessage.Report, at now: Instant) {
+    guard report.read > 0 || report.batch != nil else { return nil }
+    (sent, read, command) = (now, report.read, report.batch?.last)
+  }
+
+  func isAnswered(by append: RaftMessage.Append, to node: Int) -> Bool {
+    guard let command else { return append.confirmedRead ?? 0 >= read }
+    return append.entries.contains { $0.batch?.origin == node && $0.batch?.last ?? 0 >= command }
+  }
+}
+
+/// The timeouts that follow the round trip. The election lease does not: safety requires that all nodes have the same.
 extension Raft {
   /// The time within which an answer is expected.
   var answerTimeout: Duration { contact.roundTrip.estimate * 3 / 2 }

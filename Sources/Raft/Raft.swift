@@ -18,21 +18,17 @@ public import EddyTiming
 /// time, so that votes are not split. It gives its vote to the first in order without being asked again if it knows
 /// that a majority doubts the leader. A leader that does not hear a majority steps down (check-quorum, section 6.2).
 ///
-/// **Leases.** No voter votes for another until an election lease after the leader's last append, on its own
+/// **Reads.** No voter votes for another until an election lease after the leader's last append, on its own
 /// clock; the leader counts from when it sent the append that a report echoes. So it knows until when it is the
-/// only leader. While it does, it grants read leases to followers: from the stamp of a follower's own report,
-/// on that follower's clock. As long as a grant may last, nothing is committed before that follower has said that it
-/// has it. So a follower with a grant reads locally what no entry touches that it has reported and does not know to be
-/// committed (roster leases: Bodega, arXiv 2509.07158; the log as the lease: LeaseGuard, SIGMOD 2026). A new
-/// leader waits for the grants that the last one may have given. All of it assumes that clocks run at the
-/// same speed within `clockDrift`, also while a process is paused, and nothing about the time they show. Any
-/// other read asks the leader (ReadIndex, section 6.4).
+/// only leader, and reads locally until then (section 6.4.1). That assumes that clocks run at the same speed within
+/// `clockDrift`, also while a process is paused. Without the lease, it waits for a majority to answer a new round. A
+/// follower asks the leader for its commit index, and reads once it has applied that (ReadIndex, section 6.4).
 ///
 /// **One-way cuts.** A node that does not get through to another sends its messages by way of a third one, once it has
 /// noticed; see `RelayRoutes`.
 ///
 /// **Slow networks.** The timeouts for answers follow the measured round trip, and messages to a node that does not answer
-/// back off. The leases do not change.
+/// back off. The election lease does not change.
 ///
 /// **Silence.** When nothing has happened for a while the leader says so and sends nothing more. Followers then
 /// do not suspect it until one of them needs it.
@@ -43,8 +39,7 @@ public import EddyTiming
 /// 3. Log matching: logs that agree at a position agree before it.
 /// 4. Leader completeness: what is committed is in the log of every later leader, and no node without it could be elected.
 /// 5. State-machine safety: no two nodes apply different entries at an index.
-/// 6. Whoever may read locally has every committed entry in its log, and has applied or reported it. While a leader may,
-///    no majority is free to elect another.
+/// 6. A leader that may read locally has applied every committed entry, and no majority is free to elect another.
 /// 7. A node's indices are in order: it has committed and stored no more than its log, and a leader sends a follower
 ///    what comes after their agreement, and the follower has stored what the leader counts as stored.
 public struct Raft: Sendable {
@@ -71,7 +66,7 @@ public struct Raft: Sendable {
   var contact: LeaderContact
   var reach: RelayRoutes
   var durability = Durability(durableIndex: 0)
-  /// The start of this process as a stamp. Earlier stamps are another process's.
+  /// The start of this process as a stamp.
   let startStamp: Int
   var activity: Activity
   /// The nodes that are known to have lost what they had voted and stored, this one included. They count for no majority.

@@ -161,11 +161,7 @@ public struct RaftInvariants: Sendable {
     for index in nodes.indices {
       guard let now = clock(nodes[index].id), nodes[index].readability(at: now) != .nothing else { continue }
       let node = nodes[index]
-      // A follower's reads take into account only the entries that it has reported.
-      let known =
-        node.isLeader
-        ? node.commit : max(node.commit, min(node.durability.reportedIndex, node.log.last.index))
-      guard known >= committed.count else {
+      guard node.commit >= committed.count else {
         return "readers: node \(node.id) may read locally and lacks committed entry \(committed.count)"
       }
     }

@@ -32,7 +32,7 @@ public struct RaftMessage: Hashable, Sendable {
   }
 
   public enum Body: Hashable, Sendable {
-    /// A leader's round: entries, what is committed, leases.
+    /// A leader's round: entries, what is committed, confirmed reads.
     case append(Append)
     /// A follower's answer to an append or a piece of a snapshot, or commands that it forwards of its own accord.
     case report(Report)
@@ -58,8 +58,6 @@ public struct RaftMessage: Hashable, Sendable {
     public var commit: Int
     /// The send time by the leader's clock, in microseconds.
     public var stamp: Int
-    /// The stamp of a report of the receiver's: it may read locally for the length of a read lease from then on.
-    public var grant: Int?
     /// Read requests of the receiver up to this number may be served once `commit` is applied.
     public var confirmedRead: Int?
     /// Whether the leader falls silent now, as there is nothing to do.
@@ -70,14 +68,13 @@ public struct RaftMessage: Hashable, Sendable {
     package var readmits: Int?
 
     public init(
-      previous: Position, entries: [Entry], commit: Int, stamp: Int, grant: Int?, confirmedRead: Int?,
+      previous: Position, entries: [Entry], commit: Int, stamp: Int, confirmedRead: Int?,
       isQuiet: Bool
     ) {
       self.previous = previous
       self.entries = entries
       self.commit = commit
       self.stamp = stamp
-      self.grant = grant
       self.confirmedRead = confirmedRead
       self.isQuiet = isQuiet
     }

@@ -1,4 +1,4 @@
-/// Options of the protocol. All nodes of a cluster have the same ones: the leases rely on it.
+/// Options of the protocol. All nodes of a cluster have the same ones: the leader's lease relies on it.
 public struct RaftOptions: Sendable {
   /// The least time between two rounds of a leader, unless all known clients wait. A longer window saves
   /// messages, and commands wait longer. With zero, commands wait only while a round has just left.
@@ -6,13 +6,13 @@ public struct RaftOptions: Sendable {
   /// The time for which a node that has heard the leader does not vote for another. With a longer lease, a
   /// leader survives more lost messages, and a dead leader is replaced later.
   public var electionLease = Duration.milliseconds(500)
-  /// The time for which a follower may read locally, from the stamp that the leader granted. A follower that
-  /// falls silent delays commits by as much.
+  /// Has no effect.
+  @available(*, deprecated, message: "Followers hold no read leases.")
   public var readLease = Duration.milliseconds(600)
-  /// The maximum difference in speed between the clocks of two nodes, in thousandths. The leases are safe as
+  /// The maximum difference in speed between the clocks of two nodes, in thousandths. The leader's lease is safe as
   /// long as clocks differ by less.
   public var clockDrift = 10
-  /// The time after the last command or read for which the leader renews leases. Then the cluster is silent.
+  /// The time after the last command or read for which the leader renews its lease. Then the cluster is silent.
   /// For the same time a node that has sent commands is expected to send more, so that a round waits for them.
   public var activityMemory = Duration.seconds(2)
   /// The time for which a leader that hears no majority remains one (thesis, section 6.2). It is longer on a slow network.
@@ -41,19 +41,16 @@ public struct RaftOptions: Sendable {
 
   /// Whether a learner gets its vote back when that is safe. The host must remember `hasLostItsVote` until the next `rewrite`.
   package var readmitsLearners = false
-  /// The time between two rounds without commands; nil for the longest time that keeps the leases alive.
+  /// The time between two rounds without commands; nil for the longest time that keeps the leader's lease alive.
   package var fixedHeartbeat: Duration?
 
   public init() {}
 
-  var heartbeat: Duration { fixedHeartbeat ?? max(window, min(electionLease * 2 / 5, readLease / 3)) }
+  var heartbeat: Duration { fixedHeartbeat ?? max(window, electionLease * 2 / 5) }
 
   /// Whether so many bytes of commands are a good part of a message: too many to send again without need.
   func isLong(_ byteCount: Int) -> Bool { byteCount > messageLimit / 4 }
 
   /// The minimum length of `duration` by another clock. The holder of a lease relies on it.
   func shortened(_ duration: Duration) -> Duration { duration * (1000 - clockDrift) / 1000 }
-
-  /// The maximum length of `duration` by another clock. The giver of a lease waits for so long.
-  func lengthened(_ duration: Duration) -> Duration { duration * (1000 + clockDrift) / 1000 }
 }

@@ -15,6 +15,9 @@ struct ReadRequests {
   /// Whether requests wait that are not confirmed.
   var isWaiting: Bool { last > max(served, confirmed.last?.number ?? 0) }
 
+  /// Whether all requests are served.
+  var isEmpty: Bool { served == last }
+
   /// The number to ask the leader for; 0 if nothing waits.
   var wanted: Int { isWaiting ? last : 0 }
 
@@ -27,11 +30,6 @@ struct ReadRequests {
   mutating func confirm(_ number: Int, index: Int) {
     guard number > max(served, confirmed.last?.number ?? 0), number <= last else { return }
     confirmed.append((number, index))
-  }
-
-  /// Notes that the entries after `index` are gone. None of them was committed, so no read needs to see them.
-  mutating func noteTruncation(after index: Int) {
-    for request in confirmed.indices { confirmed[request].index = min(confirmed[request].index, index) }
   }
 
   /// The requests that can be served now that all up to `commit` is applied: the greatest number; nil if none.

@@ -78,7 +78,7 @@ import Testing
     @Test(
       arguments: [
         ("txn-list-append --window 0", "4n", "100", 10),
-        ("txn-list-append --window 200", "4n", "100", 0.42), ("lin-kv --window 200", "4n", "30", 0.8),
+        ("lin-kv", "4n", "30", 4.35),
         ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.25),
         ("kafka", "2n", "1000", 0.5),
       ] as [(String, String, String, Double)])

@@ -29,25 +29,25 @@ import Testing
     #expect(reports(node.pass(milliseconds: 10)).map(\.isComplete) == [false])
   }
 
-  /// The read waits for an entry that is not committed. Once it is, the client is free to bring a command.
+  /// Once the read is confirmed, the client is free to bring a command.
   @Test func aFollowerDoesNotCountAClientWhoseReadItHasServed() throws {
     var node = RaftNode(.new)
-    node.append([], after: .zero, commit: 0, grant: 1_000_000)
+    node.append([], after: .zero, commit: 0)
     node.append([Entry(term: 1)], after: .zero, commit: 0)
     _ = node.pass(milliseconds: 100)
     _ = node.raft.propose([1], token: 1, at: node.now)
-    _ = node.raft.requestRead(at: node.now)
+    let number = node.raft.requestRead(at: node.now)
     node.raft.flush(isComplete: true, at: node.now)
-    #expect(reports(node.pass(milliseconds: 0)).map(\.read) == [0])
-    node.append([], after: Position(term: 1, index: 1), commit: 1)
+    #expect(reports(node.pass(milliseconds: 0)).map(\.read) == [number])
+    node.append([], after: Position(term: 1, index: 1), commit: 1, confirmedRead: number)
     #expect(reports(node.pass(milliseconds: 90)).isEmpty)
     #expect(reports(node.pass(milliseconds: 10)).map(\.isComplete) == [false])
   }
 
-  /// The client that was answered asks for a read that no report needs to carry.
+  /// The client that was answered asks for a read.
   @Test func anAnswerThatWaitsForCommandsGoesWhenAllClientsWait() throws {
     var node = RaftNode(.new)
-    node.append([], after: .zero, commit: 0, grant: 1_000_000)
+    node.append([], after: .zero, commit: 0)
     _ = node.pass(milliseconds: 100)
     _ = node.raft.propose([1], token: 1, at: node.now)
     node.raft.flush(isComplete: true, at: node.now)

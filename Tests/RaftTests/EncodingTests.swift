@@ -27,8 +27,8 @@ import Testing
         .append(
           .init(
             previous: .zero, entries: [Entry(term: 1), Entry(term: 3, batch: batch)], commit: 2, stamp: 128,
-            grant: 4, confirmedRead: nil, isQuiet: true))),
-      [1, 1, 0, 0, 2, 1, 0, 3, 1, 2, 172, 2, 173, 2, 2, 2, 255, 0, 0, 2, 128, 1, 1, 4, 0, 1, 3, 0, 0]
+            confirmedRead: nil, isQuiet: true))),
+      [1, 1, 0, 0, 2, 1, 0, 3, 1, 2, 172, 2, 173, 2, 2, 2, 255, 0, 0, 2, 128, 1, 0, 0, 1, 3, 0, 0]
     ),
     (
       report,
@@ -75,6 +75,13 @@ import Testing
       #expect(record.encoded == bytes)
       #expect(try RaftRecord(decoding: bytes) == record)
     }
+  }
+
+  @Test func `the read lease of an earlier version is ignored`() throws {
+    let append = RaftMessage.Append(
+      previous: .zero, entries: [], commit: 2, stamp: 5, confirmedRead: 7, isQuiet: false)
+    let bytes: [UInt8] = [1, 1, 0, 0, 0, 2, 5, 1, 4, 1, 7, 0, 3, 0, 0]
+    #expect(try RaftMessage(decoding: bytes) == RaftMessage(term: 3, .append(append)))
   }
 
   @Test(

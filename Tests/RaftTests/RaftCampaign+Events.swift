@@ -54,7 +54,6 @@ struct EventFaults {
     options.compactionThreshold = [100, 300, 2_000, 1 << 22][random.within(0...3)]
     options.messageLimit = [20, 20, 20, 1 << 18][random.within(0...3)]
     options.electionLease = .milliseconds([250, 250, 500, 1_000][random.within(0...3)])
-    options.readLease = .milliseconds([0, 200, 600, 2_000][random.within(0...3)])
   }
 
   mutating func changeRules(_ random: inout TestRandom) {

@@ -301,10 +301,8 @@ final class RaftCluster {
 
   func read(_ key: Int, at node: Int) {
     guard let process = processes[node], !process.isPaused else { return }
-    let hasPending = process.raft.mayHaveCommitted { $1.commands.contains { Self.decode($0).0 == key } }
     switch process.raft.readability(at: clock(node)) {
-    case .everything,
-      .exceptUncommitted where !hasPending:
+    case .everything:
       localReadCount += 1
       process.raft.noteActivity(at: clock(node))
       complete(key: key, length: process.lists[key].count, atLeast: seen[key], "a local read at node \(node)")

@@ -10,11 +10,10 @@ extension RaftMessage {
   private var content: String {
     switch body {
     case .append(let append):
-      let grant = append.grant == nil ? "" : " grant"
       let read = append.confirmedRead == nil ? "" : " read"
       return
         "append t\(term) after \(append.previous) [\(append.entries.map(\.line).joined(separator: " "))] "
-        + "commit \(append.commit)\(grant)\(read)\(append.isQuiet ? " quiet" : "")"
+        + "commit \(append.commit)\(read)\(append.isQuiet ? " quiet" : "")"
     case .report(let report):
       let outcome =
         switch report.outcome {

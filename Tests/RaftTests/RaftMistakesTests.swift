@@ -16,6 +16,6 @@ import Testing
     let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()
     #expect(process.terminationStatus == 0, "\(text)")
-    #expect(text.contains("23 mistakes can be planted"))
+    #expect(text.contains("21 mistakes can be planted"))
   }
 }

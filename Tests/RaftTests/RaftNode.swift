@@ -70,10 +70,6 @@ struct RaftNode {
       raft.advance(to: now)
       settle()
     }
-    // Until then the followers may have leases of an earlier leader.
-    now = now + .milliseconds(700)
-    raft.advance(to: now)
-    settle()
   }
 
   mutating func settle() {
@@ -94,10 +90,10 @@ struct RaftNode {
   /// Gives the node entries of node 1, the leader of term 1.
   @discardableResult
   mutating func append(
-    _ entries: [Entry], after previous: Position, commit: Int, grant: Int? = nil
+    _ entries: [Entry], after previous: Position, commit: Int, confirmedRead: Int? = nil
   ) -> [RaftDirective] {
     let append = RaftMessage.Append(
-      previous: previous, entries: entries, commit: commit, stamp: 1, grant: grant, confirmedRead: nil,
+      previous: previous, entries: entries, commit: commit, stamp: 1, confirmedRead: confirmedRead,
       isQuiet: false)
     raft.receive(RaftMessage(term: 1, .append(append)), from: 1, at: now)
     let directives = raft.takeDirectives()

@@ -94,18 +94,15 @@ import Testing
     #expect(node.raft.readability(at: node.now) == .nothing)
   }
 
-  /// Nothing is committed without a follower that may read locally, so what it has not reported is not.
-  @Test func aReaderReckonsWithWhatItHasReported() {
+  /// Thesis, section 6.4. The leader's commit index stays ahead of this follower's log.
+  @Test func aFollowerReadsOnceItHasAppliedTheReadIndex() {
     var node = RaftNode(.new)
-    _ = node.raft.propose([1], token: 1, at: node.now)
-    node.append([], after: .zero, commit: 0, grant: 1_000_000)
-    node.append([Entry(term: 1)], after: .zero, commit: 0)
-    // The report waits for more commands.
-    #expect(node.raft.readability(at: node.now) == .everything)
-    node.pass(milliseconds: 100)
-    #expect(node.raft.readability(at: node.now) == .exceptUncommitted)
-    node.append([], after: Position(term: 1, index: 1), commit: 1)
-    #expect(node.raft.readability(at: node.now) == .everything)
+    let number = node.raft.requestRead(at: node.now)
+    let first = node.append([Entry(term: 1)], after: .zero, commit: 2, confirmedRead: number)
+    #expect(!first.contains(.serveReads(through: number)))
+    let second = node.append([Entry(term: 1)], after: Position(term: 1, index: 1), commit: 3)
+    #expect(second.contains(.serveReads(through: number)))
+    #expect(node.raft.readability(at: node.now) == .nothing)
   }
 
   /// Paper, section 7.

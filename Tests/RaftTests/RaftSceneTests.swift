@@ -78,22 +78,6 @@ import Testing
     try check(cluster, "a-node-comes-back")
   }
 
-  /// A new leader commits nothing before the leases of the last one have ended.
-  @Test func aLeaseOutlivesALeader() throws {
-    let cluster = cluster(5)
-    cluster.startAll()
-    cluster.run(untilMilliseconds: 500)
-    let leader = try #require(cluster.leader)
-    cluster.write(0, at: leader)
-    cluster.run(untilMilliseconds: 1_000)
-    record(cluster)
-    // One follower is cut off together with the leader, and may read for as long as its lease lasts.
-    cluster.isolate([leader, (leader + 4) % 5])
-    cluster.write(0, at: (leader + 1) % 5)
-    cluster.run(untilMilliseconds: 2_500)
-    try check(cluster, "a-lease-outlives-a-leader")
-  }
-
   /// Chapter 5 of the thesis: a follower that lacks what was compacted gets a snapshot, in pieces.
   @Test func aSnapshotIsSent() throws {
     var options = RaftOptions()

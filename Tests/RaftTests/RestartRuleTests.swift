@@ -48,7 +48,7 @@ import Testing
       let start = Instant(nanoseconds: clock * 1_000)
       var raft = Raft(id: 0, count: 3, session: clock, start: .recovered(records), at: start)
       let append = RaftMessage.Append(
-        previous: Position(term: 1, index: 1), entries: [], commit: 0, stamp: 1, grant: nil,
+        previous: Position(term: 1, index: 1), entries: [], commit: 0, stamp: 1,
         confirmedRead: nil, isQuiet: false)
       raft.receive(RaftMessage(term: 1, .append(append)), from: 1, at: start)
       _ = raft.propose([2], token: 1, at: start)
@@ -62,19 +62,5 @@ import Testing
       return try #require(batches.first).session
     }
     #expect(sessions[0] > 1_000 && sessions[1] > sessions[0])
-  }
-
-  /// A read that waited for entries which a later leader has not would wait for ever.
-  @Test func aReadDoesNotWaitForEntriesThatWereRemoved() {
-    var node = RaftNode(.new)
-    node.append([Entry(term: 1)], after: .zero, commit: 1, grant: 1_000_000)
-    node.append([Entry(term: 1), Entry(term: 1)], after: Position(term: 1, index: 1), commit: 1)
-    #expect(node.raft.readability(at: node.now) == .exceptUncommitted)
-    let number = node.raft.requestRead(at: node.now)
-    let append = RaftMessage.Append(
-      previous: Position(term: 1, index: 1), entries: [Entry(term: 2)], commit: 2, stamp: 1, grant: nil,
-      confirmedRead: nil, isQuiet: false)
-    node.receive(.append(append), term: 2, from: 2)
-    #expect(node.raft.takeDirectives().contains(.serveReads(through: number)))
   }
 }

@@ -16,7 +16,7 @@ import Testing
       let append = RaftMessage.Append(
         previous: Position(term: index - 1 == 0 ? 0 : 1, index: index - 1),
         entries: [Entry(term: 1, batch: batch)],
-        commit: index, stamp: index, grant: nil, confirmedRead: nil, isQuiet: false)
+        commit: index, stamp: index, confirmedRead: nil, isQuiet: false)
       raft.receive(RaftMessage(term: 1, .append(append)), from: 1, at: .zero)
     }
     let directives = raft.takeDirectives()

@@ -68,7 +68,7 @@ extension ByteWriter {
     entries(append.entries)
     number(append.commit)
     number(append.stamp)
-    optional(append.grant)
+    optional(nil)  // Reserved: version 0.3.0 takes a number here for a read lease.
     optional(append.confirmedRead)
     number((append.isQuiet ? 1 : 0) + (append.hasLostLog ? 2 : 0))
   }
@@ -117,8 +117,10 @@ extension ByteWriter {
 extension ByteReader {
   fileprivate mutating func append() throws(RaftDecodingError) -> RaftMessage.Append {
     var append = try RaftMessage.Append(
-      previous: position(), entries: entries(), commit: number(), stamp: number(), grant: optional(),
-      confirmedRead: optional(), isQuiet: false)
+      previous: position(), entries: entries(), commit: number(), stamp: number(),
+      confirmedRead: nil, isQuiet: false)
+    _ = try optional()  // Reserved.
+    append.confirmedRead = try optional()
     let flags = try choice(of: 4)
     (append.isQuiet, append.hasLostLog) = (flags & 1 != 0, flags & 2 != 0)
     return append

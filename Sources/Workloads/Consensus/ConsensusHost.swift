@@ -5,9 +5,8 @@ import EddyTiming
 /// Joins a state machine, a Raft engine and a node: clients' requests become commands or reads, and the engine's
 /// directives become messages, records on the disk, timers and replies.
 ///
-/// **Answered at once**, without a message: whatever changes nothing in a state that a lease shows to be up to date,
-/// such as a read, or a compare-and-set that fails. If the log has a command that is not known to be committed and
-/// may change the outcome, a read waits until that is applied.
+/// **Answered at once**, by a leader that holds its lease: whatever changes nothing, such as a read, or a compare-and-set
+/// that fails. A follower asks the leader before it reads.
 ///
 /// **Errors.** A request that nobody has seen is answered with error 11 when no leader has taken it in time. One that
 /// may be executed later gets no answer, so that its client records it as indefinite.
@@ -47,6 +46,8 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
   private var isFlushScheduled = false
   /// Until this time, requests wait for a new cluster's first election.
   private var endOfStartup = Instant.zero
+  /// The last peer that was reported for running a version with follower leases.
+  private var outdatedPeer: Int?
 
   init(_ options: ConsensusOptions) { self.options = options }
 
@@ -117,6 +118,13 @@ final class ConsensusHost<Machine: StateMachine>: RaftHandler {
       throw .malformedRequest("\(message.source) is not a node of this cluster")
     }
     var decoded = try RaftMessage(message)
+    if case .append = decoded.body, outdatedPeer != sender, message.contains("grant") {
+      outdatedPeer = sender
+      node.log(
+        .warning,
+        "the leader runs an older version, whose followers can serve stale reads; upgrade all nodes",
+        ["peer": message.source])
+    }
     if message.type == "entry_part", try !parts.complete(&decoded, with: EntryParts.Part(message)) { return }
     raft?.receive(decoded, from: sender, at: node.now)
     proceed(on: node)
@@ -134,10 +142,7 @@ extension ConsensusHost {
     // it costs no message then, and answering it before them would make it fail more often.
     let outcome =
       readability == .nothing || ticket != nil ? nil : replicated.machine.outcomeWithoutChange(command)
-    let mustWait =
-      outcome != nil && (readability == .exceptUncommitted || !command.isReadOnly)
-      && hasPending(before: command)
-    if let outcome, !mustWait {
+    if let outcome, command.isReadOnly || !hasPending(before: command) {
       raft?.noteActivity(at: node.now)
       return reply(to: message, outcome, on: node)
     }
@@ -186,7 +191,6 @@ extension ConsensusHost {
     func isAwaited(_ position: Position, _ batch: Batch) -> Bool {
       writtenKeys(of: batch, at: position)?.isDisjoint(with: keys) != true
     }
-    if command.isReadOnly { return raft?.mayHaveCommitted(isAwaited) ?? false }
     return keys.contains { waiting.hasWrite(to: $0) } || raft?.hasPending(isAwaited) ?? false
   }
 

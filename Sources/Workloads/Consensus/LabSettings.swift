@@ -23,7 +23,6 @@ struct LabSettings {
     options.window = timeout / 5
     options.fixedHeartbeat = options.window
     options.electionLease = timeout
-    options.readLease = timeout * 6 / 5
     options.quorumTimeout = timeout * 4
     options.candidateSlot = timeout * 3 / 10
     options.campaignLead = timeout / 5

@@ -153,7 +153,7 @@ extension RaftMessage.Append {
         ? try message.array("entries", of: { (reader) throws(JSONError) in try Entry(reading: &reader) })
         : [],
       commit: try message.count("commit"), stamp: try message.count("at"),
-      grant: try message.optionalCount("grant"), confirmedRead: try message.optionalCount("confirmed"),
+      confirmedRead: try message.optionalCount("confirmed"),
       isQuiet: message.contains("quiet"))
     hasLostLog = message.contains("lost_log")
     readmits = try message.optionalCount("readmits")
@@ -164,7 +164,6 @@ extension RaftMessage.Append {
     if !entries.isEmpty { body.field("entries", entries) }
     body.field("commit", commit)
     body.field("at", stamp)
-    if let grant { body.field("grant", grant) }
     if let confirmedRead { body.field("confirmed", confirmedRead) }
     if isQuiet { body.field("quiet", true) }
     if let readmits { body.field("readmits", readmits) }

@@ -89,13 +89,26 @@ import Testing
     #expect(try cluster.request("n2", "read", ["key": ["a", 1]])["value"] == "done")
   }
 
-  @Test func aReadUnderALeaseSendsNothing() throws {
-    let cluster = cluster(3, latency: Latency(mean: 0))
+  @Test(arguments: [("n0", 0), ("n1", 20)])
+  func `the leader reads at once, and a follower after one round trip`(node: String, milliseconds: Int) throws
+  {
+    let cluster = cluster(3)
     try cluster.request("n1", "write", ["key": 1, "value": 1])
     cluster.advance(by: .milliseconds(450))
     let before = cluster.now
-    for node in cluster.nodes { #expect(try cluster.request(node, "read", ["key": 1])["value"] == 1) }
-    #expect(cluster.now == before, "the replies take no time")
+    #expect(try cluster.request(node, "read", ["key": 1])["value"] == 1)
+    #expect(cluster.now - before == .milliseconds(milliseconds))
+  }
+
+  @Test func `a leader that grants read leases is named once, and its lease is ignored`() {
+    let node = ScriptedNode(LinKV(), of: 3)
+    for _ in 0..<2 {
+      node.receive(
+        "append_entries", ["term": 1, "after": [0, 0], "commit": 0, "at": 1, "grant": 0], from: "n1")
+    }
+    node.receive("read", ["key": 1])
+    #expect(node.take("error") == nil)
+    #expect(node.node.takeLog().count { $0.contains("older version") && $0.contains("n1") } == 1)
   }
 
   @Test func anIdleClusterIsSilent() throws {

@@ -146,7 +146,7 @@ import Testing
     func append(_ entries: [Entry]) -> RaftMessage.Body {
       .append(
         .init(
-          previous: place, entries: entries, commit: most, stamp: most, grant: most, confirmedRead: most,
+          previous: place, entries: entries, commit: most, stamp: most, confirmedRead: most,
           isQuiet: true))
     }
     var report = RaftMessage.Report(

@@ -56,7 +56,7 @@ public struct Server: Sendable {
   private func serve(
     _ id: Int, _ count: Int, _ session: Int, _ disk: any Disk, _ send: @escaping ([UInt8], Int) -> Void
   ) async throws {
-    // The leases need a clock that never goes back, and that goes on while the machine sleeps.
+    // The leader's lease needs a clock that never goes back, and that goes on while the machine sleeps.
     let (origin, start) = (ContinuousClock.now, Instant.zero + .microseconds(session))
     let replica = try Replica(id: id, count: count, session: session, disk: disk, at: start, send: send)
     var timer = wake(at: origin)
