@@ -95,22 +95,20 @@ def measure_others(results):
 
 def measure_consensus(results):
     results.table(
-        "Consensus: 3 nodes, 12 clients, no latency", "workload", "`--window`", "operations per second", "seconds", "faults",
+        "Consensus: 3 nodes, 12 clients, no latency", "workload", "operations per second", "seconds", "faults",
         "messages per operation", "fraction of operations that succeed", "median latency of `write` or `txn`")
-    for workload, function, window, rate, seconds, faults in [
-        ("lin-kv", "write", 0, 30, 60, {}),
-        ("lin-kv", "write", 0, 30, 60, {"nemesis": "partition"}),
-        ("lin-kv", "write", 200, 30, 60, {}),
-        ("txn-list-append", "txn", 0, 100, 30, {}),
-        ("txn-list-append", "txn", 200, 100, 30, {}),
+    for workload, function, rate, seconds, faults in [
+        ("lin-kv", "write", 30, 60, {}),
+        ("lin-kv", "write", 30, 60, {"nemesis": "partition"}),
+        ("txn-list-append", "txn", 100, 30, {}),
     ]:
         runs = [
-            simulate(workload, seed, ["--window", window], node_count=3, concurrency="4n", rate=rate, time_limit=seconds, **faults)
+            simulate(workload, seed, [], node_count=3, concurrency="4n", rate=rate, time_limit=seconds, **faults)
             for seed in SEEDS
         ]
         latency = statistics.median(run.results["perf"]["latencies"][function]["ok"]["quantiles"]["0.5"] for run in runs)
         results.row(
-            workload, window, rate, seconds, faults.get("nemesis", "none"),
+            workload, rate, seconds, faults.get("nemesis", "none"),
             spread([run.messages_per_operation for run in runs]),
             spread([run.results["availability"]["ok-fraction"] for run in runs]), f"{latency:.0f} ms")
 

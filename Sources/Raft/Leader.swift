@@ -9,6 +9,8 @@ struct Leader {
   /// The index of the first entry of its term. Once it is committed, so is all before it.
   let firstIndex: Int
   var lastRound: Instant?
+  /// The time and the stamp of the last round that went to all followers.
+  var lastFullRound = (time: Instant.zero, stamp: 0)
   /// The last index of the log at the last round.
   var roundEnd = 0
   /// The stamp of the last round. Rounds have different stamps, so one may run ahead of the clock by a microsecond.
@@ -30,6 +32,9 @@ struct Leader {
   var indirectSince: Instant?
   /// Read requests that wait for a majority to confirm that this is the leader.
   var pendingReads: [PendingRead] = []
+
+  /// Whether a read needs the answers to a round that has not been sent.
+  var hasUnsentReads: Bool { pendingReads.contains { $0.stamp > lastStamp } }
 
   struct PendingRead {
     var node: Int
@@ -127,30 +132,36 @@ extension Raft {
       return nil
     }
     guard let lastRound = leader.lastRound else { return .zero }
-    guard isAwaited else { return lastRound + options.heartbeat }
+    let heartbeat = leader.lastFullRound.time + options.heartbeat
+    guard isAwaited else { return heartbeat }
     if leader.isHurried { return .zero }
     // Without a window, about four rounds are in flight at most. So an overloaded network gets larger batches.
     guard options.window > .zero else {
-      return lastRound + min(contact.roundTrip.estimate / 4, options.heartbeat)
+      return min(lastRound + quorumRoundTrip(leader) / 4, heartbeat)
     }
     return isComplete(leader) ? .zero : lastRound + options.window
   }
 
   /// Whether somebody waits for something that the next round carries.
   private func isAwaited(_ leader: Leader) -> Bool {
-    if queue.hasUnlogged { return true }
-    let readsNeedRound = leader.pendingReads.contains { $0.stamp > leader.lastStamp }
-    return readsNeedRound
-      || others.contains { node in
-        let progress = leader.progress[node]
-        guard progress.state == .replicating, progress.next > log.base.index,
-          !progress.isUnresponsive(at: now, probeInterval: probeInterval)
-        else { return false }
-        // An append tells only of commits among the entries that it or an earlier append carries.
-        let tellable = min(commit, progress.lastBatchIndex, progress.next - 1)
-        return progress.confirmedRead != nil || progress.toldCommit < tellable
-          || progress.hasRoom && progress.next <= log.last.index
-      }
+    queue.hasUnlogged || leader.hasUnsentReads || others.contains { awaitsAppend(leader.progress[$0]) }
+  }
+
+  /// Whether a follower waits for entries, for the commit of its commands, or for the confirmation of a read.
+  private func awaitsAppend(_ progress: Progress) -> Bool {
+    guard progress.state == .replicating, progress.next > log.base.index,
+      !progress.isUnresponsive(at: now, probeInterval: probeInterval)
+    else { return false }
+    // An append tells only of commits among the entries that it or an earlier append carries.
+    let tellable = min(commit, progress.lastBatchIndex, progress.next - 1)
+    return progress.confirmedRead != nil || progress.toldCommit < tellable
+      || progress.hasRoom && progress.next <= log.last.index
+  }
+
+  /// Whether the next round concerns all followers. With a window it does, because rounds double as heartbeats.
+  private func needsFullRound(_ leader: Leader) -> Bool {
+    options.window > .zero || leader.isQuiet || leader.hasUnsentReads || log.last.index > leader.roundEnd
+      || now >= leader.lastFullRound.time + options.heartbeat
   }
 
   /// Whether all clients that were heard of lately wait: nothing is gained by waiting for the window.
@@ -163,20 +174,24 @@ extension Raft {
       }
   }
 
-  /// Sends an append to every follower.
+  /// Sends an append to every follower, or only to those that wait for one.
   private mutating func startRound() {
     while let batch = queue.batch(origin: id, limit: options.messageLimit) { _ = append(batch) }
     guard case .leader(let leader) = role else { return }
     let isQuiet = mayFallSilent(leader)
+    let isFull = isQuiet || needsFullRound(leader)
     withLeader { [now, stamp, end = log.last.index] in
       $0.lastRound = now
       $0.roundEnd = end
       $0.isHurried = false
       $0.lastStamp = max($0.lastStamp + 1, stamp)
+      if isFull { $0.lastFullRound = (now, $0.lastStamp) }
       if $0.isQuiet { for node in $0.progress.indices { $0.progress[node].lastReport = now } }
       $0.isQuiet = isQuiet
     }
-    for node in others { sendRound(to: node, isQuiet: isQuiet) }
+    for node in others where isFull || awaitsAppend(leader.progress[node]) {
+      sendRound(to: node, isQuiet: isQuiet)
+    }
     if isQuiet { note(.fellSilent(term: term)) }
   }
 
@@ -272,7 +287,9 @@ extension Raft {
     if case .matches(let index) = report.outcome {
       if index > progress.match { progress.matchedBy = (report.stamp, report.echo, leader.lastStamp) }
       if report.echo > progress.echo ?? 0 {
-        contact.roundTrip.add(sent: Self.instant(ofStamp: report.echo), held: options.window / 2, at: now)
+        let sent = Self.instant(ofStamp: report.echo)
+        contact.roundTrip.add(sent: sent, held: options.window / 2, at: now)
+        progress.roundTrip.add(sent: sent, held: options.window / 2, at: now)
       }
     }
     progress.echo = max(progress.echo ?? report.echo, report.echo)

@@ -28,6 +28,8 @@ struct Progress {
   var echo: Int?
   /// The latest stamp of the follower's.
   var stamp = 0
+  /// The time that this follower takes to answer an append.
+  var roundTrip = NetworkRoundTrip()
   /// The number of a read request that is confirmed, to be told with the next append.
   var confirmedRead: Int?
   /// The stamp of the append that has told the last confirmation.

@@ -7,14 +7,14 @@ extension Raft {
 }
 
 extension RaftMessage.Append {
-  /// Always nil. Setting it has no effect.
+  /// The engine never sets or reads it.
   @available(*, deprecated, message: "Followers hold no read leases.")
   public var grant: Int? {
-    get { nil }
-    set {}
+    get { reserved }
+    set { reserved = newValue }
   }
 
-  /// Creates an append, and ignores `grant`.
+  /// Creates an append. The engine ignores `grant`.
   @available(*, deprecated, message: "Followers hold no read leases. Omit grant.")
   public init(
     previous: Position, entries: [Entry], commit: Int, stamp: Int, grant: Int?, confirmedRead: Int?,
@@ -23,5 +23,6 @@ extension RaftMessage.Append {
     self.init(
       previous: previous, entries: entries, commit: commit, stamp: stamp, confirmedRead: confirmedRead,
       isQuiet: isQuiet)
+    reserved = grant
   }
 }

@@ -39,11 +39,15 @@ extension Raft {
     self.now = max(self.now, now)
     guard case .leader(let leader) = role else { return }
     let candidates = leader.progress.indices.filter { $0 != id && !leader.progress[$0].isLearner }
-    let target = candidates.max {
-      (leader.progress[$0].match, leader.progress[$0].lastReport)
-        < (leader.progress[$1].match, leader.progress[$1].lastReport)
+    // Among equal logs, prefer a follower that has answered the last round, and then the fastest.
+    func rank(_ node: Int) -> (Int, Int, Duration) {
+      let progress = leader.progress[node]
+      return (
+        progress.match, min(progress.echo ?? 0, leader.lastFullRound.stamp),
+        .zero - progress.roundTrip.estimate
+      )
     }
-    guard let target else { return }
+    guard let target = candidates.max(by: { rank($0) < rank($1) }) else { return }
     let deadline = self.now + options.electionLease
     withLeader {
       $0.hasGivenUpLease = true

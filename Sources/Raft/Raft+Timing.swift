@@ -1,6 +1,6 @@
 import EddyTiming
 
-/// The round trip of the network, from the answers of any nodes.
+/// The round trip of the network, from the answers of one node or several.
 struct NetworkRoundTrip {
   /// The value to which any sample may raise the estimate.
   private static let firstLimit = Duration.seconds(2)
@@ -54,6 +54,16 @@ extension Raft {
 
   /// The time for which a leader that hears no majority remains one.
   var quorumTimeout: Duration { max(options.quorumTimeout, answerTimeout * 2) }
+
+  /// The time in which the fastest majority answers a leader. A slow minority does not change it.
+  func quorumRoundTrip(_ leader: Leader) -> Duration {
+    let estimates = others.compactMap { node -> Duration? in
+      let progress = leader.progress[node]
+      let counts = !progress.isLearner && !progress.isUnresponsive(at: now, probeInterval: probeInterval)
+      return counts ? progress.roundTrip.estimate : nil
+    }
+    return estimates.sorted().prefix(majority - 1).last ?? .zero
+  }
 
   /// The interval of messages to a node that has not answered for so long. It grows to ten probe intervals.
   func probeInterval(afterSilence silence: Duration) -> Duration {

@@ -10,7 +10,7 @@ public import EddyTiming
 /// with a report: 2(n−1) messages whatever the number of commands. A follower's report carries the commands of
 /// its clients, and it learns of their commitment from a later append, so neither needs a message of its own.
 /// A round does not wait for the window when all clients that were heard of lately wait for it, or when a follower has
-/// more commands than a report holds.
+/// more commands than a report holds. Without a window, a round that only answers some followers goes to them alone.
 ///
 /// **Elections.** A node that has not heard the leader for the length of the election lease asks whether it
 /// would be elected (pre-vote, thesis section 9.6), and a voter answers as soon as it, too, has stopped hearing

@@ -66,6 +66,8 @@ public struct RaftMessage: Hashable, Sendable {
     public var hasLostLog = false
     /// The ``Report/rejoin`` of a learner that may vote again.
     package var readmits: Int?
+    /// A number in the binary encoding that the engine never sets or reads. Version 0.3.0 takes it for a read lease.
+    var reserved: Int?
 
     public init(
       previous: Position, entries: [Entry], commit: Int, stamp: Int, confirmedRead: Int?,

@@ -77,11 +77,9 @@ import Testing
     }
   }
 
-  @Test func `the read lease of an earlier version is ignored`() throws {
-    let append = RaftMessage.Append(
-      previous: .zero, entries: [], commit: 2, stamp: 5, confirmedRead: 7, isQuiet: false)
+  @Test func `an append with the read lease of an earlier version can be decoded`() throws {
     let bytes: [UInt8] = [1, 1, 0, 0, 0, 2, 5, 1, 4, 1, 7, 0, 3, 0, 0]
-    #expect(try RaftMessage(decoding: bytes) == RaftMessage(term: 3, .append(append)))
+    #expect(try RaftMessage(decoding: bytes).encoded == bytes)
   }
 
   @Test(

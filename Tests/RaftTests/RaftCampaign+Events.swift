@@ -54,6 +54,7 @@ struct EventFaults {
     options.compactionThreshold = [100, 300, 2_000, 1 << 22][random.within(0...3)]
     options.messageLimit = [20, 20, 20, 1 << 18][random.within(0...3)]
     options.electionLease = .milliseconds([250, 250, 500, 1_000][random.within(0...3)])
+    options.window = .milliseconds([0, 0, 200, 200][random.within(0...3)])
   }
 
   mutating func changeRules(_ random: inout TestRandom) {

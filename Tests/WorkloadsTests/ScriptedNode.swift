@@ -4,7 +4,7 @@ import EddyTiming
 /// A node, by default the first of two, to which the test is everybody else: its clients, its peers
 /// and its stores, which answer when, in what order and how the test likes.
 final class ScriptedNode {
-  private let node: Node
+  let node: Node
   private let name: String
   private var now = Instant.zero
   private var nextRequestID = 1

@@ -68,7 +68,7 @@ extension ByteWriter {
     entries(append.entries)
     number(append.commit)
     number(append.stamp)
-    optional(nil)  // Reserved: version 0.3.0 takes a number here for a read lease.
+    optional(append.reserved)
     optional(append.confirmedRead)
     number((append.isQuiet ? 1 : 0) + (append.hasLostLog ? 2 : 0))
   }
@@ -119,7 +119,7 @@ extension ByteReader {
     var append = try RaftMessage.Append(
       previous: position(), entries: entries(), commit: number(), stamp: number(),
       confirmedRead: nil, isQuiet: false)
-    _ = try optional()  // Reserved.
+    append.reserved = try optional()
     append.confirmedRead = try optional()
     let flags = try choice(of: 4)
     (append.isQuiet, append.hasLostLog) = (flags & 1 != 0, flags & 2 != 0)
