@@ -157,6 +157,6 @@ import Testing
     cluster.kill(1)
     cluster.advance(by: .seconds(3))
     let reply = code { try cluster.request("n0", "write", ["key": 1, "value": 2]) }
-    #expect(reply == 0, "one voter of three is left")
+    #expect(reply == 11, "one voter of three is left, so the leader has stepped down")
   }
 }
