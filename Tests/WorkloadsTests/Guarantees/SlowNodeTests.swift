@@ -1,0 +1,212 @@
+import EddyHistory
+import EddyNode
+import EddyRun
+import EddyTiming
+import Skipping
+import TestThreads
+import Testing
+
+@testable import EddySimulation
+
+/// Compares what the clients of four healthy nodes see while the fifth is slow, stopping or dead.
+///
+/// n0 begins as the Raft leader, the gossip hub and the kafka owner. n4 has no special role.
+@Suite(.threaded) struct SlowNodeTests {
+  enum Trouble: Sendable {
+    case healthy, dead, stopping
+    /// Each message from a peer is so many milliseconds late.
+    case lagging(Int)
+    /// All input is late by a random time of up to so many milliseconds, as with `--slow-nodes`.
+    case overloaded(Int)
+
+    var delay: Duration {
+      switch self {
+      case .lagging(let milliseconds), .overloaded(let milliseconds): .milliseconds(milliseconds)
+      default: .zero
+      }
+    }
+  }
+
+  @Test(arguments: ["lin-kv", "kafka"] as [Subject], [Trouble.lagging(600), .stopping])
+  func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws {
+    let replies = try Scene(subject, trouble, of: 4).replies()
+    let dead = try Scene(subject, .dead, of: 4).replies()
+    #expect(replies.failures == 0)
+    // Unlike a dead node, a running one has requests of its own, which share the batches.
+    let healthy = try Scene(subject, .healthy, of: 4).replies()
+    #expect(replies.median <= max(dead.median, healthy.median) + Scene.roundTrip)
+    #expect(replies.longest <= max(dead.longest, healthy.longest) + Scene.roundTrip)
+  }
+
+  @Suite(.long) struct Long {
+    private static let subjects = Subject.stateful + Subject.replicatedSets
+    private static let troubles: [Trouble] = [
+      .stopping, .lagging(100), .lagging(400), .lagging(3000), .overloaded(200), .overloaded(2000),
+    ]
+
+    @Test(arguments: subjects, troubles)
+    func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws
+    {
+      try SlowNodeTests().`an ordinary node delays replies no more than a dead one`(
+        subject: subject, trouble: trouble)
+    }
+
+    @Test(arguments: Subject.raft, troubles)
+    func `a Raft write takes at most half as long again as in a healthy cluster`(
+      subject: Subject, trouble: Trouble
+    ) throws {
+      let replies = try Scene(subject, trouble, of: 2, nodes: 3).replies()
+      let healthy = try Scene(subject, .healthy, of: 2, nodes: 3).replies()
+      #expect(replies.median <= healthy.median * 3 / 2)
+    }
+
+    @Test(arguments: subjects, troubles)
+    func `a leader, hub or owner delays replies within a bound`(subject: Subject, trouble: Trouble) throws {
+      let replies = try Scene(subject, trouble, of: 0).replies()
+      #expect(replies.failures == 0)
+      if case .stopping = trouble {
+        let dead = try Scene(subject, .dead, of: 0).replies()
+        #expect(replies.longest <= dead.longest + Scene.roundTrip)
+      } else if Subject.raft.contains(where: { $0.name == subject.name }) {
+        #expect(replies.longest <= (Scene.roundTrip + trouble.delay) * 3)
+      } else {
+        #expect(replies.longest <= .seconds(1))
+      }
+    }
+
+    @Test(arguments: Subject.gossiping + ["kafka"], troubles)
+    func `an ordinary node delays updates no more than a dead one`(subject: Subject, trouble: Trouble) throws
+    {
+      let dead = try Scene(subject, .dead, of: 4).longestSpread()
+      let spread = try Scene(subject, trouble, of: 4).longestSpread()
+      #expect(spread <= dead + Scene.pollInterval)
+    }
+
+    /// The bound is the one that holds when the node is cut off.
+    @Test(arguments: Subject.gossiping + ["kafka"], troubles)
+    func `updates get past a hub or owner within a second and a window`(subject: Subject, trouble: Trouble)
+      throws
+    {
+      let window =
+        ["g-counter": 2000, "pn-counter": 2000, "txn-rw-register": 250, "kafka": 50][subject.name] ?? 200
+      let spread = try Scene(subject, trouble, of: 0).longestSpread()
+      #expect(spread <= .milliseconds(1000 + window))
+    }
+  }
+
+  @Test(arguments: 1...4) func `a stopping leader does not hand over to a slow follower`(follower: Int) throws
+  {
+    let scene = try Scene("lin-kv", .lagging(150), of: follower)
+    scene.beginTrouble()
+    try scene.subject.add(0, at: 0, scene.cluster)
+    scene.cluster.advance(by: .seconds(5))
+    scene.cluster.stop(0)
+    scene.cluster.advance(by: .seconds(1))
+    let start = scene.cluster.now
+    try scene.subject.add(1, at: follower % 4 + 1, scene.cluster)
+    #expect(scene.cluster.now - start <= Scene.roundTrip * 3)
+  }
+}
+
+/// A cluster in which one node gets into trouble.
+private struct Scene {
+  struct Replies {
+    var median: Duration
+    var longest: Duration
+    /// The number of requests that got an error or no reply.
+    var failures: Int
+  }
+
+  static let roundTrip = Duration.milliseconds(10)
+  static let pollInterval = Duration.milliseconds(50)
+
+  let subject: Subject
+  let cluster: Simulation
+  private let trouble: SlowNodeTests.Trouble
+  private let victim: Int
+  private let handler: LaggingHandler
+
+  init(_ subject: Subject, _ trouble: SlowNodeTests.Trouble, of victim: Int, nodes: Int = 5) throws {
+    var handlers: [LaggingHandler] = []
+    cluster = try subject.cluster(nodes: nodes, latency: 5) {
+      let handler = LaggingHandler($0)
+      handlers.append(handler)
+      return handler
+    }
+    (self.subject, self.trouble, self.victim, handler) = (subject, trouble, victim, handlers[victim])
+  }
+
+  func beginTrouble() {
+    switch trouble {
+    case .healthy: break
+    case .dead: cluster.kill(victim)
+    case .stopping: cluster.host.carryOut(.terminate, on: victim, at: cluster.now)
+    case .lagging: handler.delay = trouble.delay
+    case .overloaded: cluster.host.setProcessingDelay(trouble.delay, of: victim)
+    }
+  }
+
+  /// Sends updates to all nodes in turn, and times the replies of the healthy ones. The trouble begins under this load.
+  func replies() throws -> Replies {
+    var waiting: [(id: Int, sent: Instant)] = []
+    var latencies: [Duration] = []
+    var errors = 0
+    func collect() -> Bool {
+      waiting.removeAll { request in
+        guard let reply = cluster.reply(to: request.id) else { return false }
+        if reply.type == "error" { errors += 1 } else { latencies.append(cluster.now - request.sent) }
+        return true
+      }
+      return false
+    }
+    for number in 0..<150 {
+      if number == 20 { beginTrouble() }
+      let node = number % cluster.nodes.count
+      let (type, fields) = subject.update(number)
+      let id = cluster.post("n\(node)", type, fields)
+      if node != victim { waiting.append((id, cluster.now)) }
+      cluster.advance(until: collect, limit: .milliseconds(47))
+    }
+    cluster.advance(until: { collect() || waiting.isEmpty }, limit: .seconds(15))
+    latencies.sort()
+    let longest = try #require(latencies.last)
+    return Replies(median: latencies[latencies.count / 2], longest: longest, failures: errors + waiting.count)
+  }
+
+  /// The longest time from the acknowledgement of an update until clients read it at all healthy nodes.
+  func longestSpread() throws -> Duration {
+    let healthy = cluster.nodes.indices.filter { $0 != victim }
+    var longest = Duration.zero
+    for number in 0..<10 {
+      if number == 2 { beginTrouble() }
+      try subject.add(number, at: healthy[number % healthy.count], cluster)
+      let start = cluster.now
+      while try healthy.contains(where: { try subject.count(at: $0, cluster) <= number }) {
+        try #require(cluster.now - start < .seconds(10))
+        cluster.advance(by: Self.pollInterval)
+      }
+      longest = max(longest, cluster.now - start)
+    }
+    return longest
+  }
+}
+
+/// A handler that receives the messages of its peers late.
+private final class LaggingHandler: Handler {
+  var delay = Duration.zero
+  private let base: any Handler
+
+  init(_ base: any Handler) { self.base = base }
+  func start(on node: Node) { base.start(on: node) }
+  func stop(on node: Node) { base.stop(on: node) }
+  func isReadyToExit(on node: Node) -> Bool { base.isReadyToExit(on: node) }
+
+  func receive(_ message: Message, on node: Node) throws(RPCError) {
+    guard delay > .zero, node.cluster.contains(message.source) else {
+      return try base.receive(message, on: node)
+    }
+    node.after(delay) { [base] node in
+      do { try base.receive(message, on: node) } catch { Issue.record(error) }
+    }
+  }
+}
