@@ -270,7 +270,11 @@ extension NodeDriver {
   /// Stops the loop after this turn, in which the disk is synced and the streams get what they take without blocking.
   private func finishNow() {
     finish()
-    if output.count > 0 { node.log(.warning, "drops unread output", ["bytes": "\(output.count)"]) }
+    if output.count > 0 {
+      node.log(.warning, "drops unread output", ["bytes": "\(output.count)"])
+      // A pipeline must not take truncated output for a success.
+      if !wasInterrupted { hasFailed = true }
+    }
     scheduleFlush()
     loop.stop()
   }

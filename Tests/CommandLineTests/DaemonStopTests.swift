@@ -34,7 +34,7 @@ import Testing
     for _ in 0..<3000 { daemon.write("no message") }
     daemon.write(Line.echo(2, "\"" + String(repeating: "x", count: 200_000) + "\""))
     try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
-    #expect(try stop(daemon, by: signal) == .code(0))
+    #expect(try stop(daemon, by: signal) == .code(signal == nil ? 1 : 0))
   }
 
   @Test func `a loss under backpressure is reported`() throws {
