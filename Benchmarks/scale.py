@@ -11,7 +11,7 @@ MARKDOWN = DOCUMENTS / "scale.md"
 
 # Nodes, operations per second, and seconds. Every read returns all values, so the output of a run grows with
 # the square of its operations, and a run keeps at most 256 MiB of messages.
-BY_NODES = [(5, 100, 20), (25, 100, 20), (100, 100, 20), (300, 100, 20), (1_000, 100, 10)]
+BY_NODES = [(5, 100, 20), (25, 100, 20), (100, 100, 20), (250, 100, 20)]
 BY_RATE = [(25, 10, 20), (25, 100, 20), (25, 1_000, 20), (25, 5_000, 3)]
 
 

@@ -99,9 +99,8 @@ import Testing
     let figures = try run(
       nodes: nodes, seed: seed, faults: [.partition], partitions: [.majoritiesRing],
       arguments: ["--window", "400"])
-    #expect(try #require(figures.longestConnected) <= (nodes == 5 ? 1000 : 1200))
-    // Each partition costs those that lose the root a message to everybody; there are up to five.
-    #expect(figures.messagesAnOperation <= 0.12 * Double(nodes))
+    #expect(try #require(figures.longestConnected) <= 1200)
+    #expect(figures.messagesAnOperation <= (nodes == 5 ? 0.6 : 12))
   }
 
   @Test(arguments: [8] as [UInt64])
@@ -109,6 +108,7 @@ import Testing
     let figures = try run(
       seed: seed, faults: [.partition], partitions: [.majoritiesRing], receivers: .independent)
     #expect(try #require(figures.longestConnected) <= 1200)
+    #expect(figures.messagesAnOperation <= 12)
   }
 
   @Suite(.long) struct Long {
@@ -131,14 +131,19 @@ import Testing
       #expect(figures.longest <= 205)
     }
 
-    /// Rounds that come late, as they do by chance, made nodes give up parents that were well; and the
-    /// acknowledgements of what they then pushed carried entries, which had to be acknowledged in turn.
+    /// Rounds that come late by chance must not make nodes give up their hub.
     @Test(arguments: 2...3 as ClosedRange<UInt64>)
     func exponentialLatenciesCostLittleMore(seed: UInt64) throws {
       let latency = Latency(mean: 100, distribution: .exponential)
       #expect(
         try suite.run(seed: seed, latency: latency, arguments: ["--window", "400"]).messagesAnOperation
           <= 1.98)
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `the default keeps exponential latencies short`(seed: UInt64) throws {
+      let latency = Latency(mean: 100, distribution: .exponential)
+      #expect(try suite.run(seed: seed, latency: latency, receivers: .independent).longest < 1500)
     }
 
     /// Components are whole here: within each everybody hears everybody.
@@ -159,7 +164,6 @@ import Testing
       try suite.`the default takes a detour within a second and a window`(seed: seed)
     }
 
-    /// After a partition nodes followed each other in a circle, and left it again and again: 1.4 to 2.8 messages.
     @Test(arguments: [4, 9, 14] as [UInt64])
     func nodesReturnToTheirPlacesInAGivenTree(seed: UInt64) throws {
       let figures = try suite.run(

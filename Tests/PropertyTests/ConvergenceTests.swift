@@ -23,7 +23,8 @@ import Testing
 
   private func expectConvergence(_ scene: Scene, seeds: some Sequence<UInt64>, line: Int? = nil) throws {
     for seed in seeds {
-      #expect(try scene.difference(seed: seed, quietTime: Self.quietTime, line: line) == nil, "seed \(seed)")
+      let difference = try scene.difference(seed: seed, quietTime: Self.quietTime, line: line)
+      #expect(difference == nil, "seed \(seed)")
     }
   }
 

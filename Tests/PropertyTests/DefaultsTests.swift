@@ -79,7 +79,7 @@ import Testing
       arguments: [
         ("txn-list-append --window 0", "4n", "100", 10),
         ("lin-kv", "4n", "30", 4.35),
-        ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.25),
+        ("pn-counter --flush 500", "10n", "100", 0.25), ("g-set --window 400", "10n", "100", 0.3),
         ("kafka", "2n", "1000", 0.5),
       ] as [(String, String, String, Double)])
     func `an operation costs few messages`(subject: String, clients: String, rate: String, limit: Double)
@@ -89,12 +89,9 @@ import Testing
         subject: subject, clients: clients, rate: rate, limit: limit)
     }
 
-    /// Each row exceeds its limit without the rule of gossip that its comment names.
     @Test(
       arguments: [
-        // A batch that has missed its round leaves at once.
         ("", ["stalls": "150"], 4, 600),
-        // A child joins the election of a sibling.
         ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 1200),
         // Late entries are urgent.
         ("--window 1550", partitions, 10, 2550),

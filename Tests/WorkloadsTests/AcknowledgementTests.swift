@@ -59,13 +59,13 @@ import Testing
     let incarnation = try #require(node.take("gossip")).integer("incarnation")
     func hear(at stamp: Int, _ have: JSONValue) {
       node.receive(
-        "gossip", ["incarnation": 5, "at": JSONValue(stamp), "route": [0, 1, 0], "parent": 0, "acks": have],
+        "gossip", ["incarnation": 5, "at": JSONValue(stamp), "has": have],
         from: "n1")
     }
     hear(at: 1, [])
-    hear(at: 2, [[1, 5, 9], [0, JSONValue(incarnation + 1), 9]])
+    hear(at: 2, [1, 5, 9, 0, JSONValue(incarnation - 1), 9])
     #expect(node.take(workload.add + "_ok") == nil)
-    hear(at: 3, [[0, JSONValue(incarnation), 1]])
+    hear(at: 3, [0, JSONValue(incarnation), 1])
     #expect(node.take(workload.add + "_ok")?.inReplyTo == request)
   }
 

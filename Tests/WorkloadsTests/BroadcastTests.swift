@@ -253,10 +253,8 @@ import Testing
     #expect(try know(13, cluster) == cluster.nodes)
   }
 
-  /// The age of a route left out the time that messages took, so that a root that was dead grew younger
-  /// with every hop round a circle of nodes that took each other for parents.
   @Test(arguments: [Latency(mean: 200), Latency(mean: 200, distribution: .uniform)])
-  func aCircleOfParentsDoesNotKeepADeadRootAlive(latency: Latency) throws {
+  func theSecondNodeReplacesADeadHub(latency: Latency) throws {
     let cluster = Simulation(nodes: 4, seed: 2, latency: latency) { Broadcast() }
     var value = 0
     func publish(for duration: Duration) {
@@ -272,10 +270,7 @@ import Testing
     publish(for: .seconds(6))
     let before = cluster.messages(ofType: "gossip").count
     publish(for: .seconds(3))
-    let roots = try cluster.messages(ofType: "gossip").dropFirst(before).map { message -> JSONValue in
-      guard case .array(let route) = try message.value("route") else { return .null }
-      return route[0]
-    }
-    #expect(Set(roots) == [1])
+    let rounds = cluster.messages(ofType: "gossip").dropFirst(before).filter { $0.contains("round") }
+    #expect(Set(rounds.map(\.source)) == ["n1"])
   }
 }

@@ -11,7 +11,8 @@ import Testing
     node.receive("read")
     node.advance(by: .milliseconds(600))
     _ = try #require(node.take("which_workload"))
-    ScriptedPeer("n0", route: [0, 0, 1]).say(["reply": true, "entries": [[0, 1, 0, 7]]], to: node)
+    while node.take("gossip") != nil {}
+    ScriptedPeer("n0").say(["ask": true, "entries": [[0, 1, 0, 7]]], to: node)
     #expect(node.take("gossip") == nil)
     #expect(node.take("which_workload")?.destination == "n0")
   }
@@ -20,9 +21,9 @@ import Testing
     let node = ScriptedNode(DetectedWorkload(), place: 1, of: 3)
     if hasGuessed { node.receive("read") }
     node.advance(by: .milliseconds(600))
-    ScriptedPeer("n2", route: [0, 1, 0]).say(["workload": "pn-counter"], to: node)
+    ScriptedPeer("n2").say(["workload": "pn-counter"], to: node)
     while node.take("which_workload") != nil {}
-    ScriptedPeer("n0", route: [0, 0, 1]).say(["reply": true, "entries": [[0, 1, 0, 7]]], to: node)
+    ScriptedPeer("n0").say(["ask": true, "entries": [[0, 1, 0, 7]]], to: node)
     #expect(node.take("which_workload")?.destination == "n0")
   }
 
@@ -30,7 +31,7 @@ import Testing
     let node = ScriptedNode(DetectedWorkload(), place: 0, of: 8)
     var asked: Set<String> = []
     for _ in 0..<2 {
-      ScriptedPeer("n7", route: [7, 0, 1]).say([:], to: node)
+      ScriptedPeer("n7").say([:], to: node)
       while let question = node.take("which_workload") { asked.insert(question.destination) }
       node.advance(by: .milliseconds(600))
     }

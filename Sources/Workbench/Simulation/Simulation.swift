@@ -30,6 +30,8 @@ public final class Simulation {
   private var replies: [Int: Message] = [:]
   /// The nodes that have not answered `init`, by the `msg_id` of that request.
   private var starting: [Int: Int] = [:]
+  /// Whether the `init` of a restarted node has the field `restarted`, which Maelstrom does not send.
+  package var announcesRestarts = true
   private var nextRequestID: Int = 1
   /// The requests of ``request(_:_:_:timeout:file:line:)`` and ``post(_:_:_:)`` with their replies. Each is an
   /// operation of its own process, whose number is the request's `msg_id`. Faults are entries of the nemesis.
@@ -301,7 +303,7 @@ extension Simulation {
     for fault in [Fault.kill, .stop, .powerLoss, .givingUp, .pause] {
       note(fault, of: node, isInForce: false)
     }
-    start(node, isRestart: true)
+    start(node, isRestart: announcesRestarts)
   }
 
   /// Kills a node. Its state is lost, as is every message that reaches it while it is down. The disk's faults decide

@@ -34,7 +34,7 @@ final class CounterCatchUp {
   func noteRead(on node: Node) {
     guard node.cluster.count > 1 else { return }
     lastRead = node.now
-    gossip.callRoll(ifQuietFor: window + .seconds(1), on: node)
+    gossip.callRollIfQuiet(on: node)
     if !isChecking { check(on: node) }
   }
 
@@ -42,7 +42,7 @@ final class CounterCatchUp {
     isChecking = node.now - lastRead <= Self.interest
     guard isChecking else { return }
     node.after(Self.checkInterval) { [unowned self] in check(on: $0) }
-    let unreached = gossip.unreachedPeers
+    let unreached = gossip.delegation.unreached
     if !Set(unreached).isSubset(of: fetched.nodes) {
       backoff.reset()
       fetched.next = .zero

@@ -30,6 +30,7 @@ import Testing
   @Test func anElementIsReadAtOnceWhereItWasAddedAndSoonEverywhere() throws {
     let cluster = cluster(5)
     #expect(try everybodyHas([], cluster))
+    cluster.advance(by: .seconds(2))
     try add(cluster, "n3", 1)
     #expect(try read(cluster, "n3") == [1])
     cluster.advance(by: .milliseconds(200))

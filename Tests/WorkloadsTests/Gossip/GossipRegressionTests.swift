@@ -1,4 +1,5 @@
 import EddyNode
+import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import TestThreads
@@ -6,44 +7,88 @@ import Testing
 
 /// Scenes in which values were once lost, played to one node by a test that is all of its peers.
 @Suite(.threaded) struct GossipRegressionTests {
-  /// A value published while a node was choosing a parent was forgotten when it chose the same.
-  @Test func valuePublishedWhileChoosingAParentIsSentToTheOneChosen() throws {
+  @Test func aValuePublishedWhileTheHubWasSilentIsSentWhenItAnswers() throws {
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)
-    let root = ScriptedPeer("n0", route: [0, 0, 0])
+    let hub = ScriptedPeer("n0")
     node.receive("broadcast", ["message": 3])
     let batch = try #require(node.take("gossip"))
     node.advance(by: .seconds(1))
-    var push = try #require(node.take("gossip"), "the root is silent")
-    while let retry = node.take("gossip") { push = retry }
     node.receive("broadcast", ["message": 5])
-    #expect(node.take("gossip") == nil, "who the parent will be is not known yet")
-    root.answer(push, to: node, having: [[1, try batch.value("incarnation"), 1]])
-    #expect(try sends(5, to: root, node))
+    while node.take("gossip") != nil {}
+    try hub.answer(batch, to: node, having: [1, try batch.value("incarnation"), 1])
+    #expect(try sends(5, to: hub, node))
   }
 
-  /// A node took others for having what its parent had acknowledged, and did not mind when they said that
-  /// they had not.
+  /// The value is too long for a probe, and so old that n1 is assumed to have it.
   @Test func presumedKnowledgeOfAPeerGivesWayToWhatItSays() throws {
     let node = ScriptedNode(Broadcast(), place: 2, of: 3)
-    let root = ScriptedPeer("n0", route: [0, 0, 0])
-    let next = ScriptedPeer("n1", route: [1, 0, 0])
-    node.receive("broadcast", ["message": "first"])
+    let value = longValue(0, length: 2000)
+    node.receive("broadcast", ["message": value])
     let batch = try #require(node.take("gossip"))
-    // By the second round the root has passed on what it acknowledged before; but n1 was cut off.
-    for number in 0..<2 {
-      node.advance(by: .milliseconds(380))
-      root.answer(
-        batch, to: node, having: [[2, try batch.value("incarnation"), 1]],
-        ["round": [JSONValue(number), 380_000, 0]])
+    try ScriptedPeer("n0").answer(batch, to: node, having: [2, try batch.value("incarnation"), 1])
+    node.advance(by: .seconds(10))
+    node.receive("broadcast", ["message": "second"])
+    #expect(try sends(value, to: ScriptedPeer("n1"), node))
+  }
+
+  @Test func aRestartedPeerIsToldTheTreeAlthoughItEchoesAnEarlierMessage() throws {
+    let node = ScriptedNode(Broadcast(.init(topology: .given)))
+    node.receive("topology", ["topology": ["n0": ["n1"], "n1": ["n0"]]])
+    for incarnation: JSONValue in [7, 8] {
+      while node.take("gossip") != nil {}
+      node.receive("broadcast", ["message": incarnation])
+      node.advance(by: .milliseconds(200))
+      try ScriptedPeer("n1", incarnation: incarnation).answer(
+        #require(node.take("gossip")), to: node, having: [])
     }
-    next.say(["entries": [[1, next.incarnation, 0, "second"]]], to: node)
-    #expect(try sends("first", to: next, having: [[1, next.incarnation, 1]], node))
+    while node.take("gossip") != nil {}
+    node.advance(by: .seconds(1))
+    #expect(try #require(node.take("gossip")).contains("tree"))
+  }
+
+  @Test func aReplicaThatConfirmsNothingIsNotAskedAgainAtOnce() throws {
+    let node = ScriptedNode(try Subject("broadcast --ack replicated").factory()())
+    node.receive("broadcast", ["message": 1])
+    try ScriptedPeer("n1").answer(#require(node.take("gossip")), to: node, having: [])
+    #expect(node.take("gossip") == nil)
+  }
+
+  /// n0 publishes 2 while it is given its own entry 1.
+  private final class Chain: Handler {
+    var entries: [RawJSON] = []
+    private var gossip: Gossip?
+
+    func start(on node: Node) {
+      var options = Gossip.Options(window: .seconds(1))
+      options.isDirect = true
+      gossip = Gossip(options) { [unowned self, unowned node] entry in
+        entries.append(entry)
+        if node.index == 0, entry == RawJSON(1) { gossip?.publish(RawJSON(2), on: node) }
+      }
+      gossip?.start(on: node)
+    }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      guard message.type == "gossip" else { return gossip!.publish(RawJSON(1), on: node) }
+      try gossip?.receive(message, on: node)
+    }
+  }
+
+  @Test func aDeliveryMayPublish() {
+    var handlers: [Chain] = []
+    let cluster = Simulation(nodes: 2, seed: 1) {
+      handlers.append(Chain())
+      return handlers.last!
+    }
+    cluster.post("n0", "begin")
+    cluster.advance(by: .seconds(5))
+    #expect(handlers[1].entries == [RawJSON(1), RawJSON(2)])
   }
 
   /// Whether the node sends `peer` a value within a minute in which the peer answers what it is asked,
-  /// always that it has `counts` and no more, and nobody else says anything.
+  /// always that it has nothing, and nobody else says anything.
   private func sends(
-    _ value: JSONValue, to peer: ScriptedPeer, having counts: JSONValue = [], _ node: ScriptedNode
+    _ value: JSONValue, to peer: ScriptedPeer, _ node: ScriptedNode
   ) throws -> Bool {
     for _ in 0..<600 {
       while let message = node.take("gossip") {
@@ -55,7 +100,7 @@ import Testing
         {
           return true
         }
-        if message.contains("reply") { peer.answer(message, to: node, having: counts) }
+        if message.contains("ask") { try peer.answer(message, to: node, having: []) }
       }
       node.advance(by: .milliseconds(100))
     }

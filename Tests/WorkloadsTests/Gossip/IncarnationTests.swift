@@ -1,4 +1,6 @@
+import EddyNetwork
 import EddyNode
+import EddySimulation
 import EddyTiming
 import EddyWorkloads
 import TestThreads
@@ -14,94 +16,63 @@ import Testing
     return messages
   }
 
-  /// A root that was started again took an acknowledgement that was under way to its former incarnation for a
-  /// sign that its peer knows it, and said nothing any more.
-  @Test(arguments: [JSONValue.null, [[0, 187, 6]]])
-  func anAcknowledgementToAFormerIncarnationIsPulledAfter(have: JSONValue) throws {
-    let node = ScriptedNode(Broadcast())
-    node.receive(
-      "gossip",
-      [
-        "incarnation": 7, "to": 187, "at": 1, "route": [0, 1, 0], "parent": 0,
-        "acks": have == .null ? [] : have,
-      ],
-      from: "n1")
-    let asked = messages(to: "n1", node)
-    #expect(asked.contains { $0.contains("reply") && $0.contains("complete") })
-    #expect(asked.count > 1, "until it is answered")
+  @Test func anEchoOfAFormerIncarnationIsNoAnswer() throws {
+    let node = ScriptedNode(Broadcast(), place: 0, of: 2)
+    node.receive("broadcast", ["message": 1])
+    ScriptedPeer("n1").say(["echo": [0, 1_000_000_000, 0]], to: node)
+    #expect(try #require(messages(to: "n1", node, within: 2).last).value("unreached") == [1])
   }
 
-  /// Incarnations were drawn at random, so that any other than the last was a new one.
   @Test func aLateMessageOfAFormerIncarnationIsNoRestart() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
-    func hear(_ incarnation: Int, at stamp: Int, _ fields: JSONObject = [:]) {
-      var fields = fields
-      fields["incarnation"] = JSONValue(incarnation)
-      fields["at"] = JSONValue(stamp)
-      fields["route"] = [0, 1, 0]
-      fields["parent"] = 0
-      node.receive("gossip", fields, from: "n1")
-    }
     node.receive("broadcast", ["message": "known"])
-    hear(300, at: 1)
     let round = try #require(node.take("gossip"))
-    let own = try round.value("incarnation")
-    hear(300, at: 2, ["to": own, "acks": [[0, own, 1]]])
+    try ScriptedPeer("n1", incarnation: 300).answer(
+      round, to: node, having: [0, round.value("incarnation"), 1])
     _ = messages(to: "n1", node)
-    // What it had not told before it was killed counts still; that it has nothing does not.
-    hear(200, at: 9, ["complete": true, "acks": [], "entries": [[1, 200, 0, "late"]]])
-    let answers = messages(to: "n1", node)
-    #expect(answers.allSatisfy { !$0.description.contains("known") }, "the peer has it")
+    // Its entries still count, but its vector does not.
+    ScriptedPeer("n1", incarnation: 200).say(
+      ["has": [1, 200, 1], "entries": [[1, 200, 0, "late"]]], to: node)
+    #expect(messages(to: "n1", node).allSatisfy { !$0.description.contains("known") }, "the peer has it")
     node.receive("read")
     #expect(try node.take("read_ok")?.value("messages") == ["known", "late"])
   }
 
   /// A clock can go back while a node is down. Its peers tell it of the later incarnation that they know.
   @Test func aNodeTakesALaterIncarnationThanItsPeersKnow() throws {
-    let node = ScriptedNode(Broadcast(), place: 1, of: 2)
-    let root = ScriptedPeer("n0", route: [0, 0, 1])
+    let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
+    let hub = ScriptedPeer("n0")
     node.receive("broadcast", ["message": "early"])
     let first = try #require(node.take("gossip")).integer("incarnation")
-    node.receive(
-      "gossip",
-      ["incarnation": root.incarnation, "to": JSONValue(first + 1000), "at": 1, "route": [0, 0, 1]],
-      from: "n0")
-    let later = messages(to: "n0", node)
-    #expect(try #require(later.last).integer("incarnation") > first + 1000)
-    #expect(later.contains { $0.description.contains("early") }, "what it was given before is sent still")
+    hub.say(["echo": [JSONValue(first + 1000), 0, 0]], to: node)
+    node.receive("broadcast", ["message": "later"])
+    let last = try #require(messages(to: "n0", node).last)
+    #expect(try last.integer("incarnation") > first + 1000 && last.description.contains("early"))
+    try hub.answer(last, to: node, having: last.value("has"))
+    #expect(node.take("broadcast_ok") != nil && node.take("broadcast_ok") != nil)
   }
 
-  /// The node gives up its first incarnation, which holds only a roll call. No peer ever acknowledges that entry.
-  @Test func aRollCallOfAnAbandonedIncarnationDoesNotBlockAcknowledgements() throws {
-    let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
-    let first = try #require(messages(to: "n0", node).first).integer("incarnation")
-    func hear(_ receiver: Int, at stamp: Int, acks: JSONValue) {
-      node.receive(
-        "gossip",
-        [
-          "incarnation": 7, "to": JSONValue(receiver), "at": JSONValue(stamp), "route": [0, 0, 1],
-          "acks": acks,
-        ],
-        from: "n0")
-    }
-    hear(first + 1000, at: 1, acks: [])
-    node.receive("broadcast", ["message": "after the reboot"])
-    let later = try #require(messages(to: "n0", node, within: 1).last).integer("incarnation")
-    hear(later, at: 2, acks: [[1, JSONValue(later), 1]])
-    #expect(node.take("broadcast_ok") != nil)
-  }
-
-  /// A peer that has taught this node nothing must not be taken for one that lacks nothing.
-  @Test func aMessageToAFormerIncarnationPassesOverNothing() throws {
+  /// The sender believes that this node has the entry that supersedes the forgotten ones.
+  @Test func forgottenEntriesCountOnlyWithAllThatTheSenderHas() throws {
     let node = ScriptedNode(Broadcast(), place: 1, of: 2)
-    node.receive(
-      "gossip",
-      [
-        "incarnation": 7, "to": 3, "at": 1, "route": [0, 0, 1], "forgotten": [[0, 7, 0, 4]],
-        "entries": [[0, 7, 4, "kept"]],
-      ], from: "n0")
-    let asked = try #require(messages(to: "n0", node).first)
-    #expect(asked.contains("reply"))
-    #expect(!asked.body.description.contains("[0,7,5]"), "it has none of them")
+    ScriptedPeer("n0").say(
+      ["has": [0, 7, 5, 0, 3, 1], "forgotten": [[0, 7, 0, 4]], "entries": [[0, 7, 4, "kept"]]], to: node)
+    let answer = try #require(node.take("gossip"))
+    #expect(try answer.contains("missing") && answer.value("has") == [])
+  }
+
+  @Test func manyRestartsDoNotLengthenTheMessages() throws {
+    let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 1)) { GSet() }
+    for number in 0..<100 {
+      cluster.restart(number % 3)
+      try cluster.request("n\(number % 3)", "add", ["element": JSONValue(number)])
+      cluster.advance(by: .seconds(1))
+    }
+    let traffic = try cluster.traffic {
+      try cluster.request("n1", "add", ["element": "last"])
+      cluster.advance(by: .seconds(5))
+    }
+    #expect(!traffic.isEmpty && traffic.allSatisfy { $0.line.count < 400 })
+    for node in cluster.nodes { #expect(try cluster.request(node, "read")["value"]?.listed.count == 101) }
   }
 }

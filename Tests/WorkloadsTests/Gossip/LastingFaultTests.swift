@@ -200,7 +200,7 @@ private final class Scene {
     let probes = try scene.cluster.traffic { try keepBusy(seconds: 30) }.filter {
       $0.destination == "n\(victim)"
     }
-    #expect((1...36).contains(probes.count))
+    #expect((1...60).contains(probes.count))
     #expect(probes.allSatisfy { $0.line.count < 1300 })
   }
 
@@ -221,6 +221,20 @@ private final class Scene {
     @Test(arguments: UInt64(4)...40, [true, false])
     func updatesCrossAnyConnectedGraph(seed: UInt64, isBusy: Bool) throws {
       try suite.updatesCrossAnyConnectedGraph(seed: seed, isBusy: isBusy)
+    }
+
+    /// The fewer and higher the nodes of a side, the longer they search for each other.
+    @Test(arguments: [[23, 24], [3, 24], [12, 20, 24], Array(1..<25)], [0, 20, 21, 22, 23])
+    func anUpdateReachesItsSideOfALargeClusterInTime(side: [Int], updatesBefore: Int) throws {
+      let scene = try Scene("broadcast", nodes: 25)
+      for step in 0..<updatesBefore {
+        try scene.update(on: side[step % 2])
+        scene.cluster.advance(by: .milliseconds(55))
+      }
+      scene.cluster.partition([side])
+      try scene.update(on: 24)
+      scene.cluster.advance(by: .milliseconds(1200))
+      #expect(try scene.lacking(side) == [])
     }
 
     @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(

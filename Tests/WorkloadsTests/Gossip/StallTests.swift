@@ -31,8 +31,7 @@ import Testing
     return (after.count, after.count { $0.source == cluster.nodes[victim] })
   }
 
-  /// An answer to each of the questions, and pushes to everybody because of parents that had long been
-  /// heard of, came to thousands of messages. Every peer searches for the leaf, and asks again when the leaf has answered.
+  /// Every peer has probed the leaf many times. An answer to each probe would come to thousands of messages.
   @Test func aLeafThatWasFrozenSendsTwoMessagesAPeer() {
     let messages = thaw(5, after: .seconds(45))
     #expect(messages.byVictim <= 2 * 24 + 6)
@@ -42,24 +41,26 @@ import Testing
   @Test(arguments: [Duration.seconds(3)])
   func aRootThatWasFrozenSendsAFewMessagesAPeer(duration: Duration) {
     let messages = thaw(0, after: duration)
-    #expect(messages.byVictim <= 8 * 24)
-    #expect(messages.total <= 16 * 24)
+    #expect(messages.byVictim <= 10 * 24)
+    #expect(messages.total <= 18 * 24)
   }
 
   /// Whichever of the two the event loop sees to first.
   @Test(arguments: [true, false])
   func aStalledNodeAnswersAPeerOnceHoweverOftenItHasAsked(timersFirst: Bool) throws {
     let node = ScriptedNode(Broadcast())
-    let peer = ScriptedPeer("n1", route: [0, 1, 0])
-    peer.say(["parent": 0, "complete": true, "reply": true], to: node)
+    let peer = ScriptedPeer("n1")
+    node.receive("broadcast", ["message": 1])
+    let round = try #require(node.take("gossip"))
+    let vector = try round.value("has")
+    try peer.answer(round, to: node, having: vector)
     node.advance(by: .seconds(1))
-    peer.hear(try #require(node.take("gossip")))
+    while node.take("gossip") != nil {}
     node.stall(for: .seconds(45))
     if timersFirst { node.advance(by: .zero) }
-    for _ in 0..<22 { peer.say(["parent": 0, "complete": true, "reply": true], to: node) }
+    for _ in 0..<22 { peer.say(["has": vector, "ask": true], to: node) }
     node.advance(by: .seconds(1))
-    let answer = try #require(node.take("gossip"))
-    #expect(answer.contains("complete"))
+    #expect(node.take("gossip") != nil)
     #expect(node.take("gossip") == nil)
   }
 

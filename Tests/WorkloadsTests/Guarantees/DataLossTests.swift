@@ -54,6 +54,23 @@ import Testing
     #expect(!losesData(stopping: node, cluster))
   }
 
+  @Test(arguments: Subject.replicatedSets) func `a peer that never had an update does not keep it`(
+    subject: Subject
+  ) throws {
+    let cluster = try subject.cluster()
+    cluster.partition([[2]])
+    try subject.add(0, at: 1, cluster)
+    #expect((0..<2).map { losesData(stopping: $0, cluster) } == [false, true])
+  }
+
+  @Test func `an update that arrives during the stop is no loss`() throws {
+    let node = ScriptedNode(Broadcast(.init(isDirect: true)), of: 3)
+    ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "before"]]], to: node)
+    node.stop()
+    node.receive("gossip", ["push": true, "entries": [[2, 7, 0, "after"]]], from: "n2")
+    #expect(!node.reportDataLoss())
+  }
+
   @Test(arguments: local) func `one peer is enough`(subject: Subject) throws {
     let cluster = try subject.cluster()
     cluster.kill(2)

@@ -39,6 +39,8 @@ import Testing
     ("nor does one with disks", Subject.durable, { try restartsInTurn($0, hasDisks: true) }),
     ("the end of input loses nothing", Subject.stateful + ["broadcast --simple"], survivesEndOfInput),
     ("nor does it if the parent has just died", Subject.sets + ["txn-rw-register"], survivesDeadParent),
+    ("nor does it if the peer has just restarted", Subject.sets + ["txn-rw-register"], survivesRestartedPeer),
+    ("a restarted node catches up at its first request", Subject.gossiping + ["kafka"], catchesUp),
     ("a stopping node rejects requests", Subject.all, rejectsWhileStopping),
     ("crashes in turn lose nothing", Subject.replicatedSets, survivesCrashesInTurn),
     ("a stop is bounded", Subject.stateful, stopsInTime),
@@ -69,6 +71,14 @@ import Testing
   }
 
   @Test(arguments: cases) func `a guarantee holds`(guarantee: Guarantee, subject: Subject) throws {
+    try guarantee.check(subject)
+  }
+
+  @Test(arguments: cases) func `it holds if init does not announce a restart`(
+    guarantee: Guarantee, subject: Subject
+  ) throws {
+    var subject = subject
+    subject.announcesRestarts = false
     try guarantee.check(subject)
   }
 }
@@ -178,6 +188,31 @@ private func survivesEndOfInput(_ subject: Subject) throws {
     cluster.stop(node)
     // A poll returns what fits into a line.
     try expect(subject.name == "kafka" ? 1 : 9, at: 2, subject, cluster)
+  }
+}
+
+private func survivesRestartedPeer(_ subject: Subject) throws {
+  let cluster = try subject.cluster(nodes: 2, wrap: WithoutInput.init)
+  for number in 0..<4 { try subject.add(number, at: number % 2, cluster) }
+  cluster.advance(by: .seconds(3))
+  for node in 0..<2 {
+    cluster.stop(node)
+    cluster.advance(by: .milliseconds(500))
+    cluster.restart(node)
+    cluster.advance(by: .seconds(1))
+  }
+  try expect(4, at: 1, subject, cluster)
+}
+
+private func catchesUp(_ subject: Subject) throws {
+  let cluster = try subject.cluster()
+  try subject.add(0, at: 2, cluster)
+  for node in 0..<2 {
+    cluster.advance(by: .seconds(15))
+    cluster.restart(node)
+    _ = try subject.count(at: node, cluster)
+    cluster.advance(by: .milliseconds(100))
+    #expect(try subject.count(at: node, cluster) == 1)
   }
 }
 

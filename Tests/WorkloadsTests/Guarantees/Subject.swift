@@ -19,12 +19,15 @@ struct Subject: Sendable, ExpressibleByStringLiteral, CustomTestStringConvertibl
   static let stateful = gossiping + raft + ["kafka"]
   static let all = stateful + ["echo", "unique-ids"]
 
-  let testDescription: String
+  private let command: String
+  var announcesRestarts = true
 
-  init(stringLiteral words: String) { testDescription = words }
+  init(stringLiteral words: String) { command = words }
+
+  var testDescription: String { command + (announcesRestarts ? "" : ", without `restarted`") }
 
   var name: String { words[0] }
-  private var words: [String] { testDescription.split(separator: " ").map(String.init) }
+  private var words: [String] { command.split(separator: " ").map(String.init) }
 
   func factory() throws -> () -> any Handler {
     try #require(try HandlerRegistry.factory(name, arguments: Array(words.dropFirst())))
@@ -40,6 +43,7 @@ struct Subject: Sendable, ExpressibleByStringLiteral, CustomTestStringConvertibl
       nodes: nodes, seed: 1, latency: Latency(mean: latency), disks: hasDisks ? DiskConditions() : nil,
       maximumLineLength: line
     ) { wrap(make()) }
+    cluster.announcesRestarts = announcesRestarts
     cluster.advance(by: .seconds(5))
     return cluster
   }

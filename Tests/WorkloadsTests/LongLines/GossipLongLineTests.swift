@@ -171,7 +171,7 @@ import Testing
     cluster.partition([[1]])
     let known = cluster.messages(ofType: "gossip").count
     let isFetching = cluster.advance(
-      until: { cluster.messages(ofType: "gossip").dropFirst(known).contains { $0.contains("fetch") } },
+      until: { cluster.messages(ofType: "gossip").dropFirst(known).contains { $0.contains("pull") } },
       limit: .seconds(3))
     try #require(isFetching)
     cluster.loss = 0.2
@@ -187,21 +187,25 @@ import Testing
 
   @Test(
     arguments: [
-      ["fetch": [1, .integer(.max)]], ["fetch": [1, 99], "acks": [], "missing": [-1, .integer(.max), 0]],
-      ["fetch": [1, 0], "acks": [[9, 1, 1]]], ["piece": [1, 5, 2, 1]], ["piece": [1, 0, 1, .integer(.max)]],
-      ["piece": [1, 0, 1_000_000_000_000, 1_000_000_000_000], "entries": [[1, 7, 99, 5]]],
-      ["fragment": [1, 0, 0], "data": ""], ["fragment": [1, 0, 1], "data": "e30="],
-      ["fragment": [1, 0, 1_000_000_000_000], "data": "?"],
+      ["pull": ["self", 1, .integer(.max)]], ["pull": ["self", 1, 0], "again": [-1, .integer(.max), 0]],
+      ["pull": ["self", 1, 99]], ["pull": ["self", 1, 0], "has": [9, 1, 1]],
+      ["part": [1, 5, 2], "data": ""],
+      ["part": [1, 0, 1_000_000_000_000], "end": 1_000_000_000_000, "data": "e30="],
+      ["part": [1, 0, 1], "end": 1, "data": "e30="], ["part": [1, 0, 1], "end": 2, "data": ""],
+      ["part": [1, 0, 0], "data": ""], ["part": [1, 0, 1], "data": "e30="],
+      ["part": [1, 0, 9], "data": "?"],
     ] as [JSONObject])
   func malformedPartsDoNoHarm(fields: JSONObject) throws {
     let node = ScriptedNode(Broadcast())
-    let peer = ScriptedPeer("n1", route: [0, 1, 0])
+    let peer = ScriptedPeer("n1")
     node.receive("broadcast", ["message": 1])
-    peer.hear(try #require(node.take("gossip")))
-    peer.say(["backlog": [[1, 7, 100]]], to: node)
+    let incarnation = try #require(node.take("gossip")).value("incarnation")
+    var fields = fields
+    fields["pull"] = fields["pull"].map { .array([incarnation] + $0.listed.dropFirst()) }
+    peer.say(["has": [1, 7, 100], "backlog": true], to: node)
     peer.say(fields, to: node)
     node.advance(by: .seconds(1))
-    peer.say(["backlog": [[1, 7, 100]]], to: node)
+    peer.say(["has": [1, 7, 100], "backlog": true], to: node)
     node.receive("read")
     #expect(try node.take("read_ok")?.value("messages") == [1])
   }

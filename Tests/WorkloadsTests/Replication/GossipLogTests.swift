@@ -8,21 +8,19 @@ import Testing
   private let origin = Origin(node: 3, incarnation: 99)
 
   private func run(_ first: Int, _ entries: Int...) -> GossipLog.Run {
-    GossipLog.Run(origin: origin, first: first, content: .entries(entries.map { RawJSON($0) }))
+    GossipLog.Run(origin: origin, first: first, count: entries.count, values: entries.map { RawJSON($0) })
   }
 
   /// The new entries of a run, or nil if it is beyond a gap.
   private func apply(_ run: GossipLog.Run, to log: inout GossipLog) -> [String]? {
-    if case .new(let entries) = log.apply(run) { entries.map(\.value.description) } else { nil }
+    log.apply(run)?.map(\.value.description)
   }
 
   /// Such as `0: "e0" "e1", 2: 3 forgotten`.
   private func text(_ runs: [GossipLog.Run]) -> String {
     runs.map {
-      switch $0.content {
-      case .entries(let entries): "\($0.first): " + entries.map(\.description).joined(separator: " ")
-      case .forgotten(let count): "\($0.first): \(count) forgotten"
-      }
+      "\($0.first): "
+        + ($0.isForgotten ? "\($0.count) forgotten" : $0.values.map(\.description).joined(separator: " "))
     }.joined(separator: ", ")
   }
 
@@ -89,7 +87,7 @@ import Testing
 
   @Test func runBeyondAllNumbersIsRefused() {
     var log = log(of: 2)
-    let endless = GossipLog.Run(origin: origin, first: 2, content: .forgotten((1 << 50) - 2))
+    let endless = GossipLog.Run(origin: origin, first: 2, count: (1 << 50) - 2)
     #expect(apply(endless, to: &log) == nil)
     #expect(log.versions[0] == 2)
   }
@@ -99,53 +97,20 @@ import Testing
   private func run(incarnation: Int, _ first: Int, _ entries: Int...) -> GossipLog.Run {
     .init(
       origin: Origin(node: 3, incarnation: incarnation), first: first,
-      content: .entries(entries.map { RawJSON($0) }))
+      count: entries.count, values: entries.map { RawJSON($0) })
   }
 
   @Test func incarnationsOfANodeAreDifferentOrigins() {
     var log = GossipLog()
     #expect(apply(run(0, 10), to: &log) == ["10"])
     #expect(apply(run(incarnation: 100, 0, 10), to: &log) == ["10"])
-    #expect(log.originCount == 2)
+    #expect(log.origins.count == 2)
     #expect(log.latestIncarnation(of: 3) == 100)
   }
 
-  @Test(arguments: [false, true])
-  func supersededOriginIsOfferedAsLongAsAnEntryIsLeft(isLate: Bool) {
+  @Test(arguments: [[1, 2, 3], [3, 1, 2]]) func allIncarnationsButTheLatestAreDead(order: [Int]) {
     var log = GossipLog()
-    // Whether the later incarnation is heard of first or last.
-    if isLate { _ = log.index(of: Origin(node: 3, incarnation: 100)) }
-    _ = log.apply(run(0, 10, 11))
-    _ = log.index(of: Origin(node: 3, incarnation: 100))
-    let former = log.index(of: origin)
-    log.forget(EntryID(origin: former, number: 0))
-    #expect(log.removeSuperseded { _ in true } == [])
-    #expect(text(log.runs(beyond: VersionVector())) == "0: 1 forgotten, 1: 11")
-    #expect(log.named.contains(former))
-    log.forget(EntryID(origin: former, number: 1))
-    #expect(log.runs(beyond: VersionVector()) == [])
-    #expect(!log.named.contains(former))
-    #expect(log.offered.covers(log.offered))
-    #expect(log.removeSuperseded { _ in false } == [])
-    #expect(log.removeSuperseded { _ in true } == [former])
-    #expect(log.versions[former] == 0)
-  }
-
-  @Test func latestIncarnationIsKeptThoughNothingIsLeftOfIt() {
-    var log = log(of: 1, without: 0)
-    #expect(log.removeSuperseded { _ in true } == [])
-    #expect(log.named == [0])
-    #expect(lacking(log, beyond: 0) == "0: 1 forgotten")
-  }
-
-  @Test func originsOfFormerIncarnationsTakeNoMemory() {
-    var log = GossipLog()
-    for incarnation in 0..<10_000 {
-      let index = log.index(of: Origin(node: 3, incarnation: incarnation))
-      log.forget(log.append(RawJSON(string: "x"), origin: index))
-      _ = log.removeSuperseded { _ in true }
-      #expect(log.originCount <= 2)
-      #expect(index <= 1)
-    }
+    for incarnation in order + order { _ = log.index(of: Origin(node: 3, incarnation: incarnation)) }
+    #expect(log.dead.map { log.origins[$0].incarnation } == [1, 2])
   }
 }

@@ -26,7 +26,7 @@ import Testing
 @Suite(.threaded) struct StampLimitTests {
   @Test func writesAreRefusedWhereNoLaterStampExistsAndReadsAreNot() throws {
     let node = ScriptedNode(TxnRegister())
-    let peer = ScriptedPeer("n1", route: [1, 0, 0])
+    let peer = ScriptedPeer("n1")
     let last = JSONValue.integer(TransactionStamp.times.upperBound - 1)
     peer.say(["entries": [[1, 7, 0, [last, 5, ["x", 1]]]]], to: node)
     node.receive("txn", ["txn": [["w", "x", 2]]])
@@ -94,7 +94,7 @@ import Testing
     node.receive(
       "gossip",
       [
-        "incarnation": 5, "at": 1, "route": [0, 1, 0], "parent": 0,
+        "incarnation": 5, "at": 1, "has": [1, 5, 1],
         "entries": [[1, 5, 0, [9_000_000, 3, ["x", 1]]]],
       ],
       from: "n1")

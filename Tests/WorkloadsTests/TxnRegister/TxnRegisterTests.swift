@@ -56,8 +56,9 @@ import Testing
 
   @Test func readsSendNothing() throws {
     let cluster = cluster(3)
-    for node in cluster.nodes { _ = try read(cluster, node, "x", "y") }
-    #expect(cluster.messages(ofType: "gossip").isEmpty)
+    cluster.advance(by: .seconds(5))
+    #expect(
+      try cluster.traffic { for node in cluster.nodes { _ = try read(cluster, node, "x", "y") } }.isEmpty)
   }
 
   // MARK: - Many nodes

@@ -8,14 +8,9 @@ extension Gossip {
   /// Starts with the entries on the node's disk, if the node has one. Stops the node if the disk is not its own.
   func start(on node: Node, storing content: GossipJournal.Content) {
     do throws(RPCError) {
-      journal = try DurableLog(of: node, workload: workload ?? content.rawValue).map {
-        GossipJournal($0, content: content)
-      }
-      try journal?.read(on: node) { run in
-        var deliveries: [Directive] = []
-        defer { carryOut(deliveries, on: node) }
-        return apply(run, &deliveries)
-      }
+      let disk = try DurableLog(of: node, workload: workload ?? content.rawValue)
+      journal = disk.map { GossipJournal($0, content: content) }
+      try journal?.read(on: node, apply: apply)
     } catch {
       return node.stopTakingPart("cannot use its data directory: \(error.text)")
     }
@@ -31,10 +26,12 @@ extension Gossip {
     try journal.checkRoom()
   }
 
-  /// Runs `reply` when all entries known now are durable; at once on a node without a disk.
+  /// Runs `reply` when all entries known now are durable; at once on a node without a disk. Every read and update
+  /// passes here, so it also announces a new process.
   @inline(__always)
   func whenDurable(_ request: Message, on node: Node, _ reply: @escaping (Node) -> Void) {
+    defer { announce(on: node) }
     guard let journal, !journal.isDurable(log) else { return reply(node) }
-    journal.reply(to: request, whenDurable: log, on: node, reply)
+    journal.hold(reply, to: request, for: log, on: node)
   }
 }

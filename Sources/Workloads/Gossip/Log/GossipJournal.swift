@@ -15,8 +15,6 @@ final class GossipJournal {
     case set, registers
   }
 
-  private typealias Reply = (revision: Int, request: Message, send: (Node) -> Void)
-
   private static let format = "eddy-gossip-1"
   /// The bytes of records after which a snapshot is taken, unless the last snapshot is longer.
   private static let snapshotInterval = 1 << 20
@@ -28,7 +26,7 @@ final class GossipJournal {
   /// The bytes of the snapshot, and of the records after it. There is no snapshot before the first write.
   private var length: (snapshot: Int?, records: Int) = (nil, 0)
   /// The replies that wait for a revision to be durable, oldest first.
-  private var waiting: ArraySlice<Reply> = []
+  private var waiting: ArraySlice<(revision: Int, request: Message, send: (Node) -> Void)> = []
   private var admission = Admission()
 
   /// The disk counts changes by the revisions of the log.
@@ -38,13 +36,8 @@ final class GossipJournal {
     disk.didSync = { [unowned self] in sendReplies(on: $0) }
   }
 
-  /// Notes that an origin's local index is given to another origin.
-  func reset(_ origin: Int) { written.reset(origin) }
-}
+  // MARK: Reading
 
-// MARK: - Reading
-
-extension GossipJournal {
   /// Passes the stored runs to `apply`, in order. Throws if the disk is not this node's, or `apply` rejects a run.
   func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) {
     let stored = disk.recovered
@@ -53,31 +46,27 @@ extension GossipJournal {
       (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
     else { throw .crash("it holds the data of another workload") }
     try DurableLog.checkOwner(header, is: node)
-    for run in try header.runs(nodes: node.cluster.count) where !apply(run) { throw Self.gap }
-    for record in stored.records {
-      for run in try Self.fields(of: record).runs(nodes: node.cluster.count) where !apply(run) {
-        throw Self.gap
-      }
+    func replay(_ record: Message) throws(RPCError) {
+      let runs = try record.runs(nodes: node.cluster.count)
+      guard runs.allSatisfy(apply) else { throw .crash("a record is missing") }
     }
+    try replay(header)
+    for record in stored.records { try replay(Self.fields(of: record)) }
     length = (snapshot.count, stored.records.reduce(0) { $0 + $1.count })
   }
 
   /// Notes that the log holds exactly what the disk holds.
   func noteRecovered(_ log: GossipLog, on node: Node) {
-    written = log.offered
+    written = log.versions
     disk.claim(at: log.revision, on: node)
   }
-
-  private static var gap: RPCError { .crash("a record is missing") }
 
   private static func fields(of object: [UInt8]) throws(RPCError) -> Message {
     try Message(fields: object.dropFirst().dropLast(), of: "a record")
   }
-}
 
-// MARK: - Writing
+  // MARK: Writing
 
-extension GossipJournal {
   func isDurable(_ log: GossipLog) -> Bool { disk.durable == log.revision }
 
   /// Throws error 11 if a request cannot wait for the disk now.
@@ -86,9 +75,7 @@ extension GossipJournal {
   }
 
   /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
-  func reply(
-    to request: Message, whenDurable log: GossipLog, on node: Node, _ reply: @escaping (Node) -> Void
-  ) {
+  func hold(_ reply: @escaping (Node) -> Void, to request: Message, for log: GossipLog, on node: Node) {
     waiting.append((log.revision, request, reply))
     admission.add(request)
     store(log, on: node)
@@ -97,35 +84,24 @@ extension GossipJournal {
   /// Writes what is new in the log, and asks for a sync. Syncs that are requested in one turn share one fsync.
   func store(_ log: GossipLog, on node: Node) {
     guard disk.written < log.revision, disk.failure == nil else { return }
+    var writer = JSONWriter()
     if let snapshot = length.snapshot, length.records < max(Self.snapshotInterval, snapshot) {
-      appendRecord(of: log)
+      writer.object { log.runs(beyond: written).write(to: &$0) }
+      disk.append(writer.bytes)
+      length.records += writer.count
     } else {
-      writeSnapshot(of: log, on: node)
+      writer.object {
+        $0.field("format", Self.format)
+        $0.field("content", content.rawValue)
+        $0.field("node", node.id)
+        $0.field("nodes", node.cluster)
+        log.runs(beyond: VersionVector()).write(to: &$0)
+      }
+      disk.replaceAll(snapshot: writer.bytes)
+      length = (writer.count, 0)
     }
+    written.merge(log.versions)
     disk.sync(through: log.revision)
-  }
-
-  private func appendRecord(of log: GossipLog) {
-    let runs = log.runs(beyond: written)
-    guard !runs.isEmpty else { return }
-    var writer = JSONWriter()
-    writer.object { runs.write(to: &$0) }
-    disk.append(writer.bytes)
-    written.merge(log.offered)
-    length.records += writer.count
-  }
-
-  private func writeSnapshot(of log: GossipLog, on node: Node) {
-    var writer = JSONWriter()
-    writer.object {
-      $0.field("format", Self.format)
-      $0.field("content", content.rawValue)
-      $0.field("node", node.id)
-      $0.field("nodes", node.cluster)
-      log.runs(beyond: VersionVector()).write(to: &$0)
-    }
-    disk.replaceAll(snapshot: writer.bytes)
-    (written, length) = (log.offered, (writer.count, 0))
   }
 
   private func sendReplies(on node: Node) {

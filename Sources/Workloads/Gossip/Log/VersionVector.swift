@@ -1,11 +1,12 @@
-/// The number of entries of each origin that a node has. Logs have no gaps, so this describes completely what
-/// a node knows.
+/// The number of entries of each origin that a node has. Logs have no gaps, so this describes all that it knows.
 ///
-/// Version vectors as in Parker et al., "Detection of mutual inconsistency in distributed
-/// systems", 1983. Origins are indexed locally, by the node's ``GossipLog``. An origin that is missing
-/// counts 0.
+/// See Parker et al., "Detection of mutual inconsistency in distributed systems", 1983. Origins are indexed locally, by the
+/// node's ``GossipLog``. A missing origin counts 0.
 struct VersionVector: Equatable {
+  /// The last count is never 0, so equal vectors have equal arrays.
   private var counts: [Int] = []
+
+  init(capacity: Int = 0) { if capacity > 0 { counts.reserveCapacity(capacity) } }
 
   subscript(origin: Int) -> Int { origin < counts.count ? counts[origin] : 0 }
 
@@ -16,9 +17,6 @@ struct VersionVector: Equatable {
     counts[origin] = count
   }
 
-  /// Counts an origin as 0, because its local index is given to another.
-  mutating func reset(_ origin: Int) { if origin < counts.count { counts[origin] = 0 } }
-
   /// Takes the larger count of each origin. O(n).
   mutating func merge(_ other: VersionVector) {
     for origin in other.counts.indices { raise(origin, to: other.counts[origin]) }
@@ -28,8 +26,6 @@ struct VersionVector: Equatable {
   func covers(_ other: VersionVector) -> Bool {
     other.counts.indices.allSatisfy { self[$0] >= other.counts[$0] }
   }
-
-  static func == (a: VersionVector, b: VersionVector) -> Bool { a.covers(b) && b.covers(a) }
 }
 
 /// The source of an entry: one incarnation of a node.
@@ -37,8 +33,13 @@ struct VersionVector: Equatable {
 /// A node that is started again has an empty log. If it numbered its entries from 0 again under the same
 /// name, others would take them for entries that they know.
 struct Origin: Hashable {
+  /// The valid incarnations. Each has a next one.
+  static let incarnations = 0..<(1 << 62)
+
   /// The node's index in the cluster.
   var node: Int
   /// Each incarnation of a node has a greater number than those before it.
   var incarnation: Int
+
+  func isValid(nodes: Int) -> Bool { (0..<nodes).contains(node) && Self.incarnations.contains(incarnation) }
 }

@@ -1,0 +1,62 @@
+import EddyNode
+import EddyTiming
+
+/// A graceful stop: the node stays until a peer that is not stopping has all of its entries.
+struct HandOver {
+  /// The entries that the node had when it was stopped.
+  let versions: VersionVector
+  /// By peer: the first stamp after the stop. An older echo may be from a process that has exited since.
+  let stamps: [Instant]
+
+  /// The two peers that a tick asks: those that have waited longest for a message.
+  func nextPeers(_ delegation: Delegation) -> ArraySlice<Peer> {
+    delegation.ranked.sorted { $0.lastSent ?? .zero < $1.lastSent ?? .zero }.prefix(2)
+  }
+}
+
+extension Gossip {
+  /// The bytes up to which a stopping node sends its whole log.
+  private static let longLog = 4 << 20
+
+  private var confirmed: VersionVector {
+    delegation.ranked.filter { !$0.isLeaving }.reduce(into: VersionVector()) { $0.merge($1.has) }
+  }
+
+  /// Whether the node was stopped with an acknowledged entry that no staying peer is known to have.
+  var holdsLastCopy: Bool {
+    guard let handOver else { return false }
+    return log.runs(beyond: confirmed).contains { run in
+      let origin = log.index(of: run.origin)
+      let isAcknowledged = replicated == nil || origin != local.origin || run.first < local.replicatedCount
+      return !run.isForgotten && run.first < handOver.versions[origin]
+        && (isAcknowledged || delegation.ranked.isEmpty)
+    }
+  }
+
+  func stop(on node: Node) {
+    guard log.keptCount > 0 else { return }
+    journal?.store(log, on: node)
+    handOver = HandOver(versions: log.versions, stamps: delegation.peers.map { $0.nextStamp(at: node.now) })
+
+    // At the end of its input, the node gets no answer and no pull. A peer may be down or have restarted without this node
+    // knowing, so three of them get the whole log. Of a long log, they get what has not been confirmed.
+    func doubt(_ peer: Peer) -> Int { peer.health == .silent ? 2 : peer.isLeaving ? 1 : 0 }
+    let heirs = delegation.ranked.sorted { doubt($0) < doubt($1) }.prefix(3)
+    let isLong = log.runs(beyond: VersionVector(), within: Self.longLog) == nil
+    for peer in heirs {
+      peer.sent = !isLong ? VersionVector() : peer.isUsable ? peer.has : confirmed
+      send([.ask, .urgent], to: peer, room: .max, on: node)
+    }
+    for link in delegation.links where !heirs.contains(where: { $0 === link }) {
+      send([.ask, .urgent], to: link, on: node)
+    }
+  }
+
+  /// Whether a staying peer has confirmed the entries, or the whole cluster is stopping.
+  var isHandedOver: Bool {
+    guard let handOver else { return true }
+    let answered = delegation.ranked.filter { $0.hasEchoed(handOver.stamps[$0.index]) }
+    return answered.count(where: \.isLeaving) == delegation.ranked.count
+      || answered.contains { !$0.isLeaving && $0.has.covers(handOver.versions) }
+  }
+}

@@ -1,0 +1,58 @@
+import EddyNode
+
+// The JSON of entries, in messages and in the journal.
+
+extension Message {
+  /// The runs of the fields `entries` and `forgotten`, those of one origin in their order.
+  func runs(nodes: Int) throws(RPCError) -> [GossipLog.Run] {
+    var runs = contains("entries") ? try readRuns(areForgotten: false) : []
+    if contains("forgotten") {
+      runs += try readRuns(areForgotten: true)
+      // A run of forgotten entries may belong between two runs of entries.
+      runs.sort {
+        ($0.origin.node, $0.origin.incarnation, $0.first) < ($1.origin.node, $1.origin.incarnation, $1.first)
+      }
+    }
+    for run in runs {
+      let isInRange = GossipLog.numbers.contains(run.first) && GossipLog.numbers.contains(run.count)
+      guard isInRange, run.origin.isValid(nodes: nodes) else { throw Self.outOfRange("entries") }
+    }
+    return runs
+  }
+
+  static func outOfRange(_ field: String) -> RPCError {
+    .malformedRequest("the field \"\(field)\" must name nodes and numbers in range")
+  }
+
+  private func readRuns(areForgotten: Bool) throws(RPCError) -> [GossipLog.Run] {
+    try array(areForgotten ? "forgotten" : "entries") { reader throws(JSONError) in
+      try reader.beginArray()
+      let numbers = try reader.readNextIntegers(areForgotten ? 4 : 3)
+      var values: [RawJSON] = []
+      while try reader.nextElement() { values.append(try reader.readRaw()) }
+      let origin = Origin(node: numbers[0], incarnation: numbers[1])
+      if areForgotten { return GossipLog.Run(origin: origin, first: numbers[2], count: numbers[3]) }
+      return GossipLog.Run(origin: origin, first: numbers[2], count: values.count, values: values)
+    }
+  }
+}
+
+extension [GossipLog.Run] {
+  /// Writes the fields `entries` and `forgotten`, each unless it is empty.
+  func write(to body: inout JSONWriter) {
+    if contains(where: { !$0.isForgotten }) { body.field("entries", filter { !$0.isForgotten }) }
+    if contains(where: \.isForgotten) { body.field("forgotten", filter(\.isForgotten)) }
+  }
+}
+
+extension GossipLog.Run: JSONEncodable {
+  func encode(into writer: inout JSONWriter) {
+    writer.array { list in
+      list.value(origin.node)
+      list.value(origin.incarnation)
+      list.value(first)
+      if isForgotten { list.value(count) }
+      for value in values { list.value(value) }
+    }
+  }
+}
