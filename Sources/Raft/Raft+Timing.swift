@@ -52,8 +52,9 @@ extension Raft {
   /// The interval of messages to a node that does not answer, before any backoff.
   var probeInterval: Duration { max(options.probeInterval, answerTimeout) }
 
-  /// The time for which a leader that hears no majority remains one.
-  var quorumTimeout: Duration { max(options.quorumTimeout, answerTimeout * 2) }
+  /// The time for which a leader that hears no majority remains one. It tries relays with the first heartbeat after a missed
+  /// answer, and their answers take twice as long.
+  var quorumTimeout: Duration { max(options.quorumTimeout, answerTimeout * 3 + options.heartbeat) }
 
   /// The time in which the fastest majority answers a leader. A slow minority does not change it.
   func quorumRoundTrip(_ leader: Leader) -> Duration {

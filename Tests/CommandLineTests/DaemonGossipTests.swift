@@ -111,7 +111,7 @@ import Testing
     /// Runs in which swarms found bugs. The options are explicit, because the draws of a swarm can change.
     @Test(
       arguments: [
-        // A cycle of parents.
+        // A large cluster with many dead nodes.
         """
         g-counter --node-count 70 --concurrency 70 --time-limit 36 --rate 0.5 --latency 200 \
         --latency-dist exponential --receivers independent --nemesis loss,duplicate,stop \
@@ -142,6 +142,14 @@ import Testing
         --latency-dist exponential --fault 'kill n2 4.095..5.692; partition n2|n0 4.095..' --no-heal \
         --liveness 11 --idle 2 --read-only-nodes 2 --clock-skew 2131 --slow-nodes 2 --processing-delay 95 \
         --link-spread 13 --no-disk --seed 2452
+        """,
+        // A leader that reaches its majority only through a relay.
+        """
+        txn-list-append --node-count 5 --concurrency 15 --time-limit 30 --rate 0.5 --latency 200 \
+        --latency-dist exponential --receivers independent --nemesis partition,pause --nemesis-interval 1 \
+        --partitions minority-third,one-way --fault 'partition n2,n0,n3>n4,n1 6.759..; partition n2|n0 26.654..' \
+        --no-heal --liveness 13 --consistency-models strict-serializable --clock-skew 6514 --slow-nodes 4 \
+        --processing-delay 119 --link-spread 4 --disk --disk-faults lose,tear --seed 7
         """,
         // Repeated split votes.
         """
