@@ -38,6 +38,7 @@ struct Backlogs {
   }
 
   mutating func expire(at now: Instant) {
+    // Any order: each expires by itself.
     for (peer, upload) in uploads where !upload.text.isEmpty && now - upload.lastRequest > Self.lifetime * 2 {
       uploads[peer]?.text = []
     }
