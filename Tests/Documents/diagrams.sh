@@ -35,8 +35,8 @@ draw unique-ids --to 1
 run broadcast 1 --seed 3 --rate 10 --time-limit 1 --operations 5
 draw broadcast-3a --to 1
 
-run broadcast 3 --seed 1 --rate 3 --time-limit 2 --latency 100 --operations 3
-draw broadcast-3b --from 0.3
+run broadcast 3 --seed 1 --rate 0.2 --time-limit 6 --latency 100 --operations 3
+draw broadcast-3b --from 5.3
 
 run broadcast 3 --seed 2 --rate 3 --time-limit 3 --latency 100 --operations 2 --fault 'partition n0,n1|n2 0..0.6'
 draw broadcast-3c --to 1.15
@@ -45,7 +45,7 @@ run broadcast 4 --seed 1 --rate 8 --time-limit 4 --latency 100 -- --window 400
 draw broadcast-3d --from 2.2 --to 2.84
 
 run broadcast 3 --seed 1 --rate 6 --time-limit 6 --latency 100 -- --window 1550
-draw broadcast-3e --from 2.4 --to 3.8
+draw broadcast-3e --from 2.4 --to 3.22
 
 run g-counter 2 --seed 1 --rate 5 --time-limit 2 --latency 20 --operations 6
 draw g-counter --from 0.2 --to 2
@@ -69,8 +69,8 @@ run txn-rw-register 2 --seed 1 --rate 5 --time-limit 3 --latency 50 --operations
   --fault 'partition n0|n1 0.1..0.65'
 draw txn-6c --from 0.05 --to 1.05
 
-run g-set 3 --seed 2 --rate 5 --time-limit 2 --latency 100 --operations 3
-draw g-set --to 1
+run g-set 3 --seed 2 --rate 5 --time-limit 2 --latency 20 --operations 3
+draw g-set --to 0.45
 
 run pn-counter 2 --seed 1 --rate 5 --time-limit 2 --latency 20 --operations 4
 draw pn-counter --from 0.15 --to 2.2
