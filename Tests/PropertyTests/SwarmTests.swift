@@ -93,7 +93,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try #require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try #require(SimulationPlan(options).run { _ in makeHandler() })
-    #expect(outcome.digest == 14_810_326_640_226_273_247)
+    #expect(outcome.digest == 5_341_345_851_216_253_583)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))

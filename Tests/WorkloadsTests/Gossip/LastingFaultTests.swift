@@ -167,6 +167,22 @@ private final class Scene {
     }
   }
 
+  /// n1 is the only way to n8, and has long been probing the dead nodes in turn.
+  @Test func aBridgeThatLosesMessagesIsProbedBeforeDeadNodes() throws {
+    let scene = try Scene("broadcast", nodes: 9)
+    (2..<8).forEach(scene.cluster.kill)
+    scene.cluster.cut(0, 8)
+    try scene.update(on: 0)
+    scene.cluster.advance(by: .seconds(30))
+    scene.cluster.cut(1, 8)
+    try scene.update(on: 0)
+    scene.cluster.advance(by: .seconds(1))
+    scene.cluster.heal()
+    scene.cluster.cut(0, 8)
+    scene.cluster.advance(by: .seconds(2))
+    #expect(try scene.lacking([8]) == [])
+  }
+
   /// No link works in both directions, so nothing is guaranteed. Probes carry small updates all the same.
   @Test func smallUpdatesTravelAlongARingOfOneWayLinks() throws {
     let scene = try Scene("broadcast", nodes: 3)

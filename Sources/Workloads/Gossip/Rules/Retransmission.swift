@@ -74,8 +74,11 @@ final class Retransmission {
     // Many nodes may be doing the same: all links of a hub, or all nodes of an overloaded network.
     let share = min((now - asked.lowerBound) / 2, Self.longestProbeInterval * delegation.peers.count)
     let wait = max(pause(since: asked.lowerBound), delegation.hub == nil ? .zero : share)
-    if let lastProbe, now - lastProbe < wait { return [] }
+    // A link whose silence has doubled need not wait its turn: it may be the only way to a peer, and have lost a message.
+    let doubled = due.first { now - $0.asked.upperBound >= $0.asked.upperBound - $0.asked.lowerBound }
+    let early: Peer? = delegation.hub == nil || pacing.isCongested ? nil : doubled?.link
+    if early == nil, let lastProbe, now - lastProbe < wait { return [] }
     lastProbe = now
-    return [link]
+    return [early ?? link]
   }
 }
