@@ -63,15 +63,15 @@ import Testing
     #expect(shared.refusal.contains("a-1 must be the only service that writes to /d"))
   }
 
-  @Test func inactiveServicesAreReadOnlyForATestThatMentionsEddyCtl() throws {
+  @Test func inactiveServicesAreReadOnlyOnRequest() throws {
     let project = try project([
       "a": "volumes: ['./tests:/tests'], depends_on: {b: {required: false}}",
       "b": "profiles: [p], depends_on: [d]", "c": "profiles: [p], image: missing", "d": "profiles: [p]",
     ])
     project.file.run = "a: sh /tests/run.sh"
-    try project.write("tests/run.sh", "true")
-    #expect(try project.read().services.map(\.name) == ["a"])
     try project.write("tests/run.sh", "eddy-ctl up -d b")
+    #expect(try project.read().services.map(\.name) == ["a"])
+    project.file.readsInactiveServices = true
     let composition = try project.read()
     #expect(composition.services.map(\.name) == ["a", "b", "d"])
     #expect(composition.onDemand == [1, 2])

@@ -22,12 +22,15 @@ package struct Composition: Sendable, Equatable {
   package var groups: [ServiceGroup] = []
   /// The numbers of the services that only `eddy-ctl` starts.
   package var onDemand: [Int] = []
-  /// Whether the tests mention `eddy-ctl`, which can give services new addresses.
-  package var usesControl = false
-  /// Whether the tests may cause a power loss with `eddy-ctl`, so that a run needs simulated disks.
-  package var mayCutPower = false
 
   package init(name: String, services: [ServiceDefinition]) { (self.name, self.services) = (name, services) }
+
+  /// The services of inactive profiles that are not among ``services``.
+  package var inactiveGroups: [ServiceGroup] { groups.filter { $0.nodes.isEmpty && !$0.profiles.isEmpty } }
+
+  package var hasVolumes: Bool {
+    services.flatMap(\.files.mounts).contains { if case .volume = $0.source { true } else { false } }
+  }
 }
 
 /// A service of a Compose file, with its replicas.

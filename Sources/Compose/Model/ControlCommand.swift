@@ -71,6 +71,10 @@ package struct ControlCommand: Equatable {
 
   package func has(_ flag: Flag) -> Bool { switches.contains(flag) }
 
+  func enables(_ group: ServiceGroup) -> Bool {
+    group.profiles.contains { profiles.contains($0) || profiles.contains("*") }
+  }
+
   private func validate() throws(Problem) {
     if verb == .up, !has(.detach), !has(.wait) {
       throw Problem("up cannot attach to services. Add -d or --wait")

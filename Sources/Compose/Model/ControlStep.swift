@@ -29,12 +29,7 @@ extension Composition {
     var found: Set<Int> = []
     if names.isEmpty {
       found = Set(services.indices).subtracting(onDemand)
-      for group in groups {
-        let isChosen = group.profiles.contains {
-          command.profiles.contains($0) || command.profiles.contains("*")
-        }
-        if isChosen { names.append(group.name) }
-      }
+      names = groups.filter(command.enables).map(\.name)
     }
     for name in names {
       if let group = groups.first(where: { $0.name == name }) {
@@ -59,6 +54,20 @@ extension Composition {
     }
     if found.isEmpty { throw ControlCommand.Problem("there is no service to act on") }
     return found.sorted()
+  }
+
+  /// Whether a command starts one of ``inactiveGroups`` by its profile, or names it or one of its replicas.
+  package func needsInactiveService(_ command: ControlCommand) -> Bool {
+    if command.operands.isEmpty {
+      return [.up, .start].contains(command.verb) && inactiveGroups.contains(where: command.enables)
+    }
+    // The names in a fault are joined by punctuation.
+    let words: [Substring] = command.operands.flatMap { $0.split(whereSeparator: { " ,|>".contains($0) }) }
+    return inactiveGroups.contains { group in
+      words.contains {
+        $0 == group.name || $0.hasPrefix(group.name + "-") && Int($0.dropFirst(group.name.count)) != nil
+      }
+    }
   }
 
   /// What a command of Docker Compose does to its targets. Services start after their dependencies, and stop before them.

@@ -38,8 +38,8 @@ package struct ComposeFile {
   package var variables: [String: String] = [:]
   /// The variables of a service that has the machine's own files, before those of the file: `NAME=VALUE`.
   package var machineEnvironment: [String] = []
-  /// The values of `--env`.
-  package var addedEnvironment: [String] = []
+  /// Whether to add the services of inactive profiles, which only `eddy-ctl` starts.
+  package var readsInactiveServices = false
 
   package init(path: String) { self.path = path }
 
@@ -60,19 +60,13 @@ package struct ComposeFile {
   /// - Parameter findImage: Returns a service's image. Throws ``MissingImage``, or a sentence.
   package func read(findImage: (ImageRequest) throws -> Image) throws(Problem) -> Composition {
     var composition = try read(onDemand: [], findImage: findImage)
-    let sources = TestSources(composition, until: until, environment: addedEnvironment)
-    let inactive: [String] = composition.groups.filter { $0.nodes.isEmpty && !$0.profiles.isEmpty }.map(
-      \.name)
-    let unnoticed =
-      "its profile is inactive, and Eddy did not see that the test uses eddy-ctl. Pass --env COMPOSE=eddy-ctl"
+    guard readsInactiveServices else { return composition }
+    let inactive: [String] = composition.inactiveGroups.map(\.name)
     var problems: [String: String] = [:]
-    for name in inactive { problems[name] = unnoticed }
     // A service with a problem, such as a missing image, only fails the test that starts it. A service that depends on a
     // later one is added in a later round.
     var added: [String] = []
-    let byteLimit: Int = inactive.isEmpty ? 1 << 20 : 256 << 20
-    let usesControl: Bool = sources.mention([ControlCommand.program], byteLimit: byteLimit)
-    var isGrowing = usesControl
+    var isGrowing = true
     while isGrowing {
       isGrowing = false
       for name in inactive where !added.contains(name) {
@@ -89,11 +83,6 @@ package struct ComposeFile {
     }
     for (index, group) in composition.groups.enumerated() {
       composition.groups[index].problem = problems[group.name]
-    }
-    let services: [ServiceDefinition] = composition.services
-    composition.usesControl = usesControl
-    if usesControl, services.indices.contains(where: { !services.ownVolumes(of: $0).isEmpty }) {
-      composition.mayCutPower = sources.mention(["power-loss"], byteLimit: 1 << 20)
     }
     return composition
   }

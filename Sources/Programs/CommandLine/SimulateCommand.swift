@@ -126,6 +126,22 @@ struct SimulateCommand: ParsableCommand {
   /// Resolves the target, and rejects flags that do not fit it.
   private func resolve() throws -> Planner {
     let planner = try Planner(flags)
+    do { return try checked(planner) } catch {
+      // A flag may name a service of an inactive profile, or rely on its volume.
+      guard let other = addingInactiveServices(to: planner) else { throw error }
+      return other
+    }
+  }
+
+  /// Nil if there are none, or if the flags do not fit them.
+  private func addingInactiveServices(to planner: Planner) -> Planner? {
+    guard planner.target.project?.test.composition.inactiveGroups.isEmpty == false else { return nil }
+    var flags = flags
+    flags.simulation.ctlNeeds.append(PlanArgument(name: PlanOption.controlNeeds.name, text: "profiles"))
+    return try? checked(Planner(flags))
+  }
+
+  private func checked(_ planner: Planner) throws -> Planner {
     // A known failure of a test command lets the run continue, so a replay must find it in the project.
     if planner.target.kind == .compose, !knownFailure.isEmpty {
       throw ValidationError(
@@ -168,29 +184,33 @@ struct SimulateCommand: ParsableCommand {
 
   /// Does what precedes the first run, and prints what is tested.
   ///
-  /// - Parameter original: The directory of the stored run that is replayed.
-  func prepare(_ console: Console, original: String? = nil) throws -> SimulationSession {
-    let planner = try resolved.value?.get() ?? resolve()
+  /// - Parameter original: The directory of the stored run that is replayed, which had `nodes`.
+  func prepare(_ console: Console, original: String? = nil, nodes: [String] = []) throws -> SimulationSession
+  {
+    var planner = try resolved.value?.get() ?? resolve()
+    // Runs of earlier versions have the services of inactive profiles without a flag.
+    if let services = planner.target.project?.test.composition.services,
+      !Set(nodes).isSubset(of: services.map(\.name))
+    {
+      planner = addingInactiveServices(to: planner) ?? planner
+    }
     let plan = try planner.plan()
     // The sweep or grade that has started a batch has made this check.
     if planner.target.kind != .builtIn, !logs.batch { try Runner.checkMachine() }
     try reports.prepare(sparing: [flags.simulation.findings].compactMap(\.self))
     if !logs.batch { console.print(planner.heading(plan)) }
     for note in logs.batch ? [] : notesOnFlags(planner.target, plan) { console.print(note) }
-    var runner = Runner(planner.target)
+    let runner = Runner(planner.target)
     runner.stepTimeout = stepTimeout ?? runner.stepTimeout
     runner.plantedTrap = flags.simulation.plantedTrap
-    var session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
-    // A sweep must know in advance whether to wait for the setup, so that its batches agree.
-    try prepareRunner(
-      of: &session, for: plan, original: original, maySkipTrial: flags.simulation.seeds == nil)
+    let session = SimulationSession(command: self, planner: planner, runner: runner, console: console)
+    try prepareRunner(of: session, plan, original: original)
     return session
   }
 
   /// Prepares a session's runner, and shows the trial run if there is one.
-  func prepareRunner(
-    of session: inout SimulationSession, for plan: SimulationPlan, original: String?, maySkipTrial: Bool
-  ) throws {
+  private func prepareRunner(of session: SimulationSession, _ plan: SimulationPlan, original: String?) throws
+  {
     let (planner, console) = (session.planner, session.console)
     if planner.target.kind == .compose, !logs.quiet { console.show("preparing the services") }
     defer { console.clear() }
@@ -208,12 +228,12 @@ struct SimulateCommand: ParsableCommand {
     }
     // A replay waits as the stored run did. A run that did not store this had a trial run.
     let stored: Bool? = original == nil ? nil : earlier.first?.isReported
+    // A sweep must know in advance whether to wait for the setup, so that its batches agree.
     let interrupted = try session.runner.prepare(
-      for: plan, awaitsSetup: awaitsSetup ?? stored, maySkipTrial: maySkipTrial && original == nil,
-      earlier: earlier,
-      outputs: outputs + replayed,
-      trialSettings: settings)
-    if let interrupted { try session.exitIfInterrupted(interrupted, in: .trial) }
+      for: plan, awaitsSetup: awaitsSetup ?? stored,
+      maySkipTrial: flags.simulation.seeds == nil && original == nil,
+      earlier: earlier, outputs: outputs + replayed, trialSettings: settings)
+    if let interrupted { try session.exitIfInterrupted(interrupted) }
   }
 
   /// The files and directories that this command writes.

@@ -85,6 +85,7 @@ extension Diagnostic {
     case resuming
     case runNotStored = "run-not-stored"
     case secondReply = "second-reply"
+    case secondStart = "second-start"
     case seedWithoutFaults = "seed-without-faults"
     case setupNotReported = "setup-not-reported"
     case shardsDiffer = "shards-differ"

@@ -97,6 +97,7 @@ public struct TestOptions: Sendable, Equatable {
   package var finalLatency: Double?
   /// These do not make the run unknown if they have no effect.
   package var optionalFaults: [OptionalFault] = []
+  package var controlNeeds: [ControlNeed] = []
 
   package var raft = RaftLabOptions()
 

@@ -25,11 +25,13 @@ package struct ComposeProject {
   let images: [String]
   /// The digest of each image, by its name.
   private(set) var imageDigests: [String: String] = [:]
+  /// What the project was read from.
+  private(set) var source: (file: ComposeFile, environment: [String])?
 
   /// - Parameter environment: The values of `--env`.
   package init(_ file: ComposeFile, environment: [String]) throws(ComposeFile.Problem) {
     var file = file
-    file.addedEnvironment = environment
+    source = (file, environment)
     path = file.path
     words =
       [path] + file.overrides.flatMap { ["-f", $0] } + file.environmentFiles.flatMap { ["--env-file", $0] }
@@ -89,6 +91,23 @@ package struct ComposeProject {
   init(_ test: ServiceTest) {
     self.test = test
     (path, words, dependencies, inputs, images) = ("", [], [], [], [])
+  }
+
+  /// The test of a plan's run, which knows what that run lacks.
+  func test(of plan: SimulationPlan) -> ServiceTest {
+    var test = test
+    let hasInactive: Bool = plan.options.controlNeeds.contains(.profiles)
+    if !hasInactive { test.obtainable.append(.profiles) }
+    let allowsDisks: Bool = test.composition.hasVolumes && !plan.programFlags.contains("--no-disk")
+    if allowsDisks, plan.disks == nil { test.obtainable.append(.disk) }
+    let hasUpgrade: Bool = test.composition.services.contains { $0.previous != nil }
+    // A test that starts services usually removes them too.
+    if !hasInactive, !hasUpgrade, !plan.options.has(.recreate),
+      !plan.options.controlNeeds.contains(.addresses)
+    {
+      test.obtainable.append(.addresses)
+    }
+    return test
   }
 
   /// Lines on how to get the missing images.
@@ -160,11 +179,5 @@ package struct ComposeProject {
     guard usesHostFiles else { return [] }
     let files: [String] = test.composition.files.compactMap { Paths.real($0) }
     return files.map { Paths.folder(of: $0) }
-  }
-
-  var hasVolumes: Bool {
-    test.composition.services.contains { service in
-      service.files.mounts.contains { if case .volume = $0.source { true } else { false } }
-    }
   }
 }

@@ -30,12 +30,17 @@ struct ProgramRunner {
 
   /// Runs a plan, twice if the runs are to be compared. Returns nil if there is no workload of its name.
   func run(_ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem) -> SimulationOutcome? {
+    if settings.isTrial, var test = test(of: plan) {
+      test.isOnlySetup = true
+      return try runAlone(test, plan, settings)
+    }
     // Both runs use one directory, whose path is among the programs' arguments.
     let directory = DataDirectory(isNeeded: target.program?.needsDirectory ?? true)
     let test = test(of: plan)
     guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
     outcome.reproducibility?.inputs = target.project?.dependencies ?? []
+    outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
     guard outcome.interruption == nil else { return outcome }
     var again = settings
     again.log = nil
@@ -50,15 +55,6 @@ struct ProgramRunner {
     return outcome
   }
 
-  /// Runs only the setup of a project, to find out whether a service reports its end.
-  func runSetup(_ test: ServiceTest, _ plan: SimulationPlan, _ settings: RunSettings) throws(Runner.Problem)
-    -> SimulationOutcome?
-  {
-    var test = test
-    test.isOnlySetup = true
-    return try runAlone(test, plan, settings)
-  }
-
   /// Runs services with the default options instead of those of a seed.
   func runAlone(_ test: ServiceTest, _ original: SimulationPlan, _ settings: RunSettings = RunSettings())
     throws(Runner.Problem) -> SimulationOutcome?
@@ -67,6 +63,7 @@ struct ProgramRunner {
     plan.programFlags = original.programFlags
     plan.composePath = original.composePath
     plan.options.nodes = test.composition.services.map(\.name)
+    if test.isOnlySetup { plan.options.controlNeeds = original.options.controlNeeds }
     var programs = programs
     programs.execs = []
     return try ProgramRunner(target, programs).run(
@@ -75,7 +72,7 @@ struct ProgramRunner {
 
   /// The services and test commands; nil if Eddy's clients generate the load.
   private func test(of plan: SimulationPlan) -> ServiceTest? {
-    guard case .selfDrivenProgram(let program, _) = target else { return target.project?.test }
+    guard case .selfDrivenProgram(let program, _) = target else { return target.project?.test(of: plan) }
     return ServiceTest(programs: plan.options.nodes.map { ($0, (program.program(of: $0) ?? program).path) })
   }
 
@@ -84,8 +81,6 @@ struct ProgramRunner {
   ) throws(Runner.Problem) -> (
     outcome: SimulationOutcome, lines: (output: [PrintedLine], log: [PrintedLine])
   )? {
-    var plan = plan
-    if test?.composition.mayCutPower == true { plan.giveDisks() }
     System.raiseDescriptorLimit()
     // A node that ends while it is written to must not end this process.
     System.ignoreBrokenPipes()
@@ -119,15 +114,12 @@ struct ProgramRunner {
       let names = plan.options.nodes
       nodes.didLog = { line in log("\(names[line.node]): \(line.text)") }
     }
-    if let test {
-      if target.kind == .compose {
-        let services = test.composition.services
-        let addressesChange: Bool = plan.options.has(.recreate) || services.contains { $0.previous != nil }
-        nodes.giveServices(
-          services, folder: directory.path, addressesChange: addressesChange || test.composition.usesControl)
-      }
-      nodes.reportExits()
+    if target.kind == .compose, let test {
+      nodes.giveServices(
+        test.composition.services, folder: directory.path,
+        addressesChange: !test.obtainable.contains(.addresses))
     }
+    if test != nil { nodes.reportExits() }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
     var certificates = CertificateErrors()
     nodes.didEndProgram = { output, node in

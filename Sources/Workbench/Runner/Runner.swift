@@ -20,6 +20,10 @@ package struct RunSettings {
   package var status: ((String?) -> Void)?
   /// Receives each log line at once, with the name of its node.
   package var log: ((String) -> Void)?
+  /// Receives a sentence on why the run starts again.
+  package var willStartAgain: ((String) -> Void)?
+  /// Whether only the setup runs, to find out whether a service reports its end.
+  var isTrial = false
   /// Whether a signal ends a self-driven run with an outcome. The caller must then exit.
   package var isInterruptible = false
   /// The call into a built-in node that is known to trap.
@@ -32,7 +36,7 @@ package struct RunSettings {
 }
 
 /// Runs plans against a target.
-package struct Runner {
+package final class Runner {
   /// A reason why no verdict is possible that lies neither in the plan nor in the target.
   package struct Problem: Error, CustomStringConvertible {
     package let description: String
@@ -43,8 +47,10 @@ package struct Runner {
   package var stepTimeout = 10
   /// A call into a built-in node that is made to trap, for tests.
   package var plantedTrap: Int64?
-  /// Whether runs assume, without a trial run, that no service reports the end of its setup.
-  package private(set) var hasSkippedTrial = false
+  /// The trial run, while runs assume without it that no service reports the end of its setup.
+  private var skippedTrial: (earlier: [SetupTrial], outputs: [String], settings: RunSettings)?
+  /// The target with the services of inactive profiles, once a run has needed them.
+  private var extendedTarget: Target?
 
   package init(_ target: Target) { self.target = target }
 
@@ -83,55 +89,112 @@ package struct Runner {
   ///   - outputs: Files and directories that Eddy writes.
   ///   - trialSettings: The settings of the trial run.
   /// - Returns: The trial run, if a signal has interrupted it.
-  package mutating func prepare(
+  package func prepare(
     for plan: SimulationPlan, awaitsSetup: Bool?, maySkipTrial: Bool, earlier: [SetupTrial],
     outputs: [String],
     trialSettings: RunSettings
   ) throws(Problem) -> SimulationOutcome? {
     if target.kind == .builtIn { TrapGuard.shared.prepare() }
     guard case .compose(var project, let settings) = target else { return nil }
-    let runner = ProgramRunner(target, settings)
     if let awaitsSetup {
       project.test.awaitsSetup = awaitsSetup
       project.setupTrial = earlier.first(where: { $0.isReported == awaitsSetup })
     } else if maySkipTrial, !earlier.contains(where: { $0.isReported }),
       !SDKSearch.mayReportSetup(target, ignoring: outputs)
     {
-      hasSkippedTrial = true
+      skippedTrial = (earlier, outputs, trialSettings)
     } else {
-      hasSkippedTrial = false
       var key = SetupTrial.key(of: target, plan, ignoring: outputs)
       if let known = earlier.first(where: { $0.key == key }) {
         project.test.awaitsSetup = known.isReported
       } else {
-        let trial = try runner.runSetup(project.test, plan, trialSettings)
-        if trial?.interruption != nil { return trial }
-        project.test.awaitsSetup = trial?.isSetupSaid ?? false
+        var setupOnly = trialSettings
+        setupOnly.isTrial = true
+        let trial = try run(plan, setupOnly)
+        if trial.interruption != nil { return trial }
+        project.test.awaitsSetup = trial.isSetupSaid
         // The cause of a failed start may be outside of the project, such as a missing package.
-        let ended: [CommandRun] = trial?.run.testRecord.endedServices ?? []
-        if trial?.failure != nil || ended.contains(where: { $0.failure != nil }) { key = nil }
+        let ended: [CommandRun] = trial.run.testRecord.endedServices
+        if trial.failure != nil || ended.contains(where: { $0.failure != nil }) { key = nil }
+        // The key does not cover services that the trial run has added.
+        if trial.plan.options.nodes != plan.options.nodes { key = nil }
       }
       project.setupTrial = SetupTrial(key: key ?? "", isReported: project.test.awaitsSetup)
     }
-    let catalog = try PythonCatalog(of: project.test) { lister throws(Problem) in
-      try runner.runAlone(lister, plan)
-    }
-    project.test.declarations = catalog.declarations
-    project.test.evidence = catalog.evidence
-    target = .compose(project, settings)
+    target = try addingCatalog(to: .compose(project, settings), plan)
+    extendedTarget = nil
     return nil
   }
 
-  package func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)
+  private func addingCatalog(to target: Target, _ plan: SimulationPlan) throws(Problem) -> Target {
+    guard case .compose(var project, let settings) = target else { return target }
+    let catalog = try PythonCatalog(of: project.test) { lister throws(Problem) in
+      try ProgramRunner(target, settings).runAlone(lister, plan)
+    }
+    project.test.declarations = catalog.declarations
+    project.test.evidence = catalog.evidence
+    return .compose(project, settings)
+  }
+
+  /// What a plan of this runner, or the plan of one of its outcomes, runs against.
+  package func target(of plan: SimulationPlan) -> Target {
+    plan.options.controlNeeds.contains(.profiles) ? extendedTarget ?? target : target
+  }
+
+  /// Runs a plan. A run without a finding starts again if a service reports its setup unexpectedly, or if a call of
+  /// `eddy-ctl` needs what the run lacks. The outcome's plan has those needs, and other plans are not affected by them.
+  package func run(_ original: SimulationPlan, _ settings: RunSettings = RunSettings()) throws(Problem)
     -> SimulationOutcome
   {
+    var plan = original
+    var excused: [String] = []
+    while true {
+      var outcome = try start(plan, settings)
+      let isLate: Bool = skippedTrial != nil && outcome.isSetupSaid
+      guard let test = target(of: plan).project?.test, outcome.interruption == nil else { return outcome }
+      let harmless: [String] = test.composition.knownFailures + (isLate ? outcome.failuresBeforeSetup : [])
+      guard isLate || outcome.unmetNeed != nil, !outcome.hasFinding(besides: harmless, test.evidence) else {
+        outcome.warnOfStarts(isLate: isLate, excused: excused)
+        // Reruns and shrinking must wait for the setup as this run did.
+        if outcome.symptom != nil { skippedTrial = nil }
+        return outcome
+      }
+      excused += outcome.failures(known: []).unexpected
+      settings.keptData?.discard()
+      if isLate, let (earlier, outputs, trial) = skippedTrial.take() {
+        settings.willStartAgain?(
+          "A service reported that setup is complete. Starting again to wait for that.")
+        // A sweep's run of this seed never has the needs of a start that does not wait.
+        plan = original
+        let interrupted = try prepare(
+          for: plan, awaitsSetup: nil, maySkipTrial: false, earlier: earlier, outputs: outputs,
+          trialSettings: trial)
+        if let interrupted { return interrupted }
+      } else if let (need, call) = outcome.unmetNeed {
+        settings.willStartAgain?("\(call) needs \(need.words). Starting again with --ctl-needs \(need).")
+        try supply(need, to: &plan)
+      }
+    }
+  }
+
+  private func supply(_ need: ControlNeed, to plan: inout SimulationPlan) throws(Problem) {
+    precondition(!plan.options.controlNeeds.contains(need), "a run cannot lack what it has started with")
+    plan.options.controlNeeds.append(need)
+    guard need == .profiles else { return }
+    if extendedTarget == nil { extendedTarget = try addingCatalog(to: target.withInactiveServices(), plan) }
+    guard let test = extendedTarget?.project?.test else { return }
+    plan.options.nodes = test.composition.services.map(\.name)
+    plan.options.spared = test.spared
+  }
+
+  private func start(_ plan: SimulationPlan, _ settings: RunSettings) throws(Problem) -> SimulationOutcome {
     let outcome: SimulationOutcome?
     switch target {
     case .builtIn(let makeHandler):
       let calls = TrapGuard.shared.calls(trap: settings.trap, planted: plantedTrap, timeout: stepTimeout)
       outcome = plan.run(recordsStates: settings.recordsStates, calls: calls) { _ in makeHandler() }
     case .program(_, let programs), .selfDrivenProgram(_, let programs), .compose(_, let programs):
-      outcome = try ProgramRunner(target, programs).run(plan, settings)
+      outcome = try ProgramRunner(target(of: plan), programs).run(plan, settings)
     }
     guard let outcome else { throw Problem(description: "there is no workload \(plan.options.workload)") }
     return outcome
@@ -162,6 +225,6 @@ extension Runner {
   package func reruns(
     of outcome: SimulationOutcome, around: @escaping (() -> SimulationOutcome?) -> SimulationOutcome?
   ) -> FaultTrials {
-    FaultTrials(of: outcome) { plan in around { try? run(plan) } }
+    FaultTrials(of: outcome) { plan in around { try? self.run(plan) } }
   }
 }

@@ -1,6 +1,9 @@
+import EddyCompose
 package import EddyNode
 package import EddyProcessCluster
 package import EddyRun
+import EddyServices
+import EddySimulation
 package import EddyVirtualProcesses
 
 /// The system under test. It is resolved once from the command line, and is the same for all seeds and reruns.
@@ -37,8 +40,26 @@ package enum Target {
 
   package var project: ComposeProject? { if case .compose(let project, _) = self { project } else { nil } }
 
+  /// Reads a project again, with the services of its inactive profiles.
+  package func withInactiveServices() throws(Runner.Problem) -> Target {
+    guard case .compose(let project, let settings) = self, var source = project.source,
+      !project.test.composition.inactiveGroups.isEmpty
+    else { return self }
+    source.file.readsInactiveServices = true
+    do {
+      var whole = try ComposeProject(source.file, environment: source.environment)
+      whole.test.awaitsSetup = project.test.awaitsSetup
+      whole.setupTrial = project.setupTrial
+      return .compose(whole, settings)
+    } catch {
+      throw Runner.Problem(description: "cannot read the services of inactive profiles: \(error)")
+    }
+  }
+
   /// Whether the nodes are programs with directories that simulated disks can hold.
-  package var hasDataDirectories: Bool { project?.hasVolumes ?? program?.needsDirectory ?? false }
+  package var hasDataDirectories: Bool {
+    project?.test.composition.hasVolumes ?? program?.needsDirectory ?? false
+  }
 }
 
 /// How programs run in virtual time.

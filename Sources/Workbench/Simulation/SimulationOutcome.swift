@@ -3,7 +3,7 @@ public import EddyHistory
 import EddyNetwork
 import EddyRaftLab
 public import EddyRun
-import EddyTiming
+package import EddyTiming
 
 /// The outcome of a simulated run.
 public struct SimulationOutcome {
@@ -25,8 +25,13 @@ public struct SimulationOutcome {
   public internal(set) var unfinishedLine: [UInt8] = []
   /// Sentences on the course of a self-driven test.
   package var notes: [Diagnostic] = []
-  /// Whether one of its programs has said that the set-up is complete.
-  package var isSetupSaid = false
+  /// When one of its programs first reported that the setup is complete.
+  package var setupTime: Instant?
+  package var isSetupSaid: Bool { setupTime != nil }
+  /// Whether this is the trial run, which ends with its setup.
+  package var isTrial = false
+  /// The call of `eddy-ctl` at which the run has ended, in quotes, and what the run lacked for it.
+  package var unmetNeed: (need: ControlNeed, call: String)?
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
   /// How often the wall clock of a program has jumped.

@@ -31,7 +31,8 @@ import Testing
       """)
     let text = try project.shell("eddy simulate compose.yaml --run 'client: /run.sh' --log-stderr").text
     let starts: [Substring] = text.split(separator: "\n").filter { $0.hasPrefix("db: found") }
-    let expected: [Substring] = ["db: found []", "db: found [file]", "db: found []"]
+    // The first line is that of the start which ends at the call.
+    let expected: [Substring] = ["db: found []", "db: found []", "db: found [file]", "db: found []"]
     #expect(starts == expected, "\(text)")
     for words in ["code 7 at 4.0", "listed=0", "by eddy-ctl", "the test ran `eddy-ctl down -v -t 0 db`"] {
       #expect(text.contains(words), "\(text)")
@@ -71,5 +72,7 @@ import Testing
     try project.writeScript("run", "eddy-ctl fault power-loss db")
     let result = try project.eddy("simulate compose.yaml --run 'client: /run.sh' --no-disk")
     #expect(result.code != 0 && result.text.contains("Remove --no-disk"), "\(result.text)")
+    let replay = try project.eddy("replay").text
+    #expect(replay.contains("Remove --no-disk") && replay.contains("The replay matches"), "\(replay)")
   }
 }

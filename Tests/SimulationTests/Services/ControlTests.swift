@@ -171,6 +171,24 @@ import Testing
     #expect(result.outcome.run.history.faults.isEmpty)
   }
 
+  @Test(arguments: [
+    ("fault power-loss db", "disk"), ("down db", "addresses"), ("rm -s db", "addresses"),
+    ("up -d --force-recreate db", "addresses"), ("fault recreate db", "addresses"),
+    ("up -d spare", "profiles"), ("start spare-2", "profiles"), ("--profile x up -d", "profiles"),
+    ("fault partition db|api,spare", "profiles"), ("restart db", ""), ("stop db", ""), ("kill db", ""),
+    ("ps", ""), ("fault partition db|api", ""), ("up -d", ""), ("--profile x stop", ""),
+    ("stop spare-db2", ""),
+  ])
+  func aRunEndsAtACallThatNeedsWhatItLacks(call: String, need: String) throws {
+    var project = makeProject(call)
+    project.test.obtainable = ControlNeed.allCases
+    project.test.composition.groups = [ServiceGroup(name: "spare", nodes: [], profiles: ["x"])]
+    let result = try run(project)
+    #expect(result.outcome.unmetNeed?.need == ControlNeed(rawValue: need))
+    #expect(result.hosts.replies.count == (need.isEmpty ? 1 : 0))
+    #expect(need.isEmpty || result.outcome.run.history.faults.isEmpty)
+  }
+
   @Test func otherSeedsMakeUpOnlyForAFaultWithoutATarget() throws {
     let result = try run(makeProject("fault kill leader", "exec db true"))
     let gaps: [Evidence.Item] = result.outcome.results.evidence.items.filter { $0.leavesRunUnknown }

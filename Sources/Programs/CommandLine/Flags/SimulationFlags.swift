@@ -79,6 +79,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(.clockJump) var clockJump: PlanArgument?
   @Option(.clockJumpTarget) var clockJumpTarget: PlanArgument?
   @Option(.optionalFaults) var optionalFaults: PlanArgument?
+  @Option(repeated: .controlNeeds) var ctlNeeds: [PlanArgument] = []
   @Option(.longPause) var longPause: PlanArgument?
   @Option(.slowNodes) var slowNodes: PlanArgument?
   @Option(.processingDelay) var processingDelay: PlanArgument?

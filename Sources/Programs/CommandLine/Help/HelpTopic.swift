@@ -56,7 +56,7 @@ struct HelpTopic {
         --nemesis-interval --nemesis-target --partitions --no-heal --latency-dist --link-spread --receivers --capacity
         --final-latency --at-calls
         --disk --no-disk --disk-faults --disk-latency --clock-skew --clock-drift --clock-jump
-        --clock-jump-target --optional-faults --long-pause --slow-nodes
+        --clock-jump-target --optional-faults --long-pause --ctl-needs --slow-nodes
         --processing-delay --stalls --random-schedule --thread-priorities --switch-at-locks
         """),
     HelpTopic(

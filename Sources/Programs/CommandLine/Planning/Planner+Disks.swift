@@ -52,8 +52,8 @@ extension Planner {
     if isBuiltIn, let fault = Fault.all(with: .needsTCP).first(where: plan.options.has) {
       throw OptionError("the fault \(fault) acts on TCP, which built-in nodes do not use. Use loss instead")
     }
-    if flags.simulation.noDisk, target.project?.test.composition.mayCutPower == true {
-      throw OptionError("the tests mention eddy-ctl and power-loss, which requires disks. Remove --no-disk")
+    if flags.simulation.noDisk, plan.options.controlNeeds.contains(.disk) {
+      throw OptionError("--ctl-needs disk requires disks. Remove --no-disk")
     }
     if let fault = Fault.needingDisks.first(where: plan.options.has) {
       let refusal = "\(fault) would be the same as kill: "

@@ -29,13 +29,15 @@ extension Planner {
   }
 
   /// Notes on the Compose file, and on what a plan requires beyond the guarantees of built-in nodes.
-  func notes(on plan: SimulationPlan) -> [String] {
+  func notes(on outcome: SimulationOutcome, of target: Target) -> [String] {
+    let plan = outcome.plan
     switch target {
     case .builtIn: return promise.notes(on: plan, areModelsGiven: flags.run.consistencyModels != nil)
     case .program, .selfDrivenProgram: return []
     case .compose(let project, _):
       // Such a test causes its own faults.
-      if project.test.composition.usesControl { return project.test.composition.notes }
+      let hasActions: Bool = outcome.run.testRecord.observations.contains { $0.action != nil }
+      if hasActions || outcome.unmetNeed != nil { return project.test.composition.notes }
       let conditions: Conditions = plan.conditions
       let clockFaults: [Int] = [conditions.clockJump, conditions.clockSkew, conditions.clockDrift]
       if clockFaults.contains(where: { $0 > 0 }) { return project.test.composition.notes }

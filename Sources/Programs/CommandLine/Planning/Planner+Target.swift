@@ -39,9 +39,6 @@ extension Planner {
     if target.kind == .compose || target.kind == .selfDrivenProgram {
       texts[PlanOption.workload.name] = TestOptions.selfDriven
     }
-    for text in target.project?.test.composition.warnings ?? [] {
-      warnings.append(.warning(.composeFile, text, about: text))
-    }
     if let services = target.project?.test.composition.services {
       texts[PlanOption.nodes.name] = services.map(\.name).joined(separator: ",")
     }
@@ -105,6 +102,7 @@ extension Planner {
     file.until = flags.project.until
     file.tests = flags.project.tests
     file.template = flags.project.template
+    file.readsInactiveServices = flags.simulation.ctlNeeds.contains { $0.text.contains("profiles") }
     do throws(ComposeFile.Problem) {
       return try ComposeProject(file, environment: flags.programs.env)
     } catch {

@@ -43,6 +43,8 @@ struct Planner {
       plan.composePath = target.project?.path
       plan.nodeArguments = target.kind == .compose ? [] : flags.nodeArguments
       plan.programFlags = (target.project?.words ?? []) + flags.project.words + flags.programs.words
+      // Without the flag, a replay would get a disk from a call of eddy-ctl.
+      if target.kind == .compose, simulation.noDisk { plan.programFlags.append("--no-disk") }
       if let project = target.project { plan.options.spared = project.test.spared }
       try checkDisks(of: plan)
     } catch {

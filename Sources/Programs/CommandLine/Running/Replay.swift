@@ -77,6 +77,7 @@ struct Replay {
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {
+      if word == "--no-disk" { continue }
       guard options.contains(word), rest.popFirst()?.hasPrefix("-") == false else { return word }
     }
     return nil
@@ -88,7 +89,8 @@ struct Replay {
   func prepare(_ console: Console, extra: [String] = []) throws -> SimulationSession {
     let directory = try projectDirectory()
     do {
-      return try enter(directory, console, extra: extra).prepare(console, original: path)
+      return try enter(directory, console, extra: extra).prepare(
+        console, original: path, nodes: plan.options.nodes)
     } catch {
       // The project may have failed to load because it needs such a variable.
       for name in inputs?.unsetVariables ?? [] {

@@ -17,7 +17,7 @@ import EddyWire
 struct SimulationSession {
   let command: SimulateCommand
   let planner: Planner
-  var runner: Runner
+  let runner: Runner
   let console: Console
   /// The plan that the flags describe, while a smaller plan is run instead.
   private(set) var unshrunkPlan: SimulationPlan?
@@ -72,7 +72,7 @@ struct SimulationSession {
 
   /// The notes on a run that do not come from its nodes.
   func notes(on outcome: SimulationOutcome) -> [String] {
-    planner.notes(on: outcome.plan) + outcome.notes.map(\.text)
+    planner.notes(on: outcome, of: runner.target(of: outcome.plan)) + outcome.notes.map(\.text)
   }
 
   /// The notes on a run, with those on its nodes.
@@ -80,7 +80,8 @@ struct SimulationSession {
     let warnings = outcome.results.allWarnings.map(\.text)
     let ofNodes = outcome.run.notes + (outcome.reproducibility?.notes ?? [])
     // The notes on a plan have no counts or times that depend on the seed.
-    let ofPlan = planner.notes(on: outcome.plan).map { Diagnostic.note(.plan, $0, about: $0) }
+    let target = runner.target(of: outcome.plan)
+    let ofPlan = planner.notes(on: outcome, of: target).map { Diagnostic.note(.plan, $0, about: $0) }
     return (ofPlan + outcome.notes + ofNodes).filter { !warnings.contains($0.text) }
   }
 
@@ -134,10 +135,11 @@ struct SimulationSession {
       settings.status = { [console] waiting in console.show(waiting ?? title) }
     }
     if printsLogAtOnce { settings.log = { [console] line in console.print(line) } }
+    if !logs.quiet || printsLogAtOnce { settings.willStartAgain = console.print }
     settings.isInterruptible = isSingleComposeRun && replay == nil
     defer { console.clear() }
     let outcome = try run(plan, settings)
-    try exitIfInterrupted(outcome, in: .run)
+    try exitIfInterrupted(outcome)
     return outcome
   }
 
@@ -152,13 +154,14 @@ struct SimulationSession {
   }
 
   /// If a signal has cut a run short, stores the run without a verdict and throws the exit code.
-  func exitIfInterrupted(_ outcome: SimulationOutcome, in stage: RunInputs.Stage) throws {
+  func exitIfInterrupted(_ outcome: SimulationOutcome) throws {
     guard let number = outcome.interruption else { return }
     let signal = Signal(rawValue: number)
     console.clear()
     let directory = try RunDirectory(
       store: command.store, workload: name(of: outcome.plan), time: System.wallClockNow)
-    var partial = conclusion(of: outcome, in: directory, console, interrupted: stage)
+    var partial = conclusion(
+      of: outcome, in: directory, console, interrupted: outcome.isTrial ? .trial : .run)
     partial.nextSteps = ["To read the logs so far, run: eddy logs \(directory.path.shellQuoted)"]
     throw partial.explain(
       "The run was interrupted by signal \(signal).", code: ExitCode(interruptedBy: signal))
@@ -166,15 +169,6 @@ struct SimulationSession {
 
   private func runHere(_ plan: SimulationPlan, trap: NodeCalls.Trap? = nil) throws -> ExitCode {
     var outcome = try logs.timing { try runForReport(plan, trap: trap) }
-    if runner.hasSkippedTrial, outcome.isSetupSaid {
-      if !logs.quiet {
-        console.print("A service reported that setup is complete. Starting again to wait for that.")
-      }
-      keptData.discard()
-      var session = self
-      try command.prepareRunner(of: &session, for: plan, original: replay?.path, maySkipTrial: false)
-      return try session.runHere(plan, trap: trap)
-    }
     // A sweep and `eddy replay` need the run's own verdict. Shrinking may lose a failure, so it comes later.
     let listed: [String] = flags.simulation.seeds == nil && replay == nil ? knownFailures : []
     let failures = outcome.failures(known: listed)
@@ -183,7 +177,7 @@ struct SimulationSession {
       // Many smaller runs have the step that does not end, and each waits for the timeout.
       var session = self
       session.unshrunkPlan = plan
-      if trap?.reason == TrapGuard.endlessStep { session.runner.stepTimeout = 1 }
+      if trap?.reason == TrapGuard.endlessStep { runner.stepTimeout = 1 }
       outcome = try logs.timing { try session.shrink(outcome) }
     }
     logs.show(outcome, on: console, hasPrintedLog: printsLogAtOnce)
@@ -218,7 +212,9 @@ struct SimulationSession {
       if logs.batch {
         console.send(.stored(directory: directory.path, command: outcome.plan.command))
       }
-      for line in replay?.conclusion(of: outcome, runner.target) ?? [] { console.report(line) }
+      for line in replay?.conclusion(of: outcome, runner.target(of: outcome.plan)) ?? [] {
+        console.report(line)
+      }
     }
     var conclusion = conclusion(of: outcome, in: directory, console)
     conclusion.showsTable = showsTable
@@ -253,7 +249,7 @@ struct SimulationSession {
   {
     didStore(directory)
     var inputs = RunInputs(
-      of: runner.target, outcome, storedAt: directory.path, ignoring: command.outputs)
+      of: runner.target(of: outcome.plan), outcome, storedAt: directory.path, ignoring: command.outputs)
     inputs.interrupted = interrupted
     // If the directory cannot be written, the conclusion reports that.
     try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)

@@ -229,11 +229,16 @@ extension SimulationSession {
     let outputs = [path, command.store] + [command.reports.junit, command.reports.sarif].compactMap(\.self)
     var title = SweepFile.Title(
       arguments: arguments, areDrawn: flags.simulation.isDrawn, seeds: seeds, part: part,
-      inputs: Fingerprint(of: runner.target, ignoring: outputs))
+      inputs: Fingerprint(of: try runner.target.withInactiveServices(), ignoring: outputs))
     title.knownFailures = knownFailures
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
-      throw FileProblem("--findings: \(error)")
+      // Earlier versions often left out the services of inactive profiles.
+      title.inputs = Fingerprint(of: runner.target, ignoring: outputs)
+      guard let other = try? SweepRecorder(path: path, title) else {
+        throw FileProblem("--findings: \(error)")
+      }
+      recorder = other
     }
     guard let earlier = recorder.earlier, earlier.done.count > 0 else { return (recorder, []) }
     // Earlier versions did not look for a Compose file.

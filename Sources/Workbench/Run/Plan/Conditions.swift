@@ -41,7 +41,8 @@ public struct Conditions: Sendable, Equatable {
 
   /// The disks of a run with these options: a wipe or a power loss needs some. Beside power losses, a kill loses nothing.
   package func disks(with options: TestOptions) -> DiskConditions? {
-    guard Fault.needingDisks.contains(where: options.has) else { return self.disks }
+    let areNeeded = Fault.needingDisks.contains(where: options.has) || options.controlNeeds.contains(.disk)
+    guard areNeeded else { return self.disks }
     var disks = disks ?? DiskConditions()
     if options.has(.powerLoss) { disks.areKillsHarmless = true }
     return disks

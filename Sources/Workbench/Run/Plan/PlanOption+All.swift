@@ -16,7 +16,7 @@ extension PlanOption {
       slowNodes, processingDelay,
       longestStall,
       linkSpread, finalLatency, disk, noDisk, diskLatency,
-      diskFaults, atCalls, optionalFaults,
+      diskFaults, atCalls, optionalFaults, controlNeeds,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]
@@ -331,6 +331,11 @@ extension PlanOption {
   package static let longPause = PlanOption(
     "long-pause", \.options.longPause, .optional(.seconds), onlySimulated: true,
     help: "After the other faults, pause all services for this many seconds. The test then continues."
+  ).limited(to: .composeTests)
+
+  package static let controlNeeds = PlanOption(
+    "ctl-needs", \.options.controlNeeds, .list(of: .choice), onlySimulated: true,
+    help: "Start with what calls of eddy-ctl need. Otherwise the run starts again at such a call."
   ).limited(to: .composeTests)
 
   public static let slowNodes = PlanOption(

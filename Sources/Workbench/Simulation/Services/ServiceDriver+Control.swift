@@ -37,6 +37,9 @@ extension ServiceDriver {
         if call.command == nil { try accept(call) }
         guard try advanceSteps(of: call) else { continue }
         reply.stdout = call.output
+      } catch let need as ControlNeed {
+        unmetNeed = (need, quoted(call))
+        return finish()
       } catch {
         reply.code = 1
         call.errors += "\(ControlCommand.program): \(error)\n"
@@ -95,7 +98,7 @@ extension ServiceDriver {
     let line: String = quoted(call)
     do {
       try plan(call)
-    } catch {
+    } catch let error where !(error is ControlNeed) {
       // As with --fault, another attempt or seed can make up for a fault without a target.
       let need: Evidence.Need = error is NoFaultTarget ? .run : .everyRun
       run.evidence.add(Evidence.Item(.fault, line, count: 0, need: need, gap: "\(line) failed: \(error)."))
@@ -106,8 +109,13 @@ extension ServiceDriver {
     run.evidence.add(Evidence.Item(.fault, line, count: 1, need: .run))
   }
 
+  private func require(_ need: ControlNeed) throws {
+    if test.obtainable.contains(need) { throw need }
+  }
+
   private func plan(_ call: ControlCall) throws {
     let command = try ControlCommand(call.arguments)
+    if test.composition.needsInactiveService(command) { try require(.profiles) }
     call.command = command
     for flag in command.projectFlags {
       let name = "\(ControlCommand.program) --\(flag.rawValue)"
@@ -138,6 +146,7 @@ extension ServiceDriver {
         default: break
         }
       }
+      for case .remove in call.steps.map(\.action) { try require(.addresses) }
     }
     let kind = Observation.Kind.event(name: Observation.actionName, RawJSON(string: commandLine(of: call)))
     let index: Int? = call.commands.count == 1 ? call.commands[0] : nil
@@ -164,9 +173,11 @@ extension ServiceDriver {
       if record.victims == [services[call.node].name], record.fault.endsNodes || record.fault == .pause {
         throw problem(withCaller: call.node)
       }
+      if record.fault == .recreate { try require(.addresses) }
       if record.fault == .powerLoss, !run.hasSimulatedDisks {
-        throw ControlCommand.Problem(
-          "power-loss requires a simulated disk. Mount a volume, and pass --disk to eddy simulate")
+        try require(.disk)
+        let advice = test.composition.hasVolumes ? "Remove --no-disk" : "Mount a volume"
+        throw ControlCommand.Problem("power-loss requires a simulated disk. \(advice)")
       }
     }
     for record in records where !run.testFaults.contains(record) {

@@ -49,7 +49,7 @@ extension ServiceDriver {
   func warnOfEarlyExit(of node: Int) {
     let name = services[node].name
     guard !test.usesMessages, node != test.until, !services.setupJobs.contains(name),
-      !setupReporters.contains(node), !test.composition.onDemand.contains(node)
+      setupReporters[node] == nil, !test.composition.onDemand.contains(node)
     else { return }
     let isInSetup = run.phase == .setup
     // Without commands and --until, the service may be the workload.

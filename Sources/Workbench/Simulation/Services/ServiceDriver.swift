@@ -61,8 +61,9 @@ final class ServiceDriver {
   private(set) var lastChecks: [Int: HealthCheckResult] = [:]
   /// The services whose health check has passed at any time.
   private(set) var onceHealthy: Set<Int> = []
-  /// The services that have reported the end of the setup.
-  private(set) var setupReporters: Set<Int> = []
+  /// The services that have reported the end of the setup, and when each first did.
+  private(set) var setupReporters: [Int: Instant] = [:]
+  var unmetNeed: (need: ControlNeed, call: String)?
   /// The number of instants that the run has had.
   private(set) var instantCount = 0
   /// Sentences on the course of the run.
@@ -313,7 +314,7 @@ extension ServiceDriver: LoadDriver {
           --init-timeout.
           """, about: services[node].name))
     }
-    setupReporters.insert(node)
+    setupReporters[node] = setupReporters[node] ?? run.now
   }
 
   /// No client waits for the reply to `init`, so the node receives messages at once.

@@ -17,6 +17,8 @@ package struct ServiceTest {
   package var awaitsSetup = false
   /// Whether the run only finds that out, and ends with its setup.
   package var isOnlySetup = false
+  /// What the run lacks and another start can have. The run ends at the first call that needs one of them.
+  package var obtainable: [ControlNeed] = []
   /// The assertions that the source files of the services declare.
   package var declarations: [Observation] = []
   /// What is known before any run, such as a list of assertions that could not be made.
@@ -126,7 +128,12 @@ extension SimulationPlan {
     }
     test.locate(&outcome.results.checks)
     outcome.notes = driver.notes
-    outcome.isSetupSaid = !driver.setupReporters.isEmpty
+    outcome.setupTime = driver.setupReporters.values.min()
+    outcome.isTrial = test.isOnlySetup
+    outcome.unmetNeed = driver.unmetNeed
+    if let call = driver.unmetNeed?.call {
+      outcome.results = outcome.results.ofInterruptedRun(because: "It ended at \(call).")
+    }
     return outcome
   }
 }

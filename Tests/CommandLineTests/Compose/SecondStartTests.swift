@@ -1,0 +1,159 @@
+import Skipping
+import TestThreads
+import Testing
+
+/// A run starts again if a call of eddy-ctl or a report of the setup needs what it lacks.
+@Suite(.threaded, .needsNamespaces) struct SecondStartTests {
+  private let simulate = "eddy simulate compose.yaml --run 'client: /run.sh'"
+
+  private func makeProject(_ script: String, volume: String = "'data:/data'") throws -> ProjectFolder {
+    let project = try ProjectFolder(
+      services: """
+        db: {command: sh -c 'echo x > /data/file; exec sleep infinity', volumes: [\(volume)], tmpfs: /t}
+        spare: {command: /spare.sh, profiles: [x], depends_on: [cache], volumes: ['./spare:/spare.sh:ro']}
+        cache: {command: sleep infinity, profiles: [y], volumes: [/cache]}
+        client: {command: sleep infinity, volumes: ['./run:/run.sh:ro']}
+        """)
+    try project.writeScript("run", script)
+    try project.writeScript("spare", "exec sleep infinity")
+    return project
+  }
+
+  private func lines(with words: String, in text: String) -> [Substring] {
+    text.split(separator: "\n").filter { $0.contains(words) }
+  }
+
+  @Test func `a comment does not change a run`() throws {
+    let script = "grep -qw db /etc/hosts"
+    let project = try makeProject(script)
+    let plain = try project.shell("\(simulate) --seed 1")
+    try project.writeScript("run", "# This test uses neither eddy-ctl nor a power-loss.\n\(script)")
+    let commented = try project.shell("\(simulate) --seed 1 --no-disk")
+    #expect(plain.code == 0 && commented.code == 0, "\(commented.text)")
+    #expect(lines(with: "digest:", in: plain.text) == lines(with: "digest:", in: commented.text))
+  }
+
+  @Test(arguments: [
+    ("eddy-ctl fault 'power-loss db'; exit", 2 << 20, "disk"),
+    ("c=eddy f=power; $c-ctl fault $f-loss db", 0, "disk"),
+    ("c=eddy; $c-ctl up -d spare && $c-ctl ps -q | grep -q cache", 0, "profiles"),
+    ("c=eddy; $c-ctl down -t 0 db && ! grep -qw db /etc/hosts", 0, "addresses"),
+  ])
+  func `a call gets what it needs`(script: String, padding: Int, need: String) throws {
+    let project = try makeProject(script + "\n#" + String(repeating: "x", count: padding))
+    let (code, text) = try project.shell(simulate)
+    #expect(code == 0 && !text.contains("No faults were requested"), "\(text)")
+    #expect(lines(with: "Starting again with --ctl-needs \(need).", in: text).count == 1, "\(text)")
+    #expect(text.contains("services not started") == (need != "profiles"), "\(text)")
+  }
+
+  @Test func `a call that needs nothing changes nothing`() throws {
+    let project = try makeProject("eddy-ctl restart -t 0 db && grep -qw db /etc/hosts")
+    let (code, text) = try project.shell(simulate)
+    #expect(code == 0 && !text.contains("Starting again") && !text.contains("No faults were"), "\(text)")
+  }
+
+  @Test(arguments: ["always early false", "eddy-ctl stop nobody"])
+  func `a finding before the call is reported`(finding: String) throws {
+    // Only a start without the call's need has the finding.
+    let project = try makeProject("grep -qw db /etc/hosts && \(finding)\neddy-ctl down -t 0 db")
+    let (code, text) = try project.shell(simulate)
+    #expect(code == (finding.hasPrefix("always") ? 1 : 2) && !text.contains("Starting again"), "\(text)")
+    for words in ["the run ended at `eddy-ctl down -t 0 db`", "add --ctl-needs addresses."] {
+      #expect(text.contains(words), "\(text)")
+    }
+  }
+
+  @Test func `what the end at a call leaves unread is no finding`() throws {
+    let project = try makeProject(
+      """
+      read() { operation invoke read null; operation ok read "$1"; }
+      operation invoke add 1; operation ok add 1; sleep 1; read '[]'
+      c=eddy; $c-ctl up -d spare; sleep 1; read '[1]'
+      """)
+    let (code, text) = try project.shell("\(simulate) --check g-set")
+    #expect(code == 0 && text.contains("Starting again"), "\(text)")
+  }
+
+  @Test func `a known failure does not end the test at the call`() throws {
+    let project = try makeProject("grep -qw db /etc/hosts && always early false\neddy-ctl down -t 0 db")
+    let known = #"x-eddy: {known_failures: ['assertion "early"']}"#
+    try project.write("compose.yaml", project.text(of: "compose.yaml") + known)
+    let (code, text) = try project.shell(simulate)
+    #expect(code == 0 && text.contains(#"the last start does not have: assertion "early""#), "\(text)")
+  }
+
+  @Test(arguments: [true, false])
+  func `only a command may fail before a late report of the setup`(isCommand: Bool) throws {
+    let project = try ProjectFolder(
+      services:
+        "db: {command: /db, volumes: [./db:/db, ./run:/run.sh], healthcheck: {test: 'true', interval: 1s}}")
+    let check = "test -e /tmp/ready || always ready false"
+    let report = #"touch /tmp/ready; say '{"anti''thesis_setup": "complete"}'"#
+    try project.writeScript(
+      "db",
+      "sleep 20; \(isCommand ? "" : "test -e /tmp/ran && always alone false")\n\(report); sleep infinity")
+    try project.writeScript("run", "touch /tmp/ran; \(check); sleep 30")
+    let (code, text) = try project.shell("eddy simulate compose.yaml --run 'db: /run.sh'")
+    #expect(code == (isCommand ? 0 : 1) && text.contains("Starting again") == isCommand, "\(text)")
+    #expect(
+      text.contains(isCommand ? #"does not have: assertion "ready""# : "--awaits-setup true"), "\(text)")
+  }
+
+  @Test(arguments: ["--exec 0.5:spare:true", "--fault 'kill spare 0.5..1'", "--disk"])
+  func `a flag can rely on an inactive service`(flag: String) throws {
+    let project = try makeProject(
+      "c=eddy; $c-ctl up -d spare; sleep 2", volume: "{type: tmpfs, target: /data}")
+    let (code, text) = try project.shell("\(simulate) \(flag)")
+    #expect(code == 0 && !text.contains("Starting again"), "\(text)")
+  }
+
+  @Suite(.long) struct Long {
+    private let tests = SecondStartTests()
+
+    @Test func `a seed has one run alone, in a sweep and in its replays`() throws {
+      // Only some seeds make the call, so a need that outlives its seed would show.
+      let project = try tests.makeProject(
+        """
+        c=eddy; (( $(od -An -N1 -tu1 /dev/urandom) % 2 )) || exit 0
+        $c-ctl up -d spare; $c-ctl fault power-loss db; $c-ctl heal; sleep 1
+        """)
+      let simulate = "\(tests.simulate) --swarm --time-limit 3"
+      try project.shell("\(simulate) --seeds 1..6 --jobs 1 --findings found")
+      let found = try project.text(of: "found")
+      var needy = 0
+      for seed in 1...6 {
+        let alone = try project.shell("\(simulate) --seed \(seed)").text
+        let command = try #require(tests.lines(with: "replay: ", in: alone).first).dropFirst("replay: ".count)
+        #expect(found.contains("\"\(command)\""), "\(command) \(found)")
+        guard alone.contains("Starting again") else { continue }
+        needy += 1
+        let again = try project.shell("eddy replay; \(command)").text
+        let digests = tests.lines(with: "digest:", in: alone + again)
+        #expect(
+          digests.count == 3 && Set(digests).count == 1 && !again.contains("Starting again"), "\(again)")
+      }
+      #expect((1...5).contains(needy))
+    }
+
+    @Test func `replays and findings files notice a change of an inactive service`() throws {
+      let project = try tests.makeProject("c=eddy; $c-ctl up -d spare")
+      let sweep = "\(tests.simulate) --seeds 1..2 --jobs 1 --findings found"
+      try project.shell("\(sweep); \(tests.simulate); echo '# changed' >> spare")
+      let replay = try project.shell("eddy replay").text
+      #expect(replay.contains("differs: the file ./spare has changed"), "\(replay)")
+      let resumed = try project.shell(sweep)
+      #expect(resumed.code != 0 && resumed.text.contains("./spare"), "\(resumed.text)")
+    }
+
+    @Test func `a stored run can have inactive services without the flag`() throws {
+      let project = try tests.makeProject("sleep 2")
+      try project.shell("\(tests.simulate) --ctl-needs profiles")
+      let options = try project.text(of: "store/latest/options.json")
+      #expect(options.contains("\"ctl-needs\""))
+      try project.write("store/latest/options.json", options.replacing("\"ctl-needs\"", with: "\"unknown\""))
+      let text = try project.shell("eddy replay").text
+      #expect(text.contains("4 services") && !text.contains("differs"), "\(text)")
+    }
+  }
+}
