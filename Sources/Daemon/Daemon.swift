@@ -12,8 +12,8 @@ public import EddyNode
 ///
 /// **Shutdown.** At the end of input, at SIGTERM and at SIGINT the daemon calls the handler's `stop(on:)`. After a
 /// signal it waits for `isReadyToExit(on:)`. It then writes all queued output and exits with 0, or with 1 if it got a
-/// signal and `wouldLoseData(on:)` is true. It gives up three seconds after a signal, or at a second signal. At the end
-/// of input, it gives up when it could write nothing for three seconds. It also exits with 0 when its output has no
+/// signal and `wouldLoseData(on:)` is true. It gives up three seconds after a signal, or at a second signal. Without a
+/// signal, it waits for a slow reader of its output as long as that takes. It also exits with 0 when its output has no
 /// reader any more. It logs the reason and exits with 1 when it cannot read its input or write its output.
 ///
 /// **The disk.** With ``Options/dataDirectory`` the node has a disk (`node.storage`). If the disk cannot be

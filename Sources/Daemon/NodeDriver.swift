@@ -38,10 +38,9 @@ final class NodeDriver {
   @exclusivity(unchecked) private var isFlushScheduled = false
   /// The most bytes that one line of input had, or that one step wrote, as far as they matter for ``queuedSteps``.
   private var largestStep = 0
-  /// Bounds the whole stop: the hand-over, the output and the log.
-  private var stopTimer: TimerID?
   private var isFinishing = false
   private var wasInterrupted = false
+  private var hasCheckedForDataLoss = false
   private var hasFailed = false
 
   init(_ handler: any Handler, _ options: Daemon.Options) throws(Errno) {
@@ -249,22 +248,25 @@ extension NodeDriver {
     // After the flush of this turn, which queues the node's last output.
     loop.atEndOfTurn { [self, wasInterrupted] in
       // Only a stop that began with a signal has waited for confirmations.
-      if wasInterrupted, node.reportDataLoss() {
-        hasFailed = true
-        log.write(node.takeLog())
+      if wasInterrupted { checkForDataLoss() }
+      output.whenEmpty {
+        // The slow reader of a pipeline must get all output, so without a signal only the log has a deadline.
+        self.setStopDeadline()
+        self.log.whenEmpty { self.loop.stop() }
       }
-      startStopTimer()
-      output.whenEmpty { self.log.whenEmpty { self.loop.stop() } }
     }
   }
 
-  private func startStopTimer() {
-    guard stopTimer == nil else { return }
-    stopTimer = loop.schedule(after: Node.stopTimeout) { [self, queued = output.count] in
-      stopTimer = nil
-      // Without a signal, the daemon may be part of a pipeline, whose slow reader must get all output.
-      if !wasInterrupted, output.count < queued { startStopTimer() } else { finishNow() }
-    }
+  private func checkForDataLoss() {
+    guard !hasCheckedForDataLoss else { return }
+    hasCheckedForDataLoss = true
+    if node.reportDataLoss() { hasFailed = true }
+    log.write(node.takeLog())
+  }
+
+  /// Bounds the rest of the stop. An earlier deadline stays in force.
+  private func setStopDeadline() {
+    loop.schedule(after: Node.stopTimeout) { self.finishNow() }
   }
 
   /// Stops the loop after this turn, in which the disk is synced and the streams get what they take without blocking.
@@ -272,8 +274,8 @@ extension NodeDriver {
     finish()
     if output.count > 0 {
       node.log(.warning, "drops unread output", ["bytes": "\(output.count)"])
-      // A pipeline must not take truncated output for a success.
-      if !wasInterrupted { hasFailed = true }
+      // It may include the data that the node handed over at the end of its input.
+      loop.atEndOfTurn { self.checkForDataLoss() }
     }
     scheduleFlush()
     loop.stop()
@@ -282,7 +284,7 @@ extension NodeDriver {
   private func interrupt() {
     guard !wasInterrupted else { return finishNow() }
     wasInterrupted = true
-    startStopTimer()
+    setStopDeadline()
     stop()
   }
 

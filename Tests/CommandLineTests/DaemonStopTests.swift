@@ -1,10 +1,13 @@
 import EddyEventLoop
 import EddyProcess
+import Glibc
 import TestThreads
 import Testing
 
 /// The deadline of a stop, and its exit code.
 @Suite(.threaded) struct DaemonStopTests {
+  private static let longText = "\"" + String(repeating: "x", count: 200_000) + "\""
+
   /// Sends the signal, or else ends the input. Does not wait for the end of the output.
   private func stop(_ daemon: DaemonProcess, by signal: Signal?) throws -> ChildProcess.Exit? {
     var exit: ChildProcess.Exit?
@@ -24,17 +27,41 @@ import Testing
     return daemon
   }
 
-  @Test(arguments: [Signal.terminate, nil]) func `a stop ends although nobody reads the output or the log`(
-    signal: Signal?
-  ) throws {
+  /// An echo node with more output than its pipe holds, and with a full log that nobody reads either.
+  private func unreadNode() throws -> DaemonProcess {
     let daemon = try DaemonProcess()
     _ = try daemon.ask(Line.initialize)
     daemon.outputReader?.pause()
     daemon.logReader?.pause()
     for _ in 0..<3000 { daemon.write("no message") }
-    daemon.write(Line.echo(2, "\"" + String(repeating: "x", count: 200_000) + "\""))
+    daemon.write(Line.echo(2, Self.longText))
     try daemon.run { daemon.input.count == 0 && daemon.inputIsRead }
-    #expect(try stop(daemon, by: signal) == .code(signal == nil ? 1 : 0))
+    return daemon
+  }
+
+  /// Ends the input, and waits until the daemon has closed it, which makes it block again.
+  private func endInput(of daemon: DaemonProcess) throws {
+    daemon.input.finish()
+    try daemon.run { fcntl(daemon.sharedInput, F_GETFL) & O_NONBLOCK == 0 }
+  }
+
+  @Test func `only a signal drops output, and no stop waits for the log`() throws {
+    let (piped, signaled) = (try unreadNode(), try unreadNode())
+    try endInput(of: piped)
+    // Once this stop has run into its deadline, the earlier one has lasted at least as long.
+    #expect(try stop(signaled, by: .terminate) == .code(0))
+    piped.outputReader?.resume()
+    #expect(try stop(piped, by: nil) == .code(0))
+    try piped.run { piped.output.count == 2 }
+    #expect(piped.output.last == Line.echoReply(2, Self.longText))
+  }
+
+  @Test func `a signal after the end of input ends the stop, and reports the dropped hand-over`() throws {
+    let daemon = try isolatedNode(["broadcast"])
+    daemon.outputReader?.pause()
+    try endInput(of: daemon)
+    #expect(try stop(daemon, by: .terminate) == .code(1))
+    try daemon.run { daemon.log.contains { $0.contains("neither stored nor handed over") } }
   }
 
   @Test func `a loss under backpressure is reported`() throws {

@@ -20,8 +20,8 @@ public protocol Handler: AnyObject {
 
   /// Whether the node has acknowledged data that no disk, service or peer is known to have. False by default.
   ///
-  /// Called once, at the end of a stop that began with a signal. If it returns true, the node logs an error, and the
-  /// process exits with 1.
+  /// Called once, at the end of a stop that a signal began or cut short. If it returns true, the node logs an error, and
+  /// the process exits with 1.
   func wouldLoseData(on node: Node) -> Bool
 
   /// Called for every message that is neither `init` nor a reply to a
