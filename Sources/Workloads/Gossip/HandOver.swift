@@ -3,7 +3,7 @@ import EddyTiming
 
 /// A graceful stop: the node stays until a peer that is not stopping has all of its entries.
 struct HandOver {
-  /// The entries that the node had when it was stopped.
+  /// The entries that the node had when it was stopped; empty if all were forgotten.
   let versions: VersionVector
   /// By peer: the first stamp after the stop. An older echo may be from a process that has exited since.
   let stamps: [Instant]
@@ -34,9 +34,11 @@ extension Gossip {
   }
 
   func stop(on node: Node) {
+    // Even a node with nothing to hand over must say `leaving`, or a peer could leave its entries to it.
+    let versions = log.keptCount > 0 ? log.versions : VersionVector()
+    handOver = HandOver(versions: versions, stamps: delegation.peers.map { $0.nextStamp(at: node.now) })
     guard log.keptCount > 0 else { return }
     journal?.store(log, on: node)
-    handOver = HandOver(versions: log.versions, stamps: delegation.peers.map { $0.nextStamp(at: node.now) })
 
     // At the end of its input, the node gets no answer and no pull. A peer may be down or have restarted without this node
     // knowing, so three of them get the whole log. Of a long log, they get what has not been confirmed.
@@ -54,7 +56,7 @@ extension Gossip {
 
   /// Whether a staying peer has confirmed the entries, or the whole cluster is stopping.
   var isHandedOver: Bool {
-    guard let handOver else { return true }
+    guard let handOver, handOver.versions != VersionVector() else { return true }
     let answered = delegation.ranked.filter { $0.hasEchoed(handOver.stamps[$0.index]) }
     return answered.count(where: \.isLeaving) == delegation.ranked.count
       || answered.contains { !$0.isLeaving && $0.has.covers(handOver.versions) }

@@ -71,6 +71,16 @@ import Testing
     #expect(!node.reportDataLoss())
   }
 
+  /// The signal and a peer's hand-over can arrive in the same turn of the loop.
+  @Test func `an empty node that stops does not offer to keep a peer's data`() throws {
+    let node = ScriptedNode(Broadcast())
+    node.stop()
+    ScriptedPeer("n1").say(
+      ["has": [1, 7, 1], "entries": [[1, 7, 0, "last copy"]], "ask": true, "leaving": true], to: node)
+    #expect(try #require(node.take("gossip")).contains("leaving"))
+    #expect(node.node.isReadyToExit)
+  }
+
   @Test(arguments: local) func `one peer is enough`(subject: Subject) throws {
     let cluster = try subject.cluster()
     cluster.kill(2)
