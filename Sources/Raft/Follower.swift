@@ -6,6 +6,8 @@ struct Follower {
   var latestStamp = 0
   /// The unanswered request that is being timed.
   var timedRequest: TimedRequest?
+  /// Whether the last timed request was answered only after it was due to be repeated.
+  var wasAnswerLate = false
   /// The send time of the last report.
   var lastReport: Instant?
   /// The index up to which the log matches, and the latest time at which to report it.
@@ -282,10 +284,17 @@ extension Raft {
   }
 
   /// Keeps the round trip up to date between elections.
+  ///
+  /// One late answer may have waited for the end of an outage, so only a second one in a row counts.
   private mutating func measureRequest(answeredBy append: RaftMessage.Append) {
-    guard let request = follower?.timedRequest, request.isAnswered(by: append, to: id) else { return }
-    contact.roundTrip.add(sent: request.sent, held: options.heartbeat, at: now)
-    withFollower { $0.timedRequest = nil }
+    guard let follower, let request = follower.timedRequest, request.isAnswered(by: append, to: id) else {
+      return
+    }
+    let isLate = now - request.sent > probeInterval + options.heartbeat
+    if !isLate || follower.wasAnswerLate {
+      contact.roundTrip.add(sent: request.sent, held: options.heartbeat, at: now)
+    }
+    withFollower { ($0.timedRequest, $0.wasAnswerLate) = (nil, isLate) }
   }
 }
 

@@ -74,6 +74,28 @@ import Testing
     #expect(longest <= 6_000, "\(longest) ms")
   }
 
+  /// A follower of an idle leader waits for an answer as long as its estimate of the round trip suggests.
+  @Test func `an outage during a request does not delay the next failover`() throws {
+    var options = RaftOptions()
+    options.window = .zero
+    let cluster = RaftCluster(count: 3, seed: 1, options: options)
+    cluster.network.latency = 5_000_000...5_000_000
+    cluster.startAll()
+    cluster.run(untilMilliseconds: 1_000)
+    let leader = try #require(cluster.leader)
+    let follower = (leader + 1) % 3
+    cluster.write(0, at: follower)
+    cluster.pause(follower)
+    cluster.at(4_000) { cluster.resume(follower) }
+    cluster.run(untilMilliseconds: 15_000)
+    try #require(cluster.leader == leader && cluster.pendingCount == 0)
+
+    cluster.kill(leader)
+    cluster.write(0, at: follower)
+    cluster.run(untilMilliseconds: 16_000)
+    #expect(cluster.pendingCount == 0 && cluster.violation == nil)
+  }
+
   private func isCommitted(after term: Int, in cluster: RaftCluster) -> Bool {
     cluster.processes.contains { process in
       guard let raft = process?.raft, raft.isLeader, raft.term > term else { return false }
