@@ -40,6 +40,7 @@ import Testing
     ("the end of input loses nothing", Subject.stateful + ["broadcast --simple"], survivesEndOfInput),
     ("nor does it if the parent has just died", Subject.sets + ["txn-rw-register"], survivesDeadParent),
     ("nor does it if the peer has just restarted", Subject.sets + ["txn-rw-register"], survivesRestartedPeer),
+    ("nor does it after many restarts", Subject.sets + ["txn-rw-register"], survivesManyRestarts),
     ("a restarted node catches up at its first request", Subject.gossiping + ["kafka"], catchesUp),
     ("a stopping node rejects requests", Subject.all, rejectsWhileStopping),
     ("crashes in turn lose nothing", Subject.replicatedSets, survivesCrashesInTurn),
@@ -202,6 +203,20 @@ private func survivesRestartedPeer(_ subject: Subject) throws {
     cluster.advance(by: .seconds(1))
   }
   try expect(4, at: 1, subject, cluster)
+}
+
+/// So many processes have ended that the nodes abridge their vectors, which a restarted peer cannot read.
+private func survivesManyRestarts(_ subject: Subject) throws {
+  let cluster = try subject.cluster(nodes: 2, wrap: WithoutInput.init)
+  for number in 0..<10 {
+    cluster.restart(1)
+    try expect(number, at: 1, subject, cluster)
+    try subject.add(number, at: 1, cluster)
+    cluster.advance(by: .seconds(1))
+  }
+  cluster.restart(1)
+  cluster.stop(0)
+  try expect(10, at: 1, subject, cluster)
 }
 
 private func catchesUp(_ subject: Subject) throws {

@@ -16,18 +16,23 @@ import Testing
     case healthy, dead, stopping
     /// Each message from a peer is so many milliseconds late.
     case lagging(Int)
+    /// Each message to a peer is so many milliseconds late.
+    case slowOutput(Int)
+    /// A round trip to a peer takes so many milliseconds longer, half in each direction.
+    case distant(Int)
     /// All input is late by a random time of up to so many milliseconds, as with `--slow-nodes`.
     case overloaded(Int)
 
     var delay: Duration {
       switch self {
-      case .lagging(let milliseconds), .overloaded(let milliseconds): .milliseconds(milliseconds)
+      case .lagging(let time), .slowOutput(let time), .distant(let time), .overloaded(let time):
+        .milliseconds(time)
       default: .zero
       }
     }
   }
 
-  @Test(arguments: ["lin-kv", "kafka"] as [Subject], [Trouble.lagging(600), .stopping])
+  @Test(arguments: ["lin-kv", "kafka"] as [Subject], [Trouble.lagging(600), .slowOutput(600), .stopping])
   func `an ordinary node delays replies no more than a dead one`(subject: Subject, trouble: Trouble) throws {
     let replies = try Scene(subject, trouble, of: 4).replies()
     let dead = try Scene(subject, .dead, of: 4).replies()
@@ -42,6 +47,7 @@ import Testing
     private static let subjects = Subject.stateful + Subject.replicatedSets
     private static let troubles: [Trouble] = [
       .stopping, .lagging(100), .lagging(400), .lagging(3000), .overloaded(200), .overloaded(2000),
+      .slowOutput(100), .slowOutput(400), .slowOutput(3000), .distant(1200),
     ]
 
     @Test(arguments: subjects, troubles)
@@ -128,7 +134,7 @@ private struct Scene {
   let cluster: Simulation
   private let trouble: SlowNodeTests.Trouble
   private let victim: Int
-  private let handler: LaggingHandler
+  private let handlers: [LaggingHandler]
 
   init(_ subject: Subject, _ trouble: SlowNodeTests.Trouble, of victim: Int, nodes: Int = 5) throws {
     var handlers: [LaggingHandler] = []
@@ -137,7 +143,7 @@ private struct Scene {
       handlers.append(handler)
       return handler
     }
-    (self.subject, self.trouble, self.victim, handler) = (subject, trouble, victim, handlers[victim])
+    (self.subject, self.trouble, self.victim, self.handlers) = (subject, trouble, victim, handlers)
   }
 
   func beginTrouble() {
@@ -145,8 +151,17 @@ private struct Scene {
     case .healthy: break
     case .dead: cluster.kill(victim)
     case .stopping: cluster.host.carryOut(.terminate, on: victim, at: cluster.now)
-    case .lagging: handler.delay = trouble.delay
+    case .lagging: delayMessages(in: trouble.delay, out: .zero)
+    case .slowOutput: delayMessages(in: .zero, out: trouble.delay)
+    case .distant: delayMessages(in: trouble.delay / 2, out: trouble.delay / 2)
     case .overloaded: cluster.host.setProcessingDelay(trouble.delay, of: victim)
+    }
+  }
+
+  private func delayMessages(in input: Duration, out output: Duration) {
+    for peer in handlers.indices where peer != victim {
+      handlers[victim].delays[cluster.nodes[peer]] = input
+      handlers[peer].delays[cluster.nodes[victim]] = output
     }
   }
 
@@ -197,7 +212,8 @@ private struct Scene {
 
 /// A handler that receives the messages of its peers late.
 private final class LaggingHandler: Handler {
-  var delay = Duration.zero
+  /// By sender.
+  var delays: [String: Duration] = [:]
   private let base: any Handler
 
   init(_ base: any Handler) { self.base = base }
@@ -206,7 +222,7 @@ private final class LaggingHandler: Handler {
   func isReadyToExit(on node: Node) -> Bool { base.isReadyToExit(on: node) }
 
   func receive(_ message: Message, on node: Node) throws(RPCError) {
-    guard delay > .zero, node.cluster.contains(message.source) else {
+    guard let delay = delays[message.source], delay > .zero else {
       return try base.receive(message, on: node)
     }
     node.after(delay) { [base] node in
