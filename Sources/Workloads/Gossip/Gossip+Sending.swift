@@ -5,6 +5,20 @@ extension Gossip {
   /// The bytes of entries in a message that will probably be lost.
   private static let probeRoom = 700
 
+  /// Sends the rounds, batches and replies that are due. With `--ack replicated`, it asks one link, the witness, to confirm.
+  func sendDue(on node: Node) {
+    let awaitsReplication = replicated != nil && local.replicatedCount < publishedCount
+    let witness: Peer? = awaitsReplication ? delegation.quickestLink(at: node.now) : nil
+    for (peer, flags) in schedule.takeDue(delegation, log, pacing, at: node.now) {
+      let asks = peer === witness && peer.lacks(log) && (options.replicatesAtOnce || flags.contains(.round))
+      send(asks ? flags.union(.ask) : flags, to: peer, on: node)
+    }
+    // Clients wait for the answer. Entries that arrive meanwhile share the next message.
+    if options.replicatesAtOnce, let witness, witness.questions == nil, witness.lacks(log) {
+      send(.ask, to: witness, on: node)
+    }
+  }
+
   /// Sends a peer this node's state, and the entries that it has not been sent.
   ///
   /// - Parameter room: The bytes that the entries may take, in a message that must work without any answer.

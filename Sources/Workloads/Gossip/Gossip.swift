@@ -17,7 +17,7 @@ import EddyTiming
 /// 5. **Batch** (`FlushSchedule`). A hub sends one *round* per window. The others send their batches just in time for it.
 /// 6. **Cut** (`Parts`, `Backlogs`). A long message travels in parts. The receiver pulls the parts of a long backlog.
 ///
-/// `Pacing` has the timeouts. Only this class sends the messages, delivers the entries and sets the timers.
+/// `Pacing` has the timeouts, and `HandOver` the graceful stop. Only this class sends, delivers entries and sets timers.
 ///
 /// # Invariants
 /// `GossipInvariants` checks them in simulated runs.
@@ -103,17 +103,7 @@ public final class Gossip {
 
   /// Sends what is due by rule 5, and sets the flush timer for the rest. Every event ends here.
   func flush(on node: Node) {
-    let awaitsReplication = replicated != nil && local.replicatedCount < publishedCount
-    let witness: Peer? = awaitsReplication ? delegation.quickestLink(at: node.now) : nil
-    for (peer, flags) in schedule.takeDue(delegation, log, pacing, at: node.now) {
-      let asks = peer === witness && peer.lacks(log) && (options.replicatesAtOnce || flags.contains(.round))
-      send(asks ? flags.union(.ask) : flags, to: peer, on: node)
-    }
-    // Clients wait for the answer. Entries that arrive meanwhile share the next message.
-    if options.replicatesAtOnce, let witness, witness.questions == nil, witness.lacks(log) {
-      send(.ask, to: witness, on: node)
-    }
-
+    sendDue(on: node)
     guard schedule.deadline != flushTimer?.due else { return }
     if let flushTimer { node.cancel(flushTimer.id) }
     flushTimer = schedule.deadline.map { due in
@@ -121,7 +111,7 @@ public final class Gossip {
     }
   }
 
-  /// A tick of the retransmit timer: rule 4.
+  /// A tick of the retransmit timer, rule 4: gives up silent links, and asks again wherever an answer is overdue.
   private func retransmit(on node: Node) {
     journal?.store(log, on: node)
     // After a stall, the answers may be waiting in the input.

@@ -13,21 +13,21 @@ struct Pacing {
   /// Less cautious than the RFC: a false suspicion costs a few messages, and a late one delays all entries.
   private var estimate = RoundTripEstimator(initialTimeout: .milliseconds(500), initialVariation: Ratio(1, 8))
   private var shortestRoundTrip: Duration?
-  /// The latest round trip's delay beyond the shortest, and the same for the peer that answered before.
-  private var delay: (peer: Int, length: Duration, time: Instant)?
-  private var otherDelay: (peer: Int, length: Duration, time: Instant)?
+  /// By how much the latest answer took longer than the shortest round trip, and the same for another peer.
+  private var latestDelay: (peer: Int, length: Duration, time: Instant)?
+  private var otherPeerDelay: (peer: Int, length: Duration, time: Instant)?
   /// The delay that two peers' answers have in common. One slow peer does not raise it.
   private var queue = Duration.zero
   /// The latest stamp that any peer has echoed.
   private(set) var latestEcho: Instant?
-  private var endOfCaution: Instant
+  private var steadyFrom: Instant
   private var lastTick: Instant
   /// The stall before that tick; zero if it came in time.
   private var lastStall = Duration.zero
 
   init(options: Gossip.Options, at now: Instant) {
     self.options = options
-    (lastTick, endOfCaution) = (now, now)
+    (lastTick, steadyFrom) = (now, now)
   }
 
   mutating func measure(_ echo: GossipMessage.Echo, from peer: Peer, at now: Instant) {
@@ -38,15 +38,14 @@ struct Pacing {
     peer.roundTrips = (sample, peer.roundTrips?.latest ?? sample)
     let shortest = min(shortestRoundTrip ?? sample, sample)
     shortestRoundTrip = shortest
-    if delay?.peer != peer.index || otherDelay.map({ now - $0.time > Self.longestInterval }) ?? true {
-      otherDelay = delay
-    }
-    delay = (peer.index, sample - shortest, now)
-    queue = min(sample - shortest, otherDelay?.length ?? .zero)
+    let isOutdated = otherPeerDelay.map { now - $0.time > Self.longestInterval } ?? true
+    if latestDelay?.peer != peer.index || isOutdated { otherPeerDelay = latestDelay }
+    latestDelay = (peer.index, sample - shortest, now)
+    queue = min(sample - shortest, otherPeerDelay?.length ?? .zero)
   }
 
   /// The time that timeouts allow for a growing queue, which the estimate follows too slowly.
-  var slack: Duration { max(queue, min(delay?.length ?? .zero, Self.longQueue)) * 3 }
+  var slack: Duration { max(queue, min(latestDelay?.length ?? .zero, Self.longQueue)) * 3 }
 
   /// The time after which an unanswered message is repeated.
   var timeout: Duration { isFast ? options.tick : max(estimate.timeout, slack) }
@@ -62,10 +61,10 @@ struct Pacing {
     isCongested ? max(options.window, min(queue, Self.longestInterval)) : options.window
   }
 
-  /// Whether messages have lately arrived, and in time.
-  var isSteady: Bool { estimate.variation + slack < options.suspicionTimeout && lastTick >= endOfCaution }
+  /// Whether round trips hardly vary, and no round was lost lately. Then a late message is a sign of a fault.
+  var isSteady: Bool { estimate.variation + slack < options.suspicionTimeout && lastTick >= steadyFrom }
 
-  mutating func noteLoss() { endOfCaution = lastTick + .seconds(10) }
+  mutating func noteLoss() { steadyFrom = lastTick + .seconds(10) }
 
   var isCongested: Bool { queue > Self.longQueue }
 
@@ -88,7 +87,9 @@ struct Pacing {
   /// Notes a tick. Returns false if it is the first after a stall.
   mutating func noteTick(at now: Instant) -> Bool {
     // Without new answers, the queue has drained.
-    if let last = delay?.time, now - last > queue * 2 + .seconds(4) { (delay, queue) = (nil, .zero) }
+    if let last = latestDelay?.time, now - last > queue * 2 + .seconds(4) {
+      (latestDelay, queue) = (nil, .zero)
+    }
     let wasLate = lastStall > .zero
     lastStall = stall(at: now)
     lastTick = now

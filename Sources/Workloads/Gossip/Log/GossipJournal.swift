@@ -70,9 +70,7 @@ final class GossipJournal {
   func isDurable(_ log: GossipLog) -> Bool { disk.durable == log.revision }
 
   /// Throws error 11 if a request cannot wait for the disk now.
-  func checkRoom() throws(RPCError) {
-    try admission.checkRoom(on: disk)
-  }
+  func checkRoom() throws(RPCError) { try admission.checkRoom(on: disk) }
 
   /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
   func hold(_ reply: @escaping (Node) -> Void, to request: Message, for log: GossipLog, on node: Node) {

@@ -95,12 +95,12 @@ struct FlushSchedule {
     roundDue = nil
     guard delegation.links.contains(where: isReceiver) else { return [] }
 
-    let isQuiet = lastRound?.revision == log.revision
+    let hasNoNews = lastRound?.revision == log.revision
     if let last = lastRound?.time, !hasRoundOfHub {
       // The hub's round is about to arrive, and its entries should go along.
       let grace: Duration =
         delegation.hub?.isPending == true && options.window > .zero ? options.suspicionTimeout / 2 : .zero
-      roundDue = last + max(pacing.interval, isQuiet ? Self.quietPause : .zero) + grace
+      roundDue = last + max(pacing.interval, hasNoNews ? Self.quietPause : .zero) + grace
       if let roundDue, roundDue > now { return [] }
     }
     lastRound = (now, log.revision)
@@ -109,7 +109,7 @@ struct FlushSchedule {
       // On a slow network, a watching link confirms with its next batch, and notices a lost round by itself.
       let isOld = link.unconfirmed.map { now - $0.lowerBound > options.confirmationDelay } ?? false
       let isActive = link.isWatching || link.heard.map { now - $0 <= options.window } == true
-      let asks = pacing.isFast || link.questions == nil && (isQuiet || isOld || !isActive)
+      let asks = pacing.isFast || link.questions == nil && (hasNoNews || isOld || !isActive)
       return (link, asks && link.hasWork(log) ? [.round, .ask] : .round)
     }
   }
@@ -123,6 +123,7 @@ struct FlushSchedule {
     return (hub, pacing.isFast || !hub.isPending || hub.roundTrips == nil ? .ask : [])
   }
 
+  /// The last moment at which a batch still catches one of the hub's rounds, which repeat with the interval.
   private func batchTime(for hub: Peer, _ pacing: Pacing, at now: Instant) -> Instant {
     let period = pacing.interval.nanoseconds
     guard period > 0, hub.roundTrips != nil, let round = hub.nextRound?.arrival, hub.isPending || round > now

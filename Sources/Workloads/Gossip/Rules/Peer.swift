@@ -111,11 +111,8 @@ final class Peer {
     has = vector ?? (hasRestarted ? VersionVector() : has)
     (checksum, mayHaveMore) = (message.vector.checksum, vector == nil)
     if hasRestarted { (echoed, introduction) = (nil, nil) }
-    if hasRestarted || health == .silent || message.flags.contains(.missing) {
-      sent = has
-    } else {
-      sent.merge(has)
-    }
+    let hasMissedEntries = hasRestarted || health == .silent || message.flags.contains(.missing)
+    if hasMissedEntries { sent = has } else { sent.merge(has) }
     (incarnation, stamp) = (message.incarnation, message.stamp)
     (heard, wasReadLate) = (now, isDelayed)
     unreached = message.unreached
