@@ -17,6 +17,14 @@ import Testing
     #expect(node.take("which_workload")?.destination == "n0")
   }
 
+  @Test func `a node that stops before it knows its workload acknowledges no gossip`() {
+    let node = ScriptedNode(DetectedWorkload(), place: 1, of: 2)
+    node.stop()
+    ScriptedPeer("n0").say(
+      ["workload": "broadcast", "ask": true, "has": [0, 7, 1], "entries": [[0, 7, 0, 1]]], to: node)
+    #expect(node.take("gossip") == nil)
+  }
+
   @Test(arguments: [true, false]) func `the guess of a peer confirms nothing`(hasGuessed: Bool) {
     let node = ScriptedNode(DetectedWorkload(), place: 1, of: 3)
     if hasGuessed { node.receive("read") }

@@ -62,6 +62,8 @@ package final class DetectedWorkload: Handler {
   package func wouldLoseData(on node: Node) -> Bool { chosen?.handler.wouldLoseData(on: node) ?? false }
 
   private func choose(_ name: String, on node: Node) {
+    // A handler that starts now would miss the stop, and confirm data that it does not keep.
+    guard !node.isStopping else { return }
     guard chosen == nil, let handler = (try? HandlerRegistry.flags(name, arguments: []))?.makeHandler() else {
       return
     }
