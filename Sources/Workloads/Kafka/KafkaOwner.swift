@@ -42,7 +42,8 @@ extension Kafka {
       slot: store.nextSlot, writer: node.index, batches: batches, commits: portion.commits)
     owner.isWriting = true
     if contention.beginWrite(at: node.now) { readMailboxes(on: node) }
-    if contention.hasLost { fillMailbox(with: segment, on: node) }
+    let isContested = contention.hasLost
+    if isContested { fillMailbox(with: segment, on: node) }
     store.write(segment, on: node) { [unowned self] outcome, node in
       owner.isWriting = false
       if outcome == .taken, !contention.hasLost { fillMailbox(with: segment, on: node) }
@@ -51,7 +52,7 @@ extension Kafka {
         let known = outcome == .taken && segment.slot == store.nextSlot ? 1 : 0
         return store.catchUp(known: known, on: node)
       }
-      announce(segment, on: node)
+      announce(segment, isContested: isContested, on: node)
       follow(node.index, since: segment.slot, on: node)
       store.take(segment, on: node)
       flushIfDue(on: node)
@@ -70,6 +71,10 @@ extension Kafka {
     owner.isHeard = true
     store.take(segment, on: node)
     owner.isHeard = false
+    // The writer did not get the missing segments in time either, so waiting for them would only delay clients.
+    if message.contains("contested"), segment.slot > store.nextSlot {
+      store.catchUp(known: segment.slot - store.nextSlot, on: node)
+    }
     flushIfDue(on: node)
   }
 

@@ -45,12 +45,17 @@ struct SegmentAudience {
 }
 
 extension Kafka {
-  /// Sends a stored segment to the nodes that listen.
-  func announce(_ segment: KafkaSegment, on node: Node) {
+  /// Sends a stored segment to the nodes that listen. It is contested if this node has lost a slot just before it.
+  func announce(_ segment: KafkaSegment, isContested: Bool, on node: Node) {
     let encoded = RawJSON(encoding: segment)
     for (index, peer) in node.cluster.enumerated() where index != node.index {
       let plan = audience.plan(for: index, at: node.now)
-      if plan.segment { node.send(to: peer, type: "segment") { $0.field("segment", encoded) } }
+      if plan.segment {
+        node.send(to: peer, type: "segment") {
+          $0.field("segment", encoded)
+          if isContested { $0.field("contested", true) }
+        }
+      }
       if plan.ping { node.send(to: peer, type: "ping") }
     }
   }

@@ -30,6 +30,13 @@ import Testing
       default: .zero
       }
     }
+
+    var delaysOutput: Bool {
+      switch self {
+      case .slowOutput, .distant: true
+      default: false
+      }
+    }
   }
 
   @Test(arguments: ["lin-kv", "kafka"] as [Subject], [Trouble.lagging(600), .slowOutput(600), .stopping])
@@ -39,8 +46,10 @@ import Testing
     #expect(replies.failures == 0)
     // Unlike a dead node, a running one has requests of its own, which share the batches.
     let healthy = try Scene(subject, .healthy, of: 4).replies()
-    #expect(replies.median <= max(dead.median, healthy.median) + Scene.roundTrip)
-    #expect(replies.longest <= max(dead.longest, healthy.longest) + Scene.roundTrip)
+    // A kafka node whose records reach the owner late stores them itself, and so competes with it.
+    let margin = Scene.roundTrip * (subject.name == "kafka" && trouble.delaysOutput ? 5 : 1)
+    #expect(replies.median <= max(dead.median, healthy.median) + margin)
+    #expect(replies.longest <= max(dead.longest, healthy.longest) + margin)
   }
 
   @Suite(.long) struct Long {
