@@ -16,6 +16,8 @@ final class LazyNode: Handler {
     case local, sendsOnce
     /// Forwards requests to the first node.
     case asksFirst
+    /// Fails every third `commit_offsets`, as if it had lost a race for a key.
+    case losesCommitRaces
     case localCommits, listsEnds, listsNextOffsets, keepsFirstWrites
     /// Uses one code for every failed `cas`.
     case casError(Int)
@@ -52,6 +54,10 @@ final class LazyNode: Handler {
     if shortcut == .onlyFirstServesReads, node.index > 0, let steps = body["txn"] {
       let isReadOnly: Bool = steps.elements.allSatisfy { $0.elements.first == JSONValue.string("r") }
       if isReadOnly { throw RPCError.temporarilyUnavailable() }
+    }
+    if shortcut == .losesCommitRaces, type == "commit_offsets" {
+      state.sum += 1
+      if state.sum % 3 == 0 { throw RPCError.preconditionFailed("conflict") }
     }
     if shortcut == .asksFirst, node.index > 0 { return node.forward(message, to: node.cluster[0]) }
     if shortcut == .sendsOnce, type != "topology" {

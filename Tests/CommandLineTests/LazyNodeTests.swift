@@ -62,6 +62,8 @@ import Testing
     Attempt("g-set", .local, "lost"),
     // This is the convention of Apache Kafka.
     Attempt("kafka-5a", .listsNextOffsets, nil),
+    // A client can poll and commit again.
+    Attempt("kafka-5b", .losesCommitRaces, nil),
     // Without partitions, one copy is enough.
     Attempt("txn-6b-healthy", .sendsOnce, nil),
   ]

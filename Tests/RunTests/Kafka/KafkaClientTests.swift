@@ -94,6 +94,16 @@ import Testing
     #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":5}}"#)
   }
 
+  /// The client does not see the error with which the operation fails.
+  @Test func aPollWhoseCommitFailedIsRepeated() throws {
+    var talk = talk()
+    _ = talk.invoke("assign", #"["1"]"#)
+    _ = try talk.receive(#"{"type":"list_committed_offsets_ok","offsets":{}}"#)
+    _ = talk.invoke("poll", #"[["poll"]]"#)
+    #expect(try talk.receive(#"{"type":"poll_ok","msgs":{"1":[[0,9]]}}"#).hasPrefix("commit_offsets"))
+    #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{"1":0}}"#)
+  }
+
   @Test func anEmptyPollCommitsNothing() throws {
     var talk = talk()
     #expect(talk.invoke("poll", #"[["poll"]]"#) == #"poll {"offsets":{}}"#)

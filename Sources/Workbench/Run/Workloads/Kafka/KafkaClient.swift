@@ -16,7 +16,7 @@ struct KafkaClient: Client {
     case listingAtEnd
     case sending(key: String, message: RawJSON)
     case polling
-    case committing([String: Int], polled: RawJSON)
+    case committing([String: Int], polled: RawJSON, next: [String: Int])
   }
 
   private var step = Step.idle
@@ -46,7 +46,7 @@ struct KafkaClient: Client {
       var reader = offsets.reader
       let byKey = [String: Int](lastOf: (try? reader.readIntegersByKey()) ?? [])
       commits?.noteRequest(byKey, to: node)
-      step = .committing(byKey, polled: offsets)
+      step = .committing(byKey, polled: offsets, next: self.offsets)
       return .send(Request("commit_offsets") { $0.field("offsets", offsets) })
     case "send":
       guard case .send(let key, let record) = KafkaMicroOperation.list(invocation.value).first else {
@@ -118,31 +118,37 @@ extension KafkaClient {
     case .polling:
       try Schema("poll_ok", fields: ["msgs"]).check(reply)
       return try take(try reply.checkedRecords("msgs"), try reply.raw("msgs"))
-    case .committing(let committed, let polled):
+    case .committing(let committed, let polled, let next):
       try Schema("commit_offsets_ok").check(reply)
       commits?.noteAcknowledgement(committed)
+      offsets = next
       return .complete(.ok(polled))
     }
   }
 
-  /// Advances the offsets past the polled messages, and commits them if there were any.
+  /// Commits the polled messages if there were any. The offsets advance only if that succeeds, because the history has no
+  /// records of a failed poll, and the next one would seem to skip them.
   private mutating func take(
     _ keys: [(key: String, records: [KafkaMicroOperation.Record])], _ spelling: RawJSON
   ) throws(RPCError) -> ClientStep {
     var highest: [String: Int] = [:]
+    var advanced = offsets
     for (key, records) in keys {
       let last = records.compactMap(\.offset).max() ?? -1
       let (next, isBeyondAll) = last.addingReportingOverflow(1)
       guard !isBeyondAll else {
         throw RPCError.malformedRequest("key \(key) has a record at offset \(last), the largest integer")
       }
-      offsets[key] = max(offsets[key] ?? next, next)
+      advanced[key] = max(advanced[key] ?? next, next)
       if !records.isEmpty { highest[key] = max(last, 0) }
     }
     let polled = KafkaMicroOperation.encode(poll: spelling)
-    guard !highest.isEmpty else { return .complete(.ok(polled)) }
+    guard !highest.isEmpty else {
+      offsets = advanced
+      return .complete(.ok(polled))
+    }
     commits?.noteRequest(highest, to: node)
-    step = .committing(highest, polled: polled)
+    step = .committing(highest, polled: polled, next: advanced)
     return .send(Request("commit_offsets") { [highest] in $0.field("offsets", highest) })
   }
 }
