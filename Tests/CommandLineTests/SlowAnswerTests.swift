@@ -35,6 +35,23 @@ import Testing
     }
   }
 
+  /// Generates IDs. It answers the third request after the client's timeout, or never.
+  private final class StarvedNode: Handler {
+    let replies: Bool
+    var count = 0
+
+    init(replies: Bool) { self.replies = replies }
+
+    func receive(_ message: Message, on node: Node) {
+      count += 1
+      let id = count
+      guard id != 3 || replies else { return }
+      node.after(.seconds(id == 3 ? 6 : 0)) { node in
+        node.reply(to: message, type: "generate_ok") { $0.field("id", id) }
+      }
+    }
+  }
+
   private func plan(_ workload: String, _ flags: [String: String] = [:]) throws -> SimulationPlan {
     let common = [
       "workload": workload, "seed": "1", "node-count": "1", "time-limit": "2", "rate": "30", "latency": "20",
@@ -93,7 +110,7 @@ import Testing
     arguments: [
       (["rarely-ok"], [40], false, true), (["unavailable"], [500, 600], false, true),
       (["unavailable"], [40, 500], false, false), (["unavailable"], [500, 5000], false, false),
-      (["unavailable"], [500], true, false), (["never-ok", "lost"], [500], false, false),
+      (["unavailable"], [500], true, false), (["rarely-ok", "lost"], [500], false, false),
       ([], [500], false, false),
     ] as [([String], [Int], Bool, Bool)])
   func onlySlowNodesEarnARerunWithoutDelays(names: [String], failures: [Int], hangs: Bool, earnsIt: Bool) {
@@ -102,21 +119,41 @@ import Testing
     let latencies: JSONValue = ["ok": ["quantiles": ["1": 300]], "info": ["quantiles": quantiles]]
     var results: JSONObject = [
       "stats": ["anomalies": .array(anomalies)], "perf": ["latencies": ["txn": latencies]],
+      "liveness": ["valid?": true],
     ]
     if hangs { results["silence"] = ["valid?": true] }
     #expect(RunFigures(results: .object(results)).mayOnlyBeSlow == earnsIt)
   }
 
-  /// With a deadline of -1, the node fails at any latency.
+  /// The other requests take no time, as those of a client that wins every race for a key.
+  @Test(arguments: [true, false]) func aTimeoutEarnsARerunOnlyIfTheReplyWasLate(replies: Bool) throws {
+    let plan = try plan("unique-ids", ["availability": "total", "final-latency": "0"])
+    let results = try #require(plan.run(makeHandler: { _ in StarvedNode(replies: replies) })).results
+    #expect(results.anomalies.map(\.name) == ["unavailable"])
+    #expect(RunFigures(results: results.json).mayOnlyBeSlow == replies)
+  }
+
+  /// Without any success, a cluster that needs a majority has not elected a leader.
+  @Test(arguments: ["txn-rw-register", "txn-list-append"])
+  func aLongOutageEarnsARerunUnlessNodesNeedAMajority(workload: String) throws {
+    let flags = ["final-latency": "20", "time-limit": "15", "concurrency": "5"]
+    let results = try run(plan(workload, flags)) { _, node in node.now < Instant.zero + .seconds(20) ? 100 : 0
+    }
+    #expect(results.anomalies.map(\.name).contains("rarely-ok"), "\(results.consoleText)")
+    #expect(RunFigures(results: results.json).mayOnlyBeSlow == (workload == "txn-rw-register"))
+  }
+
+  /// With a deadline of -1, the node fails at any latency. With `stays-broken`, it fails after its first late reply.
   @Test(
-    .needsPtrace, arguments: ["challenge 3a --simulate --seeds 1..2", "grade plan.json"], ["0.001", "-1"])
+    .needsPtrace, arguments: ["challenge 3a --simulate --seeds 1..2", "grade plan.json"],
+    ["0.001", "-1", "0.001 stays-broken"])
   func aRerunWithoutDelaysDecidesAboutTimeouts(command: String, deadline: String) throws {
     let project = try ProjectFolder(services: "")
     try project.write(
       "plan.json", #"{"runs": 1, "time": \#(hangLimit), "challenges": [{"challenge": "3a", "points": 1}]}"#)
     let (code, text) = try project.eddy("\(command) --bin '\(Files.node("impatient"))' -- \(deadline)")
     let hasPassed = command.hasPrefix("grade") ? text.contains("1 of 1") : code == 0
-    #expect(hasPassed == (deadline != "-1"), "\(text)")
+    #expect(hasPassed == (deadline == "0.001"), "\(text)")
   }
 
   @Test func aNodeThatPollsWithoutPauseDoesNotStopTheClock() throws {

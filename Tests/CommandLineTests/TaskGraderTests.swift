@@ -159,7 +159,8 @@ import Testing
   private func endAsSlow(_ job: Job) throws {
     let folder = try ProjectFolder(services: "")
     try folder.write(
-      "results.json", #"{"valid?": false, "workload": {"anomalies": [{"name": "rarely-ok"}]}}"#)
+      "results.json",
+      #"{"valid?": false, "liveness": {"valid?": true}, "workload": {"anomalies": [{"name": "rarely-ok"}]}}"#)
     job.reported(.stored(directory: folder.url.path, command: ""))
     withExtendedLifetime(folder) { job.ended(Job.End(exit: .code(1), duration: .seconds(2))) }
   }

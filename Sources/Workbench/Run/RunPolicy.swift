@@ -21,6 +21,9 @@ package struct RunPolicy: Sendable {
   let recoversBeforeProbes: Bool
   /// The time within which nodes must answer probes; nil if they are not probed.
   let livenessBound: Duration?
+  /// Whether nodes are probed only if too few requests succeeded. The added delays have ended by then, so the probes tell
+  /// a slow node from one that a race has broken.
+  let probesAfterFailures: Bool
   /// Whether the final reads of transactions go to every node.
   let readsEverywhere: Bool
   /// Whether only one client of each node does final operations. Hundreds at once would be a test of throughput.
@@ -40,11 +43,14 @@ package struct RunPolicy: Sendable {
     retriesRequests = raft.retriesRequests
     recoveryTime = isLab ? raft.patience + raft.timeout : TestOptions.recoveryTime
     recoversBeforeProbes = isLab
+    probesAfterFailures =
+      options.hasChallengeRules && options.finalLatency != nil && options.livenessBound == nil
+      && !options.keepsFaults && !ProgressRule(options).needsMajority
     if let bound = options.livenessBound {
       livenessBound = bound
     } else if isLab, options.rate > 0 {
       livenessBound = raft.patience
-    } else if options.keepsFaults, !ProgressRule(options).comparesFinalReads {
+    } else if probesAfterFailures || options.keepsFaults && !ProgressRule(options).comparesFinalReads {
       livenessBound = Self.standardBound
     } else {
       livenessBound = nil

@@ -20,12 +20,13 @@ public struct LivenessChecker {
   /// - Parameter fullDisks: The periods so far in which a disk was full, which excuse outages.
   package static func demand(
     _ functions: some Sequence<String>, of nodes: [String], within bound: Duration, at time: Instant,
-    fullDisks: [FullDisk] = []
+    fullDisks: [FullDisk] = [], limitsOutages: Bool = true
   ) -> Operation {
     var value: JSONObject = [
       "bound": JSONValue(bound.milliseconds / 1000), "nodes": .array(nodes.map { .string($0) }),
       "functions": .array(functions.map { .string($0) }),
     ]
+    if !limitsOutages { value["limits-outages"] = false }
     if !fullDisks.isEmpty {
       value["full-disks"] = .array(fullDisks.map(\.json))
     }
@@ -39,7 +40,7 @@ public struct LivenessChecker {
   /// - Complexity: O(n) in the operations.
   public func check(_ history: History) -> CheckResult? {
     guard let recovery = checkRecovery(history), let demand = demands(in: history).first else { return nil }
-    guard recovery.validity == .valid else { return recovery }
+    guard recovery.validity == .valid, demand.limitsOutages else { return recovery }
     let outages = Outage.all(
       in: history, before: demand.index, longerThan: demand.bound,
       functions: Set(demand.questions.map(\.function)),
@@ -120,6 +121,7 @@ private struct Demand {
   var questions: [Question]
   /// Whether all faults had ended.
   var isHealed: Bool
+  var limitsOutages: Bool
   var fullDisks: [FullDisk] = []
 
   /// The demanded period in words.
@@ -137,6 +139,7 @@ private struct Demand {
     else { return nil }
     index = entry.index
     self.isHealed = isHealed
+    limitsOutages = value["limits-outages"] != false
     start = entry.time
     bound = .nanoseconds(Int(seconds * 1e9))
     questions = nodes.flatMap { node in

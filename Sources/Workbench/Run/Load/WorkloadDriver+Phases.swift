@@ -53,6 +53,7 @@ extension WorkloadDriver {
     case .draining where clients.isIdle && run.terminating.isEmpty:
       if run.options.keepsFaults { return keepFaults(run) }
       if run.policy.recoversBeforeProbes { return beginCalm(run) }
+      if run.policy.probesAfterFailures, hasTooManyFailures(run) { return beginCalm(run) }
       guard run.options.livenessBound != nil else { return beginRecovery(run) }
       run.heal()
       probeGroups = [Array(run.options.nodes.indices)]
@@ -83,7 +84,14 @@ extension WorkloadDriver {
     run.scheduleNemesis()
   }
 
-  /// Ends all faults, and gives Raft nodes time to elect a leader and to catch up before every node must answer.
+  private func hasTooManyFailures(_ run: TestRun) -> Bool {
+    var unchecked: [UncheckedRule] = []
+    return !RequestRules.unservedByNodes(in: run.history, unchecked: &unchecked).isEmpty
+      || AvailabilityChecker(run.options.availability).check(run.history).validity == .invalid
+      || WorkloadRegistry.statsChecker(run.options).check(run.history).validity == .invalid
+  }
+
+  /// Ends all faults, and gives the nodes time to elect a leader and to catch up before every node must answer.
   private func beginCalm(_ run: TestRun) {
     run.heal()
     requiredNodes = Array(run.options.nodes.indices)
@@ -130,7 +138,7 @@ extension WorkloadDriver {
     run.context.history.append(
       LivenessChecker.demand(
         functions, of: nodes.map { run.options.nodes[$0] }, within: bound, at: run.context.relativeNow,
-        fullDisks: run.fullDiskPeriods))
+        fullDisks: run.fullDiskPeriods, limitsOutages: !run.policy.probesAfterFailures))
     run.context.schedule(.endOfLiveness(groupsLeft: probeGroups.count), at: run.now + bound)
     clients.openProbes(of: nodes, in: &run.context)
   }

@@ -53,6 +53,9 @@ final class WorkloadDriver: LoadDriver {
     var results = Results(
       history: run.history, network: run.network.statistics, availability: run.options.availability,
       workload: FixedResult(result), stats: WorkloadRegistry.statsChecker(run.options))
+    if run.policy.probesAfterFailures {
+      results.liveness?.details["all-replied"] = .bool(!run.context.replies.hasUnanswered)
+    }
     results.clients?.advice = run.adviceForMoreOperations
     return results.including(
       run.testRecord.since(run.origin), nodes: run.options.nodes, evidence: run.recordedEvidence, run.history)
