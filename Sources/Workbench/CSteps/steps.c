@@ -25,11 +25,27 @@ static _Thread_local eddy_steps *current;
 
 // MARK: Steps that do not end
 
+/// Whether the simulation has computed for the time of a look, or is blocked. On a busy machine, it may only wait for a CPU.
+static bool has_spent_a_look(eddy_steps *steps) {
+  char path[64], state = 0;
+  long user = 0, system = 0, share = sysconf(_SC_CLK_TCK) / LOOKS_PER_SECOND;
+  snprintf(path, sizeof path, "/proc/self/task/%d/stat", steps->thread_id);
+  FILE *file = fopen(path, "re");
+  if (file == NULL) return true;
+  int count = fscanf(file, "%*d (%*[^)]) %c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %ld %ld", &state, &user, &system);
+  fclose(file);
+  bool is_running = count == 3 && state == 'R' && steps->looks > 0;
+  if (is_running && user + system < steps->ticks + share) return false;
+  steps->ticks = is_running ? steps->ticks + share : user + system;
+  return true;
+}
+
 static void look(eddy_steps *steps) {
   uint64_t count = LOAD(steps->count);
   eddy_place place = {LOAD(steps->place.node), LOAD(steps->place.phase), LOAD(steps->place.time)};
   bool is_stuck = count == steps->seen && (place.node >= 0 || place.phase >= 0);
   steps->seen = count;
+  if (is_stuck && !has_spent_a_look(steps)) return;
   steps->looks = is_stuck ? steps->looks + 1 : 0;
   if (!is_stuck || steps->looks % LOOKS_PER_SECOND != 0) return;
   if (steps->events.stuck(steps->events.owner, place, steps->looks / LOOKS_PER_SECOND)) {
@@ -126,7 +142,7 @@ eddy_steps *eddy_steps_open(eddy_step_events events) {
   eddy_steps *steps = malloc(sizeof *steps);
   if (steps == NULL) abort();
   lock();
-  *steps = (eddy_steps){.events = events, .place = {.node = -1, .phase = -1}, .next = watches};
+  *steps = (eddy_steps){.events = events, .place = {.node = -1, .phase = -1}, .thread_id = gettid(), .next = watches};
   watches = steps;
   if (!is_watching) start_watching();
   unlock();

@@ -32,6 +32,9 @@ private final class Pinged: Handler {
         node.send(to: "c1", type: "news")
       }
       node.reply(to: request, type: "pong")
+    case "crowded":
+      computeAmongBusyThreads()
+      node.reply(to: request, type: "ping_ok")
     case "print":
       print("request", count)
       fallthrough
@@ -40,6 +43,19 @@ private final class Pinged: Handler {
   }
 
   func stop(on node: Node) { node.send(to: "c1", type: "goodbye") }
+}
+
+/// Computes for 0.3 s of CPU time, while seven other threads do the same.
+private func computeAmongBusyThreads() {
+  var thread = pthread_t()
+  for _ in 1...7 { pthread_create(&thread, nil, { _ in compute() }, nil) }
+  _ = compute()
+}
+
+private func compute() -> UnsafeMutableRawPointer? {
+  var time = timespec()
+  while time.tv_sec == 0, time.tv_nsec < 300_000_000 { clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time) }
+  return nil
 }
 
 private struct Pings: Workload, Checker {

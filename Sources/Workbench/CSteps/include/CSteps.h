@@ -24,7 +24,7 @@ typedef struct {
 typedef struct {
   void *owner;
   /// Called on the watching thread for each whole second in which the simulation has not left its place. Seconds in which
-  /// the process is stopped do not count. If it returns true, the simulation's thread gets SIGABRT.
+  /// the process is stopped or waits for a CPU do not count. If it returns true, the simulation's thread gets SIGABRT.
   bool (*stuck)(void *owner, eddy_place place, int32_t seconds);
   /// Called with a job that a node's code hands to Swift's global executor, which does not get it.
   void (*enqueued)(void *owner, void *job);
@@ -39,6 +39,9 @@ typedef struct eddy_steps {
   /// The number of changes of the place; that at the last look, and the looks since it has changed.
   uint64_t count, seen;
   int32_t looks;
+  /// The thread that opened the watch, and its CPU time that those looks have counted, in clock ticks.
+  int32_t thread_id;
+  int64_t ticks;
   pthread_t thread;
   /// The watch in whose step this one's step is taken.
   struct eddy_steps *_Nullable outer;
