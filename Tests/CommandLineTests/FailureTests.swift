@@ -23,6 +23,11 @@ import Testing
     #expect(try run.history().operations.count >= 5, "what happened before is kept")
   }
 
+  @Test func aCrashThatIsReportedLateIsNoClosedStream() throws {
+    let errors = try broken("exits_unnoticed").errors
+    #expect(errors.contains("node n0 crashed: exit status 3"), "\(errors)")
+  }
+
   @Test func aNodeThatEndsByItselfHasNotCrashed() throws {
     let errors = try broken("ends").errors
     #expect(errors.contains("node n0 exited with code 0 before the run was over."))

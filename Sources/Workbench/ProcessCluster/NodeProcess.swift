@@ -173,7 +173,9 @@ extension NodeProcess {
 
   private func streamEnded(_ stream: Stream) {
     loop.schedule(after: Self.endTimeout) { [weak self] in
-      guard let self, exit == nil else { return }
+      guard let self, exit == nil, handler != nil else { return }
+      // A program without memory has ended. On a busy machine, the keeper's report can be late.
+      guard let id = child.id, System.residentMemory(of: id) > 0 else { return streamEnded(stream) }
       handler?(.closed(stream))
     }
   }

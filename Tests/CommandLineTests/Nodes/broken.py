@@ -15,6 +15,17 @@ def exits():
     sys.exit(3)
 
 
+def exits_unnoticed():
+    """Stops its keeper for three seconds, as a busy machine might."""
+    keeper = os.getppid()
+    os.kill(keeper, signal.SIGSTOP)
+    if os.fork() == 0:
+        os.closerange(0, 3)
+        time.sleep(3)
+        os.kill(keeper, signal.SIGCONT)
+    os._exit(3)
+
+
 def ends():
     sys.exit(0)
 
