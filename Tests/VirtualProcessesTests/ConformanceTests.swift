@@ -75,11 +75,7 @@ extension ProgramTests {
     ) throws {
       let run = ProgramRun(Self.path, arguments, order: order)
       run.runToEnd()
-      var expected = try native(nativeArguments ?? arguments)
-      if let nativeArguments {
-        // Linux delivers packets and frees TCP buffers on its own timers, so a socket probe has several correct outputs.
-        for _ in 1..<5 where expected != run.lines { expected = try native(nativeArguments) }
-      }
+      let expected = try native(nativeArguments ?? arguments)
       #expect(run.failure == .ended)
       #expect(expected.count > 5)
       for (index, line) in expected.enumerated() {

@@ -28,6 +28,7 @@ int main(int count, char **arguments) {
   if (count == 3 && strcmp(arguments[1], "spins") == 0) show_spins(arguments[2]);
   if (count == 3 && strcmp(arguments[1], "alone") == 0) {
     enter_own_network();
+    watch_packets();
     arguments++;
   }
   for (size_t i = 0; i < sizeof probes / sizeof *probes; i++) {

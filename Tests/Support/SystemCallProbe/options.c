@@ -140,6 +140,8 @@ static void probe_connected_options(void) {
   printf("established: %d, more than 100 bytes: %d\n", state.tcpi_state == TCP_ESTABLISHED, size > 100);
   shutdown(accepted, SHUT_WR);
   settle();
+  // Linux delays the acknowledgment of the FIN.
+  AWAIT(getsockopt(accepted, IPPROTO_TCP, TCP_INFO, &state, &size) == 0 && state.tcpi_state != TCP_FIN_WAIT1);
   int ends[] = {accepted, client, server, made_idle};
   for (int i = 0; i < 4; i++) {
     size = sizeof state;

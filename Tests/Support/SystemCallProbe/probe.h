@@ -16,11 +16,13 @@
 /// Prints a result by the name of what was asked; an error as its name.
 #define SHOW(name, call)                                                              \
   do {                                                                                \
+    await_packets();                                                                  \
     errno = 0;                                                                        \
     long long shown_ = (long long)(call);                                             \
     if (shown_ == -1 && errno != 0) printf("%s: %s\n", name, strerrorname_np(errno)); \
     else printf("%s: %lld\n", name, shown_);                                          \
     fflush(stdout);                                                                   \
+    await_packets();                                                                  \
   } while (0)
 
 static inline int64_t now_of(clockid_t clock) {
@@ -46,6 +48,12 @@ extern bool is_real_time;
 
 /// In real time, waits until all threads of another process are blocked.
 void await_process(pid_t process);
+
+/// From now on, `await_packets` waits for loopback. Keeps this process on one CPU, whose queue orders the packets.
+void watch_packets(void);
+
+/// After `watch_packets`, waits until Linux has delivered all packets and their answers. A busy kernel can defer that.
+void await_packets(void);
 
 /// Sleeps for so many milliseconds while all other threads of this process are blocked.
 void let_others_wait(int count);

@@ -36,14 +36,10 @@ static void probe_edges(void) {
   show_edges("after it", epoll);
   SHOW("read", read(ends[1], much, 100));
   show_edges("after it", epoll);
-  for (int quiet = 0; quiet < 10; quiet++) {
-    while (write(ends[0], much, sizeof much) > 0) quiet = 0;
-    settle();
-  }
+  ssize_t left = fill_connection(ends[0]);
   show_edges("full", epoll);
-  for (int quiet = 0; quiet < 10; quiet++) {
-    while (read(ends[1], much, sizeof much) > 0) quiet = 0;
-    settle();
+  for (ssize_t count; left > 0; settle()) {
+    while ((count = read(ends[1], much, sizeof much)) > 0) left -= count;
   }
   show_edges("empty again", epoll);
   shutdown(ends[1], SHUT_WR);

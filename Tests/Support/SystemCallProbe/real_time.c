@@ -1,9 +1,11 @@
 /// Keeps the order of events in real time, however late a thread runs.
 #define _GNU_SOURCE
-#include "probe.h"
+#include "sockets.h"
 
+#include <fcntl.h>
 #include <glob.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/time.h>
 
@@ -33,6 +35,33 @@ void let_others_wait(int count) {
   AWAIT(count_awake_threads(getpid()) <= 1);
   nanosleep(&delay, NULL);
   AWAIT(count_awake_threads(getpid()) <= 1);
+}
+
+/// A UDP socket that is connected to itself; -1 before `watch_packets`.
+static int marker = -1;
+
+void watch_packets(void) {
+  cpu_set_t cpus;
+  CPU_ZERO(&cpus);
+  CPU_SET(sched_getcpu(), &cpus);
+  sched_setaffinity(0, sizeof cpus, &cpus);
+  int made = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+  struct sockaddr_in address = loopback(0);
+  if (bind(made, &address, sizeof address) < 0) perror("marker");
+  address = loopback(port_of(made));
+  if (connect(made, &address, sizeof address) < 0) perror("marker");
+  // The probes keep their descriptor numbers.
+  marker = fcntl(made, F_DUPFD_CLOEXEC, 500);
+  close(made);
+}
+
+void await_packets(void) {
+  int error = errno;
+  // One marker for each packet of a handshake. The thread does not sleep, because `let_others_wait` would count that.
+  for (int i = 0; i < 3 && marker >= 0 && send(marker, "", 0, 0) == 0; i++) {
+    while (recv(marker, NULL, 0, 0) < 0) sched_yield();
+  }
+  errno = error;
 }
 
 static void *interrupt(void *thread) {

@@ -48,6 +48,7 @@ void join(int ends[2]) {
 void settle(void) {
   struct timespec delay = milliseconds(5);
   nanosleep(&delay, NULL);
+  await_packets();
 }
 
 void let_wait(void) { let_others_wait(50); }

@@ -39,6 +39,9 @@ int set_option(int socket, int level, int option, int value);
 /// Lets everything arrive that is on its way on loopback.
 void settle(void);
 
+/// Writes to a nonblocking socket until neither end has room. Returns the number of bytes; errno is that of the last write.
+ssize_t fill_connection(int socket);
+
 /// Lets a thread that was started come to the call in which it waits.
 void let_wait(void);
 

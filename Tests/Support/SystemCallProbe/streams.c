@@ -2,6 +2,7 @@
 #include "sockets.h"
 
 #include <fcntl.h>
+#include <linux/tcp.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -179,14 +180,21 @@ static void probe_large_writes(void) {
   free(bytes);
 }
 
-/// Writes until nothing has room any more, neither here nor where the bytes go. Returns their number.
-static ssize_t fill(int socket, const char *bytes) {
+/// Whether the peer has acknowledged all that was sent, and has closed its window. Until then, Linux's timers can make room.
+static bool is_stalled(int socket) {
+  struct tcp_info state = {0};
+  getsockopt(socket, IPPROTO_TCP, TCP_INFO, &state, &(socklen_t){sizeof state});
+  return state.tcpi_unacked == 0 && state.tcpi_snd_wnd == 0;
+}
+
+ssize_t fill_connection(int socket) {
+  static const char bytes[1 << 18];
   ssize_t count, sum = 0;
   for (int quiet = 0; quiet < 10; quiet++) {
-    for (; (count = write(socket, bytes + sum % 251, 1 << 18)) > 0; quiet = 0) sum += count;
     settle();
+    if (is_real_time && !is_stalled(socket)) quiet = 0;
+    for (; (count = write(socket, bytes, sizeof bytes)) > 0; quiet = 0) sum += count;
   }
-  printf("full: %s, more than 100 KB: %d\n", strerrorname_np(errno), sum > 100000);
   return sum;
 }
 
@@ -195,7 +203,8 @@ static void probe_full_buffers(void) {
   char *bytes = numbered_bytes();
   join(ends);
   fcntl(ends[0], F_SETFL, O_NONBLOCK);
-  ssize_t count, sum = fill(ends[0], bytes);
+  ssize_t count, sum = fill_connection(ends[0]);
+  printf("full: %s, more than 100 KB: %d\n", strerrorname_np(errno), sum > 100000);
   show_events("a full one", ends[0]);
   SHOW("send that does not wait", send(ends[0], bytes, 1, MSG_DONTWAIT));
   ssize_t left = sum;
