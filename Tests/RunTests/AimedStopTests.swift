@@ -13,14 +13,14 @@ import Testing
     options.nodes = ["spared", "worker"]
     options.faults = [.stop]
     options.spared.byStops = ["spared"]
-    var injector = FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero)
+    var injector = FaultInjector(options, profile: .services)
     let drawn = try #require(injector.nextDeadline)
-    _ = injector.act(at: drawn)
+    injector.step(at: drawn)
     #expect(injector.activeFaults.isEmpty)
     for _ in 0..<16 { _ = injector.notePacket(from: isBusy ? 1 : 0, at: drawn) }
     let due = try #require(injector.nextDeadline)
     #expect((due == drawn) == isBusy)
-    _ = injector.act(at: due)
-    #expect(injector.holds(1) && !injector.holds(0))
+    injector.step(at: due)
+    #expect(injector.table.holds(1) && !injector.table.holds(0))
   }
 }

@@ -18,20 +18,21 @@ import Testing
 
   /// The faults by number, if every trap selects a call twice a second.
   private func faults(_ options: TestOptions) -> [Int: FaultInterval] {
-    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    var injector = FaultInjector(options)
     var directives: [FaultDirective] = []
     for step in 0..<60 {
       let now: Instant = Instant.zero + Duration.milliseconds(500 * step)
-      while let next = injector.nextDeadline, next <= now { directives += injector.act(at: next) }
+      while let next = injector.nextDeadline, next <= now { directives += injector.step(at: next) }
       for trap in injector.callTraps where trap.period.contains(now) {
         let call = TrappedCall(trap.owner, node: trap.node, thread: 1, text: "unlink /log")
-        directives += injector.take(call, leader: nil, at: now)
+        injector.take(call, leader: nil, at: now)
+        directives += injector.table.takeDirectives()
       }
     }
     var entries: [EddyHistory.Operation] = []
     for case .record(let entry) in directives { entries.append(entry) }
     let faults = History(entries).faults
-    let numbers: [Int] = injector.numbers.compactMap { $0 }
+    let numbers: [Int] = injector.table.rows.compactMap(\.number)
     #expect(faults.count == numbers.count)
     return Dictionary(uniqueKeysWithValues: zip(numbers, faults))
   }
@@ -63,13 +64,13 @@ import Testing
     for seed in UInt64(1)...20 {
       var options = makeOptions([.kill])
       options.seed = seed
-      var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
-      _ = injector.act(at: .zero)
+      var injector = FaultInjector(options)
+      injector.step(at: .zero)
       let first = try #require(injector.callTraps.first)
       let call = TrappedCall(first.owner, node: first.node, thread: 1, text: "unlink /log")
-      _ = injector.take(call, leader: nil, at: .zero)
+      injector.take(call, leader: nil, at: .zero)
       guard let next = injector.callTraps.first else { continue }
-      let restart: Instant? = injector.eventFaults.nextDeadline
+      let restart: Instant? = injector.table.rows.first?.due
       #expect(next.node == first.node && next.period.lowerBound == restart)
       recoveries += 1
     }

@@ -55,10 +55,10 @@ import Testing
       try ScriptedFault(parsing: $0)
     }
     #expect(options.conflict == nil)
-    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
+    var injector = FaultInjector(options)
     var cuts: [String] = []
     for second in 1...5 {
-      for case .setPartition(let partition) in injector.act(at: .zero + .seconds(second)) {
+      for case .setPartition(let partition) in injector.step(at: .zero + .seconds(second)) {
         let pairs = (0..<9).filter { partition.drops(from: $0 / 3, to: $0 % 3) }
         cuts.append("\(second): " + pairs.map { "\($0 / 3)>\($0 % 3)" }.joined(separator: " "))
       }

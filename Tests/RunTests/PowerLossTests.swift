@@ -18,7 +18,7 @@ import Testing
 
     init(_ options: TestOptions, activity: @escaping (Int, Instant) -> DiskActivity = { _, _ in .init() }) {
       let disks = DiskProbe(latency: .milliseconds(1)) { [unowned self] in activity($0, now) }
-      injector = FaultInjector(options, random: SeededGenerator(seed: options.seed), start: now, disks: disks)
+      injector = FaultInjector(options, seed: options.seed, disks: disks)
     }
 
     func take(_ directives: [FaultDirective]) {
@@ -29,7 +29,7 @@ import Testing
     @discardableResult func run(for seconds: Int, leader: Int? = nil) -> [FaultInterval] {
       while let next = injector.nextDeadline, next < .zero + .seconds(seconds) {
         now = max(now, next)
-        take(injector.act(at: now, leader: leader))
+        take(injector.step(at: now, leader: leader))
       }
       return history.faults
     }
@@ -65,16 +65,22 @@ import Testing
 
   @Test func aNodeThatHasGivenUpNeedsNoKillAndWaitsForOtherFaults() throws {
     let bench = Bench(try options(script: ["power-loss n1 1..3"]))
-    for node in [0, 1, 1] {
-      bench.take(bench.injector.holdEnded(node, at: .zero, until: .zero + .seconds(2)))
+    let table = bench.injector.table
+    func giveUp(_ node: String, at start: Int, until end: Int) {
+      let record = FaultRecord(.givingUp, victims: [node])
+      table.admit(record, from: .diskError, at: .zero + .seconds(start), until: .zero + .seconds(end))
     }
+    for node in ["n0", "n1", "n1"] { giveUp(node, at: 0, until: 2) }
     bench.run(for: 2)
-    #expect(bench.injector.restartEnded(at: bench.now).isEmpty)
-    bench.take(bench.injector.restartEnded(at: .zero + .seconds(2)))
+    table.endDue(at: bench.now) { $0 == .diskError }
+    #expect(table.takeDirectives().isEmpty)
+    table.endDue(at: .zero + .seconds(2)) { $0 == .diskError }
+    bench.take(table.takeDirectives())
     #expect(bench.orders == ["cutPower 1", "start 0"])
-    bench.take(bench.injector.holdEnded(2, at: .zero + .seconds(2), until: .zero + .seconds(9)))
-    bench.take(bench.injector.stopAll(at: .zero + .seconds(2)))
-    #expect(bench.orders.suffix(2) == ["start 1", "start 2"] && bench.injector.startedCount == 1)
+    giveUp("n2", at: 2, until: 9)
+    bench.injector.stopAll(at: .zero + .seconds(2))
+    bench.take(table.takeDirectives())
+    #expect(bench.orders.suffix(2) == ["start 1", "start 2"] && bench.injector.table.nextNumber == 1)
     #expect(
       bench.history.faults.prefix(3).map { $0.record.effect(on: []) } == [
         "n0 was down (exited after a disk error)",

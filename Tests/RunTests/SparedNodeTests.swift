@@ -18,7 +18,7 @@ import Testing
   private func directives(_ injector: inout FaultInjector, until end: Int) -> [(Instant, FaultDirective)] {
     var all: [(Instant, FaultDirective)] = []
     while let now = injector.nextDeadline, now < .zero + .seconds(end) {
-      all += injector.act(at: now, leader: 0).map { (now, $0) }
+      all += injector.step(at: now, leader: 0).map { (now, $0) }
     }
     return all
   }
@@ -30,7 +30,7 @@ import Testing
       options.nemesisTarget = target
       (options.spared.byKills, options.spared.byPauses) = (["n0", "n3"], ["n0", "n1"])
       options.spared.byNetwork = ["n0", "n3"]
-      var injector = FaultInjector(options, random: SeededGenerator(seed: seed), start: .zero)
+      var injector = FaultInjector(options, seed: seed)
       for (_, directive) in directives(&injector, until: 30) {
         switch directive {
         case .order(.kill, let node), .order(.cutPower, let node): ended.insert(node)
@@ -49,24 +49,24 @@ import Testing
   @Test func aFaultWithoutAnyTargetNeverBegins() {
     var options = options([.kill, .powerLoss], seed: 1)
     options.spared.byKills = Set(options.nodes)
-    #expect(FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero).nextDeadline == nil)
+    #expect(FaultInjector(options).nextDeadline == nil)
   }
 
   @Test func driversBeginBeforeTheFirstFault() throws {
     let options = options([.kill], seed: 1)
     let first = try #require(
-      FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero).nextDeadline)
+      FaultInjector(options, profile: .services).nextDeadline)
     #expect(first > .zero && first <= .zero + options.nemesisInterval)
   }
 
   @Test func eachPartitionOfTwoServicesSeparatesThem() {
     var options = options([.partition], seed: 1)
     options.spared.byNetwork = ["n0", "n1", "n2"]
-    var injector = FaultInjector(options, profile: .services, random: SeededGenerator(seed: 1), start: .zero)
+    var injector = FaultInjector(options, profile: .services)
     let changes = directives(&injector, until: 60).count {
       if case .setPartition = $0.1 { true } else { false }
     }
-    #expect(changes >= 2 * injector.startedCount - 1 && injector.startedCount > 20)
+    #expect(changes >= 2 * injector.table.nextNumber - 1 && injector.table.nextNumber > 20)
   }
 
   @Test func mostPartitionsLetClientsSeeBothSides() {
@@ -94,12 +94,14 @@ import Testing
   @Test func noFaultIsInForceWhileFaultsAreSuspended() throws {
     var options = options([.partition, .kill], seed: 1)
     options.script = [try ScriptedFault(parsing: "pause n1 3..15")]
-    var injector = FaultInjector(options, random: SeededGenerator(seed: 1), start: .zero)
-    _ = injector.act(at: .zero)
+    var injector = FaultInjector(options)
+    injector.step(at: .zero)
     #expect(injector.activeFaults == [.partition, .kill])
-    #expect(!injector.suspend(at: .zero, until: .zero + .seconds(10)).isEmpty)
+    injector.table.suspend(at: .zero, until: .zero + .seconds(10))
+    #expect(
+      injector.table.takeDirectives().contains { if case .order(.start, _) = $0 { true } else { false } })
     #expect(directives(&injector, until: 10).isEmpty && injector.activeFaults.isEmpty)
-    _ = injector.act(at: .zero + .seconds(10))
+    injector.step(at: .zero + .seconds(10))
     #expect(injector.activeFaults.contains(.pause))
     #expect(
       directives(&injector, until: 30).contains { if case .order(.kill, _) = $0.1 { true } else { false } })

@@ -29,7 +29,9 @@ extension TestRun {
   /// Ends the active faults, and starts no fault for the duration.
   package func suspendFaults(for duration: Duration) {
     guard phase == .running else { return }
-    apply(nemesis?.suspend(at: now, until: now + duration) ?? [])
+    faults.suspend(at: now, until: now + duration)
+    nemesis?.cancelEvents()
+    applyFaults()
     endIgnoredStops()
   }
 
@@ -43,11 +45,9 @@ extension TestRun {
   }
 
   func makeNemesis() {
-    let earlier = nemesis
     nemesis = FaultInjector(
-      options, profile: driver.faultProfile, random: context.random.split(), start: now, origin: origin,
+      options, table: faults, profile: driver.faultProfile, random: context.random.split(), start: now,
       disks: diskProbe)
-    if let earlier { nemesis?.adoptFaults(of: earlier) }
     let earlyEvents = context.raft.takeEvents(at: now)
     nemesis?.eventFaults.events = earlyEvents
   }
@@ -59,7 +59,8 @@ extension TestRun {
 
   /// Ends all faults. No more faults start.
   func heal() {
-    apply(nemesis?.stopAll(at: now) ?? [])
+    nemesis?.stopAll(at: now)
+    applyFaults()
   }
 
   /// Handles a timer that is due. A timer of an earlier phase has no effect.
@@ -67,9 +68,12 @@ extension TestRun {
     switch timer {
     case .nemesis where phase == .running:
       nemesisTimer = nil
-      apply(nemesis?.act(at: now, leader: context.raft.leader) ?? [])
+      nemesis?.act(at: now, leader: context.raft.leader)
+      applyFaults()
       scheduleNemesis()
-    case .restart: apply(nemesis?.restartEnded(at: now) ?? [])
+    case .restart:
+      faults.endDue(at: now) { $0 == .diskError }
+      applyFaults()
     case .endOfGrace(let node): endGracePeriod(of: node)
     default: workloadDriver?.fire(timer, self)
     }

@@ -11,8 +11,8 @@ package import EddyWire
 /// is over when ``isFinished`` is true. The same options and the same inputs at the same instants give the
 /// same actions and the same history.
 ///
-/// A load driver generates the load and moves the run from phase to phase, and `FaultInjector` chooses the faults. Each has
-/// its own state, and the run passes events to them.
+/// A load driver generates the load and moves the run from phase to phase, and `FaultInjector` proposes faults to the
+/// `FaultTable`. Each has its own state, and the run passes events to them.
 public final class TestRun {
   /// A phase of a run.
   public enum Phase: Sendable, Equatable {
@@ -35,6 +35,8 @@ public final class TestRun {
   let driver: any LoadDriver
   /// The same object if the load comes from Eddy's clients, whose replies and timers skip the protocol.
   let workloadDriver: WorkloadDriver?
+  let faults: FaultTable
+  /// Nil during the setup.
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
@@ -92,6 +94,7 @@ public final class TestRun {
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
     context = RunContext(options, network: network, random: random)
+    faults = FaultTable(options)
     self.driver = driver
     workloadDriver = driver as? WorkloadDriver
   }
@@ -124,7 +127,9 @@ extension TestRun {
   public var progress: Progress { workloadDriver?.clients.progress ?? Progress() }
 
   /// The active faults.
-  public var activeFaults: [Fault] { nemesis?.activeFaults ?? [] }
+  public var activeFaults: [Fault] {
+    faults.activeRows.filter(\.source.isInjected).map(\.record.fault).uniqued()
+  }
 
   /// Whether it has finished or failed.
   public var isFinished: Bool {

@@ -43,6 +43,11 @@ package struct FaultCodec: Sendable {
     return entry("trigger", value, at: time)
   }
 
+  /// The entry that precedes the start of a fault that follows any other event.
+  package static func trigger(event: String, in node: String, rule: String, at time: Instant) -> Operation {
+    entry("trigger", ["event": .string(event), "node": .string(node), "rule": .string(rule)], at: time)
+  }
+
   /// The system call of such an entry; nil for other entries.
   static func call(of entry: Operation) -> String? {
     guard entry.function == "trigger", let raw = entry.value else { return nil }

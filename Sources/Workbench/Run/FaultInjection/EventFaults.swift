@@ -10,47 +10,37 @@ struct EventFaults {
     /// Each rule has a separate generator, so that removing a rule does not change the choices of the other rules.
     var random: SeededGenerator
     var eventCount = 0
-    /// The index of each of its faults among the faults of the history.
-    var positions: [Int] = []
     /// Whether `--faults` or `--without-faults` removed any of its faults.
     var isThinned = false
   }
 
-  /// A fault that is pending or active.
+  /// A fault whose delay has not passed.
   struct Planned {
-    /// Nil for a random fault at a system call.
-    let rule: Int?
+    let rule: Int
     /// The node that logged the event.
     let node: Int
     let start: Instant
     let end: Instant?
-    var started: FaultInjector.StartedFault?
     /// The event in words, if it is a system call.
-    var call: String?
-
-    var next: Instant? { started == nil ? start : end }
+    let call: String?
   }
 
   private let nodes: [String]
+  private let table: FaultTable
   var rules: [Rule]
   var planned: [Planned] = []
   /// The events that the injector has not handled yet.
   var events: [(event: RaftTrigger, node: Int, time: Instant)] = []
-  /// By node: the event at which its held messages are delivered.
-  var releases: [Int: RaftTrigger] = [:]
 
-  init(_ options: TestOptions) {
-    nodes = options.nodes
+  init(_ options: TestOptions, table: FaultTable) {
+    (nodes, self.table) = (options.nodes, table)
     rules = options.script.compactMap { fault in
       fault.trigger.map { Rule(fault: fault, trigger: $0, random: fault.generator(seed: options.seed)) }
     }
   }
 
-  var nextDeadline: Instant? { .earliest(events.first?.time, planned.lazy.compactMap(\.next).min()) }
-
-  var nextDeadlineOfRules: Instant? {
-    let times: [Instant] = planned.compactMap { $0.rule == nil ? nil : $0.next }
-    return .earliest(events.first?.time, times.min())
+  var nextDeadline: Instant? {
+    .earliest(events.first?.time, .earliest(planned.map(\.start).min(), table.nextEnd { $0.rule != nil }))
   }
 
   /// Plans the faults that follow an event.
@@ -65,7 +55,8 @@ struct EventFaults {
     let (trigger, kind) = (rules[index].trigger, rules[index].fault.fault)
     guard trigger.applies(to: nodes[node]) else { return }
     rules[index].eventCount += 1
-    let busyRules: [Int] = planned.compactMap { $0.node == node ? $0.rule : nil }
+    var busyRules: [Int] = planned.filter { $0.node == node }.map(\.rule)
+    for case .rule(let rule, node) in table.openRows.map(\.source) { busyRules.append(rule) }
     guard trigger.ordinals?.contains(rules[index].eventCount) ?? true,
       !busyRules.contains(where: { rules[$0].fault.fault == kind }),
       rules[index].random.below(100) < trigger.percent
@@ -74,12 +65,6 @@ struct EventFaults {
     let duration = trigger.duration?.randomValue(&rules[index].random)
     let end: Instant? = duration.map { start + max($0, .nanoseconds(1)) }
     planned.append(Planned(rule: index, node: node, start: start, end: end, call: call))
-  }
-
-  /// Removes and returns some of the active faults.
-  mutating func takeStarted(where isIncluded: (Planned) -> Bool) -> [FaultInjector.StartedFault] {
-    defer { planned.removeAll { $0.started != nil && isIncluded($0) } }
-    return planned.filter(isIncluded).compactMap(\.started)
   }
 }
 

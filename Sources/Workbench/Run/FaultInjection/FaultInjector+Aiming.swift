@@ -8,11 +8,9 @@ import EddyWire
 
 extension FaultInjector {
   /// Starts or ends the current fault of a schedule's series, or lets it wait for a sync.
-  mutating func follow(_ draw: PowerLossSeries.Draw, of index: Int, at now: Instant)
-    -> [FaultDirective]
-  {
-    guard schedules[index].started == nil, remaining > 0 else {
-      guard let next = schedules[index].planned?.series.next() else { return [] }
+  mutating func follow(_ draw: PowerLossSeries.Draw, of index: Int, at now: Instant) {
+    guard !schedules[index].isOn, table.remaining > 0 else {
+      guard let next = schedules[index].planned?.series.next() else { return }
       schedules[index].planned?.draw = next
       return stopUnlessLast(index, nextStart: next.start, at: now)
     }
@@ -25,13 +23,13 @@ extension FaultInjector {
         at: now, since: draw.start, latest: latest, disks, target: cluster.aim(of: .powerLoss))
       {
         schedules[index].next = look
-        return []
+        return
       }
       let victims = aim.victims(disks, target: cluster.aim(of: .powerLoss))
       record = FaultRecord(.powerLoss, victims: victims.map { cluster.nodes[$0] })
     }
     schedules[index].next = draw.end
-    return start(record, of: index, at: now)
+    propose(record, of: index, at: now)
   }
 
   /// The time until which a fault may wait: half of its length, and not until anything else happens. So faults start in
@@ -52,14 +50,14 @@ extension FaultInjector {
 
   func isAimedStop(_ index: Int) -> Bool {
     cluster.profile.aimsStops && schedules[index].fault.has(.endsGracefully)
-      && schedules[index].started == nil && remaining > 0
+      && !schedules[index].isOn && table.remaining > 0
   }
 
   /// Draws a stop and lets it wait, or starts the stop that has waited.
-  mutating func aimStop(of index: Int, at now: Instant) -> [FaultDirective] {
+  mutating func aimStop(of index: Int, at now: Instant) {
     if let waiting = schedules[index].waiting.take() {
       schedules[index].next = waiting.end
-      return start(waiting.record, of: index, at: now)
+      return propose(waiting.record, of: index, at: now)
     }
     let record = cluster.draw(schedules[index].fault, &random)
     let packets = 1 + random.below(Self.mostPacketsBeforeStop)
@@ -68,7 +66,6 @@ extension FaultInjector {
     let latest = latestStart(from: now, to: now + length, index)
     schedules[index].waiting = (record, packets, now + length)
     schedules[index].next = max(now, latest)
-    return []
   }
 
   /// Counts a packet that a node has sent. Returns whether that makes a stop due.

@@ -8,9 +8,9 @@ extension FaultInjector {
   /// The calls that faults wait for. A skipped fault has no trap, so it does not disturb any thread.
   var callTraps: [CallTrap] {
     var traps: [CallTrap] = []
-    for (draw, period) in callFaults.waiting where remaining > 0 && !skipped.contains(draw.number) {
+    for (draw, period) in callFaults.waiting where table.remaining > 0 && !table.omits(draw.number) {
       // The other nodes must make progress during a long pause.
-      if draw.nodes.count > 1, draw.nodes.contains(where: { isPaused($0) }) { continue }
+      if draw.nodes.count > 1, draw.nodes.contains(where: { table.isPaused($0) }) { continue }
       traps += draw.nodes.map { draw.trap(on: $0, during: period) }
     }
     for (index, rule) in eventFaults.rules.enumerated() {
@@ -27,53 +27,48 @@ extension FaultInjector {
   }
 
   /// Opens a window and starts follow-ups, if they are due.
-  mutating func followCalls(at now: Instant) -> [FaultDirective] {
+  mutating func followCalls(at now: Instant) {
     if let window = callFaults.nextWindow, window <= now {
-      callFaults.openWindow(at: now, in: cluster, number: &startedCount)
+      callFaults.openWindow(at: now, in: cluster, number: &table.nextNumber)
     }
-    var directives: [FaultDirective] = []
     while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
       let draw = callFaults.timed.remove(at: index).draw
-      directives += startDrawn(draw, on: draw.nodes[0], call: nil, at: now)
+      propose(draw, on: draw.nodes[0], call: nil, at: now)
     }
-    return directives
   }
 
-  /// Starts the fault that has waited for a call. If another fault excludes it, it keeps waiting.
-  mutating func take(_ call: TrappedCall, leader: Int?, at now: Instant) -> [FaultDirective] {
+  /// Starts the fault that has waited for a call. If the table rejects it, it keeps waiting.
+  mutating func take(_ call: TrappedCall, leader: Int?, at now: Instant) {
     cluster.leader = leader
     switch call.owner {
     case .rule(let index):
       eventFaults.plan(rule: index, of: call.node, call: call.text, at: now)
-      return followEvents(at: now)
+      followEvents(at: now)
     case .fault(let number):
-      guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return [] }
-      return startDrawn(draw, on: call.node, call: call.text, at: now)
+      guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return }
+      propose(draw, on: call.node, call: call.text, at: now)
     }
   }
 
   /// When the active stall of a node ends; nil if it has none.
   func endOfStall(of node: Int) -> Instant? {
-    for planned in eventFaults.planned where planned.node == node {
-      guard let started = planned.started, started.isInForce, started.fault.fault == .stall else { continue }
-      return min(planned.end ?? end, end)
+    let stall = table.activeRows.first {
+      $0.record.fault == .stall && $0.record.victims == [cluster.nodes[node]]
     }
-    return nil
+    return stall.map { min($0.due ?? end, end) }
   }
 
-  private mutating func startDrawn(_ draw: CallFaults.Draw, on node: Int, call: String?, at now: Instant)
-    -> [FaultDirective]
-  {
-    let record = makeRecord(of: draw, on: node)
-    guard now >= quietEnd, remaining > 0, !skipped.contains(draw.number), !isExcludedByScript(record),
-      !isExcludedByEvent(record)
-    else { return [] }
-    remaining -= 1
-    callFaults.waiting.removeAll { $0.draw.number == draw.number }
-    let (started, directives) = enforce(record, number: draw.number, at: now)
+  private mutating func propose(_ draw: CallFaults.Draw, on node: Int, call: String?, at now: Instant) {
+    var record: FaultRecord = makeRecord(of: draw, on: node)
+    record.call = call
+    let trigger: Operation? = call.map { FaultCodec.trigger(call: $0, in: cluster.nodes[node], at: now) }
     let last: Instant = now + draw.duration
-    eventFaults.planned.append(
-      EventFaults.Planned(rule: nil, node: node, start: now, end: last, started: started))
+    // An omitted fault meets no call, so it must not exclude others either.
+    guard !table.omits(draw.number),
+      table.admit(record, from: .call, number: draw.number, trigger: trigger, at: now, until: last)
+        == .started
+    else { return }
+    callFaults.waiting.removeAll { $0.draw.number == draw.number }
     for followUp in draw.followUps {
       if followUp.nodes == [node], draw.fault.endsNodes {
         callFaults.waiting.append((followUp, last..<(last + CallFaults.recoveryTime)))
@@ -82,9 +77,6 @@ extension FaultInjector {
         callFaults.timed.append((followUp, now + delay))
       }
     }
-    guard let call else { return directives }
-    let entry = FaultCodec.trigger(call: call, in: cluster.nodes[node], at: time(now))
-    return [FaultDirective.record(entry)] + directives
   }
 
   private func makeRecord(of draw: CallFaults.Draw, on node: Int) -> FaultRecord {

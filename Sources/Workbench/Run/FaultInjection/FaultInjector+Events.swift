@@ -6,96 +6,51 @@ import EddyWire
 
 extension FaultInjector {
   /// Handles the queued events, and starts and stops the faults that are due.
-  mutating func followEvents(at now: Instant) -> [FaultDirective] {
-    var directives = eventFaults.takeStarted { $0.end.map { $0 <= now } ?? false }.flatMap {
-      stop($0, at: now)
-    }
-    for (event, node, _) in eventFaults.events {
-      if eventFaults.releases[node] == event { directives += release(node, at: now) }
+  mutating func followEvents(at now: Instant) {
+    table.endDue(at: now, where: \.followsEvent)
+    for (event, node, _) in exchange(&eventFaults.events, with: []) {
+      if table.releases[node] == event {
+        let hold = FaultRecord(.hold, victims: [cluster.nodes[node]])
+        table.end(at: now) { $0.record.excludes(hold) }
+        table.release(node)
+      }
       eventFaults.plan(after: .raft(event), of: node, at: now)
     }
-    eventFaults.events = []
-    while let index = eventFaults.planned.firstIndex(where: { $0.started == nil && $0.start <= now }) {
-      directives += start(eventFaults.planned.remove(at: index), at: now)
+    while let index = eventFaults.planned.firstIndex(where: { $0.start <= now }) {
+      propose(eventFaults.planned.remove(at: index), at: now)
     }
-    return directives
   }
 
-  /// Stops the faults that followed events, and delivers all held messages.
-  ///
-  /// - Parameter keepsLasting: Whether faults without an end stay active, as for `--no-heal`.
-  mutating func stopEventFaults(at now: Instant, keepsLasting: Bool = false) -> [FaultDirective] {
-    let ending = eventFaults.takeStarted {
-      !keepsLasting || $0.end != nil || $0.started?.fault.fault.canLast == false
-    }
-    let waiting = eventFaults.releases.keys.sorted()
+  /// Forgets the events and the faults that they have planned, and delivers all held messages.
+  mutating func cancelEvents() {
     eventFaults.planned = []
     eventFaults.events = []
-    eventFaults.releases = [:]
-    return ending.flatMap { stop($0, at: now) } + waiting.map { .release(node: $0) }
+    for node in table.releases.keys.sorted() { table.release(node) }
   }
 
   /// Notes the event for which the messages of a new `hold` wait.
-  mutating func awaitRelease(of started: StartedFault, _ scripted: ScriptedFault) {
-    guard started.isInForce, let event = scripted.release else { return }
-    for node in started.fault.victims.compactMap(cluster.nodes.firstIndex) {
-      eventFaults.releases[node] = event
-    }
+  func awaitRelease(of record: FaultRecord, _ scripted: ScriptedFault) {
+    guard let event = scripted.release else { return }
+    for node in record.victims.compactMap(cluster.nodes.firstIndex) { table.releases[node] = event }
   }
 
-  private mutating func release(_ node: Int, at now: Instant) -> [FaultDirective] {
-    let hold = FaultRecord(.hold, victims: [cluster.nodes[node]])
-    let ending =
-      eventFaults.takeStarted { $0.started?.fault.excludes(hold) == true } + takeScripted(excluding: hold)
-    defer { eventFaults.releases[node] = nil }
-    return ending.flatMap { stop($0, at: now) } + [.release(node: node)]
-  }
-
-  private mutating func start(_ planned: EventFaults.Planned, at now: Instant) -> [FaultDirective] {
-    guard let index = planned.rule else { return [] }
-    let rule = eventFaults.rules[index]
-    let name = cluster.nodes[planned.node]
-    guard now >= quietEnd,
-      let record = rule.fault.record(
+  private mutating func propose(_ planned: EventFaults.Planned, at now: Instant) {
+    let rule: EventFaults.Rule = eventFaults.rules[planned.rule]
+    let name: String = cluster.nodes[planned.node]
+    guard
+      var record = rule.fault.record(
         among: cluster.nodes, leader: cluster.leader.map { cluster.nodes[$0] }, subject: name,
-        random: &eventFaults.rules[index].random),
-      !isExcludedByScript(record)
-    else { return [] }
-    guard remaining > 0 else {
-      eventFaults.rules[index].isThinned = true
-      return []
+        random: &eventFaults.rules[planned.rule].random)
+    else { return }
+    if record.victims == [name] || record.fault == .partition { record.call = planned.call }
+    let trigger: Operation =
+      record.call.map { FaultCodec.trigger(call: $0, in: name, at: now) }
+      ?? FaultCodec.trigger(event: rule.trigger.event.name, in: name, rule: "\(rule.fault)", at: now)
+    let source = FaultSource.rule(planned.rule, node: planned.node)
+    switch table.admit(record, from: source, trigger: trigger, at: now, until: planned.end) {
+    case .started: awaitRelease(of: record, rule.fault)
+    case .omitted, .overLimit: eventFaults.rules[planned.rule].isThinned = true
+    case .quietPeriod, .conflict: break
     }
-    let isPartition = record.fault == .partition
-    guard isPartition || !isExcludedByEvent(record) else { return [] }
-    remaining -= 1
-    let replaced = eventFaults.takeStarted { isPartition && $0.started?.fault.fault == .partition }
-    var directives = replaced.flatMap { stop($0, at: now) } + endConflicting(with: record, at: now)
-    let (started, beginning) = begin(record, at: now)
-    var planned = planned
-    planned.started = started
-    eventFaults.planned.append(planned)
-    awaitRelease(of: started, rule.fault)
-    guard started.isInForce else {
-      eventFaults.rules[index].isThinned = true
-      return directives
-    }
-    eventFaults.rules[index].positions.append(numbers.count - 1)
-    if let call = planned.call, record.victims == [name] || isPartition {
-      directives.append(.record(FaultCodec.trigger(call: call, in: name, at: time(now))))
-      return directives + beginning
-    }
-    let cause: JSONValue = [
-      "event": .string(rule.trigger.event.name), "node": .string(name), "rule": .string("\(rule.fault)"),
-    ]
-    directives.append(
-      .record(
-        Operation(
-          time: time(now), process: .nemesis, kind: .info, function: "trigger",
-          value: RawJSON(encoding: cause))))
-    return directives + beginning
-  }
-
-  func isExcludedByEvent(_ record: FaultRecord) -> Bool {
-    eventFaults.planned.contains { $0.started?.fault.excludes(record) == true }
   }
 }

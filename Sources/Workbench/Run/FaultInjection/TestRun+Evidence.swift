@@ -33,7 +33,8 @@ extension TestRun {
   /// Sentences on the faults of the script whose time never came, or that hit no node.
   public var faultsThatNeverStarted: [String] {
     options.script.indices.compactMap { index in
-      options.script[index].start >= options.timeLimit || scriptOutcome(index) == .noTarget
+      options.script[index].start >= options.timeLimit
+        || nemesis?.scriptedWithoutTarget.contains(index) == true
         ? scriptGap(index)?.text : nil
     }
   }
@@ -177,8 +178,20 @@ extension TestRun {
 
   // MARK: Scripted faults
 
-  private func scriptOutcome(_ index: Int) -> FaultInjector.ScriptOutcome {
-    nemesis?.scriptOutcomes[index] ?? .notStarted
+  private enum ScriptOutcome: Equatable {
+    case notStarted, noTarget, skipped
+    case started(Int)
+  }
+
+  private func positions(where isIncluded: (FaultSource) -> Bool) -> [Int] {
+    let rows = faults.rows.filter { !$0.isOmitted }
+    return rows.indices.filter { isIncluded(rows[$0].source) }
+  }
+
+  private func scriptOutcome(_ index: Int) -> ScriptOutcome {
+    if let position = positions(where: { $0 == .script(index) }).first { return .started(position) }
+    if faults.rows.contains(where: { $0.source == .script(index) }) { return .skipped }
+    return nemesis?.scriptedWithoutTarget.contains(index) == true ? .noTarget : .notStarted
   }
 
   private func scriptGap(_ index: Int) -> Reason? {
@@ -226,9 +239,12 @@ extension TestRun {
 
   /// An item for each rule `on EVENT: FAULT`.
   private var ruleItems: [Evidence.Item] {
+    let rules = (nemesis?.eventFaults ?? EventFaults(options, table: faults)).rules
     let faults = history.faults
-    return (nemesis?.eventFaults ?? EventFaults(options)).rules.filter { !$0.isThinned }.map { rule in
-      let reasons = rule.positions.filter(faults.indices.contains).map { reasonForNoEffect(of: faults[$0]) }
+    return rules.enumerated().filter { !$1.isThinned }.map { index, rule in
+      let reasons = positions { $0.rule == index }.filter(faults.indices.contains).map {
+        reasonForNoEffect(of: faults[$0])
+      }
       let event = rule.trigger.event.name
       let reason: Reason =
         if let reason = reasons.first.flatMap(\.self) {

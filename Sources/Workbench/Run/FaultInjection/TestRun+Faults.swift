@@ -7,9 +7,9 @@ import EddyWire
 extension TestRun {
   private static let gracefulFaults: [Fault] = Fault.recorded.filter { $0.has(.endsGracefully) }
 
-  /// Carries out what the nemesis decided, in order.
-  func apply(_ directives: [FaultDirective]) {
-    for directive in directives { apply(directive) }
+  /// Carries out the changes of the fault table, in order.
+  func applyFaults() {
+    for directive in faults.takeDirectives() { apply(directive) }
     recordRestarts()
   }
 
@@ -28,7 +28,8 @@ extension TestRun {
     case .record(let entry) where Self.gracefulFaults.contains(where: { $0.entries.stop == entry.function }):
       pendingRestarts.append(entry)
       recordRestarts()
-    case .record(let entry):
+    case .record(var entry):
+      entry.time = timeOfOperations
       let isStop = Self.gracefulFaults.contains { $0.entries.start == entry.function }
       recordRestarts(stoppedAgain: isStop ? victims(of: entry) : [])
       context.history.append(entry)
@@ -90,7 +91,8 @@ extension TestRun {
     guard phase == .running else { return nil }
     move(to: time)
     let earlier = nemesis?.endOfStall(of: call.node)
-    apply(nemesis?.take(call, leader: context.raft.leader, at: now) ?? [])
+    nemesis?.take(call, leader: context.raft.leader, at: now)
+    applyFaults()
     scheduleNemesis()
     let end = nemesis?.endOfStall(of: call.node)
     return end == earlier ? nil : end
@@ -138,7 +140,7 @@ extension TestRun {
         """
     }
     let warning = Diagnostic.warning(.slowShutdown, text, about: name)
-    if nemesis?.isPaused(node) != true, stopTimeouts[node] != Duration.zero,
+    if !faults.isPaused(node), stopTimeouts[node] != Duration.zero,
       !evidence.warnings.contains(warning)
     {
       evidence.warnings.append(warning)
@@ -157,19 +159,21 @@ extension TestRun {
   package func noteGivingUp(of node: Int, at now: Instant) {
     guard !isFinished else { return }
     move(to: now)
-    let restart = self.now + Self.restartDelay
-    guard let directives = nemesis?.holdEnded(node, at: self.now, until: restart) else {
+    guard nemesis != nil else {
       return fail(RunFailure(.crashed(status: "disk error"), node: options.nodes[node]))
     }
+    let restart = self.now + Self.restartDelay
+    let record = FaultRecord(.givingUp, victims: [options.nodes[node]])
+    faults.admit(record, from: .diskError, at: self.now, until: restart)
     noteEnd(of: node)
-    apply(directives)
+    applyFaults()
     context.schedule(.restart, at: restart)
   }
 }
 
 extension TestRun {
   /// The number of faults that have started, those that the options skip included.
-  public var startedFaultCount: Int { nemesis?.startedCount ?? 0 }
+  public var startedFaultCount: Int { faults.nextNumber }
 
   /// The periods in which a simulated disk was full, on the clock of the history.
   var fullDiskPeriods: [FullDisk] {
@@ -183,8 +187,8 @@ extension TestRun {
   }
 
   /// Whether a fault keeps a node down or paused.
-  package func isHeldByFault(_ node: Int) -> Bool { nemesis?.holds(node) ?? false }
+  package func isHeldByFault(_ node: Int) -> Bool { faults.holds(node) }
 
   /// For each fault of the history, its number for `--without-faults`; nil for a node that exited after a disk error.
-  package var faultNumbers: [Int?] { nemesis?.numbers ?? [] }
+  package var faultNumbers: [Int?] { faults.rows.filter { !$0.isOmitted }.map(\.number) }
 }

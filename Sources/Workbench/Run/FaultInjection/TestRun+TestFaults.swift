@@ -7,7 +7,7 @@ import EddyWire
 
 extension TestRun {
   /// The test's active faults. One that acts on nodes has a single victim.
-  package var testFaults: [FaultRecord] { nemesis?.testFaults ?? [] }
+  package var testFaults: [FaultRecord] { faults.activeRows.map(\.record).filter(\.isByTest) }
 
   package var hasSimulatedDisks: Bool { diskProbe != nil }
 
@@ -20,12 +20,12 @@ extension TestRun {
     testFaults.contains { $0.fault == .pause && $0.victims == [options.nodes[node]] }
   }
 
-  package func isIdle(_ node: Int) -> Bool { nemesis?.cluster.idleNodes.contains(node) ?? false }
+  package func isIdle(_ node: Int) -> Bool { faults.idleNodes.contains(node) }
 
   /// Holds a node that is not running down without an entry in the history, or starts it unless a fault holds it.
   package func setIdle(_ isIdle: Bool, _ node: Int) {
-    prepareNemesis()
-    apply(nemesis?.setIdle(isIdle, node) ?? [])
+    faults.setIdle(isIdle, node)
+    applyFaults()
   }
 
   /// Starts a fault, unless it is active. It replaces those of the test that it excludes.
@@ -35,20 +35,16 @@ extension TestRun {
     var record = fault
     record.isByTest = true
     guard !testFaults.contains(record) else { return }
-    endTestFaults { $0.excludes(record) }
-    prepareNemesis()
     let nodes: [Int] = record.victims.compactMap { options.nodes.firstIndex(of: $0) }
     for node in nodes where !isTerminating(node) { stopTimeouts[node] = timeout }
-    let directives: [FaultDirective] = nemesis?.enforce(record, number: nil, at: timeOfAction).1 ?? []
-    apply(directives)
+    faults.admit(record, from: .test, at: now)
+    applyFaults()
     for node in nodes where !isTerminating(node) { stopTimeouts[node] = nil }
   }
 
   package func endTestFaults(where isEnding: (FaultRecord) -> Bool) {
-    for record in testFaults where isEnding(record) {
-      let started = FaultInjector.StartedFault(fault: record, isInForce: true)
-      apply(nemesis?.stop(started, at: timeOfAction) ?? [])
-    }
+    faults.end(at: now) { $0.source == .test && isEnding($0.record) }
+    applyFaults()
   }
 
   /// Reads a fault in the notation of `--fault`, without times. Returns a record for each victim, or none if a name such
@@ -85,14 +81,5 @@ extension TestRun {
       guard other.record.isByTest, other.fault.endsNodes, other.record.victims == [name] else { return false }
       return other.start <= fault.start && (other.end ?? never) >= end
     }
-  }
-
-  /// The clock of the history can stand still during the setup.
-  private var timeOfAction: Instant { origin + (timeOfOperations - Instant.zero) }
-
-  /// During the setup, an injector that is never scheduled holds the test's faults. The real one takes them over.
-  private func prepareNemesis() {
-    guard nemesis == nil else { return }
-    nemesis = FaultInjector(options, random: SeededGenerator(seed: 0), start: now, origin: origin)
   }
 }

@@ -33,7 +33,7 @@ extension WorkloadDriver {
 
   private func timeOut(_ client: Int, _ run: TestRun) {
     switch run.context.clients.role(of: client) {
-    case .initializing(let node, _) where run.nemesis?.isPaused(node) == true:
+    case .initializing(let node, _) where run.faults.isPaused(node):
       let timer = run.context.schedule(.requestTimeout(client: client), at: run.now + run.options.initTimeout)
       run.context.clients.assign(.initializing(node: node, timer: timer), to: client)
     case .initializing(let node, _):
@@ -106,12 +106,9 @@ extension WorkloadDriver {
   /// recover by itself.
   private func keepFaults(_ run: TestRun) {
     let rule = ProgressRule(run.options)
-    guard
-      let (directives, kept) = run.nemesis?.keepLastingFaults(
-        at: run.now, allowsProgress: rule.allowsProgress)
-    else { return beginRecovery(run) }
-    run.apply(directives)
-    var lasting = kept
+    run.nemesis?.keepLastingFaults(at: run.now, allowsProgress: rule.allowsProgress)
+    run.applyFaults()
+    var lasting = run.faults.lasting
     lasting.needsMajority = rule.needsMajority
     run.context.history.append(lasting.entry(at: run.context.relativeNow))
     let required = rule.requiredNodes(lasting, among: run.options.nodes)
@@ -149,7 +146,7 @@ extension WorkloadDriver {
       run.phase = .finished
       return
     }
-    run.heal()
+    if !run.options.keepsFaults { run.heal() }
     run.phase = .recovering
     run.context.schedule(.endOfRecovery, at: run.now + run.policy.waitBeforeFinalOperations)
   }

@@ -59,7 +59,7 @@ extension ServiceDriver {
     case .driving: drive(at: now)
     case .finishingSingleton: awaitSingleton(at: now)
     case .settling: settle(at: now)
-    case .paused(let victims): endLongPause(of: victims, at: now)
+    case .paused: endLongPause(at: now)
     case .recovering(let command): recover(before: command, at: now)
     case .last: running.isEmpty ? beginHealthChecks() : killOverdue(at: now)
     case .checkingHealth: checkHealth(at: now)

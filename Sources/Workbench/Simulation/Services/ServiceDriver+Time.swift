@@ -37,12 +37,12 @@ extension ServiceDriver {
     // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
     guard run.beginLongPause(of: victims) else { return resumeDrivers(at: now) }
     addLongPauseEvidence(count: 1)
-    return enter(.paused(victims), for: length)
+    return enter(.paused, for: length)
   }
 
-  func endLongPause(of victims: [String], at now: Instant) -> Bool {
+  func endLongPause(at now: Instant) -> Bool {
     guard now >= deadline else { return false }
-    run.endLongPause(of: victims)
+    run.endLongPause()
     return resumeDrivers(at: now)
   }
 

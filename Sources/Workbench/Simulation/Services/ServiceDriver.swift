@@ -21,8 +21,8 @@ final class ServiceDriver {
     case finishingSingleton
     /// Commands and the service of `--until` may end by themselves.
     case settling
-    /// These services are paused for `--long-pause`. Then the drivers run again.
-    case paused([String])
+    /// The services are paused for `--long-pause`. Then the drivers run again.
+    case paused
     /// Services that were killed become healthy. Then this command runs.
     case recovering(TestTemplate.Command)
     case last

@@ -1,0 +1,32 @@
+package import EddyHistory
+package import EddyTiming
+
+// The faults whose times depend on the services, so that the load driver proposes them: the steps of a rolling upgrade, and
+// the pause of `--long-pause`.
+
+extension TestRun {
+  /// The instant before which the test wants no fault.
+  package var endOfQuietPeriod: Instant { faults.quietEnd }
+
+  /// Sets the first fault numbers aside, so that no number depends on how long a step has waited.
+  package func reserveFaultNumbers(_ count: Int) { faults.nextNumber += count }
+
+  /// Stops a node, and starts it as soon as it has exited. The fault ends in the history at that start.
+  package func restart(_ node: Int, as fault: Fault, number: Int?) {
+    faults.admit(FaultRecord(fault, victims: [options.nodes[node]]), from: .rollout, number: number, at: now)
+    endFaults(from: .rollout)
+  }
+
+  /// Returns false if `--faults` or `--without-faults` omits the pause. It comes last, so no other fault's number changes.
+  package func beginLongPause(of victims: [String]) -> Bool {
+    defer { applyFaults() }
+    return faults.admit(FaultRecord(.pause, victims: victims), from: .longPause, at: now) == .started
+  }
+
+  package func endLongPause() { endFaults(from: .longPause) }
+
+  private func endFaults(from source: FaultSource) {
+    faults.end(at: now) { $0.source == source }
+    applyFaults()
+  }
+}
