@@ -182,9 +182,7 @@ import Testing
   func noSeedOfASwarmWithLastingFaultsFails(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in seeds {
-      var plan = try SimulationPlan.promised(workload, seed: seed)
-      plan.options.keepsFaults = true
-      plan.drawLastingFaults(isBuiltIn: true, mayGiveDisks: true) { _ in false }
+      let plan = try SimulationPlan.drawn(workload, ["no-heal": "yes"], seed: seed)
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
       #expect(LastingFaults(outcome.run.history)?.isEmpty == false, "seed \(seed)")

@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyRegistry
+import EddyRun
 import EddySimulation
 import Testing
 
@@ -10,10 +11,26 @@ extension SimulationPlan {
   /// - Parameter faults: The faults to draw from; those that the nodes survive if nil.
   static func promised(_ workload: String, faults: [Fault]? = nil, seed: UInt64) throws -> SimulationPlan {
     let promise = try #require(try HandlerRegistry.flags(workload, arguments: [])).promise
-    let survived = Fault.allCases.filter { promise.isDurable || promise.loss(under: $0.rawValue) == nil }
+    let survived = Fault.allCases.filter {
+      promise.isDurable || !$0.endsNodes || promise.lossWhenKilled == nil
+    }
     let model = promise.consistencyModel.flatMap { ConsistencyModel(rawValue: $0) }
     return swarm(
       workload: workload, faults: faults ?? survived, models: [model ?? .strictSerializable],
       isDurable: promise.isDurable, isSafeWithoutDisk: promise.isSafeWithoutDisk, seed: seed)
+  }
+
+  /// The plan of `eddy simulate --swarm` for the built-in nodes.
+  static func drawn(_ workload: String, _ flags: [String: String] = [:], seed: UInt64) throws
+    -> SimulationPlan
+  {
+    let promise = try #require(try HandlerRegistry.flags(workload, arguments: [])).promise
+    var target = SwarmTarget()
+    target.nodes.survivesKills = promise.lossWhenKilled == nil
+    (target.nodes.isDurable, target.nodes.isDiskOptional) = (promise.isDurable, promise.isDiskOptional)
+    (target.nodes.isSafeWithoutDisk, target.nodes.isHardened) = (promise.isSafeWithoutDisk, true)
+    var given = flags.merging(["workload": workload, "seed": "\(seed)"]) { $1 }
+    given["consistency-models"] = promise.consistencyModel
+    return try Swarm(.swarm, target: target, given: given).plan(from: SimulationPlan(given))
   }
 }

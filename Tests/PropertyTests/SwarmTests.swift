@@ -18,10 +18,7 @@ import Testing
   func noSeedOfASwarmViolatesTheWorkload(workload: String, seeds: ClosedRange<UInt64>) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
     for seed in seeds {
-      var plan = try SimulationPlan.promised(workload, seed: seed)
-      let isRaft = ["lin-kv", "txn-list-append"].contains(workload)
-      plan.drawRestarts(
-        survivesKills: plan.disks != nil, survivesWipes: plan.disks != nil && isRaft, isLivenessGiven: false)
+      let plan = try SimulationPlan.drawn(workload, seed: seed)
       let outcome = try #require(plan.run { _ in makeHandler() })
       #expect(outcome.symptom == nil, "seed \(seed): \(outcome.results.consoleText)")
     }
@@ -29,8 +26,7 @@ import Testing
 
   @Test func `some swarms wipe a node while the others are stale or paused`() throws {
     let isDrawn = try (1...100 as ClosedRange<UInt64>).contains { seed in
-      var plan = try SimulationPlan.promised("lin-kv", seed: seed)
-      plan.drawRestarts(survivesKills: true, survivesWipes: true, isLivenessGiven: false)
+      let plan = try SimulationPlan.drawn("lin-kv", seed: seed)
       let faults: [Fault] = plan.options.script.map(\.fault)
       return faults == [.kill, .pause, .wipe]
     }
@@ -99,7 +95,7 @@ import Testing
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))
   func sameSeedGivesTheSameHistoryToTheByte(workload: String) throws {
     let makeHandler = try #require(try HandlerRegistry.factory(workload, arguments: []))
-    let plan = try SimulationPlan.promised(workload, seed: 4711)
+    let plan = try SimulationPlan.drawn(workload, seed: 4711)
     let digests = (0..<2).compactMap { _ in plan.run { _ in makeHandler() }?.digest }
     #expect(digests.count == 2)
     #expect(Set(digests).count == 1)

@@ -25,13 +25,6 @@ package struct NodePromise: Sendable, Equatable {
   /// Whether nodes get disks in every run that kills them.
   package var needsDiskWhenKilled: Bool { isDurable && !isDiskOptional }
 
-  /// The promise in a run that does not ask for an optional disk.
-  package var withoutOptionalDisk: NodePromise {
-    var promise = self
-    if isDiskOptional { (promise.isDurable, promise.isSafeWithoutDisk) = (false, false) }
-    return promise
-  }
-
   /// Whether nodes that are killed without their disks make the others wait at most, and never make them wrong.
   package var isSafeWithoutDisk = false
 
@@ -40,10 +33,5 @@ package struct NodePromise: Sendable, Equatable {
     self.isDurable = isDurable
     self.lossWhenKilled = lossWhenKilled
     self.consistencyModel = consistencyModel
-  }
-
-  /// The loss under a fault, given by its name in `--nemesis`; nil if the nodes survive it.
-  package func loss(under fault: String) -> String? {
-    fault == "kill" || fault == "power-loss" ? lossWhenKilled : nil
   }
 }

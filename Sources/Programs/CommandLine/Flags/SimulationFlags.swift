@@ -1,4 +1,5 @@
 import ArgumentParser
+import EddyRun
 import EddySimulation
 import EddySweeps
 
@@ -60,6 +61,7 @@ struct SimulationFlags: ParsableArguments {
 
   /// Whether the seed determines what flags do not.
   var isDrawn: Bool { swarm || search }
+  var swarmMode: Swarm.Mode? { search ? .search : swarm ? .swarm : drawTiming ? .timing : nil }
 
   @Flag(
     help:

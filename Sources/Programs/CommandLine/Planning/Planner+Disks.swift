@@ -8,19 +8,6 @@ import EddySimulation
 // Which nodes can have disks and lose their power.
 
 extension Planner {
-  /// Lets a swarm choose power losses for nodes that have disks. A plan of built-in nodes without disks stays as it is.
-  ///
-  /// - Parameter asked: The plan of the flags alone.
-  func drawPowerLoss(into plan: inout SimulationPlan, _ asked: SimulationPlan, _ promise: NodePromise) {
-    let isNamed = asked.options.faults.contains(.powerLoss)
-    guard flags.run.nemesis == nil || isNamed, !flags.simulation.noDisk else { return }
-    if target.hasDataDirectories {
-      plan.drawPowerLoss(isCertain: isNamed || asked.disks?.isStrict == true && !asked.losesPower)
-    } else if promise.isDurable, plan.conditions.disks != nil {
-      plan.drawPowerLoss(isCertain: isNamed, syncsMayFail: true)
-    }
-  }
-
   private func checkContainerFaults(of options: TestOptions) throws(OptionError) {
     guard let services = target.project?.test.composition.services else {
       guard let fault = Fault.all(with: .replacesContainer).first(where: options.has) else { return }
@@ -87,7 +74,7 @@ extension Planner {
         """
       )
     }
-    if !plan.losesPower {
+    if plan.lacksPowerLoss {
       throw OptionError(
         """
         --disk-faults strict controls which data a power loss destroys, but this run has no power loss. Add \

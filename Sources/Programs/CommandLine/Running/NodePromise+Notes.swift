@@ -7,11 +7,6 @@ import EddySimulation
 // The nodes' promises in the terms of the workbench.
 
 extension NodePromise {
-  /// The faults under which no acknowledged value is lost, if durable nodes have disks.
-  var survivedFaults: [Fault] {
-    Fault.allCases.filter { isDurable || !$0.endsNodes || lossWhenKilled == nil }
-  }
-
   /// The consistency models that transactions are checked for by default; nil for nodes without transactions.
   var models: [ConsistencyModel]? {
     consistencyModel.flatMap { ConsistencyModel(rawValue: $0) }.map { [$0] }

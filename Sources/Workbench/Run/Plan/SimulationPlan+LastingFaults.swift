@@ -11,16 +11,12 @@ extension SimulationPlan {
   /// Chooses from the plan's seed whether faults last, clients are idle or only read, the network has a limited capacity
   /// and `seq-kv` forgets restarted nodes.
   ///
-  /// - Parameters:
-  ///   - isBuiltIn: Whether the nodes are built in. Other programs get no large cluster and no capacity: it is not known
-  ///     how many messages they need.
-  ///   - mayGiveDisks: Whether nodes that have no disks may get them.
-  ///   - isGiven: Whether the user has set an option. Such an option is not changed.
-  package mutating func drawLastingFaults(isBuiltIn: Bool, mayGiveDisks: Bool, isGiven: (PlanOption) -> Bool)
-  {
+  /// Only hardened nodes get a large cluster or a capacity, because it is not known how many messages others need.
+  mutating func drawLastingFaults(in swarm: Swarm) {
+    let isHardened: Bool = swarm.target.nodes.isHardened
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
-    let choosesFaults = !isGiven(.nemesis) && !isGiven(.fault)
+    let choosesFaults = !swarm.isGiven(.nemesis, .fault)
     let rule = ProgressRule(options)
     if choosesFaults, random.chance(Self.lastingShare), options.nodes.count >= rule.fewestNodes {
       options.keepsFaults = true
@@ -29,21 +25,21 @@ extension SimulationPlan {
       options.hasStaleRestarts = true
     }
     guard options.keepsFaults else { return }
-    let choosesNodes = ![.nodeCount, .nodes, .concurrency].contains(where: isGiven)
+    let choosesNodes = !swarm.isGiven(.nodeCount, .nodes, .concurrency)
     if choosesNodes, options.nodes.count < rule.fewestNodes {
       options.concurrency = max(1, options.concurrency / options.nodes.count) * rule.fewestNodes
       options.nodes = TestOptions.nodeNames(rule.fewestNodes)
     }
     if rule.comparesFinalReads {
-      if isBuiltIn, choosesNodes, choosesFaults { enlarge(&random) }
+      if isHardened, choosesNodes, choosesFaults { enlarge(&random) }
       // Probes are updates too, and would repair what an idle cluster lacks.
-      if !isGiven(.liveness), random.chance(0.7) { options.livenessBound = nil }
+      if random.chance(0.7) { options.livenessBound = nil }
     }
-    drawLoad(isGiven: { isGiven($0) || !isBuiltIn && $0.name == PlanOption.capacity.name }, &random)
+    drawLoad(mayLimitCapacity: isHardened, &random)
     guard choosesFaults else { return }
     if rule.needsMajority, kills, disks == nil {
       // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.
-      guard options.livenessBound == nil, mayGiveDisks else {
+      guard options.livenessBound == nil, isHardened, !swarm.isGiven(.noDisk) else {
         options.faults.removeAll { $0 == .partition || $0 == .pause }
         return cutLinkOfKilledNode(&random)
       }
@@ -61,17 +57,17 @@ extension SimulationPlan {
     options.concurrency = options.nodes.count
   }
 
-  private mutating func drawLoad(isGiven: (PlanOption) -> Bool, _ random: inout SeededGenerator) {
+  private mutating func drawLoad(mayLimitCapacity: Bool, _ random: inout SeededGenerator) {
     let count = options.nodes.count
-    if random.chance(0.5), !isGiven(.idle) {
+    if random.chance(0.5) {
       let period = Duration.seconds(random.pick([2, 4, 8])!)
       options.idlePeriod = period
-      if !isGiven(.timeLimit) { options.timeLimit += period * 2 }
+      options.timeLimit += period * 2
     }
-    if random.chance(0.3), !isGiven(.readOnlyNodes), PlanOption.readOnlyNodes.matters(to: self) {
+    if random.chance(0.3), PlanOption.readOnlyNodes.matters(to: self) {
       options.readOnlyNodes = random.below(count)
     }
-    if random.chance(0.3), !isGiven(.capacity) {
+    if random.chance(0.3), mayLimitCapacity {
       // Enough for a few messages per operation and for rounds among all nodes, but not for all nodes to ask all others
       // again and again.
       options.capacity = Int(options.rate) * 4 + 50 * count

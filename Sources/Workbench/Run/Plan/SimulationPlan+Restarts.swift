@@ -6,7 +6,7 @@ import EddyWire
 
 extension SimulationPlan {
   /// Chooses from the plan's seed whether nodes are stopped or wiped, as far as they promise to survive that.
-  package mutating func drawRestarts(survivesKills: Bool, survivesWipes: Bool, isLivenessGiven: Bool) {
+  mutating func drawRestarts(survivesKills: Bool, survivesWipes: Bool, isLivenessGiven: Bool) {
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x5_7095)
     let needsMajority = ProgressRule(options).needsMajority

@@ -10,24 +10,22 @@ package struct SwarmScope {
     .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split,
   ]
 
-  package var faults: [Fault]
-  package var allowsLongFaults = false
-  package var allowsLongPause = false
-  package var allowsClockJumps = false
-  package var allowsRecreation = false
+  var faults: [Fault]
+  var allowsLongFaults = false
+  var allowsLongPause = false
+  var allowsClockJumps = false
+  var allowsRecreation = false
   /// Whether a fault may be scripted for a fixed time.
-  package var allowsScript = false
+  var allowsScript = false
   /// The services that a server depends on, and whose addresses it may therefore keep.
-  package var backends: Set<String> = []
-
-  package init(faults: [Fault]) { self.faults = faults }
+  var backends: Set<String> = []
 }
 
 extension SimulationPlan {
   /// Draws the faults and the conditions of a self-driven test from the plan's seed.
   ///
   /// - Parameter turn: Selects the ``FaultMix``. The first has the number 1.
-  package mutating func drawSelfDriven(within scope: SwarmScope, turn: UInt64) {
+  mutating func drawSelfDriven(within scope: SwarmScope, turn: UInt64) {
     var random = SeededGenerator(seed: options.seed ^ 0x0_3A_7E57)
     drawLoadAndNetwork(&random)
     drawThreadOrder()
@@ -84,7 +82,7 @@ extension SimulationPlan {
   }
 
   /// Draws from the plan's seed how the threads of programs interleave.
-  package mutating func drawThreadOrder() {
+  mutating func drawThreadOrder() {
     var random = SeededGenerator(seed: options.seed ^ 0x74_8EAD)
     let orders: [ThreadOrder] = [.fair, .random, .random, .priorities, .priorities]
     conditions.threadOrder = random.pick(orders)!

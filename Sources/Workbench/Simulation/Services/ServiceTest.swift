@@ -98,6 +98,22 @@ package struct ServiceTest {
     spared.byWipes = Set(composition.services.filter { $0.disposableVolumes.isEmpty }.map(\.name))
     return spared
   }
+
+  /// What a swarm needs to know of the project.
+  package var structure: SwarmTarget.Project {
+    var project = SwarmTarget.Project()
+    let clients: Set<String> = spared.byMostPartitions
+    for service in composition.services {
+      for mount in service.files.mounts where !mount.isReadOnly {
+        if case .volume = mount.source { project.writers.insert(service.name) }
+      }
+      if !clients.contains(service.name) { project.backends.formUnion(service.dependencies.map(\.service)) }
+    }
+    project.setupJobs = composition.services.setupJobs
+    project.hasCommands = !composition.templates.isEmpty
+    project.endsWithService = until != nil
+    return project
+  }
 }
 
 extension SimulationPlan {

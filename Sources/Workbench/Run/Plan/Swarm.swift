@@ -1,0 +1,102 @@
+import EddyHistory
+
+/// Draws the plan of a seed, from what the target can do and from the options that the user has given.
+///
+/// A plan depends on nothing else, so a seed gives the same run alone and in a sweep. A given option always keeps its value.
+package struct Swarm {
+  package enum Mode {
+    /// `--draw-timing`
+    case timing
+    case swarm, search
+  }
+
+  let mode: Mode
+  let target: SwarmTarget
+  /// The texts of the given options, by their names.
+  private let given: [String: String]
+
+  package init(_ mode: Mode, target: SwarmTarget, given: [String: String]) {
+    (self.mode, self.target, self.given) = (mode, target, given)
+  }
+
+  /// - Parameter asked: The plan of the given options alone, with the seed.
+  package func plan(from asked: SimulationPlan) throws(OptionError) -> SimulationPlan {
+    var plan = asked
+    if mode == .timing {
+      try change(&plan) { $0.drawTiming() }
+      return plan
+    }
+    plan = try asked.options.isSelfDriven ? drawSelfDriven(from: asked) : drawWorkload(from: asked)
+    plan.makeDrawnFaultsOptional(given: given)
+    return plan
+  }
+
+  /// Changes a plan, except for the given options. The next change sees their values.
+  func change(_ plan: inout SimulationPlan, _ draw: (inout SimulationPlan) -> Void) throws(OptionError) {
+    draw(&plan)
+    try plan.apply(given)
+  }
+
+  func isGiven(_ options: PlanOption...) -> Bool { options.contains { given[$0.name] != nil } }
+
+  /// The plan that a function draws for a seed, or the richest of several in a search.
+  func choose(seed: UInt64, _ draw: (UInt64) -> SimulationPlan) -> SimulationPlan {
+    mode == .search ? .richest(seed: seed, draw) : draw(seed)
+  }
+}
+
+// MARK: - Maelstrom workloads
+
+extension Swarm {
+  private func drawWorkload(from asked: SimulationPlan) throws(OptionError) -> SimulationPlan {
+    let options: TestOptions = asked.options
+    let choosesFaults: Bool = !isGiven(.nemesis, .fault)
+    var nodes: SwarmTarget.Nodes = target.nodes
+    // A swarm gives optional disks only for the kills that it draws itself.
+    if nodes.isDiskOptional, isGiven(.noDisk) || !choosesFaults && asked.disks == nil && !asked.losesPower {
+      (nodes.isDurable, nodes.isSafeWithoutDisk) = (false, false)
+    }
+    let faults: [Fault] = Fault.allCases.filter { !$0.endsNodes || nodes.survivesKills || nodes.isDurable }
+    var plan = choose(seed: options.seed) { seed in
+      .swarm(
+        workload: options.workload, faults: faults, models: options.consistencyModels,
+        isDurable: nodes.isDurable, isSafeWithoutDisk: nodes.isSafeWithoutDisk, seed: seed)
+    }
+    let clientsPerNode: Int = max(1, plan.options.concurrency / plan.options.nodes.count)
+    try change(&plan) { plan in
+      drawPowerLoss(into: &plan, asked, isDurable: nodes.isDurable)
+      if asked.target == .program { plan.drawThreadOrder() }
+      let count: Int = options.readOnlyNodes + 1
+      if count > plan.options.nodes.count { plan.options.nodes = TestOptions.nodeNames(count) }
+    }
+    try change(&plan) { $0.options.concurrency = clientsPerNode * $0.options.nodes.count }
+    if nodes.isHardened { plan.drawLongValues() }
+    if nodes.isHardened || options.keepsFaults { try change(&plan) { $0.drawLastingFaults(in: self) } }
+    try change(&plan) { plan in
+      let hasDisks: Bool = nodes.isDurable && plan.disks != nil
+      if nodes.isHardened, choosesFaults {
+        plan.drawRestarts(
+          survivesKills: hasDisks || nodes.survivesKills, survivesWipes: hasDisks && nodes.isSafeWithoutDisk,
+          isLivenessGiven: isGiven(.liveness))
+      }
+      if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
+    }
+    return plan
+  }
+
+  /// Chooses power losses for nodes that have disks. A plan of built-in nodes without disks stays as it is.
+  private func drawPowerLoss(into plan: inout SimulationPlan, _ asked: SimulationPlan, isDurable: Bool) {
+    let isNamed: Bool = asked.options.faults.contains(.powerLoss)
+    guard !isGiven(.nemesis) || isNamed, !isGiven(.noDisk) else { return }
+    if target.hasDataDirectories {
+      plan.drawPowerLoss(isCertain: isNamed || asked.lacksPowerLoss)
+    } else if isDurable, plan.conditions.disks != nil {
+      plan.drawPowerLoss(isCertain: isNamed, syncsMayFail: true)
+    }
+  }
+}
+
+extension SimulationPlan {
+  /// Whether the plan has `--disk-faults strict`, and no power loss that the flag could affect.
+  package var lacksPowerLoss: Bool { disks?.isStrict == true && !losesPower }
+}
