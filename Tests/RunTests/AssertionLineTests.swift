@@ -17,6 +17,8 @@ private final class LineDriver: LoadDriver {
   func advance(_ run: TestRun) {}
   func take(_ event: HostEvent, from node: Int, _ run: TestRun) {}
   func nodeRestarted(_ node: Int, _ run: TestRun) {}
+  func hasExited(_ node: Int) -> Bool { false }
+  func timeOfLastCheck(_ run: TestRun) -> Instant? { nil }
   func discardsMessages(to destination: String) -> Bool { false }
 
   func take(_ line: EventLine, _ run: TestRun) {

@@ -23,7 +23,7 @@ import Testing
         case .setShare(.lost, let probability): loss = probability
         case .setShare(.late, _), .setLateness, .setHeld, .release, .order(.terminate, _), .order(.wipe, _):
           Issue.record("unexpected \(directive)")
-        case .setShare(.reset, _), .setShare(.split, _), .order(.recreate, _):
+        case .setShare(.reset, _), .setShare(.split, _), .order(.recreate, _), .countEffects:
           Issue.record("unexpected \(directive)")
         case .setShare(.duplicated, let probability): duplication = probability
         case .order(.kill, let node), .order(.cutPower, let node): #expect(down.insert(node).inserted)

@@ -29,10 +29,8 @@ public struct Network {
   /// The queue that limits the network's capacity; nil for no limit.
   package var queue: SharedQueue?
 
-  /// The numbers of messages that ``loss`` and ``duplication`` have hit.
-  package private(set) var (randomlyLostCount, duplicatedCount) = (0, 0)
-  /// The numbers of messages that ``lateness`` and ``heldNodes`` have hit.
-  package private(set) var (lateCount, heldCount) = (0, 0)
+  /// Called when a fault may have affected a message.
+  package var noteEffect: (NetworkEffect, Instant) -> Void = { _, _ in }
   /// The counts of messages so far.
   public private(set) var statistics = NetworkStatistics()
   /// The messages sent so far, with their events.
@@ -116,15 +114,18 @@ public struct Network {
       admission.noteRequest((message ?? envelope.message).id, by: sender)
     }
     statistics.sent(involvingClient: envelope.involvesClient)
+    if envelope.source.isClient, case .node(let node) = envelope.destination {
+      noteEffect(.request(to: node), now)
+    }
     let (first, second) = drawDues(of: envelope, at: now)
     journal.sent(envelope, kind: kind, copies: second == nil ? 1 : 2, at: now)
     guard let first else {
-      randomlyLostCount += 1
+      noteEffect(.fate(.lost), now)
       journal.dropped(envelope, at: now, because: .loss)
       return returnToSender(envelope, at: now)
     }
     guard let second else { return carry(envelope, due: first, at: now) }
-    duplicatedCount += 1
+    noteEffect(.fate(.duplicated), now)
     // Only one of two copies comes back.
     var duplicate = copy envelope
     duplicate.isLossy = true
@@ -152,7 +153,7 @@ public struct Network {
 
   private mutating func carry(_ envelope: consuming Envelope, due: Instant, at now: Instant) {
     load.add(envelope.line)
-    if !lateness.isEmpty, let delay = drawLateness(of: envelope) {
+    if !lateness.isEmpty, let delay = drawLateness(of: envelope, at: now) {
       delayed.insert(envelope, at: due + delay)
       return
     }
@@ -186,6 +187,11 @@ public struct Network {
 
   /// Drops a message in flight.
   private mutating func drop(_ envelope: Envelope, at now: Instant, because reason: Journal.DropReason) {
+    if reason == .partition, case .node(let sender) = envelope.source,
+      case .node(let receiver) = envelope.destination
+    {
+      noteEffect(.cut(from: sender, to: receiver), now)
+    }
     load.remove(envelope.line)
     journal.dropped(envelope, at: now, because: reason)
     returnToSender(envelope, at: now)
@@ -224,12 +230,12 @@ public struct Network {
     // Half of the calls find nothing in flight.
     if load.messages == 0, returned.isEmpty { return nil }
     while let envelope = admission.takeReleased() ?? takeDelayed(at: now) ?? takeDue(at: now) {
-      if !heldNodes.isEmpty, hold(envelope) { continue }
+      if !heldNodes.isEmpty, hold(envelope, at: now) { continue }
       if !envelope.isSegment && admission.hold(envelope) || change(envelope, at: now) { continue }
       load.remove(envelope.line)
       statistics.received(involvingClient: envelope.involvesClient)
       journal.received(envelope, at: now)
-      if envelope.isSegment, isAnswerCut(envelope) { returnToSender(envelope, at: now) }
+      if envelope.isSegment { returnIfAnswerIsCut(envelope, at: now) }
       return envelope
     }
     return returned.popDue(at: now)?.element
@@ -277,12 +283,13 @@ extension Network {
     returned.insert(back, at: now)
   }
 
-  /// Whether a partition lets nothing go the opposite way.
-  private func isAnswerCut(_ envelope: Envelope) -> Bool {
-    guard case .node(let sender) = envelope.source, case .node(let receiver) = envelope.destination else {
-      return false
-    }
-    return partition.drops(from: receiver, to: sender)
+  /// A segment that has arrived gets no acknowledgment if a partition lets nothing go the opposite way.
+  private mutating func returnIfAnswerIsCut(_ envelope: Envelope, at now: Instant) {
+    guard case .node(let sender) = envelope.source, case .node(let receiver) = envelope.destination,
+      partition.drops(from: receiver, to: sender), !envelope.isLossy
+    else { return }
+    noteEffect(.cut(from: receiver, to: sender), now)
+    returnToSender(envelope, at: now)
   }
 }
 
@@ -335,23 +342,23 @@ extension Network {
 
 extension Network {
   /// The additional latency of a message; nil if it is not late.
-  private mutating func drawLateness(of envelope: Envelope) -> Duration? {
+  private mutating func drawLateness(of envelope: Envelope, at now: Instant) -> Duration? {
     guard !envelope.involvesClient, !isSpared(envelope) else { return nil }
     var total: Duration?
     for fault in lateness where random.chance(fault.share) {
       total = (total ?? .zero) + fault.delay.randomValue(&random)
+      noteEffect(.late(fault), now)
     }
-    if total != nil { lateCount += 1 }
     return total
   }
 
   /// Keeps a message that would be delivered now, if its receiver is held. Returns whether it does.
-  private mutating func hold(_ envelope: Envelope) -> Bool {
+  private mutating func hold(_ envelope: Envelope, at now: Instant) -> Bool {
     guard !envelope.wasHeld, envelope.source.isNode, case .node(let node) = envelope.destination,
       heldNodes.contains(node)
     else { return false }
     held[node, default: []].append(envelope)
-    heldCount += 1
+    noteEffect(.held(node: node), now)
     return true
   }
 
@@ -396,6 +403,8 @@ extension Network {
     }
     dropDelayed(for: .node(node), at: now)
   }
+
+  package func isDown(_ node: Int) -> Bool { admission.isDown(.node(node)) }
 
   /// Drops the segments for a node's host until the node is started.
   package mutating func cutPower(of node: Int) { admission.cutPower(of: node) }

@@ -85,6 +85,12 @@ public final class ProcessCluster {
   /// Starts the nodes and the run, which advances while the loop runs.
   public func begin() {
     if givesHosts { makeHosts() }
+    if let dataDirectory, run.options.has(.wipe) {
+      run.diskProbe = DiskProbe(latency: .zero) { [names = run.options.nodes] node in
+        DiskActivity(
+          isUnused: (try? FileSystem.entries(of: "\(dataDirectory)/\(names[node])"))?.isEmpty == true)
+      }
+    }
     run.begin(at: loop.now)
     checkTimer = loop.schedule(every: Self.checkInterval) { [weak self] in self?.checkResources() }
     settleAtEndOfTurn()
@@ -232,7 +238,6 @@ extension ProcessCluster {
     let name = run.options.nodes[node]
     guard let path = dataDirectory.map({ "\($0)/\(name)" }), FileSystem.info(of: path) != nil else { return }
     do throws(Errno) {
-      if try FileSystem.entries(of: path).isEmpty { run.disksUnusedUntil[name] = run.now }
       try FileSystem.removeTree(path)
     } catch {
       fail(.notStarted(reason: "cannot empty the directory \(path): \(error)"), node)

@@ -45,17 +45,11 @@ public final class TestRun {
   package var gracePeriods: [Duration] = []
   /// The `--timeout` of each stop by the test that is in progress.
   var stopTimeouts: [Int: Duration] = [:]
-  /// When the test first started each service of an inactive profile; the latest instant until it has.
-  package var firstStarts: [String: Instant] = [:]
-  /// When connections were reset and writes were split, on the clock of the history.
-  var tcpFaultTimes: [MessageFate: [Instant]] = [:]
-  /// The history entries for the ends of those faults.
+  /// The history entries for the ends of stops whose nodes have yet to exit.
   var pendingRestarts: [Operation] = []
-  /// For each node, the latest time at which it is known to have written nothing to its simulated disk.
-  package var disksUnusedUntil: [String: Instant] = [:]
-  /// For each node, the times of the power losses that found its disk unused but left connections half-open.
-  package var lossesWithConnections: [String: [Instant]] = [:]
-  /// The nemesis's view of the nodes' simulated disks; nil if they have none. To be set before the run begins.
+  /// The nodes that had written nothing to their simulated disks when the run ended.
+  var unusedDisks: Set<Int> = []
+  /// The nodes' disks; nil if they have none. To be set before the run begins.
   package var diskProbe: DiskProbe?
   /// Storage of the last message parsed, reused for the next one unless a message still refers to it.
   @exclusivity(unchecked) var storage: MessageStorage?
@@ -93,8 +87,9 @@ public final class TestRun {
     network.queue = options.capacity.map(SharedQueue.init)
     network.spared = Set(
       options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
-    context = RunContext(options, network: network, random: random)
     faults = FaultTable(options)
+    network.noteEffect = faults.credit(_:at:)
+    context = RunContext(options, network: network, random: random)
     self.driver = driver
     workloadDriver = driver as? WorkloadDriver
   }
@@ -229,7 +224,7 @@ extension TestRun {
   package func take(_ event: HostEvent, from node: Int, at now: Instant) {
     move(to: now)
     if case .ignoredStop = event { terminating[node]?.isIgnored = true }
-    if case .tcpFault(let fate) = event { tcpFaultTimes[fate, default: []].append(context.relativeNow) }
+    if case .tcpFault(let fate) = event { faults.credit(.fate(fate), at: now) }
     driver.take(event, from: node, self)
   }
 

@@ -131,7 +131,6 @@ public final class SimulatedRun {
   /// Adds what only the hosts of the nodes know.
   private func addEvidence() {
     for (node, name) in run.options.nodes.enumerated() {
-      noteUnusedDisk(of: node)
       guard let reason = nodes.reasonForLostLines(of: node) else { continue }
       let gap = "assertions from \(name) may have been lost: \(reason)."
       run.evidence.add(Evidence.Item(.sdk, "output of \(name)", count: 0, need: .everyRun, gap: gap))
@@ -140,10 +139,6 @@ public final class SimulatedRun {
     if run.options.raft.requires(.smallDirectory) {
       run.noteLargestDirectory(size: nodes.largestDirectorySize)
     }
-  }
-
-  private func noteUnusedDisk(of node: Int) {
-    if nodes.diskActivity(of: node).isUnused { run.disksUnusedUntil[run.options.nodes[node]] = run.now }
   }
 
   private func observeDisks(in cluster: VirtualTime) {
@@ -162,12 +157,6 @@ public final class SimulatedRun {
     var commands = run.takeCommands()
     while !commands.isEmpty {
       for command in commands {
-        if case .order(let order, let node) = command, order.endsAtOnce {
-          noteUnusedDisk(of: node)
-          if order == .cutPower, nodes.diskActivity(of: node).hasExposedConnections {
-            run.lossesWithConnections[run.options.nodes[node], default: []].append(run.now)
-          }
-        }
         switch command {
         // The host of a program still loses power, so that only the disk differs from the original run.
         case .order(.cutPower, let node) where disks?.keepsPower == true && !(nodes is any ServiceHosts):

@@ -2,11 +2,11 @@ import EddyHistory
 import EddyRun
 
 extension SimulationOutcome {
-  /// What could have been varied in this run of programs and was not, in words. A fault counts only if it had an effect.
+  /// What could have been varied in this run of programs and was not, in words. A fault counts only if it was tested.
   package var notVaried: [String] {
     guard plan.target != .builtIn else { return [] }
     let conditions = plan.conditions
-    let faults: [FaultInterval] = run.effectiveFaults
+    let faults: [FaultRecord] = run.testedFaults
     let kinds: [Fault] =
       faults.map(\.fault) + (plan.losesPower && !plan.options.has(.powerLoss) ? [.powerLoss] : [])
     var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
@@ -14,12 +14,12 @@ extension SimulationOutcome {
     for fault in [Fault.recreate, Fault.wipe] where plan.target == .compose && !kinds.contains(fault) {
       names.append(fault.rawValue)
     }
-    if !faults.contains(where: { $0.record.call != nil }) { names.append("faults at system calls") }
+    if !faults.contains(where: { $0.call != nil }) { names.append("faults at system calls") }
     if conditions.threadOrder == .fair { names.append("thread order") }
     if !hasHookedLocks { names.append("switches at locks") }
     if clockJumpCount == 0 { names.append("clock jumps") }
     if conditions.slowNodes == 0 { names.append("slow nodes") }
-    if plan.target == .compose, plan.options.longPause == nil { names.append("a long pause") }
+    if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
     let diskFaults: [String] = plan.disks?.faultNames ?? []
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
       if !diskFaults.contains(fault) { names.append(name) }

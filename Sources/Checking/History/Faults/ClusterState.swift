@@ -58,6 +58,17 @@ package struct ClusterState: Equatable, Sendable {
     return directives
   }
 
+  /// Whether these faults are a cause of what has happened in the network.
+  package func causes(_ effect: NetworkEffect) -> Bool {
+    switch effect {
+    case .cut(let sender, let receiver): partitions.contains { $0.drops(from: sender, to: receiver) }
+    case .request(let node): partitions.contains { $0.affects(node) }
+    case .fate(let fate): shares[fate] != nil
+    case .late(let fault): lateness.contains(fault)
+    case .held(let node): nodes(.held).contains(node)
+    }
+  }
+
   /// What is left of a cluster of these nodes if this state never ends.
   package func lasting(among names: [String]) -> LastingFaults {
     LastingFaults(partition(of: names.count), down: stopped.union(nodes(.paused)), among: names)
@@ -85,6 +96,17 @@ package struct ClusterState: Equatable, Sendable {
   }
 }
 
+/// Something that the network has done, and that a fault may have caused.
+package enum NetworkEffect {
+  /// A partition has dropped a message.
+  case cut(from: Int, to: Int)
+  /// A client has sent a request. A partition tests whether the node can answer it, even if the node sends no message.
+  case request(to: Int)
+  case fate(MessageFate)
+  case late(Lateness)
+  case held(node: Int)
+}
+
 /// A single action of the nemesis.
 package enum FaultDirective: Sendable {
   /// Drop messages between nodes in this way, and no others.
@@ -97,6 +119,8 @@ package enum FaultDirective: Sendable {
   /// Deliver the messages that were kept for a node.
   case release(node: Int)
   case order(NodeOrder, node: Int)
+  /// Find out whether a fault changes anything on its nodes, by the fault's row in the run's table.
+  case countEffects(row: Int)
   /// Append this to the history.
   case record(Operation)
 }

@@ -27,6 +27,9 @@ public struct Partition: Hashable, Sendable {
   /// Whether the receiver drops the messages of the sender. O(1).
   public func drops(from sender: Int, to receiver: Int) -> Bool { drops[receiver][sender] }
 
+  /// Whether any message from or to a node is dropped. O(nodes).
+  func affects(_ node: Int) -> Bool { drops[node].contains(true) || drops.contains { $0[node] } }
+
   /// Makes the receiver drop the messages of the sender. The other direction is unchanged.
   public mutating func drop(from sender: Int, to receiver: Int) { drops[receiver][sender] = true }
 

@@ -15,7 +15,7 @@ extension Planner {
     guard flags.simulation.isDrawn, options.isSelfDriven, outcome.failure == nil, outcome.symptom == nil,
       options.skippedFaults.isEmpty, options.faultLimit == Int.max
     else { return nil }
-    let effective: [Fault] = outcome.run.effectiveFaults.map(\.fault)
+    let effective: [Fault] = outcome.run.testedFaults.map(\.fault)
     if flags.run.fault.isEmpty, !effective.contains(.recreate) {
       plan.options.script.removeAll { $0.fault == .recreate }
     }

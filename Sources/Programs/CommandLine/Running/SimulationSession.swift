@@ -105,7 +105,7 @@ struct SimulationSession {
   /// Whether the swarm of a self-driven test has injected any fault.
   private func swarmItem(of outcome: SimulationOutcome) -> Evidence.Item {
     let options = outcome.plan.options
-    let count = outcome.run.effectiveFaultCount + outcome.clockJumpCount
+    let count = outcome.run.testedFaults.count + outcome.clockJumpCount
     let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
     guard count == 0, options.faults.isEmpty else {

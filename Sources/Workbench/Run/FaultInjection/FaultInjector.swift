@@ -31,6 +31,12 @@ struct FaultInjector {
     }
   }
 
+  enum Obstacle {
+    /// It hit no node, or met a conflicting fault.
+    case noTarget
+    case quietPeriod
+  }
+
   let table: FaultTable
   let options: TestOptions
   var cluster: RandomFaults
@@ -41,8 +47,8 @@ struct FaultInjector {
   var schedules: [Schedule]
   /// The indices of the faults with fixed times that have yet to be proposed.
   private var pending: [Int]
-  /// The indices of those that hit no node, or met a conflicting fault.
-  private(set) var scriptedWithoutTarget: Set<Int> = []
+  /// Why some of them did not start at their time.
+  private(set) var missedScript: [Int: Obstacle] = [:]
   var eventFaults: EventFaults
   var callFaults: CallFaults
 
@@ -147,14 +153,15 @@ extension FaultInjector {
       let fault: ScriptedFault = options.script[index]
       let due: Instant? = fault.end.map { start + $0 }
       let leader: String? = cluster.leader.map { cluster.nodes[$0] }
-      if let record = fault.record(among: cluster.nodes, leader: leader, seed: options.seed) {
+      let isOver: Bool = due.map { $0 <= table.quietEnd } ?? false
+      if !isOver, let record = fault.record(among: cluster.nodes, leader: leader, seed: options.seed) {
         let admission = table.admit(record, from: .script(index), at: now, until: due)
         if admission == .started { awaitRelease(of: record, fault) }
         if admission != .conflict { continue }
       }
       // The numbers of the later faults must not depend on who leads.
       table.nextNumber += 1
-      scriptedWithoutTarget.insert(index)
+      missedScript[index] = isOver ? .quietPeriod : .noTarget
     }
   }
 }

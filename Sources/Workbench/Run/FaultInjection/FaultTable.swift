@@ -5,7 +5,7 @@ import EddyTiming
 ///
 /// Sources only propose faults. ``admit(_:from:number:trigger:at:until:)`` starts one unless a quiet period, a conflicting
 /// fault or `--faults` forbids it, or `--without-faults` omits it. The run carries out the resulting directives, in order,
-/// at the same instant. All times are on the driver's clock.
+/// at the same instant. The network and the hosts credit each effect to the rows that cause it. All times are on the driver's clock.
 ///
 /// Invariants:
 /// - No two open rows conflict.
@@ -24,7 +24,18 @@ final class FaultTable {
     /// When its source will end it; nil if that is not known.
     let due: Instant?
     fileprivate(set) var end: Instant?
-    fileprivate let state: ClusterState
+    let state: ClusterState
+    /// The messages and nodes that it has affected, and when it first did.
+    fileprivate(set) var effectCount = 0
+    fileprivate(set) var firstEffect: Instant?
+    /// Why it did not affect a node.
+    fileprivate(set) var miss: Miss?
+    /// Whether it has ended a node that had files on its disk.
+    fileprivate(set) var hasHitFiles = false
+  }
+
+  enum Miss {
+    case exited, stoppedByTest, alreadyDown, noFiles, noDuration
   }
 
   enum Admission: Equatable {
@@ -121,6 +132,10 @@ extension FaultTable {
 
   private func enforce(_ row: Row, after trigger: Operation?) {
     if let trigger { directives.append(.record(trigger)) }
+    // The network counts the messages that a hold keeps.
+    if row.record.fault.hitsNodes, row.record.fault != .hold {
+      directives.append(.countEffects(row: rows.count - 1))
+    }
     updateState()
     directives.append(.record(FaultCodec.start(of: row.record, at: row.start)))
   }
@@ -138,6 +153,10 @@ extension FaultTable {
     }
     directives += state.directives(to: next, count: nodes.count)
     state = next
+    // A kill or a pause of a node that was already down takes effect when nothing else holds the node.
+    for index in open where rows[index].effectCount == 0 && rows[index].miss != nil {
+      if [.kill, .pause].contains(rows[index].record.fault) { directives.append(.countEffects(row: index)) }
+    }
   }
 }
 
@@ -151,6 +170,9 @@ extension FaultTable {
       rows[index].end = now
       guard !rows[index].isOmitted else { continue }
       let record: FaultRecord = rows[index].record
+      if record.fault == .pause, rows[index].firstEffect == now {
+        (rows[index].effectCount, rows[index].firstEffect, rows[index].miss) = (0, nil, .noDuration)
+      }
       updateState()
       for node in rows[index].state.nodes(.held).sorted() where releases[node] == nil { release(node) }
       let isAlone: Bool = !activeRows.contains { $0.record.fault == record.fault }
@@ -175,5 +197,34 @@ extension FaultTable {
   func release(_ node: Int) {
     releases[node] = nil
     directives.append(.release(node: node))
+  }
+}
+
+// MARK: - Effects
+
+extension FaultTable {
+  func credit(_ effect: NetworkEffect, at now: Instant) {
+    for index in open where !rows[index].isOmitted && rows[index].state.causes(effect) {
+      credit(index, at: now)
+    }
+  }
+
+  /// Records what a fault has found on one of its nodes.
+  func credit(_ row: Int, unless miss: Miss? = nil, hitsFiles: Bool = false, at now: Instant) {
+    if let miss {
+      rows[row].miss = miss
+      return
+    }
+    rows[row].effectCount += 1
+    rows[row].firstEffect = rows[row].firstEffect ?? now
+    if hitsFiles { rows[row].hasHitFiles = true }
+  }
+
+  /// The source of another fault that keeps a node down.
+  func otherHolder(of node: Int, than row: Int) -> FaultSource? {
+    let holders: [Int] = open.filter {
+      $0 != row && !rows[$0].isOmitted && rows[$0].state.stopped.contains(node)
+    }
+    return holders.first.map { rows[$0].source }
   }
 }

@@ -25,6 +25,7 @@ extension TestRun {
     case .setHeld(let nodes): context.network.heldNodes = nodes
     case .release(let node): context.network.release(node, at: now)
     case .order(let order, let node): give(order, to: node)
+    case .countEffects(let row): countEffects(ofRow: row)
     case .record(let entry) where Self.gracefulFaults.contains(where: { $0.entries.stop == entry.function }):
       pendingRestarts.append(entry)
       recordRestarts()
@@ -34,6 +35,34 @@ extension TestRun {
       recordRestarts(stoppedAgain: isStop ? victims(of: entry) : [])
       context.history.append(entry)
     }
+  }
+
+  private func countEffects(ofRow row: Int) {
+    let record: FaultRecord = faults.rows[row].record
+    let earlier: FaultTable.Miss? = faults.rows[row].miss
+    // The fault has ended at this instant, before it could hold its node.
+    if faults.rows[row].end != nil, record.fault == .pause || earlier != nil {
+      return faults.credit(row, unless: earlier ?? .noDuration, at: now)
+    }
+    for node in record.victims.compactMap(options.nodes.firstIndex) {
+      let disk: DiskActivity? = diskProbe?.activity(node)
+      faults.credit(
+        row, unless: miss(ofRow: row, on: node, disk), hitsFiles: disk?.isUnused == false, at: now)
+    }
+  }
+
+  /// Why a fault changes nothing on a node now; nil if it does.
+  private func miss(ofRow row: Int, on node: Int, _ disk: DiskActivity?) -> FaultTable.Miss? {
+    let fault: Fault = faults.rows[row].record.fault
+    if driver.hasExited(node) { return .exited }
+    if isIdle(node) { return .stoppedByTest }
+    if fault.storage != nil {
+      let leavesConnections: Bool = fault == .powerLoss && disk?.hasExposedConnections == true
+      return disk?.isUnused == true && !leavesConnections ? .noFiles : nil
+    }
+    // A stopped service gets its new container all the same.
+    guard network.isDown(node), faults.rows[row].state.nodes(.removed).isEmpty else { return nil }
+    return faults.otherHolder(of: node, than: row).map { $0 == .test ? .stoppedByTest : .alreadyDown }
   }
 
   /// A stop ends in the history when its nodes have really restarted, or when one of them is stopped again.

@@ -69,17 +69,4 @@ extension TestRun {
     for index in records.indices { records[index].isByTest = true }
     return records
   }
-
-  /// Whether the test kept a node down for the whole of another fault.
-  func wasStoppedByTest(_ name: String, during fault: FaultInterval) -> Bool {
-    let never = Instant(nanoseconds: .max)
-    let end: Instant = fault.end ?? never
-    if let first = firstStarts[name], first == never || Instant.zero + (first - origin) >= end { return true }
-    // These faults also change a stopped service.
-    if fault.fault.storage != nil || fault.fault.has(.replacesContainer) { return false }
-    return history.faults.contains { (other: FaultInterval) -> Bool in
-      guard other.record.isByTest, other.fault.endsNodes, other.record.victims == [name] else { return false }
-      return other.start <= fault.start && (other.end ?? never) >= end
-    }
-  }
 }

@@ -22,6 +22,10 @@ package protocol LoadDriver: AnyObject {
   func take(_ line: EventLine, _ run: TestRun)
   /// Called when the nemesis starts a node again.
   func nodeRestarted(_ node: Int, _ run: TestRun)
+  /// Whether a node has exited for good, so that no fault can affect it.
+  func hasExited(_ node: Int) -> Bool
+  /// When something other than the history was last checked; nil if nothing was. Later faults have not been tested.
+  func timeOfLastCheck(_ run: TestRun) -> Instant?
   /// Whether a message to this name is dropped instead of failing the run.
   func discardsMessages(to destination: String) -> Bool
   /// Runs the checkers that apply to this kind of load.

@@ -46,6 +46,11 @@ final class WorkloadDriver: LoadDriver {
     setup.initialize(node, isRestart: true, in: &run.context)
   }
 
+  func hasExited(_ node: Int) -> Bool { false }
+
+  /// Raft's invariants are checked until the end.
+  func timeOfLastCheck(_ run: TestRun) -> Instant? { run.policy.requiresRaftStates ? run.now : nil }
+
   func discardsMessages(to destination: String) -> Bool { false }
 
   func results(of run: TestRun, checker: any Checker) -> Results {

@@ -17,7 +17,6 @@ extension ServiceDriver {
     for node in test.composition.onDemand {
       startup.reset(node, at: run.now)
       run.setIdle(true, node)
-      run.firstStarts[services[node].name] = Instant(nanoseconds: .max)
     }
   }
 
@@ -151,7 +150,6 @@ extension ServiceDriver {
   /// Starts a service as soon as no injected fault holds it down.
   func startByTest(_ node: Int) {
     let (name, now) = (services[node].name, run.now)
-    if run.isIdle(node) { run.firstStarts[name] = now }
     let hasExited: Bool = startup.hasCompleted(node) || restarts.dueTime(of: node) != nil
     if starts[node] == nil, hasExited { run.setIdle(true, node) }
     guard run.isStoppedByTest(node) else { return }

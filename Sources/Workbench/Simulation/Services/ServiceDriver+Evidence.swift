@@ -118,7 +118,6 @@ extension ServiceDriver {
     addRolloutEvidence()
     warnOfRestarts()
     warnOfUnhealthyStarts()
-    if pendingPause != nil { addLongPauseEvidence(count: 0) }
     if let until = test.until, restarted.contains(until) {
       run.evidence.warnings.append(
         .warning(

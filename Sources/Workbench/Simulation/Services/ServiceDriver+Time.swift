@@ -24,19 +24,19 @@ extension ServiceDriver {
 
   /// Pauses the services, so that their timers cost no CPU time. No test command is running, so none can time out.
   func beginLongPause(for length: Duration, at now: Instant) -> Bool {
+    if now < run.endOfQuietPeriod {
+      deadline = run.endOfQuietPeriod
+      return false
+    }
     // A pause would use up the grace period of a stop.
     let isRestarting = isAnyStarting || services.indices.contains { run.isTerminating($0) }
     guard now >= deadline || !isRestarting else { return false }
     pendingPause = nil
     let live: [String] = services.indices.filter { starts[$0] != nil }.map { services[$0].name }
     let victims = live.filter { !options.spared.byPauses.contains($0) }
-    guard !victims.isEmpty else {
-      addLongPauseEvidence(count: 0)
-      return true
-    }
+    guard !victims.isEmpty else { return true }
     // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
     guard run.beginLongPause(of: victims) else { return resumeDrivers(at: now) }
-    addLongPauseEvidence(count: 1)
     return enter(.paused, for: length)
   }
 
@@ -49,12 +49,5 @@ extension ServiceDriver {
   private func resumeDrivers(at now: Instant) -> Bool {
     schedule?.begin(at: now, nextFault: nil)
     return enter(.driving, for: options.timeLimit / 4)
-  }
-
-  func addLongPauseEvidence(count: Int) {
-    run.evidence.add(
-      Evidence.Item(
-        option: PlanOption.longPause.name, count: count, need: .run,
-        ifNever: "--long-pause had no effect: every service had exited or is exempt from pauses."))
   }
 }

@@ -325,6 +325,19 @@ extension ServiceDriver: LoadDriver {
     if run.isPausedByTest(node) { run.perform(.order(.pause, node: node)) }
   }
 
+  func hasExited(_ node: Int) -> Bool { startup.hasCompleted(node) }
+
+  /// The final health checks count only if the test has no other checks.
+  func timeOfLastCheck(_ run: TestRun) -> Instant? {
+    if checksOnlyHealth { return run.now }
+    let record: TestRecord = run.testRecord
+    let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
+    let assertion: Observation? = record.observations.last {
+      if case .assertion = $0.kind { true } else { false }
+    }
+    return (ended.filter { $0.ending != .killed }.map(\.end) + [assertion?.time].compactMap(\.self)).max()
+  }
+
   func discardsMessages(to destination: String) -> Bool { destination == Self.client }
 
   func results(of run: TestRun, checker: any Checker) -> Results {
