@@ -182,7 +182,7 @@ public struct Fault: RawRepresentable, Hashable, Sendable, CaseIterable, CustomS
 }
 
 /// A condition in which a fault holds a node, the most destructive first. A pause is independent of the others: a node that
-/// is started during its pause runs.
+/// is started during its pause is paused again.
 package enum NodeCondition: CaseIterable, Sendable {
   case wiped, unpowered, down, terminated, paused
   /// It is stopped, and will start in a new container.

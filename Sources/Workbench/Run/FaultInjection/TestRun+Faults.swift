@@ -101,6 +101,7 @@ extension TestRun {
       if options.hasStaleRestarts { context.serviceNetwork.forgetSequentialView(of: node) }
       resumeReading(node)
       driver.nodeRestarted(node, self)
+      if faults.isPaused(node) { context.perform(.order(.pause, node: node)) }
       planFaults(afterRestartOf: node)
     case .kill, .wipe, .recreate, .pause, .resume: break
     }

@@ -70,8 +70,6 @@ extension ServiceDriver {
         throw ControlCommand.Problem("\(name) is not running")
       }
       hold(node, by: .pause, for: call)
-      // A service that has restarted during a random pause is running.
-      run.perform(.order(.pause, node: node))
     case .unpause: unpauseByTest(node)
     case .start: startByTest(node)
     case .awaitHealth, .awaitStart, .awaitStop, .awaitCompletion: break

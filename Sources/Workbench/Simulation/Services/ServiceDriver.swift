@@ -322,7 +322,6 @@ extension ServiceDriver: LoadDriver {
     run.network.admit(node)
     restarts.noteStart(of: node)
     if !startup.hasCompleted(node) { control.orderedStarts[node] = run.now }
-    if run.isPausedByTest(node) { run.perform(.order(.pause, node: node)) }
   }
 
   func hasExited(_ node: Int) -> Bool { startup.hasCompleted(node) }
