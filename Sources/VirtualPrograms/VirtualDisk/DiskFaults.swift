@@ -23,7 +23,7 @@ struct DiskFaults {
   }
 
   mutating func begin(at now: Instant) {
-    hasBegun = true
+    (hasBegun, hasEnded) = (true, false)
     nextFailure = now + draw(upTo: Self.longestGap)
     fullPeriod = now..<now
   }
@@ -41,7 +41,7 @@ struct DiskFaults {
     guard hasBegun, conditions.latency > .zero else { return .zero }
     let isSlow = conditions.faults.contains(.slow) && random.chance(DiskConditions.slowness.probability)
     return (conditions.latency / 2 + draw(upTo: conditions.latency))
-      * (isSlow ? DiskConditions.slowness.factor : 1)
+      * (isSlow && !hasEnded ? DiskConditions.slowness.factor : 1)
   }
 
   /// Whether a sync fails that begins now and has data to write.

@@ -189,12 +189,12 @@ extension ProgramDisk {
     faults.isStarting = true
   }
 
-  /// The test begins, so what the node has set up becomes durable. From now on, syncs take time and may fail.
+  /// From now on, syncs take time and may fail. The first call begins the test, so what the node has set up becomes durable.
   ///
   /// If the test has not waited for a service at all, the service's first start is part of the test, and can be lost.
   package func beginFaults() {
     scan()
-    if tree.service == nil || firstStart != now { journal.writeAll(upTo: journal.last) }
+    if !faults.hasBegun, tree.service == nil || firstStart != now { journal.writeAll(upTo: journal.last) }
     faults.begin(at: now)
   }
 

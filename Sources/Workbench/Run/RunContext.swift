@@ -19,6 +19,7 @@ struct RunContext {
     case nemesis
     /// Nodes that have given up start again.
     case restart
+    case endOfQuietPeriod
     /// A node has not exited after SIGTERM.
     case endOfGrace(node: Int)
     /// The time limit: operations end.

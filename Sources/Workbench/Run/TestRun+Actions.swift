@@ -6,13 +6,21 @@ extension TestRun {
     /// Write a line, given without newline, to a node's standard input.
     case deliver(line: [UInt8], node: Int)
     case order(NodeOrder, node: Int)
-    /// Operations begin or end, and with them the faults of disks. Only in a run with ``TestRun/diskProbe``.
-    case setDiskFaults(Bool)
+    case setHostFaults(HostFaults)
     /// Reset or split this share of the TCP writes. Only for programs in virtual time.
     case setTCPFault(MessageFate, share: Double)
     /// Start or kill a test command or a health check. Only in a self-driven test.
     case startSide(SideProgram, node: Int)
     case killSide(SideProgram.Purpose, node: Int)
+  }
+
+  /// Whether the hosts inject the faults that they draw themselves: those of disks and of wall clocks.
+  package enum HostFaults {
+    /// Before and after the other faults.
+    case off
+    case on
+    /// In a quiet period.
+    case suspended
   }
 
   /// A request to the driver. The cases are fixed, so that a driver can switch over them.
@@ -39,7 +47,7 @@ extension TestRun {
       case .order(.resume, let node): .resume(node: node)
       // After SIGTERM, the kill follows at the end of the grace period.
       case .order(let order, let node): order.endsAtOnce ? Action.kill(node: node) : nil
-      case .setDiskFaults, .setTCPFault, .startSide, .killSide: nil
+      case .setHostFaults, .setTCPFault, .startSide, .killSide: nil
       }
     }
   }

@@ -22,17 +22,23 @@ extension TestRun {
   /// Ends all faults for good. The run stays in this phase until its driver ends it.
   package func endFaults() {
     phase = .recovering
-    if diskProbe != nil { context.perform(.setDiskFaults(false)) }
+    updateHostFaults()
     heal()
   }
 
   /// Ends the active faults, and starts no fault for the duration.
   package func suspendFaults(for duration: Duration) {
-    guard phase == .running else { return }
     faults.suspend(at: now, until: now + duration)
     nemesis?.cancelEvents()
     applyFaults()
     endIgnoredStops()
+    updateHostFaults()
+    context.schedule(.endOfQuietPeriod, at: faults.quietEnd)
+  }
+
+  func updateHostFaults() {
+    let next: HostFaults = now < faults.quietEnd ? .suspended : phase == .running ? .on : .off
+    if exchange(&hostFaults, with: next) != next { context.perform(.setHostFaults(next)) }
   }
 
   package func finish() { if !isFinished { phase = .finished } }
@@ -41,7 +47,10 @@ extension TestRun {
   func beginRunning() {
     phase = .running
     context.origin = now
-    if diskProbe != nil { context.perform(.setDiskFaults(true)) }
+    // This also makes the setup durable, so it cannot wait for the end of a quiet period.
+    hostFaults = .on
+    context.perform(.setHostFaults(.on))
+    updateHostFaults()
   }
 
   func makeNemesis() {
@@ -74,6 +83,7 @@ extension TestRun {
     case .restart:
       faults.endDue(at: now) { $0 == .diskError }
       applyFaults()
+    case .endOfQuietPeriod: updateHostFaults()
     case .endOfGrace(let node): endGracePeriod(of: node)
     default: workloadDriver?.fire(timer, self)
     }

@@ -39,6 +39,7 @@ public final class TestRun {
   /// Nil during the setup.
   @exclusivity(unchecked) var nemesis: FaultInjector?
   var nemesisTimer: TimerID?
+  var hostFaults = HostFaults.off
   /// The nodes that have got SIGTERM and have not exited: the end of the grace period, and whether their fault has ended.
   var terminating: [Int: (timer: TimerID, restarts: Bool, isIgnored: Bool)] = [:]
   /// The `stop_grace_period` of each service; empty if the nodes are not services.

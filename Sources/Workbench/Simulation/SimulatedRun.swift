@@ -19,6 +19,7 @@ public final class SimulatedRun {
   private let serviceHosts: (any ServiceHosts)?
   /// The nodes' disks; nil if they have none.
   private let disks: DiskConditions?
+  private let conditions: Conditions
   private let hasFaultsAtCalls: Bool
   private var hasTestStarted = false
   /// Nil without `--final-latency`.
@@ -67,6 +68,7 @@ public final class SimulatedRun {
   package init(_ run: TestRun, conditions: Conditions, nodes: any VirtualNodes) {
     self.run = run
     self.nodes = nodes
+    self.conditions = conditions
     serviceHosts = nodes as? any ServiceHosts
     hasFaultsAtCalls = run.options.hasFaultsAtCalls
     finalLatency = run.options.finalLatency.map(FinalLatency.init)
@@ -75,6 +77,7 @@ public final class SimulatedRun {
     run.hasPrograms = nodes.reproducibility != nil
     conditions.apply(
       to: nodes, &run.network, count: run.options.nodes.count, seed: Self.seed(of: run.options))
+    setClockJumps(for: .off)
     run.noteExactOrderOfLogs()
     nodes.failed = { [run] cause, node, termination in
       run.fail(RunFailure(cause, node: run.options.nodes[node], termination: termination))
@@ -153,6 +156,15 @@ public final class SimulatedRun {
       gaveUp: { [run, weak cluster] in run.noteGivingUp(of: $0, at: cluster?.now ?? run.now) })
   }
 
+  private func setClockJumps(for state: TestRun.HostFaults) {
+    guard conditions.clockJump > 0 else { return }
+    let hitsAll: Bool = conditions.clockJumpTarget == .all
+    let jumps: Bool = hitsAll ? state != .suspended : state == .on
+    nodes.setClockJumps(
+      upTo: .milliseconds(jumps ? conditions.clockJump : 0),
+      of: hitsAll ? Array(run.options.nodes.indices) : run.options.servers)
+  }
+
   private func carryOut(at now: Instant) {
     var commands = run.takeCommands()
     while !commands.isEmpty {
@@ -165,8 +177,9 @@ public final class SimulatedRun {
           if order == .start { run.noteStart(of: node) }
           nodes.carryOut(order, on: node, at: now)
         case .deliver(let line, let node): nodes.deliver(line, to: node, at: now)
-        case .setDiskFaults(true): nodes.beginDiskFaults()
-        case .setDiskFaults(false): nodes.endDiskFaults()
+        case .setHostFaults(let state):
+          if state == .on { nodes.beginDiskFaults() } else { nodes.endDiskFaults() }
+          setClockJumps(for: state)
         case .setTCPFault(let fate, let share): nodes.setTCPFault(fate, share: share)
         case .startSide(let program, let node): serviceHosts?.start(program, on: node)
         case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)

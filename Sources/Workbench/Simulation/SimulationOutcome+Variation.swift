@@ -32,9 +32,12 @@ extension SimulationOutcome {
     require(
       .switchAtLocks, count: hasHookedLocks ? 1 : 0,
       ifNever: "it applies only to dynamically linked programs that start a thread, and this run had none")
+    let lacksTarget: Bool = plan.conditions.clockJumpTarget == .servers && plan.options.servers.isEmpty
     require(
-      .clockJump, count: clockJumpCount, ifNever: "the test ended before the first jump. Make the test longer"
-    )
+      .clockJump, count: clockJumpCount,
+      ifNever: lacksTarget
+        ? "every service is a client or exempt from pauses. Remove --clock-jump-target"
+        : "the test ended before the first jump. Make the test longer")
   }
 
   private mutating func require(_ fault: OptionalFault, count: Int, ifNever reason: String) {

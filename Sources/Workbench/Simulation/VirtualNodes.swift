@@ -58,7 +58,7 @@ package protocol VirtualNodes: AnyObject {
   func diskActivity(of node: Int) -> DiskActivity
   /// The total length of the files of the node that has the most; nil if the nodes have no directories.
   var largestDirectorySize: Int? { get }
-  /// Operations begin: what the nodes have set up is durable, and disks may have faults from now on.
+  /// Disks may have faults from now on. The first call makes durable what the nodes have set up.
   func beginDiskFaults()
   /// Disks work from now on.
   func endDiskFaults()
@@ -102,9 +102,6 @@ extension Conditions {
       let skew = Duration.milliseconds(random.below(2 * clockSkew + 1))
       nodes.setClock(
         SkewedClock(offset: skew, drift: random.below(2 * clockDrift + 1) - clockDrift), of: node)
-    }
-    if clockJump > 0, clockJumpTarget == .all {
-      nodes.setClockJumps(upTo: .milliseconds(clockJump), of: Array(0..<count))
     }
     for node in random.shuffle(Array(0..<count)).prefix(slowNodes) {
       nodes.setProcessingDelay(.milliseconds(processingDelay), of: node)

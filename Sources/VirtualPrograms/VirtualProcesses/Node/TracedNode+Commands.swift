@@ -39,7 +39,7 @@ extension TracedNode {
     case .clock(let clock): kernel.clock.monotonic = clock
     case .clockJumps(let largest):
       largestClockJump = largest
-      scheduleClockJump()
+      if largest > .zero, !isClockJumpScheduled { scheduleClockJump() }
     case .processingDelay(let delay): processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
     case .tcpFault(let fate, let share, let seed): setTCPFault(fate, share: share, seed: seed)
@@ -78,6 +78,7 @@ extension TracedNode {
     case .segment(let bytes): receive(segment: bytes)
     case .clockJump:
       let largest = largestClockJump.nanoseconds
+      isClockJumpScheduled = false
       guard largest > 0 else { return }
       kernel.moveWallClock(by: random.below(2 * largest + 1) - largest, of: table.processes)
       if !table.processes.isEmpty { report(NodeEvent(.clockJumped)) }
@@ -132,6 +133,7 @@ extension TracedNode {
 
   /// On average, the wall clock jumps every four seconds.
   private func scheduleClockJump() {
+    isClockJumpScheduled = true
     events.insert(.clockJump, at: now + .nanoseconds(1 + Int(random.unit() * 8e9)))
   }
 }

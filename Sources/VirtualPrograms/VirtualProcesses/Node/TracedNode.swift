@@ -75,6 +75,7 @@ final class TracedNode {
   var processingDelay = Duration.zero
   var lastSegmentTime = Instant.zero
   var largestClockJump = Duration.zero
+  var isClockJumpScheduled = false
   /// Whether a pause has interrupted the program's time to react to a disk error.
   var wasPausedAfterDiskError = false
 

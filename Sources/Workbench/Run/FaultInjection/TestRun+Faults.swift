@@ -74,7 +74,7 @@ extension TestRun {
       {
         pendingRestarts.append(entry)
       } else {
-        entry.time = context.relativeNow
+        entry.time = timeOfOperations
         context.history.append(entry)
       }
     }

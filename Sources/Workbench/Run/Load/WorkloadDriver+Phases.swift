@@ -14,12 +14,12 @@ extension WorkloadDriver {
     case .nextOperation: clients.invokeNext(in: &run.context)
     case .endOfOperations:
       run.phase = .draining
-      if run.diskProbe != nil { run.context.perform(.setDiskFaults(false)) }
+      run.updateHostFaults()
       clients.endOperations(at: run.now)
       let overtime = Overtime(run.options, run.policy, steps: clients.stepCount)
       run.context.schedule(.endOfOvertime, at: run.now + overtime.duration)
       self.overtime = overtime
-    case .nemesis, .restart, .endOfGrace: break
+    case .nemesis, .restart, .endOfQuietPeriod, .endOfGrace: break
     case .endOfOvertime: overtime?.hasExpired = true
     case .endOfSilence: beginLiveness(run)
     case .endOfRecovery:

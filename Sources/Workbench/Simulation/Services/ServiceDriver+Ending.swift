@@ -38,7 +38,6 @@ extension ServiceDriver {
     guard run.phase == .running else { return }
     if now >= deadline { warnOfTimeLimit() }
     run.endFaults()
-    endClockJumps()
   }
 
   func awaitSingleton(at now: Instant) -> Bool {

@@ -229,7 +229,6 @@ extension ServiceDriver {
     guard run.testRecord.commands.allSatisfy({ $0.ending == .exited(code: 0) }) else { return end() }
     run.beginFaults()
     beginRollout(at: now)
-    beginClockJumps()
     let nextFault = run.nextFault
     schedule?.begin(at: now, nextFault: nextFault)
     if let singleton = schedule?.singleton { start(singleton) }

@@ -43,8 +43,6 @@ final class ServiceDriver {
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
-  /// The largest jump of a server's wall clock during the faults.
-  var largestClockJump = Duration.zero
   /// The length of the long pause, until its turn comes.
   var pendingPause: Duration?
   /// Nil if the services are the whole test.

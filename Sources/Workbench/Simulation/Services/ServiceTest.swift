@@ -125,9 +125,6 @@ extension SimulationPlan {
   {
     let driver = ServiceDriver(test, options, hosts)
     driver.watch = watch
-    if conditions.clockJumpTarget == .servers {
-      driver.largestClockJump = .milliseconds(conditions.clockJump)
-    }
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()

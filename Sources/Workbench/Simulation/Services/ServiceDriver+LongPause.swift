@@ -3,25 +3,9 @@ import EddyRun
 import EddyServices
 import EddyTiming
 
-// Faults of time: wall clocks that jump, and a pause after which tokens and sessions have expired.
+// The pause of `--long-pause`, after which tokens and sessions have expired.
 
 extension ServiceDriver {
-  func beginClockJumps() {
-    guard largestClockJump > .zero else { return }
-    hosts.setClockJumps(upTo: largestClockJump, of: options.servers)
-    guard options.servers.isEmpty else { return }
-    run.evidence.add(
-      Evidence.Item(
-        option: PlanOption.clockJump.name, count: 0, need: .run,
-        ifNever:
-          "--clock-jump had no effect: every service is a client or exempt from pauses. Remove --clock-jump-target."
-      ))
-  }
-
-  func endClockJumps() {
-    if largestClockJump > .zero { hosts.setClockJumps(upTo: .zero, of: options.servers) }
-  }
-
   /// Pauses the services, so that their timers cost no CPU time. No test command is running, so none can time out.
   func beginLongPause(for length: Duration, at now: Instant) -> Bool {
     if now < run.endOfQuietPeriod {
