@@ -41,8 +41,8 @@ extension SimulationOutcome {
   }
 
   private mutating func require(_ fault: OptionalFault, count: Int, ifNever reason: String) {
-    guard fault.isUsed(by: plan), !plan.options.optionalFaults.contains(fault) else { return }
-    let name = fault.rawValue
+    guard fault.matters(to: plan), !plan.options.optionalFaults.contains(fault) else { return }
+    let name = fault.option.name
     add(Evidence.Item(option: name, count: count, need: .run, ifNever: "--\(name) had no effect: \(reason)."))
   }
 }

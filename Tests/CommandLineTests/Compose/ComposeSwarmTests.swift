@@ -41,18 +41,25 @@ import Testing
   }
 
   /// Seed 3 chooses kills at system calls.
-  @Test func anIdleServiceGetsItsFaultsAtRandomTimes() throws {
-    let (code, text) = try makeProject().simulate("--swarm --time-limit 4 --seed 3")
-    #expect(code == 0 && text.contains("--nemesis kill") && !text.contains("--at-calls"), "\(text)")
-    #expect(text.contains("--time-limit 4 "), "\(text)")
+  @Test func anIdleServiceGetsItsFaultsWithoutACall() throws {
+    let project = try makeProject()
+    let (code, text) = try project.simulate("--swarm --time-limit 4 --seed 3")
+    #expect(
+      code == 0 && text.contains("--nemesis kill") && text.contains("--optional-faults at-calls"), "\(text)")
+    #expect(try project.eddy("replay").code == 0)
+    let strict = try project.simulate("--nemesis kill --at-calls 0.15 --time-limit 4 --seed 3")
+    #expect(strict.code == 2 && strict.text.contains("no system call was chosen"), "\(strict.text)")
   }
 
-  /// Seed 1 chooses long pauses at system calls.
-  @Test func aShortTestGetsShortFaults() throws {
+  /// The idle service makes no call, so the faults that seed 3 chooses cannot start at one.
+  @Test(arguments: ["", "--faults 100000"]) func aSwarmNeverDiscardsAHang(limit: String) throws {
     let project = try ProjectFolder(
-      services: "client: {command: sleep infinity}", commands: ["singleton_driver_a": "sleep 1.1"])
-    let (code, text) = try project.simulate("--swarm --nemesis pause --seed 1")
-    #expect(code == 0, "\(text)")
+      services: """
+        db: {command: sleep infinity}
+        client: {command: sleep infinity, labels: {com.antithesis.exclude_from_faults: all}}
+        """, commands: ["singleton_driver_a": "sleep infinity"])
+    let (code, text) = try project.simulate("--swarm --nemesis kill,pause --seed 3 \(limit)")
+    #expect(code == 2 && text.contains("It may be hanging") && text.contains("--at-calls"), "\(text)")
   }
 
   @Test func aProjectWithoutCommandsGetsNoFlagsForThem() throws {
@@ -88,7 +95,7 @@ import Testing
     let sweep = try project.simulate("--swarm --time-limit 4 --seeds 1..2 --findings found")
     let summary = try project.eddy("summary found")
     for text in [sweep.text, summary.text] {
-      #expect(text.contains("Never varied: partition, power-loss, stop, stall,"), "\(text)")
+      #expect(text.contains("Never varied: partition, power-loss, stop, pause, stall,"), "\(text)")
     }
   }
 }

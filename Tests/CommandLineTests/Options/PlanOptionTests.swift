@@ -46,10 +46,15 @@ import Testing
   }
 
   @Test func aReplayCommandKeepsDrawnFaultsOptional() throws {
-    var plan = try SimulationPlan(["nemesis": "kill,reset,split", "switch-at-locks": "yes"])
-    plan.programFlags = ["--bin", "node"]
-    plan.makeDrawnFaultsOptional(given: ["switch-at-locks": "yes"])
-    #expect(plan.command.contains("--optional-faults reset,split --"))
+    let given = ["workload": "echo", "node-count": "3"]
+    var plans: [SimulationPlan] = []
+    for seed in UInt64(1)...20 {
+      let flags = given.merging(["seed": "\(seed)"]) { $1 }
+      plans.append(try Swarm(.swarm, target: SwarmTarget(), given: flags).plan(from: SimulationPlan(flags)))
+    }
+    var plan = try #require(plans.first { $0.options.faults.count > 1 })
+    let kinds: String = plan.options.faults.map(\.rawValue).joined(separator: ",")
+    #expect(plan.command.contains("--optional-faults \(kinds) --"))
     #expect(try SimulationPlan(json: plan.json) == plan)
     plan.options.faults = []
     #expect(!plan.command.contains("--optional-faults"))

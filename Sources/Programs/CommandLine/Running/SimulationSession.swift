@@ -91,10 +91,6 @@ struct SimulationSession {
   /// Runs a plan, and adds the warnings on its flags.
   func run(_ plan: SimulationPlan, _ settings: RunSettings = RunSettings()) throws -> SimulationOutcome {
     var outcome = try runner.run(plan, settings)
-    if unshrunkPlan == nil, outcome.interruption == nil, let fallback = planner.fallback(after: outcome) {
-      settings.keptData?.discard()
-      return try run(fallback, settings)
-    }
     let skips = flags.simulation.without == nil ? nil : outcome.unusedSkips
     outcome.warn(
       planner.warnings(on: unshrunkPlan ?? plan) + outcome.unusedNumbers + [skips].compactMap(\.self))
@@ -108,7 +104,7 @@ struct SimulationSession {
     let count = outcome.run.testedFaults.count + outcome.clockJumpCount
     let option = flags.simulation.search ? "search" : "swarm"
     // Each fault that was chosen and had no effect has its own gap.
-    guard count == 0, options.faults.isEmpty else {
+    guard count == 0, options.faults.isEmpty, options.script.isEmpty, options.longPause == nil else {
       return Evidence.Item(option: option, count: count, need: .sweep, ifNever: nil)
     }
     let isPossible = [Fault.partition, .kill, .pause].contains(where: options.canHit)

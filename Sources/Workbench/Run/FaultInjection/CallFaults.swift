@@ -34,6 +34,8 @@ struct CallFaults {
   fileprivate static let longInterval = Duration.seconds(5)
   /// The time after a restart in which a follow-up can start.
   static let recoveryTime = Duration.seconds(5)
+  /// The time without a packet after which a node counts as idle. A swarm's test commands come more often.
+  static let idleTime = Duration.seconds(5)
 
   private let kinds: [Fault]
   /// The kinds that a follow-up can have.
@@ -46,6 +48,8 @@ struct CallFaults {
   var waiting: [(draw: Draw, period: Range<Instant>)] = []
   /// The follow-ups that start at a time.
   var timed: [(draw: Draw, start: Instant)] = []
+  /// By node: when it last sent a packet, or else when operations began.
+  var lastPackets: [Instant]
 
   init(_ options: TestOptions, start: Instant) {
     let kinds: [Fault] = options.faults.uniqued().filter { options.startsAtCalls($0) && options.canHit($0) }
@@ -55,6 +59,7 @@ struct CallFaults {
     chance = options.callFaultChance > 0 ? options.callFaultChance : Self.defaultChance
     random = SeededGenerator(seed: options.seed ^ 0xCA11_FA17)
     nextWindow = kinds.isEmpty ? nil : start
+    lastPackets = options.nodes.map { _ in start }
   }
 
   var nextDeadline: Instant? { Instant.earliest(nextWindow, timed.map { $0.start }.min()) }

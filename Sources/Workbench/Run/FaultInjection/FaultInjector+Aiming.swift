@@ -70,6 +70,7 @@ extension FaultInjector {
 
   /// Counts a packet that a node has sent. Returns whether that makes a stop due.
   mutating func notePacket(from node: Int, at now: Instant) -> Bool {
+    callFaults.lastPackets[node] = now
     var isDue = false
     for index in schedules.indices {
       guard let waiting = schedules[index].waiting, waiting.record.victims.contains(cluster.nodes[node])

@@ -29,10 +29,20 @@ extension FaultInjector {
   /// Opens a window and starts follow-ups, if they are due.
   mutating func followCalls(at now: Instant) {
     if let window = callFaults.nextWindow, window <= now {
+      if options.optionalFaults.contains(.atCalls) { proposeForIdleNodes(at: now) }
       callFaults.openWindow(at: now, in: cluster, number: &table.nextNumber)
     }
     while let index = callFaults.timed.firstIndex(where: { $0.start <= now }) {
       let draw = callFaults.timed.remove(at: index).draw
+      propose(draw, on: draw.nodes[0], call: nil, at: now)
+    }
+  }
+
+  /// Starts the faults whose window ends now if their nodes are idle, because those may never make a call.
+  private mutating func proposeForIdleNodes(at now: Instant) {
+    let idleTime: Duration = min(CallFaults.idleTime, options.timeLimit / 4)
+    for (draw, period) in callFaults.waiting where period.upperBound == now && draw.fault != .stall {
+      guard draw.nodes.allSatisfy({ now - callFaults.lastPackets[$0] >= idleTime }) else { continue }
       propose(draw, on: draw.nodes[0], call: nil, at: now)
     }
   }

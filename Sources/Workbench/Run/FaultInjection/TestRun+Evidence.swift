@@ -59,15 +59,22 @@ extension TestRun {
     return options.isSelfDriven ? .sweep : .optional
   }
 
+  /// Whether the run can be valid although a fault was not tested.
+  private func isExcused(_ fault: OptionalFault, isAlways: Bool = false) -> Bool {
+    options.optionalFaults.contains(fault) && (isAlways || !testedFaults.isEmpty)
+  }
+
   // MARK: Scripted faults
 
   private var scriptItems: [Evidence.Item] {
     options.script.enumerated().compactMap { index, fault in
       let own: [FaultTable.Row] = faults.rows.filter { $0.source == .script(index) }
       if fault.isTriggered || own.first?.isOmitted == true { return nil }
+      let need: Evidence.Need =
+        isExcused(.script) ? .optional : own.isEmpty ? .run : need(ofStarted: fault.fault)
       return item(
         .fault, "\(fault)", subject: "the fault \"\(fault)\"", rows: own,
-        need: own.isEmpty ? .run : need(ofStarted: fault.fault), ifNone: reasonForNoStart(ofScripted: index))
+        need: need, ifNone: reasonForNoStart(ofScripted: index))
     }
   }
 
@@ -155,9 +162,7 @@ extension TestRun {
       var need: Evidence.Need = own.isEmpty ? .run : need(ofStarted: kind)
       // As in Maelstrom, a partition of one or two nodes may separate none of them, and the run is valid all the same.
       if workloadDriver != nil, kind == .partition, !own.isEmpty { need = .sweep }
-      if !own.isEmpty, options.optionalFaults.contains(where: { $0.rawValue == kind.rawValue }) {
-        need = .optional
-      }
+      if isExcused(.random(kind), isAlways: kind.has(.needsTCP) && !own.isEmpty) { need = .optional }
       return item(.nemesis, kind.rawValue, rows: own, need: need, ifNone: reasonForNoStart(of: kind))
     }
   }

@@ -1,39 +1,51 @@
-import EddyHistory
+package import EddyHistory
 
-/// What a swarm chooses without knowing whether it can affect the programs.
+/// What a swarm chooses without knowing whether it can affect the nodes.
 ///
-/// A run is unknown if one that the user has requested has no effect. A replay command has no `--swarm`, so it lists the
-/// others in `--optional-faults` to get the same verdict.
-package enum OptionalFault: String, CaseIterable, Sendable {
-  case reset, split
-  case clockJump = "clock-jump"
-  case switchAtLocks = "switch-at-locks"
+/// A run is unknown if a fault that the user has requested was not tested. A replay command has no `--swarm`, so it lists the
+/// others in `--optional-faults` to get the same run and the same verdict.
+package enum OptionalFault: Hashable, Sendable {
+  /// A kind of `--nemesis`. Unless it acts on TCP, another fault must be tested in its place.
+  case random(Fault)
+  /// The faults of `--fault`, on the same condition.
+  case script
+  /// The wait for a system call. A fault of an idle node starts without one.
+  case atCalls
+  case clockJump, switchAtLocks
 
-  /// The name of the option that requests it.
-  fileprivate var option: String { self == .reset || self == .split ? PlanOption.nemesis.name : rawValue }
+  static let all: [OptionalFault] =
+    Fault.random.map { .random($0) } + [.script, .atCalls, .clockJump, .switchAtLocks]
 
-  package func isUsed(by plan: SimulationPlan) -> Bool {
+  /// The option that requests it.
+  package var option: PlanOption {
     switch self {
-    case .reset: plan.options.faults.contains(Fault.reset)
-    case .split: plan.options.faults.contains(Fault.split)
+    case .random: .nemesis
+    case .script: .fault
+    case .atCalls: .atCalls
+    case .clockJump: .clockJump
+    case .switchAtLocks: .switchAtLocks
+    }
+  }
+
+  var name: String { if case .random(let fault) = self { fault.rawValue } else { option.name } }
+
+  /// Whether being optional makes a difference to it in a plan.
+  package func matters(to plan: SimulationPlan) -> Bool {
+    let options: TestOptions = plan.options
+    let hasOthers: Bool = options.faults.count + options.script.count > 1
+    return switch self {
+    case .random(let fault): options.faults.contains(fault) && (hasOthers || fault.has(.needsTCP))
+    case .script: !options.script.isEmpty && hasOthers
+    case .atCalls: options.faults.contains { $0 != .stall && options.startsAtCalls($0) }
     case .clockJump: plan.conditions.clockJump > 0
     case .switchAtLocks: plan.conditions.switchesAtLocks
     }
   }
 }
 
-extension SimulationPlan {
-  /// - Parameter texts: The options that flags have set.
-  package mutating func makeDrawnFaultsOptional(given texts: [String: String]) {
-    for fault in OptionalFault.allCases where fault.isUsed(by: self) && texts[fault.option] == nil {
-      if !options.optionalFaults.contains(fault) { options.optionalFaults.append(fault) }
-    }
-  }
-}
-
 extension PlanOption {
   private static var optionalFaultList: OptionFormat<[OptionalFault]> {
-    .list(of: OptionFormat<OptionalFault>.choice)
+    .list(of: .choice(of: OptionalFault.all) { $0.name })
   }
 
   package static let optionalFaults: PlanOption = PlanOption(
@@ -44,8 +56,8 @@ extension PlanOption {
     },
     writer: { plan in
       // Shrinking may have removed some.
-      let used: [OptionalFault] = plan.options.optionalFaults.filter { $0.isUsed(by: plan) }
+      let used: [OptionalFault] = plan.options.optionalFaults.filter { $0.matters(to: plan) }
       return optionalFaultList.print(used)
     }
-  ).limited(to: .systemCalls)
+  )
 }

@@ -27,7 +27,8 @@ package struct Swarm {
       return plan
     }
     plan = try asked.options.isSelfDriven ? drawSelfDriven(from: asked) : drawWorkload(from: asked)
-    plan.makeDrawnFaultsOptional(given: given)
+    let drawn: [OptionalFault] = OptionalFault.all.filter { $0.matters(to: plan) && !isGiven($0.option) }
+    plan.options.optionalFaults = (plan.options.optionalFaults + drawn).uniqued()
     return plan
   }
 
