@@ -30,6 +30,16 @@ import Testing
     return SweepConclusion(tally, scope)
   }
 
+  @Test(arguments: [SweepFinding.Kind.incomplete, .undecided], [2, 3] as [UInt64])
+  func aSweepIsUnknownIfMostSeedsTestedTooLittle(kind: SweepFinding.Kind, count: UInt64) throws {
+    let conclusion = try conclude(
+      (1...count).map { .finding(SweepFinding(seed: $0, kind: kind, text: "no fault.")) })
+    let reason = "3 of 5 seeds tested too little. In seed 1, no fault."
+    #expect(conclusion.verdict == (count == 3 ? .unknown : .valid))
+    #expect(conclusion.lastLine == (count == 3 ? "Unknown: \(reason)" : nil))
+    #expect([conclusion.table].junit.contains("<error message=\"\(reason)") == (count == 3))
+  }
+
   @Test func seedsAreGroupedByNameWithTheCauseOfTheFirst() throws {
     let cause = JobMessage.explained(seed: 2, failure: "lost", cause: "Cause: <kill>")
     let table = try conclude([failure(4, ["lost", "stale"]), failure(2, ["lost"]), cause]).table

@@ -15,6 +15,8 @@ package struct SweepConclusion {
     var areDrawn: Bool
     var requiresSeen: Bool
     var knownFailures: [String] = []
+    /// Whether most seeds must have tested enough. Otherwise one is enough.
+    var needsMostSeeds = true
   }
 
   /// The number of warnings and of notes that the console shows.
@@ -31,9 +33,12 @@ package struct SweepConclusion {
   private var unused: [Diagnostic] = []
 
   init(_ tally: SweepTally, _ scope: Scope) {
-    let missing = tally.evidence.gaps(
+    var missing = tally.evidence.gaps(
       isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen
     ).map(\.text)
+    if missing.isEmpty, scope.needsMostSeeds, let shortage = tally.shortage(among: scope.seedCount) {
+      missing = [shortage]
+    }
     let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)
     let verdict = Validity.merge([ofSeeds, missing.isEmpty ? .valid : .unknown])
     let more = missing.count > 3 ? ["… and \((missing.count - 3).counted("more reason"))."] : []

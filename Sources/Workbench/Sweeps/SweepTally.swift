@@ -77,6 +77,14 @@ struct SweepTally {
     return isUnknown ? .unknown : .valid
   }
 
+  /// The gap of a sweep in which some seeds are valid, but most tested too little.
+  func shortage(among seeds: Int) -> String? {
+    let first: SweepFinding? = findings.filter(\.kind.isUnknown).min { $0.seed < $1.seed }
+    guard let first, undecided * 2 > seeds, undecided < seeds else { return nil }
+    return
+      "\(undecided.grouped) of \(seeds.grouped) seeds tested too little. In seed \(first.seed), \(first.text)"
+  }
+
   /// Such as `2 failing, 3 unknown, 1 not reproducible`.
   var summary: String {
     let others: [(Int, String)] = [

@@ -128,7 +128,9 @@ package final class ScheduleSweep {
   private var conclusion: SweepConclusion {
     SweepConclusion(
       tally,
-      .init(seedCount: seeds.count, isComplete: true, isWhole: true, areDrawn: false, requiresSeen: false))
+      .init(
+        seedCount: seeds.count, isComplete: true, isWhole: true, areDrawn: false, requiresSeen: false,
+        needsMostSeeds: false))
   }
 
   /// Nil if the schedule was skipped.
