@@ -82,7 +82,7 @@ import Testing
 
   @Test func messagesOfASparedNodeAreNotLost() {
     var network = Network(nodes: 3, latency: Latency(mean: 0), random: SeededGenerator(seed: 1))
-    (network.loss, network.spared) = (1, [0])
+    (network.loss, network.spared) = (1, [.lost: [0]])
     let line = Array(#"{"src":"a","dest":"b","body":{"type":"x"}}"#.utf8)
     let arrivals = [(0, 1), (1, 0), (1, 2)].map { sender, receiver in
       network.send(line, from: .node(sender), to: .node(receiver), at: .zero)

@@ -51,7 +51,7 @@ import Testing
   @Test(arguments: [0, 1]) func `the connections of a spared node have no fault`(node: Int) throws {
     net.faults.resetChance = 1
     net.faults.splitChance = 1
-    net.faults.spared = [node]
+    net.faults.spared = [.reset: [node], .split: [node]]
     let bytes = try write(count: 5000)
     #expect(received == bytes)
   }

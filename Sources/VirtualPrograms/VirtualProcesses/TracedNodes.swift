@@ -197,8 +197,12 @@ extension TracedNodes {
     for node in targets { tell(node, .clockJumps(largest)) }
   }
 
-  package func setTCPFault(_ fate: MessageFate, share: Double) {
-    for node in nodes.indices { tell(node, .tcpFault(fate, share: share, seed: seeds[node] ^ 0x7C9)) }
+  package func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>) {
+    var message = IPCMessage()
+    message.put(list: spared.sorted()) { $0.put($1) }
+    for node in nodes.indices {
+      tell(node, .tcpFault(fate, share: share, seed: seeds[node] ^ 0x7C9), message.bytes)
+    }
   }
 
   private func tell(_ node: Int, _ kind: NodeCommand.Kind, _ bytes: [UInt8] = []) {

@@ -23,8 +23,8 @@ public struct Network {
   package var heldNodes: Set<Int> = []
   /// The changes to the delivery of single messages.
   public var changes = MessageChanges()
-  /// The nodes whose messages, in both directions, are never lost or delivered twice.
-  package var spared: Set<Int> = []
+  /// The nodes whose messages, in both directions, never have a fate.
+  package var spared: [MessageFate: Set<Int>] = [:]
 
   /// The queue that limits the network's capacity; nil for no limit.
   package var queue: SharedQueue?
@@ -139,16 +139,16 @@ public struct Network {
   ) {
     if envelope.involvesClient { return (now, nil) }
     let now = queue?.enqueue(at: now) ?? now
-    if loss > 0, !isSpared(envelope), random.chance(loss), !changes.deliveries.contains(envelope.id) {
+    if loss > 0, !isSpared(envelope, .lost), random.chance(loss), !changes.deliveries.contains(envelope.id) {
       return (nil, nil)
     }
     let first = now + drawLatency(envelope.source, envelope.destination)
-    let isDuplicated = duplication > 0 && !isSpared(envelope) && random.chance(duplication)
+    let isDuplicated = duplication > 0 && !isSpared(envelope, .duplicated) && random.chance(duplication)
     return (first, isDuplicated ? now + drawLatency(envelope.source, envelope.destination) : nil)
   }
 
-  private func isSpared(_ envelope: Envelope) -> Bool {
-    !spared.isEmpty && spared.contains { envelope.source == .node($0) || envelope.destination == .node($0) }
+  private func isSpared(_ envelope: Envelope, _ fate: MessageFate) -> Bool {
+    spared[fate]?.contains { envelope.source == .node($0) || envelope.destination == .node($0) } ?? false
   }
 
   private mutating func carry(_ envelope: consuming Envelope, due: Instant, at now: Instant) {
@@ -343,7 +343,7 @@ extension Network {
 extension Network {
   /// The additional latency of a message; nil if it is not late.
   private mutating func drawLateness(of envelope: Envelope, at now: Instant) -> Duration? {
-    guard !envelope.involvesClient, !isSpared(envelope) else { return nil }
+    guard !envelope.involvesClient, !isSpared(envelope, .late) else { return nil }
     var total: Duration?
     for fault in lateness where random.chance(fault.share) {
       total = (total ?? .zero) + fault.delay.randomValue(&random)

@@ -88,6 +88,7 @@ public struct TestOptions: Sendable, Equatable {
   package var callFaultChance = 0.0
   /// The nodes that random faults never hit. No flag names them: a Compose file does.
   package var spared = SparedNodes()
+  package var excludedFaults: [FaultExclusion] = []
   /// The judge of the operations that programs write themselves.
   package var check = CheckerOptions()
 

@@ -86,8 +86,9 @@ public final class TestRun {
       random: random.split())
     network.changes = options.messageChanges
     network.queue = options.capacity.map(SharedQueue.init)
-    network.spared = Set(
-      options.nodes.indices.filter { options.spared.byNetwork.contains(options.nodes[$0]) })
+    for fault in Fault.scriptable {
+      if case .messages(let fate) = fault.effect { network.spared[fate] = options.nodes(sparedBy: fault) }
+    }
     faults = FaultTable(options)
     network.noteEffect = faults.credit(_:at:)
     context = RunContext(options, network: network, random: random)

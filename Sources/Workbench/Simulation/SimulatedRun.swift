@@ -180,7 +180,8 @@ public final class SimulatedRun {
         case .setHostFaults(let state):
           if state == .on { nodes.beginDiskFaults() } else { nodes.endDiskFaults() }
           setClockJumps(for: state)
-        case .setTCPFault(let fate, let share): nodes.setTCPFault(fate, share: share)
+        case .setTCPFault(let fate, let share):
+          nodes.setTCPFault(fate, share: share, sparing: run.network.spared[fate] ?? [])
         case .startSide(let program, let node): serviceHosts?.start(program, on: node)
         case .killSide(let purpose, let node): serviceHosts?.kill(purpose, on: node)
         }

@@ -50,7 +50,7 @@ package protocol VirtualNodes: AnyObject {
   /// Makes the wall clocks of some nodes jump from time to time, by at most `largest`. Zero ends the jumps.
   func setClockJumps(upTo largest: Duration, of targets: [Int])
   /// Sets the share of the TCP writes that are reset or split.
-  func setTCPFault(_ fate: MessageFate, share: Double)
+  func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>)
 
   /// Tells where the disks' events go, and the nodes that end by themselves after an error of their disk.
   func observeDisks(events: @escaping (DiskEvent) -> Void, gaveUp: @escaping (_ node: Int) -> Void)
@@ -78,7 +78,7 @@ extension VirtualNodes {
     set {}
   }
   package func deliver(segment line: [UInt8], to node: Int, at now: Instant) {}
-  package func setTCPFault(_ fate: MessageFate, share: Double) {}
+  package func setTCPFault(_ fate: MessageFate, share: Double, sparing spared: Set<Int>) {}
   /// Objects of the simulator have no file of events.
   package var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void {
     get { { _, _ in } }

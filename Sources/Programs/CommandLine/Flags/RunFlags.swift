@@ -1,5 +1,6 @@
 import ArgumentParser
 import EddyEventLoop
+import EddyHistory
 import EddyProcess
 import EddyRun
 import EddySimulation
@@ -98,6 +99,13 @@ struct RunFlags: ParsableArguments {
   static func check(_ plan: SimulationPlan) throws {
     if let conflict = plan.options.conflict { throw ValidationError("--fault \(conflict)") }
     let options = plan.options
+    for name in options.excludedFaults.compactMap(\.service)
+    where plan.target != .compose || !options.nodes.contains(name) {
+      let advice: String =
+        plan.target == .compose
+        ? "Choose from \(options.nodes.enumerated(limit: 10))" : "Only a Compose test has services"
+      throw ValidationError("--exclude-faults: there is no service \"\(name)\". \(advice)")
+    }
     guard options.readOnlyNodes > 0 else { return }
     guard PlanOption.readOnlyNodes.matters(to: plan) else {
       throw ValidationError("--read-only-nodes is not supported for the workload \(options.workload)")

@@ -80,6 +80,7 @@ struct SimulationFlags: ParsableArguments {
   @Option(.clockDrift) var clockDrift: PlanArgument?
   @Option(.clockJump) var clockJump: PlanArgument?
   @Option(.clockJumpTarget) var clockJumpTarget: PlanArgument?
+  @Option(repeated: .excludeFaults) var excludeFaults: [PlanArgument] = []
   @Option(.optionalFaults) var optionalFaults: PlanArgument?
   @Option(repeated: .controlNeeds) var ctlNeeds: [PlanArgument] = []
   @Option(.longPause) var longPause: PlanArgument?

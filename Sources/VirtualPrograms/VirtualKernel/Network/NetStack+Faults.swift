@@ -3,12 +3,14 @@ import EddyWire
 
 /// The faults `reset` and `split` on one host. They act on the data that it sends to other hosts.
 package struct TCPFaults {
+  package enum Kind { case reset, split }
+
   /// The probability that a connection is reset instead of carrying a write.
   package var resetChance = 0.0
   /// The probability that a write of more than one Ethernet frame arrives in pieces.
   package var splitChance = 0.0
-  /// The nodes whose connections have neither fault.
-  package var spared: Set<Int> = []
+  /// The nodes whose connections never have a fault.
+  package var spared: [Kind: Set<Int>] = [:]
   package var didReset: () -> Void = {}
   package var didSplit: () -> Void = {}
   fileprivate var random = SeededGenerator(seed: 0)
@@ -28,16 +30,22 @@ extension NetStack {
 
   /// Resets the connection, or sends the data in pieces. Returns false, and sends nothing, if no fault hits the data.
   func injectFault(into data: [UInt8], on connection: TCPConnection) -> Bool {
-    guard faults.resetChance > 0 || faults.splitChance > 0, !connection.isCut, connection.node != table.node,
-      !faults.spared.contains(table.node), !faults.spared.contains(connection.node)
-    else { return false }
-    if faults.random.unit() < faults.resetChance {
+    guard faults.resetChance > 0 || faults.splitChance > 0, !connection.isCut, connection.node != table.node
+    else {
+      return false
+    }
+    let spared: [TCPFaults.Kind] = [.reset, .split].filter {
+      faults.spared[$0]?.isDisjoint(with: [table.node, connection.node]) == false
+    }
+    if !spared.contains(.reset), faults.random.unit() < faults.resetChance {
       connection.isCut = true
       _ = kernel.schedule(.reset(connection), at: now + Self.frameTime)
       faults.didReset()
       return true
     }
-    guard data.count > Self.ethernetPayload, faults.random.unit() < faults.splitChance else { return false }
+    guard !spared.contains(.split), data.count > Self.ethernetPayload,
+      faults.random.unit() < faults.splitChance
+    else { return false }
     sendInPieces(data, on: connection)
     faults.didSplit()
     return true

@@ -42,7 +42,10 @@ extension TracedNode {
       if largest > .zero, !isClockJumpScheduled { scheduleClockJump() }
     case .processingDelay(let delay): processingDelay = delay
     case .diskFaults(let areAllowed): if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
-    case .tcpFault(let fate, let share, let seed): setTCPFault(fate, share: share, seed: seed)
+    case .tcpFault(let fate, let share, let seed):
+      var message = IPCMessage(command.bytes)
+      kernel.net.faults.spared[fate == .reset ? .reset : .split] = Set(message.takeList { $0.take(Int.self) })
+      setTCPFault(fate, share: share, seed: seed)
     case .startSide(let purpose):
       var message = IPCMessage(command.bytes)
       exec(SideProgram(purpose, message.takeList { $0.takeText() }))
@@ -117,8 +120,6 @@ extension TracedNode {
 
   private func setTCPFault(_ fate: MessageFate, share: Double, seed: UInt64) {
     let net = kernel.net
-    let services: [ServiceDefinition] = setup.services?.all ?? []
-    net.faults.spared = Set(services.indices.filter { services[$0].sparedFrom.contains(.network) })
     // A fault makes the same choices in a rerun that omits earlier faults.
     net.faults.reseed(seed ^ UInt64(truncatingIfNeeded: now.nanoseconds))
     let notify: () -> Void = { [report] in report(NodeEvent(.tcpFault(fate))) }

@@ -60,7 +60,7 @@ struct FaultInjector {
     (self.start, end) = (start, start + options.timeLimit)
     cluster = RandomFaults(
       nodes: options.nodes, partitions: options.partitions, target: options.nemesisTarget)
-    cluster.spared = options.spared
+    cluster.spared = options.allSpared
     if options.isSelfDriven { cluster.spared.limitWipes(among: options.nodes, seed: options.seed) }
     cluster.profile = profile
     eventFaults = EventFaults(options, table: table)
@@ -68,7 +68,7 @@ struct FaultInjector {
     // Two series of one kind would be the same.
     let faults = options.faults.contains(.powerLoss) ? options.faults.uniqued() : options.faults
     let timed = faults.filter { !options.startsAtCalls($0) }
-    schedules = timed.filter { !options.spared.targets(of: $0, among: options.nodes).isEmpty }.map {
+    schedules = timed.filter { !options.targets(of: $0).isEmpty }.map {
       Schedule($0, options, start: start)
     }
     pending = options.script.indices.filter { !options.script[$0].isTriggered }

@@ -49,7 +49,7 @@ struct PowerLossSeries {
   init?(of fault: Fault, _ options: TestOptions, start: Instant) {
     guard options.faults.contains(.powerLoss) else { return nil }
     random = SeededGenerator(seed: options.seed ^ 0x90_3E_12_05)
-    targets = options.spared.targets(of: .powerLoss, among: options.nodes)
+    targets = options.targets(of: .powerLoss)
     sceneKind = random.chance(0.5) ? Self.kindOfScenes(options, among: targets) : nil
     guard fault == .powerLoss || fault == .partition && sceneKind != nil else { return nil }
     (self.fault, nodes, interval, time) = (fault, options.nodes, options.nemesisInterval, start)
@@ -60,7 +60,7 @@ struct PowerLossSeries {
   /// The kind of partition that leaves a bare majority; nil if the options allow no scenes.
   private static func kindOfScenes(_ options: TestOptions, among targets: [Int]) -> Partition.Kind? {
     guard options.faults.contains(.partition), targets.count >= 3, options.nemesisTarget == .any,
-      targets == options.spared.targets(of: .partition, among: options.nodes)
+      targets == options.targets(of: .partition)
     else {
       return nil
     }

@@ -1,4 +1,4 @@
-import EddyHistory
+package import EddyHistory
 import EddyWire
 
 /// The nodes that random faults spare, by their names.
@@ -17,6 +17,9 @@ package struct SparedNodes: Sendable, Equatable {
   /// Two of three partitions leave them out, so that they see both sides: they are the clients.
   package var byMostPartitions: Set<String> = []
 
+  /// What flags spare in addition; see ``TestOptions/allSpared``.
+  fileprivate var exclusions: [FaultExclusion] = []
+
   package init() {}
 
   /// Leaves one target for wipes. Eddy cannot tell when a replica has caught up, so a second could lose the last copy.
@@ -32,6 +35,28 @@ package struct SparedNodes: Sendable, Equatable {
     var exempt = fault.has(.endsGracefully) ? spared.union(byStops) : spared
     if fault == .recreate { exempt.formUnion(byRecreation) }
     if fault.has(.erasesDisk) { exempt.formUnion(byWipes) }
-    return nodes.indices.filter { !exempt.contains(nodes[$0]) }
+    return nodes.indices.filter { node in
+      !exempt.contains(nodes[node]) && !exclusions.contains { $0.covers(fault, on: nodes[node]) }
+    }
+  }
+}
+
+extension TestOptions {
+  /// The nodes that the project or `--exclude-faults` spares.
+  var allSpared: SparedNodes {
+    var all: SparedNodes = spared
+    all.exclusions = excludedFaults
+    return all
+  }
+
+  /// The numbers of the nodes that a random fault may hit.
+  package func targets(of fault: Fault) -> [Int] { allSpared.targets(of: fault, among: nodes) }
+
+  /// The numbers of the nodes whose messages a fault never affects.
+  func nodes(sparedBy fault: Fault) -> Set<Int> { Set(nodes.indices).subtracting(targets(of: fault)) }
+
+  /// Whether a random fault of a kind has anything to hit. Between Eddy's nodes and Maelstrom's services one node is enough.
+  package func canHit(_ fault: Fault) -> Bool {
+    targets(of: fault).count > (isSelfDriven && !fault.hitsNodes ? 1 : 0)
   }
 }

@@ -238,12 +238,3 @@ extension TestRun {
     }
   }
 }
-
-extension TestOptions {
-  /// Whether a random fault of a kind has anything to hit. Between Eddy's nodes and Maelstrom's services one node is enough.
-  package func canHit(_ fault: Fault) -> Bool {
-    let targets = spared.targets(of: fault, among: nodes).count
-    if fault.hitsNodes { return targets > 0 }
-    return targets > (isSelfDriven ? 1 : 0)
-  }
-}

@@ -83,6 +83,9 @@ extension PlanOption {
   package func missingPrerequisite(in plan: SimulationPlan) -> String? {
     switch name {
     case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
+    case Self.excludeFaults.name:
+      plan.options.faults.isEmpty && plan.options.script.isEmpty && plan.options.longPause == nil
+        ? "--swarm" : nil
     case Self.partitions.name where plan.options.callFaultChance > 0: "--nemesis partition without --at-calls"
     case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"
     case Self.clockJumpTarget.name: plan.conditions.clockJump > 0 ? nil : "--clock-jump"

@@ -16,7 +16,7 @@ extension PlanOption {
       slowNodes, processingDelay,
       longestStall,
       linkSpread, finalLatency, disk, noDisk, diskLatency,
-      diskFaults, atCalls, optionalFaults, controlNeeds,
+      diskFaults, atCalls, excludeFaults, optionalFaults, controlNeeds,
     ] + ofThreads + ofRaft + ofCheckers + [seed]
 
   private static let workloadsWithKeys = ["kafka", "lin-kv", "txn-list-append", "txn-rw-register"]

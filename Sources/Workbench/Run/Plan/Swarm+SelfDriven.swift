@@ -12,7 +12,9 @@ extension Swarm {
       plan.options.seed = seed
       // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
       plan.drawSelfDriven(within: scope, turn: options.seed)
-      if asked.lacksPowerLoss, hasDisks, !isGiven(.nemesis) { plan.drawPowerLoss(isCertain: true) }
+      if asked.lacksPowerLoss, hasDisks, options.canHit(.powerLoss), !isGiven(.nemesis) {
+        plan.drawPowerLoss(isCertain: true)
+      }
       return plan
     }
     try change(&plan) { plan in
@@ -45,8 +47,8 @@ extension Swarm {
     // Without known clients, any service may be the one that measures the test's times.
     scope.allowsClockJumps = !clients.isEmpty && !isGiven(.clockJump)
     // A service that ran on would spend the hour on retries.
-    let awake: Set<String> = options.spared.byPauses.subtracting(clients).subtracting(project.setupJobs)
-    scope.allowsLongPause = awake.isEmpty && project.hasCommands
+    let awake = Set(options.nodes(sparedBy: .pause).map { options.nodes[$0] }).subtracting(clients)
+    scope.allowsLongPause = awake.isSubset(of: project.setupJobs) && project.hasCommands
     return scope
   }
 
@@ -56,6 +58,7 @@ extension Swarm {
       // A program of --bin has promised nothing about SIGTERM, and needs a data directory to survive a crash.
       return fault != .stop && (!fault.endsNodes || target.hasDataDirectories)
     }
-    return fault != .powerLoss || !project.writers.isSubset(of: options.spared.byKills)
+    return fault != .powerLoss
+      || options.targets(of: fault).contains { project.writers.contains(options.nodes[$0]) }
   }
 }

@@ -82,6 +82,7 @@ extension Swarm {
       }
       if plan.options.keepsFaults, nodes.waitsForReplica { plan.options.livenessBound = nil }
     }
+    try change(&plan) { $0.removeExcludedFaults() }
     return plan
   }
 
@@ -98,6 +99,16 @@ extension Swarm {
 }
 
 extension SimulationPlan {
+  /// The faults of a drawn script depend on each other, such as a wipe after a stop, so they are removed together.
+  fileprivate mutating func removeExcludedFaults() {
+    guard !options.excludedFaults.isEmpty else { return }
+    options.faults = options.faults.filter(options.canHit)
+    if !options.script.allSatisfy({ options.canHit($0.fault) }) {
+      (options.script, options.keepsFaults) = ([], false)
+    }
+    if !kills { options.hasStaleRestarts = false }
+  }
+
   /// Whether the plan has `--disk-faults strict`, and no power loss that the flag could affect.
   package var lacksPowerLoss: Bool { disks?.isStrict == true && !losesPower }
 }

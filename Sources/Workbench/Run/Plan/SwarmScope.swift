@@ -71,7 +71,7 @@ extension SimulationPlan {
     // Other restarts would refresh a stale address. A late one would erase what resets and splits have left in memory.
     let actsOnTCP: Bool = mix.faults.contains { $0.has(.needsTCP) }
     let restarts: Bool = options.faults.contains { $0.endsNodes }
-    let targets: [Int] = options.spared.targets(of: .recreate, among: options.nodes)
+    let targets: [Int] = options.targets(of: .recreate)
     guard scope.allowsScript, actsOnTCP, !restarts, var victim = random.pick(targets) else { return }
     let nodes: [String] = options.nodes
     let backends: [Int] = targets.filter { scope.backends.contains(nodes[$0]) }

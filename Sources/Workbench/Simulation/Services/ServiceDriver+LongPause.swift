@@ -16,8 +16,7 @@ extension ServiceDriver {
     let isRestarting = isAnyStarting || services.indices.contains { run.isTerminating($0) }
     guard now >= deadline || !isRestarting else { return false }
     pendingPause = nil
-    let live: [String] = services.indices.filter { starts[$0] != nil }.map { services[$0].name }
-    let victims = live.filter { !options.spared.byPauses.contains($0) }
+    let victims: [String] = options.targets(of: .pause).filter { starts[$0] != nil }.map { services[$0].name }
     guard !victims.isEmpty else { return true }
     // A rerun that omits the pause keeps its commands, or the pause would be blamed for whatever they find.
     guard run.beginLongPause(of: victims) else { return resumeDrivers(at: now) }

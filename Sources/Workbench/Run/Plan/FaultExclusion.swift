@@ -1,0 +1,35 @@
+package import EddyHistory
+
+/// An entry of `--exclude-faults`: a kind of random fault that never hits a service, or any node.
+package struct FaultExclusion: Sendable, Equatable {
+  package let fault: Fault
+  /// Nil for all nodes.
+  package let service: String?
+
+  /// A recreation begins with a stop.
+  func covers(_ kind: Fault, on node: String) -> Bool {
+    (kind == fault || kind == .recreate && fault == .stop) && (service == nil || service == node)
+  }
+}
+
+extension PlanOption {
+  private static var exclusion: OptionFormat<FaultExclusion> {
+    let kinds: OptionFormat<Fault> = .choice(of: Fault.random) { $0.rawValue }
+    return OptionFormat(
+      valueName: "fault",
+      parse: { (text) throws(OptionError) in
+        let parts: [String] = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
+          \.trimmingSpaces)
+        return FaultExclusion(
+          fault: try kinds.parse(parts[parts.count - 1]), service: parts.count > 1 ? parts[0] : nil)
+      },
+      print: { ($0.service.map { "\($0):" } ?? "") + $0.fault.rawValue })
+  }
+
+  package static let excludeFaults = PlanOption(
+    "exclude-faults", \.options.excludedFaults, .list(of: exclusion), onlySimulated: true,
+    help: """
+      Take kinds of fault out of --swarm, separated by commas. SERVICE:FAULT spares only that service, as in \
+      broker:power-loss.
+      """)
+}
