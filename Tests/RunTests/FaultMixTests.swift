@@ -1,5 +1,6 @@
 import EddyHistory
 import EddyNetwork
+import EddyTiming
 import TestThreads
 import Testing
 
@@ -74,6 +75,52 @@ import Testing
     let hits: Int = script.filter { "\($0)".hasPrefix("recreate db ") }.count
     #expect(hits * 2 > script.count)
     #expect(hits < script.count)
+  }
+
+  /// The plans of a project in which api depends on db, as `eddy simulate --swarm` draws them.
+  private func projectPlans(_ flags: [String: String] = [:], isSuite: Bool = false) throws -> [SimulationPlan]
+  {
+    var target = SwarmTarget()
+    var project = SwarmTarget.Project()
+    (project.backends, project.writers) = (["db"], ["api", "db"])
+    (project.hasCommands, project.isSuite) = (true, isSuite)
+    (target.project, target.hasDataDirectories) = (project, true)
+    return try (1...27).map { seed in
+      let given = flags.merging([
+        "workload": TestOptions.selfDriven, "nodes": "api,db,client", "seed": "\(seed)",
+      ]) { $1 }
+      var asked = try SimulationPlan(given)
+      asked.options.spared.byMostPartitions = ["client"]
+      asked.options.spared.byWipes = ["api", "db", "client"]
+      return try Swarm(.swarm, target: target, given: given).plan(from: asked)
+    }
+  }
+
+  private func outages(in plans: [SimulationPlan]) -> [ScriptedFault] {
+    plans.flatMap(\.options.script).filter { ($0.end ?? .zero) - $0.start >= .seconds(900) }
+  }
+
+  @Test func aBackendIsDownInOneSeedAndCutOffInAnother() throws {
+    let plans = try projectPlans().filter { !outages(in: [$0]).isEmpty }
+    #expect(outages(in: plans).map(\.effect) == [.kill(["db"]), .partition([["db"], ["api", "client"]])])
+    for plan in plans {
+      let end = try #require(plan.options.script[0].end)
+      #expect(end - plan.options.script[0].start <= .seconds(1_200))
+      #expect(plan.options.faults.isEmpty && plan.options.timeLimit > end + .seconds(120))
+    }
+  }
+
+  @Test(arguments: [
+    ["time-limit": "20"], ["rate": "5"], ["nemesis": "kill"], ["exclude-faults": "db:kill,partition"],
+  ])
+  func someFlagsRuleOutALongOutage(flags: [String: String]) throws {
+    #expect(outages(in: try projectPlans(flags)).isEmpty)
+  }
+
+  @Test func aSuiteGetsNoFaultThatWouldComeAfterIt() throws {
+    let plans = try projectPlans(isSuite: true)
+    #expect(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
+    #expect(try projectPlans().contains { $0.options.longPause != nil })
   }
 
   @Test func wipesHitOneDeclaredServicePerRun() {

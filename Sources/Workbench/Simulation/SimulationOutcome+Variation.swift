@@ -20,6 +20,7 @@ extension SimulationOutcome {
     if clockJumpCount == 0 { names.append("clock jumps") }
     if conditions.slowNodes == 0 { names.append("slow nodes") }
     if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
+    if plan.target == .compose, !run.hasTestedLongOutage { names.append("a long outage") }
     let diskFaults: [String] = plan.disks?.faultNames ?? []
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
       if !diskFaults.contains(fault) { names.append(name) }

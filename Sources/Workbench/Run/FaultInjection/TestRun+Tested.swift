@@ -24,6 +24,13 @@ extension TestRun {
 
   package var hasTestedLongPause: Bool { !tested(faults.rows.filter { $0.source == .longPause }).isEmpty }
 
+  package var hasTestedLongOutage: Bool {
+    tested(faults.rows).contains { row in
+      (row.record.fault.endsNodes || row.record.fault == .partition)
+        && (row.end ?? now) - row.start >= Fault.longOutage
+    }
+  }
+
   func tested(_ rows: [FaultTable.Row]) -> [FaultTable.Row] {
     let completion: Operation? = history.last { $0.isClient && $0.kind != .invoke }
     let checks: [Instant?] = [completion.map { origin + ($0.time - .zero) }, driver.timeOfLastCheck(self)]

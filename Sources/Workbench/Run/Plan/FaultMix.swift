@@ -26,9 +26,11 @@ struct FaultMix: Sendable {
     FaultMix(weight: 1, [.partition], every: [15, 30], .longFaults),
     FaultMix(weight: 1, [.partition], every: [0.5, 1, 2], .anotherFault),
     FaultMix(weight: 1, [], every: [1], .locks),
+    FaultMix(weight: 1, [], every: [1], .outage(.kill)),
+    FaultMix(weight: 1, [], every: [1], .outage(.partition)),
   ]
 
-  enum Extra: Sendable {
+  enum Extra: Sendable, Equatable {
     /// Half of the seeds add a kind of fault at random, so that any pair can occur.
     case anotherFault
     /// Threads switch at free locks.
@@ -38,6 +40,8 @@ struct FaultMix: Sendable {
     case longPause
     /// The run is long enough for faults that outlast a lease or a session.
     case longFaults
+    /// A backend is down or cut off for long enough to exhaust its clients' retries, and TCP's.
+    case outage(Fault)
   }
 
   let weight: Int
@@ -58,7 +62,7 @@ struct FaultMix: Sendable {
     self.extra = extra
   }
 
-  /// The rows that can take effect, each as often as its weight says. The last row of the table is always among them.
+  /// The rows that can take effect, each as often as its weight says. The row without a fault is always among them.
   static func cycle(within scope: SwarmScope) -> [FaultMix] {
     let rows: [FaultMix] = table.filter { $0.isPossible(within: scope) }
     let rounds: Int = rows.map(\.weight).max() ?? 0
@@ -70,6 +74,7 @@ struct FaultMix: Sendable {
   private func isPossible(within scope: SwarmScope) -> Bool {
     if extra == .clockJumps, scope.allowsClockJumps { return true }
     if extra == .longPause { return scope.allowsLongPause }
+    if case .outage(let fault) = extra { return scope.outageTargets[fault]?.isEmpty == false }
     if extra == .longFaults, !scope.allowsLongFaults { return false }
     return faults.isEmpty || faults.contains { scope.faults.contains($0) }
   }

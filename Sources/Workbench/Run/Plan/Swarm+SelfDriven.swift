@@ -48,7 +48,15 @@ extension Swarm {
     scope.allowsClockJumps = !clients.isEmpty && !isGiven(.clockJump)
     // A service that ran on would spend the hour on retries.
     let awake = Set(options.nodes(sparedBy: .pause).map { options.nodes[$0] }).subtracting(clients)
-    scope.allowsLongPause = awake.isSubset(of: project.setupJobs) && project.hasCommands
+    scope.allowsLongPause =
+      awake.isSubset(of: project.setupJobs) && project.hasCommands
+      && (!project.isSuite || project.hasFinalCommand)
+    // At a given rate, the commands of 20 minutes would cost as much as a whole sweep.
+    guard scope.allowsScript, scope.allowsLongFaults, !isGiven(.rate), !project.isSuite else { return scope }
+    for fault in [Fault.kill, .partition] where options.canHit(fault) {
+      scope.outageTargets[fault] = options.targets(of: fault).map { options.nodes[$0] }.filter(
+        project.backends.contains)
+    }
     return scope
   }
 

@@ -19,6 +19,8 @@ package struct SwarmScope {
   var allowsScript = false
   /// The services that a server depends on, and whose addresses it may therefore keep.
   var backends: Set<String> = []
+  /// By kind of fault: the backends that may have a long outage.
+  var outageTargets: [Fault: [String]] = [:]
 }
 
 extension SimulationPlan {
@@ -56,11 +58,27 @@ extension SimulationPlan {
     case .longFaults?:
       options.timeLimit = .seconds(120)
       options.rate = 0.4
+    case .outage(let fault)?: drawOutage(fault, of: scope.outageTargets[fault] ?? [], &random)
     case nil: break
     }
     options.faults = faults
     if scope.allowsRecreation { drawRecreation(in: mix, within: scope) }
     if faults.contains(.powerLoss) { drawPowerLoss(isCertain: true) }
+  }
+
+  /// Scripts one fault of 15 to 20 minutes. Nothing else restarts, because that would reset the retries.
+  private mutating func drawOutage(_ fault: Fault, of backends: [String], _ random: inout SeededGenerator) {
+    guard let victim = random.pick(backends) else { return }
+    // The run has about as many test commands as other seeds, and some of them open connections before the outage.
+    options.rate = 0.02
+    let start = Duration.seconds(100)
+    let end: Duration = start + Fault.longOutage + .seconds(random.below(301))
+    // TCP and Docker's restart policies back off for up to two minutes.
+    options.timeLimit = end + .seconds(150)
+    let others: [String] = options.targets(of: .partition).map { options.nodes[$0] }.filter { $0 != victim }
+    options.script = [
+      ScriptedFault(fault == .kill ? .kill([victim]) : .partition([[victim], others]), from: start, to: end)
+    ]
   }
 
   /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once
@@ -104,4 +122,9 @@ extension SimulationPlan {
       conditions.processingDelay = 1 + random.below(30)
     }
   }
+}
+
+extension Fault {
+  /// The shortest long outage. Linux gives up on a TCP connection after about this time.
+  package static let longOutage = Duration.seconds(900)
 }

@@ -24,6 +24,10 @@ package struct SwarmTarget {
     /// The services that a server depends on.
     package var backends: Set<String> = []
     package var hasCommands = false
+    /// Whether the only drivers are suites, which run once and decide how long the test takes.
+    package var isSuite = false
+    /// Whether any test command can run after the drivers.
+    package var hasFinalCommand = false
     /// Whether the service of `--until` decides how long the test takes.
     package var endsWithService = false
 

@@ -110,7 +110,11 @@ package struct ServiceTest {
       if !clients.contains(service.name) { project.backends.formUnion(service.dependencies.map(\.service)) }
     }
     project.setupJobs = composition.services.setupJobs
+    let kinds = Set(composition.templates.flatMap(\.commands).map(\.kind))
     project.hasCommands = !composition.templates.isEmpty
+    project.isSuite =
+      kinds.contains(.singletonDriver) && kinds.isDisjoint(with: [.parallelDriver, .serialDriver])
+    project.hasFinalCommand = !kinds.isDisjoint(with: [.eventually, .finally])
     project.endsWithService = until != nil
     return project
   }
