@@ -24,6 +24,17 @@ import Testing
     }
   }
 
+  @Test(
+    arguments: ["kill", "partition", "power-loss", "stop", "wipe", "pause", "loss"], ["lin-kv", "g-set"])
+  func anExcludedFaultIsInNoPlan(name: String, workload: String) throws {
+    let fault = try #require(Fault(rawValue: name))
+    func count(_ flags: [String: String]) throws -> Int {
+      try (1...100).count { try SimulationPlan.drawn(workload, flags, seed: $0).options.has(fault) }
+    }
+    #expect(try count([:]) > 0)
+    #expect(try count(["exclude-faults": name]) == 0)
+  }
+
   @Test func `some swarms wipe a node while the others are stale or paused`() throws {
     let isDrawn = try (1...100 as ClosedRange<UInt64>).contains { seed in
       let plan = try SimulationPlan.drawn("lin-kv", seed: seed)

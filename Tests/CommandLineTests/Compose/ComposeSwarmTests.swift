@@ -25,6 +25,30 @@ import Testing
     #expect(try project.log().count < commandCount)
   }
 
+  @Test func aDiskIsNeverFullInAQuietPeriod() throws {
+    let project = try ProjectFolder(
+      services: "client: {command: sleep infinity, volumes: ['data:/data']}",
+      commands: [
+        "singleton_driver_a": """
+        set -e
+        $ANTITHESIS_STOP_FAULTS 15
+        for i in {1..28}; do echo x > /data/$i; sleep 0.5; done
+        sleep 2
+        while echo x > /data/$((i += 1)); do sleep 0.5; done
+        """
+      ])
+    let (code, text) = try project.simulate("--disk-faults full --time-limit 60 --seed 1")
+    #expect(code == 0, "\(text)")
+  }
+
+  @Test(arguments: [
+    ("dbb:kill", "there is no service \"dbb\". Choose from db and client"), (":kill", "there is no service"),
+    ("db:crash", "must be one of"), ("db", "must be one of"),
+  ]) func aWrongExclusionIsRejected(value: String, words: String) throws {
+    let (code, text) = try makeProject().simulate("--swarm --exclude-faults \(value)")
+    #expect(code == 254 && text.contains(words), "\(text)")
+  }
+
   @Test func aRandomWipeRequiresADeclaration() throws {
     let (code, text) = try makeProject().simulate("--nemesis wipe")
     #expect(code == 254 && text.contains("disposable_volumes"), "\(text)")

@@ -1,5 +1,6 @@
 import EddyNetwork
 import EddyNode
+import EddyHistory
 import EddyRun
 import EddySimulation
 import EddyTiming

@@ -60,12 +60,6 @@ import Testing
     #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
   }
 
-  @Test(arguments: [("db|api,client", true), ("db,api|client", false)])
-  func aPartitionMustSeparateRunningServices(groups: String, isUnknown: Bool) throws {
-    let result = try run(makeProject("stop db"), faults: ["partition \(groups) 3..4"])
-    #expect(result.outcome.isUnknown(because: "that the test kept stopped") == isUnknown)
-  }
-
   @Test(arguments: ["restart db", "restart --no-deps db"])
   func aRestartReachesDependentsExceptTheCaller(call: String) throws {
     var project = makeProject(call)

@@ -1,4 +1,5 @@
 import EddyHistory
+import EddyNetwork
 import EddyRun
 import EddyServices
 import EddySimulation
@@ -14,6 +15,8 @@ struct FakeProgram {
   var lines: [(seconds: Double, text: String)] = []
   /// The arguments of its calls of eddy-ctl, one call after each second.
   var calls: [String] = []
+  /// The nodes to which it sends a packet, by the seconds since its start.
+  var packets: [(seconds: Double, node: Int)] = []
   /// The signal that ends it, instead of ``code``.
   var signal: Int?
 
@@ -39,6 +42,7 @@ final class FakeHosts: ServiceHosts {
   }
 
   var printed: (UnsafeRawBufferPointer, Int) -> Void = { _, _ in }
+  var transmitted: (SocketTransmission) -> Void = { _ in }
   var wrote: (UnsafeRawBufferPointer, EventWriter) -> Void = { _, _ in }
   var logged: ((UnsafeRawBufferPointer, Int) -> Void)?
   var failed: (RunFailure.Cause, Int, RunFailure.Termination?) -> Void = { _, _, _ in }
@@ -47,6 +51,10 @@ final class FakeHosts: ServiceHosts {
   private(set) var replies: [ControlReply] = []
   private(set) var pausedNodes: Set<Int> = []
   private(set) var startTimes: [Int: [Instant]] = [:]
+  private(set) var diskFaults: [(time: Instant, isOn: Bool)] = []
+  private(set) var clockJumps: [(time: Instant, isOn: Bool)] = []
+  /// After each order: whether the node's main program runs and is not paused.
+  private var states: [(time: Instant, node: Int, runs: Bool)] = []
 
   private let services: [ServiceDefinition]
   /// By name: the program of each start. The last entry also stands for all later starts.
@@ -75,6 +83,7 @@ final class FakeHosts: ServiceHosts {
     self.now = now
     switch order {
     case .start:
+      pausedNodes.remove(node)
       startTimes[node, default: []].append(now)
       schedule(after: 0, node, nil) { [self] in hostReported(.started, node) }
       launch(services[node].versions[versions[node] ?? 0].program.arguments[0], as: nil, on: node)
@@ -86,7 +95,15 @@ final class FakeHosts: ServiceHosts {
     case .resume: pausedNodes.remove(node)
     case .recreate: break
     }
+    states.append((now, node, running[node].contains(nil) && !pausedNodes.contains(node)))
   }
+
+  func runs(_ node: Int, at time: Instant) -> Bool {
+    states.last { $0.node == node && $0.time <= time }?.runs == true
+  }
+  func beginDiskFaults() { diskFaults.append((now, true)) }
+  func endDiskFaults() { diskFaults.append((now, false)) }
+  func setClockJumps(upTo largest: Duration, of targets: [Int]) { clockJumps.append((now, largest > .zero)) }
 
   func start(_ program: SideProgram, on node: Int) {
     launch(program.arguments[0], as: program.purpose, on: node)
@@ -113,6 +130,12 @@ final class FakeHosts: ServiceHosts {
     for (seconds, text) in program.lines {
       schedule(after: seconds, node, purpose) { [self] in
         Array(text.utf8).withUnsafeBytes { wrote($0, writer) }
+      }
+    }
+    for (seconds, peer) in program.packets {
+      let line = Array(#"{"src":"a","dest":"b","body":{"type":"data"}}"#.utf8)
+      schedule(after: seconds, node, purpose) { [self] in
+        transmitted(SocketTransmission(line: line, source: node, destination: peer, isLossy: false))
       }
     }
     for (index, call) in program.calls.enumerated() {

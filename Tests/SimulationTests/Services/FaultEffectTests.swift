@@ -1,0 +1,143 @@
+import EddyCheckers
+import EddyHistory
+import EddyRun
+import EddyServices
+import EddySimulation
+import EddyTiming
+import TestThreads
+import Testing
+
+/// Which faults count as tested, on fake hosts.
+@Suite(.threaded) struct FaultEffectTests {
+  private typealias Run = (outcome: SimulationOutcome, hosts: FakeHosts)
+
+  /// A suite of 12 s, which sends a packet to db at 3.5 s.
+  private func makeProject(quietFor seconds: Int? = nil, from start: Double = 0) -> FakeProject {
+    var suite = FakeProgram.exits(after: 12)
+    suite.packets = [(3.5, 1)]
+    if let seconds { suite.lines = [(start, #"{"eddy_stop_faults": "\#(seconds)"}"#)] }
+    return FakeProject(services: ["client", "db", "cache"], ["singleton_driver_a": [suite]])
+  }
+
+  private func run(_ project: FakeProject, _ flags: [String: String]) throws -> Run {
+    let hosts = FakeHosts(project.test.composition.services, project.programs)
+    return (try project.plan(flags).run(project.test, on: hosts), hosts)
+  }
+
+  private static let nodeFaults = ["kill", "stop", "pause", "power-loss", "wipe", "recreate"]
+
+  @Test(arguments: nodeFaults, nodeFaults)
+  func theHistoryAgreesWithTheHostWhenFaultsOverlap(first: String, second: String) throws {
+    for times in [("1..4", "2..7"), ("1..7", "2..4")] where first != second {
+      let (outcome, hosts) = try run(
+        makeProject(), ["fault": "\(first) db \(times.0); \(second) db \(times.1)"])
+      #expect(outcome.run.history.faults.count == 2)
+      for second in 0..<9 {
+        let time: Instant = .zero + .milliseconds(1_000 * second + 500)
+        let isHeld: Bool = outcome.run.history.faults.contains { $0.overlaps(time...time) }
+        #expect(
+          hosts.runs(1, at: outcome.run.origin + (time - .zero)) == !isHeld, "\(times) at \(second).5 s")
+      }
+    }
+  }
+
+  @Test(
+    arguments: [
+      ("partition db|client 3..4", nil), ("partition db>client 3..4", nil),
+      ("partition db|client 5..9", "no message tried to cross it"),
+      ("partition db|client 3..4; partition cache|client 3..4", "no message tried to cross it"),
+      ("hold db 3..4", nil), ("hold db 3..4; hold cache 3..4", "no message from another node arrived"),
+      ("kill db 1..3; pause db 2..10", nil), ("kill db 1..10; pause db 2..3", "had already killed db"),
+      ("kill db 1..5; pause db 2..5", "had already killed db"), ("stop db 1..3; kill db 2..5", nil),
+      ("stop db 1..5; kill db 2..5", "had already killed db"),
+      ("kill db 1..3; stop db 2..5", "had already killed db"),
+    ] as [(String, String?)])
+  func eachFaultNeedsItsOwnEffect(script: String, reason: String?) throws {
+    let outcome = try makeProject().run(["fault": script])
+    #expect(
+      reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
+  }
+
+  @Test(
+    arguments: [
+      (["fault": "partition db|client 2..5"], "had stopped all faults for the whole of its time"),
+      (["fault": "kill db 2..8"], "had stopped all faults for the whole of its time"),
+      (["fault": "pause db 0..5"], "ended at the instant at which it began"),
+      (["fault": "kill db 2..9"], nil),
+    ] as [([String: String], String?)])
+  func aQuietPeriodCanLeaveAFaultNoTime(flags: [String: String], reason: String?) throws {
+    let outcome = try makeProject(quietFor: 8).run(flags)
+    #expect(
+      reason.map(outcome.isUnknown) ?? (outcome.results.validity == .valid), "\(outcome.results.conclusion)")
+  }
+
+  @Test(arguments: ["all", "servers"]) func aQuietPeriodSuspendsTheFaultsOfHosts(clocks: String) throws {
+    let flags = ["disk-faults": "full", "clock-jump": "500", "clock-jump-target": clocks]
+    let (outcome, hosts) = try run(makeProject(quietFor: 5, from: 2), flags)
+    let times: [Instant] = [1, 3, 6, 8].map { outcome.run.origin + .seconds($0) }
+    for changes in [hosts.diskFaults, hosts.clockJumps] {
+      #expect(times.map { time in changes.last { $0.time <= time }?.isOn } == [true, false, false, true])
+    }
+  }
+
+  @Test func aQuietPeriodMayBeginInTheSetup() throws {
+    var first = FakeProgram.exits(after: 1)
+    first.lines = [(0, #"{"eddy_stop_faults": "6"}"#)]
+    let project = FakeProject(services: ["client", "db"], ["first_a": [first], "anytime_b": [.exits()]])
+    let faults = try project.run(["nemesis": "pause", "nemesis-interval": "0.2"]).run.history.faults
+    #expect(try #require(faults.first).start >= .zero + .seconds(5))
+  }
+
+  @Test func theLongPauseWaitsForTheEndOfAQuietPeriod() throws {
+    var project = makeProject(quietFor: 100)
+    project.test.composition.templates[0].commands.append(
+      .init(.eventually, service: 0, path: "eventually_b"))
+    let outcome = try project.run(["long-pause": "3600"])
+    #expect(outcome.run.history.faults.map(\.start) == [.zero + .seconds(100)])
+    #expect(outcome.results.validity == .valid && !outcome.notVaried.contains("a long pause"))
+  }
+
+  @Test func aFaultAfterTheLastCheckIsNotTested() throws {
+    let paused = try makeProject().run(["long-pause": "3600"])
+    #expect(paused.isUnknown(because: "--long-pause was not tested: no check ran during or after it"))
+    #expect(paused.notVaried.contains("a long pause"))
+    let project = FakeProject(services: ["client", "db"], ["parallel_driver_a": [.exits()]])
+    let late = try project.run(["operations": "2", "fault": "kill db 15..16"])
+    #expect(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
+  }
+
+  @Test(arguments: [("partition,kill", true), ("partition", false)])
+  func anOptionalFaultNeedsAnotherInItsPlace(kinds: String, isValid: Bool) throws {
+    let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])
+    let outcome = try project.run(["nemesis": kinds, "optional-faults": kinds])
+    #expect(outcome.results.validity == (isValid ? .valid : .unknown), "\(outcome.results.conclusion)")
+  }
+
+  @Test func aLimitThatIsNeverReachedExcusesNoFault() throws {
+    let outcome = try makeProject().run(["nemesis": "reset", "faults": "100000"])
+    #expect(outcome.isUnknown(because: "--nemesis reset had no effect"))
+  }
+
+  @Test(arguments: [(899, true), (900, false)]) func aLongOutageIsListedUntilOneIsTested(
+    end: Int, isListed: Bool
+  ) throws {
+    let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])
+    let outcome = try project.run(["fault": "kill db 0..\(end)", "time-limit": "1000", "rate": "0.02"])
+    #expect(outcome.notVaried.contains("a long outage") == isListed)
+  }
+
+  @Test func anExcludedFaultSparesOnlyItsService() throws {
+    let flags = [
+      "nemesis": "kill,power-loss,pause,recreate", "nemesis-interval": "0.1",
+      "exclude-faults": "db:power-loss,cache:stop,pause",
+    ]
+    let project = FakeProject(services: ["client", "db", "cache"], ["anytime_a": [.exits()]])
+    let faults = try project.run(flags).run.history.faults
+    func victims(of kind: Fault) -> Set<String> {
+      Set(faults.filter { $0.fault == kind }.flatMap(\.record.victims))
+    }
+    #expect(
+      victims(of: .kill) == ["client", "db", "cache"] && victims(of: .powerLoss) == ["client", "cache"])
+    #expect(victims(of: .recreate) == ["db"] && victims(of: .pause).isEmpty)
+  }
+}
