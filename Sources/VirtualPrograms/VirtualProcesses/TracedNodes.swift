@@ -57,7 +57,7 @@ package final class TracedNodes: ServiceHosts {
   package private(set) var isHostFull = false
   /// Whether ``switchesAtLocks`` has reached any process.
   package private(set) var hasHookedLocks = false
-  package private(set) var clockJumpCount = 0
+  package private(set) var clockJumpTimes: [Instant] = []
   /// By node: the first reason why lines for the test may have been lost.
   private var lostLines: [Int: String] = [:]
 
@@ -401,7 +401,7 @@ extension TracedNodes {
       let call = TrappedCall(owner, node: node, thread: thread, text: event.text)
       if let end = callObserver?(call, now) { tell(node, .stall(thread: thread, until: end)) }
     case .hookedLocks: hasHookedLocks = true
-    case .clockJumped: clockJumpCount += 1
+    case .clockJumped: clockJumpTimes.append(time)
     case .inspected: endAtBreakpoint()
     case .ended(let purpose): pass(endOf: purpose, report)
     case .logged:

@@ -131,7 +131,7 @@ struct ProgramRunner {
     outcome?.interruption = System.deferredInterruption
     nodes.finishDebugging()
     outcome?.hasHookedLocks = nodes.hasHookedLocks
-    outcome?.clockJumpCount = nodes.clockJumpCount
+    if let run = outcome?.run { outcome?.clockJumpCount = run.countTested(nodes.clockJumpTimes) }
     outcome?.addEvidenceOfConditions()
     outcome?.warn(nodes.warningsOnExecs)
     if let ended = outcome, ended.failure != nil || ended.results.validity != .valid {

@@ -7,8 +7,11 @@ extension SimulationOutcome {
     guard plan.target != .builtIn else { return [] }
     let conditions = plan.conditions
     let faults: [FaultRecord] = run.testedFaults
-    let kinds: [Fault] =
-      faults.map(\.fault) + (plan.losesPower && !plan.options.has(.powerLoss) ? [.powerLoss] : [])
+    let diskFaults: [String] = (plan.disks?.faultNames ?? []).filter { name in
+      run.evidence.items.contains { $0.name == "--\(PlanOption.diskFaults.name) \(name)" && $0.count > 0 }
+    }
+    let killsLoseData: Bool = diskFaults.contains("lose") || diskFaults.contains("tear")
+    let kinds: [Fault] = faults.map(\.fault) + (killsLoseData ? [.powerLoss] : [])
     var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
     if kinds.contains(.recreate) { names.removeAll { $0 == Fault.stop.rawValue } }
     for fault in [Fault.recreate, Fault.wipe] where plan.target == .compose && !kinds.contains(fault) {
@@ -21,7 +24,6 @@ extension SimulationOutcome {
     if conditions.slowNodes == 0 { names.append("slow nodes") }
     if plan.target == .compose, !run.hasTestedLongPause { names.append("a long pause") }
     if plan.target == .compose, !run.hasTestedLongOutage { names.append("a long outage") }
-    let diskFaults: [String] = plan.disks?.faultNames ?? []
     for (fault, name) in [("tear", "torn writes"), ("fail", "fsync errors"), ("full", "full disks")] {
       if !diskFaults.contains(fault) { names.append(name) }
     }

@@ -34,7 +34,7 @@ public struct SimulationOutcome {
   package var unmetNeed: (need: ControlNeed, call: String)?
   /// Whether `--switch-at-locks` has reached any process.
   package var hasHookedLocks = false
-  /// How often the wall clock of a program has jumped.
+  /// How often the wall clock of a program has jumped before the last check.
   package var clockJumpCount = 0
   /// The number of the signal that has cut the run short. Its results then mean nothing.
   package var interruption: Int32?

@@ -1,6 +1,6 @@
+import EddyHistory
 import EddyNetwork
 import EddyNode
-import EddyHistory
 import EddyRun
 import EddySimulation
 import EddyTiming

@@ -203,13 +203,13 @@ extension TestRun {
 
   /// Adds which faults of the simulated disks took effect. To be called when the run is over.
   package func addEvidence(of conditions: DiskConditions) {
-    var counts: [String: Int] = [:]
+    var times: [String: [Instant]] = [:]
     for event in disks.events {
       switch event.kind {
-      case .full: counts["full", default: 0] += 1
+      case .full: times["full", default: []].append(event.time)
       case .sync(_, _, let outcome):
-        counts["slow", default: 0] += 1
-        if outcome == .failed { counts["fail", default: 0] += 1 }
+        times["slow", default: []].append(event.time)
+        if outcome == .failed { times["fail", default: []].append(event.time) }
       case .loss: break
       }
     }
@@ -232,7 +232,8 @@ extension TestRun {
       // Swarms choose disk faults for built-in nodes, and slow disks for programs, in runs that are too short for them.
       evidence.add(
         Evidence.Item(
-          option: "disk-faults", value: name, count: causes[name] == nil ? losses : counts[name, default: 0],
+          option: "disk-faults", value: name,
+          count: causes[name] == nil ? losses : countTested(times[name] ?? []),
           need: hasPrograms && name != "slow" ? .run : .sweep,
           ifNever: "--disk-faults \(name) had no effect: \(cause).", cause: isUnused ? "no-files" : nil))
     }

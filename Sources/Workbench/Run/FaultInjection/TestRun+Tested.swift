@@ -1,5 +1,5 @@
 package import EddyHistory
-import EddyTiming
+package import EddyTiming
 
 // Which faults of the table were tested: those that had an effect before the last check.
 
@@ -31,11 +31,20 @@ extension TestRun {
     }
   }
 
+  /// How many of the effects at these times had a check during or after them.
+  package func countTested(_ times: [Instant]) -> Int {
+    timeOfLastCheck.map { last in times.count { $0 <= last } } ?? 0
+  }
+
   func tested(_ rows: [FaultTable.Row]) -> [FaultTable.Row] {
+    guard let last = timeOfLastCheck else { return [] }
+    return rows.filter { row in row.firstEffect.map { $0 <= last } ?? false }
+  }
+
+  private var timeOfLastCheck: Instant? {
     let completion: Operation? = history.last { $0.isClient && $0.kind != .invoke }
     let checks: [Instant?] = [completion.map { origin + ($0.time - .zero) }, driver.timeOfLastCheck(self)]
-    guard let lastCheck = checks.compactMap(\.self).max() else { return [] }
-    return rows.filter { row in row.firstEffect.map { $0 <= lastCheck } ?? false }
+    return checks.compactMap(\.self).max()
   }
 
   /// Explains a row that is not among the tested ones.
