@@ -124,11 +124,8 @@ extension PlanOption {
     help: "Limit the whole network to this many messages per second.")
 
   package static let staleSeqKV = PlanOption(
-    "stale-seq-kv", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
-    help:
-      "Let seq-kv return stale values to a restarted node.",
-    reader: { (text, plan) throws(OptionError) in plan.options.hasStaleRestarts = try presence.parse(text) },
-    writer: { presence.print($0.options.hasStaleRestarts) }
+    switch: "stale-seq-kv", \.options.hasStaleRestarts,
+    help: "Let seq-kv return stale values to a restarted node."
   ).limited(to: .clients)
 
   // MARK: Faults
@@ -175,10 +172,8 @@ extension PlanOption {
     writer: { OptionFormat.script.print($0.options.script) })
 
   package static let noHeal = PlanOption(
-    "no-heal", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
-    help: "Leave the last faults active, and check that connected nodes still serve requests.",
-    reader: { (text, plan) throws(OptionError) in plan.options.keepsFaults = try presence.parse(text) },
-    writer: { presence.print($0.options.keepsFaults) }
+    switch: "no-heal", \.options.keepsFaults,
+    help: "Leave the last faults active, and check that connected nodes still serve requests."
   ).limited(to: .clients)
 
   // MARK: Expectations and operations
@@ -211,10 +206,8 @@ extension PlanOption {
   )
 
   package static let challengeRules = PlanOption(
-    "challenge-rules", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
-    help: "Also check what 'eddy challenge' requires, such as replication.",
-    reader: { (text, plan) throws(OptionError) in plan.options.hasChallengeRules = try presence.parse(text) },
-    writer: { presence.print($0.options.hasChallengeRules) }
+    switch: "challenge-rules", \.options.hasChallengeRules,
+    help: "Also check what 'eddy challenge' requires, such as replication."
   ).limited(to: .clients)
 
   public static let kafkaStart = PlanOption(
@@ -253,21 +246,13 @@ extension PlanOption {
   ).limited(to: .clients)
 
   public static let uniqueValues = PlanOption(
-    "unique-values", presence, standard: nil, workloads: ["lin-kv"], isAlwaysWritten: false, isSwitch: true,
-    help:
-      "Write each value only once, so that a stale read cannot look correct.",
-    reader: { (text, plan) throws(OptionError) in
-      plan.options.hasUniqueValues = try presence.parse(text)
-    },
-    writer: { presence.print($0.options.hasUniqueValues) }
+    switch: "unique-values", \.options.hasUniqueValues, workloads: ["lin-kv"],
+    help: "Write each value only once, so that a stale read cannot look correct."
   ).limited(to: .clients)
 
   public static let finalReads = PlanOption(
-    "final-reads", presence, standard: nil, workloads: ["txn-list-append", "txn-rw-register"],
-    isAlwaysWritten: false, isSwitch: true,
-    help: "Read every key at the end of a transaction workload, as Jepsen 0.3.13 does.",
-    reader: { (text, plan) throws(OptionError) in plan.options.finalReads = try presence.parse(text) },
-    writer: { presence.print($0.options.finalReads) }
+    switch: "final-reads", \.options.finalReads, workloads: ["txn-list-append", "txn-rw-register"],
+    help: "Read every key at the end of a transaction workload, as Jepsen 0.3.13 does."
   ).limited(to: .clients)
 
   public static let consistencyModels = PlanOption(

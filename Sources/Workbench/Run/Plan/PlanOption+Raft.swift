@@ -37,20 +37,14 @@ extension PlanOption {
   ).limited(to: .clients)
 
   package static let clientRetries = PlanOption(
-    "client-retries", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    switch: "client-retries", \.options.raft.retriesRequests,
     help: """
       Make clients retry on the next node after a timeout. The fields client and seq identify the request.
-      """,
-    reader: { (text, plan) throws(OptionError) in plan.options.raft.retriesRequests = try presence.parse(text)
-    },
-    writer: { presence.print($0.options.raft.retriesRequests) }
+      """
   ).limited(to: .clients)
 
   package static let noServices = PlanOption(
-    "no-services", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
-    help: "Fail if a node uses a Maelstrom service, such as lin-kv.",
-    reader: { (text, plan) throws(OptionError) in plan.options.raft.forbidsServices = try presence.parse(text)
-    },
-    writer: { presence.print($0.options.raft.forbidsServices) }
+    switch: "no-services", \.options.raft.forbidsServices,
+    help: "Fail if a node uses a Maelstrom service, such as lin-kv."
   ).limited(to: .clients)
 }

@@ -15,14 +15,11 @@ extension PlanOption {
       """)
 
   package static let switchAtLocks = PlanOption(
-    "switch-at-locks", presence, standard: nil, isAlwaysWritten: false, isSwitch: true,
+    switch: "switch-at-locks", \.conditions.switchesAtLocks,
     help: """
       Also switch threads before they take a free lock. Applies to the locks of a dynamically linked C \
       library.
-      """,
-    reader: { (text, plan) throws(OptionError) in plan.conditions.switchesAtLocks = try presence.parse(text)
-    },
-    writer: { presence.print($0.conditions.switchesAtLocks) }
+      """
   ).limited(to: .threads)
 
   private static func selecting(_ order: ThreadOrder, _ name: String, help: String) -> PlanOption {

@@ -52,6 +52,19 @@ public struct PlanOption: Sendable {
       writer: writer)
   }
 
+  /// Creates a flag without a value that turns a property of the plan on.
+  init(
+    switch name: String, _ path: any WritableKeyPath<SimulationPlan, Bool> & Sendable,
+    workloads: [String]? = nil,
+    help: String
+  ) {
+    self.init(
+      name, Self.presence, standard: nil, workloads: workloads, isAlwaysWritten: false, isSwitch: true,
+      help: help,
+      reader: { (text, plan) throws(OptionError) in plan[keyPath: path] = try Self.presence.parse(text) },
+      writer: { Self.presence.print($0[keyPath: path]) })
+  }
+
   /// Creates an option with its own reader and writer.
   init<Value>(
     _ name: String, short: Character? = nil, _ format: OptionFormat<Value>, standard: String?,
