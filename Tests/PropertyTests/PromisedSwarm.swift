@@ -31,6 +31,6 @@ extension SimulationPlan {
     (target.nodes.isSafeWithoutDisk, target.nodes.isHardened) = (promise.isSafeWithoutDisk, true)
     var given = flags.merging(["workload": workload, "seed": "\(seed)"]) { $1 }
     given["consistency-models"] = promise.consistencyModel
-    return try Swarm(.swarm, target: target, given: given).plan(from: SimulationPlan(given))
+    return try Swarm(.swarm, target: target, asked: SimulationPlan(given), given: given).plan()
   }
 }

@@ -8,28 +8,33 @@ import Testing
 
 /// What the seeds of a self-driven swarm choose.
 @Suite(.threaded) struct FaultMixTests {
-  private func plans(_ seeds: ClosedRange<UInt64>, _ scope: SwarmScope) -> [SimulationPlan] {
-    seeds.map { (seed: UInt64) -> SimulationPlan in
-      var plan = SimulationPlan.selfDrivenDefaults
-      plan.options.seed = seed
-      plan.drawSelfDriven(within: scope, turn: seed)
-      return plan
+  /// The plans of a project in which api depends on db, as `eddy simulate --swarm` draws them.
+  private func plans(
+    _ seeds: ClosedRange<UInt64> = 1...27, _ flags: [String: String] = [:], isSuite: Bool = false
+  )
+    throws -> [SimulationPlan]
+  {
+    var target = SwarmTarget()
+    var project = SwarmTarget.Project()
+    (project.backends, project.writers) = (["db"], ["api", "db"])
+    (project.hasCommands, project.isSuite) = (true, isSuite)
+    (target.project, target.hasDataDirectories) = (project, true)
+    return try seeds.map { seed in
+      let given = ["workload": TestOptions.selfDriven, "nodes": "api,db,client", "seed": "\(seed)"].merging(
+        flags
+      ) { $1 }
+      var asked = try SimulationPlan(given)
+      asked.options.spared.byMostPartitions = ["client"]
+      asked.options.spared.byWipes = Set(asked.options.nodes)
+      return try Swarm(.swarm, target: target, asked: asked, given: given).plan()
     }
   }
 
-  private var everything: SwarmScope {
-    var scope = SwarmScope(faults: SwarmScope.allFaults)
-    scope.allowsLongFaults = true
-    scope.allowsLongPause = true
-    scope.allowsClockJumps = true
-    return scope
-  }
-
-  @Test(arguments: [UInt64(1)...10, UInt64(1_007)...1_031])
-  func consecutiveSeedsCoverEveryMechanism(seeds: ClosedRange<UInt64>) {
-    let drawn = plans(seeds, everything)
+  @Test(arguments: [UInt64(1)...10, UInt64(1_007)...1_033])
+  func consecutiveSeedsCoverEveryMechanism(seeds: ClosedRange<UInt64>) throws {
+    let drawn = try plans(seeds, ["exclude-faults": "recreate"])
     let faults = Set(drawn.flatMap(\.options.faults))
-    #expect(faults == Set(SwarmScope.allFaults))
+    #expect(faults == Set(Swarm.allFaults))
     let words = Set(drawn.flatMap(\.arguments))
     for flag in ["--at-calls", "--switch-at-locks", "--clock-jump-target", "--long-pause", "--time-limit"] {
       #expect(words.contains(flag))
@@ -37,63 +42,29 @@ import Testing
     #expect(drawn.allSatisfy { $0.options.faults.count <= 2 })
   }
 
-  @Test func recreationChangesNoOtherChoice() {
-    var scope = everything
-    scope.allowsRecreation = true
-    scope.allowsScript = true
+  @Test func recreationChangesNoOtherChoice() throws {
     var replacedStops = 0
     var scripted = 0
-    for seed in UInt64(1)...100 {
-      var plain = SimulationPlan.selfDrivenDefaults
-      plain.options.nodes = ["a", "b"]
-      plain.options.seed = seed
-      var plan = plain
-      plain.drawSelfDriven(within: everything, turn: seed)
-      plan.drawSelfDriven(within: scope, turn: seed)
+    for (var plan, plain) in zip(try plans(1...100), try plans(1...100, ["exclude-faults": "recreate"])) {
       if plan.options.faults.contains(.recreate) { replacedStops += 1 }
-      scripted += plan.options.script.count
+      scripted += plan.options.script.count { $0.fault == .recreate }
       plan.options.faults = plan.options.faults.map { $0 == .recreate ? Fault.stop : $0 }
-      plan.options.script = []
+      plan.options.script.removeAll { $0.fault == .recreate }
+      (plan.options.excludedFaults, plan.options.optionalFaults) = (
+        plain.options.excludedFaults, plain.options.optionalFaults
+      )
       #expect(plan == plain)
     }
     #expect(replacedStops > 0 && scripted >= 8)
   }
 
-  @Test func aSingleRecreationPrefersABackend() {
-    var scope = everything
-    scope.allowsRecreation = true
-    scope.allowsScript = true
-    scope.backends = ["db"]
-    var script: [ScriptedFault] = []
-    for seed in UInt64(1)...400 {
-      var plan = SimulationPlan.selfDrivenDefaults
-      plan.options.nodes = ["a", "b", "c", "db"]
-      plan.options.seed = seed
-      plan.drawSelfDriven(within: scope, turn: seed)
-      script += plan.options.script
+  @Test func aSingleRecreationPrefersABackend() throws {
+    let script = try plans(1...400, ["nodes": "a,b,c,db"]).flatMap(\.options.script).filter {
+      $0.fault == .recreate
     }
-    let hits: Int = script.filter { "\($0)".hasPrefix("recreate db ") }.count
+    let hits: Int = script.count { $0.nodes == ["db"] }
     #expect(hits * 2 > script.count)
     #expect(hits < script.count)
-  }
-
-  /// The plans of a project in which api depends on db, as `eddy simulate --swarm` draws them.
-  private func projectPlans(_ flags: [String: String] = [:], isSuite: Bool = false) throws -> [SimulationPlan]
-  {
-    var target = SwarmTarget()
-    var project = SwarmTarget.Project()
-    (project.backends, project.writers) = (["db"], ["api", "db"])
-    (project.hasCommands, project.isSuite) = (true, isSuite)
-    (target.project, target.hasDataDirectories) = (project, true)
-    return try (1...27).map { seed in
-      let given = flags.merging([
-        "workload": TestOptions.selfDriven, "nodes": "api,db,client", "seed": "\(seed)",
-      ]) { $1 }
-      var asked = try SimulationPlan(given)
-      asked.options.spared.byMostPartitions = ["client"]
-      asked.options.spared.byWipes = ["api", "db", "client"]
-      return try Swarm(.swarm, target: target, given: given).plan(from: asked)
-    }
   }
 
   private func outages(in plans: [SimulationPlan]) -> [ScriptedFault] {
@@ -101,7 +72,7 @@ import Testing
   }
 
   @Test func aBackendIsDownInOneSeedAndCutOffInAnother() throws {
-    let plans = try projectPlans().filter { !outages(in: [$0]).isEmpty }
+    let plans = try plans().filter { !outages(in: [$0]).isEmpty }
     #expect(outages(in: plans).map(\.effect) == [.kill(["db"]), .partition([["db"], ["api", "client"]])])
     for plan in plans {
       let end = try #require(plan.options.script[0].end)
@@ -114,13 +85,13 @@ import Testing
     ["time-limit": "20"], ["rate": "5"], ["nemesis": "kill"], ["exclude-faults": "db:kill,partition"],
   ])
   func someFlagsRuleOutALongOutage(flags: [String: String]) throws {
-    #expect(outages(in: try projectPlans(flags)).isEmpty)
+    #expect(outages(in: try plans(1...27, flags)).isEmpty)
   }
 
   @Test func aSuiteGetsNoFaultThatWouldComeAfterIt() throws {
-    let plans = try projectPlans(isSuite: true)
+    let plans = try plans(isSuite: true)
     #expect(outages(in: plans).isEmpty && plans.allSatisfy { $0.options.longPause == nil })
-    #expect(try projectPlans().contains { $0.options.longPause != nil })
+    #expect(try self.plans().contains { $0.options.longPause != nil })
   }
 
   @Test func wipesHitOneDeclaredServicePerRun() {
@@ -135,9 +106,10 @@ import Testing
     #expect(victims == [[1], [2]])
   }
 
-  @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() {
+  @Test func seedsChooseOnlyAmongFaultsThatCanTakeEffect() throws {
     let possible: [Fault] = [.kill, .stop, .pause, .stall]
-    let drawn = plans(1...40, SwarmScope(faults: possible))
+    let excluded = "partition,power-loss,loss,reset,split,recreate,api:pause"
+    let drawn = try plans(1...40, ["exclude-faults": excluded, "time-limit": "20", "clock-jump": "0"])
     let faults = Set(drawn.flatMap(\.options.faults))
     let quiet = drawn.filter { $0.options.faults.isEmpty }
     #expect(faults == Set(possible))
@@ -145,16 +117,21 @@ import Testing
     #expect(drawn.allSatisfy { $0.options.timeLimit == .seconds(20) && $0.options.longPause == nil })
   }
 
-  @Test(arguments: [Fault.loss, Fault.duplicate]) func aSingleKindOfFaultMeetsManyConditions(fault: Fault) {
-    let drawn = plans(1...40, SwarmScope(faults: [fault]))
+  @Test(arguments: [Fault.loss, Fault.duplicate]) func aSingleKindOfFaultMeetsManyConditions(fault: Fault)
+    throws
+  {
+    let drawn = try plans(1...40, ["nemesis": fault.rawValue])
     #expect(Set(drawn.map(\.options.latency.mean)).count > 2)
     #expect(drawn.contains { !$0.conditions.switchesAtLocks })
     #expect(drawn.allSatisfy { $0.conditions.clockJump == 0 })
   }
 
   @Test func seedsVaryTheThreadOrderAndAreStoredWithIt() throws {
-    let drawn = plans(1...50, everything)
+    let drawn = try plans(1...50)
     #expect(Set(drawn.map(\.conditions.threadOrder)).count == ThreadOrder.allCases.count)
-    for plan in drawn { #expect(try SimulationPlan(json: plan.json) == plan) }
+    for var plan in drawn {
+      plan.options.spared = SparedNodes()
+      #expect(try SimulationPlan(json: plan.json) == plan)
+    }
   }
 }

@@ -12,7 +12,7 @@ extension SimulationOutcome {
     }
     let killsLoseData: Bool = diskFaults.contains("lose") || diskFaults.contains("tear")
     let kinds: [Fault] = faults.map(\.fault) + (killsLoseData ? [.powerLoss] : [])
-    var names: [String] = SwarmScope.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
+    var names: [String] = Swarm.allFaults.filter { !kinds.contains($0) }.map(\.rawValue)
     if kinds.contains(.recreate) { names.removeAll { $0 == Fault.stop.rawValue } }
     for fault in [Fault.recreate, Fault.wipe] where plan.target == .compose && !kinds.contains(fault) {
       names.append(fault.rawValue)

@@ -51,7 +51,8 @@ import Testing
     var plans: [SimulationPlan] = []
     for seed in UInt64(1)...20 {
       let flags = given.merging(["seed": "\(seed)"]) { $1 }
-      plans.append(try Swarm(.swarm, target: SwarmTarget(), given: flags).plan(from: SimulationPlan(flags)))
+      plans.append(
+        try Swarm(.swarm, target: SwarmTarget(), asked: SimulationPlan(flags), given: flags).plan())
     }
     var plan = try #require(plans.first { $0.options.faults.count > 1 })
     let kinds: String = plan.options.faults.map(\.rawValue).joined(separator: ",")

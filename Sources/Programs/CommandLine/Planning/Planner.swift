@@ -30,7 +30,7 @@ struct Planner {
       if run.consistencyModels == nil, let models = promise.models { plan.options.consistencyModels = models }
       describeTarget(in: &plan)
       if let mode = simulation.swarmMode {
-        plan = try Swarm(mode, target: swarmTarget, given: texts).plan(from: plan)
+        plan = try Swarm(mode, target: swarmTarget, asked: plan, given: texts).plan()
         describeTarget(in: &plan)
       }
       // A swarm has decided about the kills that it has drawn.

@@ -27,7 +27,7 @@ extension TestRun {
   package var hasTestedLongOutage: Bool {
     tested(faults.rows).contains { row in
       (row.record.fault.endsNodes || row.record.fault == .partition)
-        && (row.end ?? now) - row.start >= Fault.longOutage
+        && (row.end ?? now) - row.start >= Swarm.longOutage
     }
   }
 

@@ -30,7 +30,7 @@ struct FaultMix: Sendable {
     FaultMix(weight: 1, [], every: [1], .outage(.partition)),
   ]
 
-  enum Extra: Sendable, Equatable {
+  enum Extra: Sendable {
     /// Half of the seeds add a kind of fault at random, so that any pair can occur.
     case anotherFault
     /// Threads switch at free locks.
@@ -63,19 +63,11 @@ struct FaultMix: Sendable {
   }
 
   /// The rows that can take effect, each as often as its weight says. The row without a fault is always among them.
-  static func cycle(within scope: SwarmScope) -> [FaultMix] {
-    let rows: [FaultMix] = table.filter { $0.isPossible(within: scope) }
+  static func cycle(where isPossible: (FaultMix) -> Bool) -> [FaultMix] {
+    let rows: [FaultMix] = table.filter(isPossible)
     let rounds: Int = rows.map(\.weight).max() ?? 0
     var cycle: [FaultMix] = []
     for round in 0..<rounds { cycle += rows.filter { $0.weight > round } }
     return cycle
-  }
-
-  private func isPossible(within scope: SwarmScope) -> Bool {
-    if extra == .clockJumps, scope.allowsClockJumps { return true }
-    if extra == .longPause { return scope.allowsLongPause }
-    if case .outage(let fault) = extra { return scope.outageTargets[fault]?.isEmpty == false }
-    if extra == .longFaults, !scope.allowsLongFaults { return false }
-    return faults.isEmpty || faults.contains { scope.faults.contains($0) }
   }
 }

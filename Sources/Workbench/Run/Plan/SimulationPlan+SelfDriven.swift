@@ -1,6 +1,7 @@
 import EddyHistory
 import EddyNetwork
 import EddyTiming
+import EddyWire
 
 extension TestOptions {
   /// The value of ``workload`` in a self-driven test. Stored runs contain it.
@@ -34,5 +35,29 @@ extension SimulationPlan {
     var plan = Self.selfDrivenDefaults
     (plan.options.nodes, plan.options.initTimeout) = (options.nodes, options.initTimeout)
     return plan
+  }
+
+  /// Draws from the plan's seed how the threads of programs interleave.
+  mutating func drawThreadOrder() {
+    var random = SeededGenerator(seed: options.seed ^ 0x74_8EAD)
+    let orders: [ThreadOrder] = [.fair, .random, .random, .priorities, .priorities]
+    conditions.threadOrder = random.pick(orders)!
+    conditions.switchesAtLocks = random.chance(0.15)
+  }
+
+  mutating func drawLoadAndNetwork(_ random: inout SeededGenerator) {
+    options.partitions = Partition.Kind.allCases.filter { _ in random.chance(0.5) }
+    if options.partitions.isEmpty { options.partitions = [.one] }
+    options.latency = Latency(
+      mean: random.pick([1, 1, 2, 5, 10, 20])!, distribution: random.pick(Latency.Distribution.allCases)!)
+    options.concurrency = random.pick([2, 4, 4, 8])!
+    options.rate = random.pick([0.75, 1, 1.5])!
+    if random.chance(0.3) { conditions.linkSpread = 1 + random.below(90) }
+    if random.chance(0.3) { conditions.clockSkew = 1 + random.below(10_000) }
+    if random.chance(0.15) { conditions.clockDrift = 1 + random.below(200) }
+    if random.chance(0.2) {
+      conditions.slowNodes = 1
+      conditions.processingDelay = 1 + random.below(30)
+    }
   }
 }

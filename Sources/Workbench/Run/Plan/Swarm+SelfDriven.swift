@@ -1,18 +1,30 @@
-import EddyHistory
+package import EddyHistory
+import EddyNetwork
+import EddyTiming
+import EddyWire
 
-// The swarm of a self-driven test.
+// The swarm of a self-driven test. Each seed takes the next ``FaultMix`` that can take effect.
 
 extension Swarm {
-  func drawSelfDriven(from asked: SimulationPlan) throws(OptionError) -> SimulationPlan {
+  /// The faults that such a swarm knows, apart from those that replace containers.
+  package static let allFaults: [Fault] = [
+    .partition, .kill, .powerLoss, .stop, .pause, .stall, .loss, .reset, .split,
+  ]
+  /// The shortest long outage. Linux gives up on a TCP connection after about this time.
+  static let longOutage = Duration.seconds(900)
+
+  func drawSelfDriven() throws(OptionError) -> SimulationPlan {
     let options: TestOptions = asked.options
-    let scope: SwarmScope = scope(of: options)
     let hasDisks: Bool = target.hasDataDirectories && !isGiven(.noDisk)
-    var plan = choose(seed: options.seed) { seed in
+    let cycle: [FaultMix] = FaultMix.cycle(where: isPossible)
+    // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
+    let mix: FaultMix = cycle[Int((options.seed &- 1) % UInt64(cycle.count))]
+    var plan = choose { seed in
       var plan = SimulationPlan(options)
       plan.options.seed = seed
-      // A search keeps the seed's turn, or it would seldom choose a mix with few faults.
-      plan.drawSelfDriven(within: scope, turn: options.seed)
-      if asked.lacksPowerLoss, hasDisks, options.canHit(.powerLoss), !isGiven(.nemesis) {
+      draw(mix, into: &plan, hasOthers: cycle.count > 2)
+      drawRecreation(into: &plan, actsOnTCP: mix.faults.contains { $0.has(.needsTCP) })
+      if plan.options.has(.powerLoss) || asked.lacksPowerLoss && kinds.contains(.powerLoss) {
         plan.drawPowerLoss(isCertain: true)
       }
       return plan
@@ -31,42 +43,121 @@ extension Swarm {
     return plan
   }
 
-  private func scope(of options: TestOptions) -> SwarmScope {
-    var scope = SwarmScope(faults: options.faults.map { $0 == .recreate ? Fault.stop : $0 })
-    let isLengthFree: Bool = !isGiven(.timeLimit) && target.project?.endsWithService != true
-    scope.allowsScript = isLengthFree && !isGiven(.fault)
-    scope.allowsLongFaults = isLengthFree && !isGiven(.nemesisInterval, .operations)
-    if isGiven(.nemesis) { return scope }
-    scope.faults = SwarmScope.allFaults.filter { canTakeEffect($0, options) }
-    guard let project = target.project else { return scope }
-    scope.allowsRecreation = options.canHit(.recreate)
-    if options.canHit(.wipe), !isGiven(.noDisk) { scope.faults.append(.wipe) }
-    if options.servers.isEmpty { return scope }
-    let clients: Set<String> = options.spared.byMostPartitions
-    scope.backends = project.backends
-    // Without known clients, any service may be the one that measures the test's times.
-    scope.allowsClockJumps = !clients.isEmpty && !isGiven(.clockJump)
-    // A service that ran on would spend the hour on retries.
-    let awake = Set(options.nodes(sparedBy: .pause).map { options.nodes[$0] }).subtracting(clients)
-    scope.allowsLongPause =
-      awake.isSubset(of: project.setupJobs) && project.hasCommands
-      && (!project.isSuite || project.hasFinalCommand)
-    // At a given rate, the commands of 20 minutes would cost as much as a whole sweep.
-    guard scope.allowsScript, scope.allowsLongFaults, !isGiven(.rate), !project.isSuite else { return scope }
-    for fault in [Fault.kill, .partition] where options.canHit(fault) {
-      scope.outageTargets[fault] = options.targets(of: fault).map { options.nodes[$0] }.filter(
-        project.backends.contains)
+  private func draw(_ mix: FaultMix, into plan: inout SimulationPlan, hasOthers: Bool) {
+    var random = SeededGenerator(seed: plan.options.seed ^ 0x0_3A_7E57)
+    plan.drawLoadAndNetwork(&random)
+    plan.drawThreadOrder()
+    plan.options.faults = mix.faults.filter(kinds.contains)
+    plan.options.nemesisInterval = .milliseconds(Int(random.pick(mix.intervals)! * 1000))
+    plan.options.callFaultChance = random.pick(mix.callChances)!
+    switch mix.extra {
+    case .anotherFault?:
+      // Partitions count three times, because replicated systems fail by a partition together with another fault.
+      let choices: [Fault] = kinds + [.partition, .partition].filter(kinds.contains)
+      let others: [Fault] = choices.filter { !plan.options.faults.contains($0) }
+      if random.chance(0.5), let other = random.pick(others) { plan.options.faults.append(other) }
+    case .locks?:
+      // If there is hardly another mix, most seeds must still vary the latency.
+      guard hasOthers || random.chance(0.25) else { break }
+      plan.conditions.switchesAtLocks = true
+      // Requests that start together then arrive together, and their handlers overlap.
+      plan.options.latency = Latency(mean: 1)
+      plan.conditions.slowNodes = 0
+    case .clockJumps? where allowsClockJumps:
+      plan.conditions.clockJump = random.pick([2_000, 5_000, 30_000])!
+      plan.conditions.clockJumpTarget = .servers
+    case .longPause?: plan.options.longPause = .seconds(3_700)
+    case .longFaults?: (plan.options.timeLimit, plan.options.rate) = (.seconds(120), 0.4)
+    case .outage(let fault)?: drawOutage(fault, into: &plan.options, &random)
+    case .clockJumps?, nil: break
     }
-    return scope
   }
 
-  private func canTakeEffect(_ fault: Fault, _ options: TestOptions) -> Bool {
-    guard options.canHit(fault), fault != .powerLoss || !isGiven(.noDisk) else { return false }
-    guard let project = target.project else {
-      // A program of --bin has promised nothing about SIGTERM, and needs a data directory to survive a crash.
-      return fault != .stop && (!fault.endsNodes || target.hasDataDirectories)
+  /// Scripts one fault of 15 to 20 minutes. Nothing else restarts, because that would reset the retries.
+  private func drawOutage(_ fault: Fault, into options: inout TestOptions, _ random: inout SeededGenerator) {
+    let victim: String = random.pick(backends(hitBy: fault))!
+    // The run has about as many test commands as other seeds, and some of them open connections before the outage.
+    options.rate = 0.02
+    let start = Duration.seconds(100)
+    let end: Duration = start + Self.longOutage + .seconds(random.below(301))
+    // TCP and Docker's restart policies back off for up to two minutes.
+    options.timeLimit = end + .seconds(150)
+    let others: [String] = names(hitBy: .partition).filter { $0 != victim }
+    options.script = [
+      ScriptedFault(fault == .kill ? .kill([victim]) : .partition([[victim], others]), from: start, to: end)
+    ]
+  }
+
+  /// Adds recreation without taking a seed from other faults: in place of stops, whose shutdowns it tests too, or once
+  /// early in a run.
+  private func drawRecreation(into plan: inout SimulationPlan, actsOnTCP: Bool) {
+    guard project != nil, asked.options.canHit(.recreate) else { return }
+    var random = SeededGenerator(seed: plan.options.seed ^ 0x2EC_2EA7E)
+    if random.chance(0.5) {
+      plan.options.faults = plan.options.faults.map { $0 == .stop ? Fault.recreate : $0 }
     }
-    return fault != .powerLoss
-      || options.targets(of: fault).contains { project.writers.contains(options.nodes[$0]) }
+    // Other restarts would refresh a stale address. A late one would erase what resets and splits have left in memory.
+    guard allowsScript, actsOnTCP, !plan.kills, var victim = random.pick(names(hitBy: .recreate)) else {
+      return
+    }
+    // A server may keep the address of a backend.
+    if random.chance(0.75), let backend = random.pick(backends(hitBy: .recreate)) { victim = backend }
+    let step: Duration = plan.options.timeLimit / 40
+    plan.options.script.append(ScriptedFault(.recreate, of: [victim], from: step * 3, to: step * 4))
+  }
+}
+
+// MARK: - What can take effect
+
+extension Swarm {
+  /// Nil unless the swarm chooses the faults of a Compose project.
+  private var project: SwarmTarget.Project? { isGiven(.nemesis) ? nil : target.project }
+  private var clients: Set<String> { asked.options.spared.byMostPartitions }
+  private var isLengthFree: Bool { !isGiven(.timeLimit) && target.project?.endsWithService != true }
+  private var allowsScript: Bool { isLengthFree && !isGiven(.fault) }
+  private var allowsLongFaults: Bool { isLengthFree && !isGiven(.nemesisInterval, .operations) }
+
+  /// Without known clients, any service may be the one that measures the test's times.
+  private var allowsClockJumps: Bool {
+    project != nil && !asked.options.servers.isEmpty && !clients.isEmpty && !isGiven(.clockJump)
+  }
+
+  private var kinds: [Fault] {
+    if isGiven(.nemesis) { return asked.options.faults.map { $0 == .recreate ? Fault.stop : $0 } }
+    return (Self.allFaults + [.wipe]).filter { fault in
+      guard asked.options.canHit(fault), fault.storage == nil || !isGiven(.noDisk) else { return false }
+      if let project {
+        return fault != .powerLoss || names(hitBy: fault).contains(where: project.writers.contains)
+      }
+      // A program of --bin has promised nothing about SIGTERM or a lost disk, and needs a disk to survive a crash.
+      return fault != .stop && fault != .wipe && (!fault.endsNodes || target.hasDataDirectories)
+    }
+  }
+
+  private func isPossible(_ mix: FaultMix) -> Bool {
+    switch mix.extra {
+    case .clockJumps? where allowsClockJumps: return true
+    case .longFaults? where !allowsLongFaults: return false
+    case .longPause?:
+      guard let project, project.hasCommands, !project.isSuite || project.hasFinalCommand else {
+        return false
+      }
+      // A service that ran on would spend the hour on retries.
+      let servers: Set<String> = Set(asked.options.nodes).subtracting(clients).subtracting(project.setupJobs)
+      return !servers.isEmpty && servers.isSubset(of: names(hitBy: .pause))
+    case .outage(let fault)?:
+      // At a given rate, the commands of 20 minutes would cost as much as a whole sweep.
+      guard allowsScript, allowsLongFaults, !isGiven(.rate), project?.isSuite == false else { return false }
+      return asked.options.canHit(fault) && !backends(hitBy: fault).isEmpty
+    default: return mix.faults.isEmpty || mix.faults.contains(where: kinds.contains)
+    }
+  }
+
+  private func names(hitBy fault: Fault) -> [String] {
+    asked.options.targets(of: fault).map { asked.options.nodes[$0] }
+  }
+
+  private func backends(hitBy fault: Fault) -> [String] {
+    names(hitBy: fault).filter { project?.backends.contains($0) == true }
   }
 }

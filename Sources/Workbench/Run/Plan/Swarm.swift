@@ -12,21 +12,22 @@ package struct Swarm {
 
   let mode: Mode
   let target: SwarmTarget
-  /// The texts of the given options, by their names.
+  /// The plan of the given options alone, with the seed.
+  let asked: SimulationPlan
+  /// The texts of those options, by their names.
   private let given: [String: String]
 
-  package init(_ mode: Mode, target: SwarmTarget, given: [String: String]) {
-    (self.mode, self.target, self.given) = (mode, target, given)
+  package init(_ mode: Mode, target: SwarmTarget, asked: SimulationPlan, given: [String: String]) {
+    (self.mode, self.target, self.asked, self.given) = (mode, target, asked, given)
   }
 
-  /// - Parameter asked: The plan of the given options alone, with the seed.
-  package func plan(from asked: SimulationPlan) throws(OptionError) -> SimulationPlan {
+  package func plan() throws(OptionError) -> SimulationPlan {
     var plan = asked
     if mode == .timing {
       try change(&plan) { $0.drawTiming() }
       return plan
     }
-    plan = try asked.options.isSelfDriven ? drawSelfDriven(from: asked) : drawWorkload(from: asked)
+    plan = try asked.options.isSelfDriven ? drawSelfDriven() : drawWorkload()
     let drawn: [OptionalFault] = OptionalFault.all.filter { $0.matters(to: plan) && !isGiven($0.option) }
     plan.options.optionalFaults = (plan.options.optionalFaults + drawn).uniqued()
     return plan
@@ -40,16 +41,16 @@ package struct Swarm {
 
   func isGiven(_ options: PlanOption...) -> Bool { options.contains { given[$0.name] != nil } }
 
-  /// The plan that a function draws for a seed, or the richest of several in a search.
-  func choose(seed: UInt64, _ draw: (UInt64) -> SimulationPlan) -> SimulationPlan {
-    mode == .search ? .richest(seed: seed, draw) : draw(seed)
+  /// The plan that a function draws for the seed, or the richest of several in a search.
+  func choose(_ draw: (UInt64) -> SimulationPlan) -> SimulationPlan {
+    mode == .search ? .richest(seed: asked.options.seed, draw) : draw(asked.options.seed)
   }
 }
 
 // MARK: - Maelstrom workloads
 
 extension Swarm {
-  private func drawWorkload(from asked: SimulationPlan) throws(OptionError) -> SimulationPlan {
+  private func drawWorkload() throws(OptionError) -> SimulationPlan {
     let options: TestOptions = asked.options
     let choosesFaults: Bool = !isGiven(.nemesis, .fault)
     var nodes: SwarmTarget.Nodes = target.nodes
@@ -58,14 +59,14 @@ extension Swarm {
       (nodes.isDurable, nodes.isSafeWithoutDisk) = (false, false)
     }
     let faults: [Fault] = Fault.allCases.filter { !$0.endsNodes || nodes.survivesKills || nodes.isDurable }
-    var plan = choose(seed: options.seed) { seed in
+    var plan = choose { seed in
       .swarm(
         workload: options.workload, faults: faults, models: options.consistencyModels,
         isDurable: nodes.isDurable, isSafeWithoutDisk: nodes.isSafeWithoutDisk, seed: seed)
     }
     let clientsPerNode: Int = max(1, plan.options.concurrency / plan.options.nodes.count)
     try change(&plan) { plan in
-      drawPowerLoss(into: &plan, asked, isDurable: nodes.isDurable)
+      drawPowerLoss(into: &plan, isDurable: nodes.isDurable)
       if asked.target == .program { plan.drawThreadOrder() }
       let count: Int = options.readOnlyNodes + 1
       if count > plan.options.nodes.count { plan.options.nodes = TestOptions.nodeNames(count) }
@@ -87,7 +88,7 @@ extension Swarm {
   }
 
   /// Chooses power losses for nodes that have disks. A plan of built-in nodes without disks stays as it is.
-  private func drawPowerLoss(into plan: inout SimulationPlan, _ asked: SimulationPlan, isDurable: Bool) {
+  private func drawPowerLoss(into plan: inout SimulationPlan, isDurable: Bool) {
     let isNamed: Bool = asked.options.faults.contains(.powerLoss)
     guard !isGiven(.nemesis) || isNamed, !isGiven(.noDisk) else { return }
     if target.hasDataDirectories {
