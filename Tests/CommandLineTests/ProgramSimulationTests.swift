@@ -151,6 +151,25 @@ import Testing
     #expect(text.contains("first run:  ") && text.contains("second run: ") && text.contains(", n0 after "))
   }
 
+  @Test(.needsNamespaces) func aFailureOfOnlyTheSecondRunCounts() throws {
+    defer { remove() }
+    let program = try write(
+      "twice.py",
+      """
+      #!/usr/bin/env python3
+      import json, os, sys
+      is_second = os.path.exists(__file__ + ".ran")
+      open(__file__ + ".ran", "w").close()
+      for line in sys.stdin:
+          message = json.loads(line)
+          body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
+          body["echo"] = "wrong" if is_second else message["body"].get("echo")
+          print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+      """)
+    let run = try simulate("echo", program, "--node-count", "1", "--time-limit", "1", "--verify")
+    #expect(run.code == 1 && line("reproducible: no", run.lines) != nil, "\(run.lines)")
+  }
+
   @Test(.needsNamespaces) func aRunThatANodeEndsSaysWhetherItCanBeRepeated() throws {
     defer { remove() }
     let program = try write("ending.sh", "#!/bin/sh\nread line\nexit 3\n")

@@ -39,18 +39,22 @@ struct ProgramRunner {
     let test = test(of: plan)
     guard let (first, lines) = try run(plan, test, in: directory, settings) else { return nil }
     var outcome = first
-    outcome.reproducibility?.inputs = target.project?.dependencies ?? []
-    outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
-    guard outcome.interruption == nil else { return outcome }
     var again = settings
     again.log = nil
     again.isInterruptible = false
-    if programs.verifies, let (_, others) = try run(plan, test, in: directory, again),
-      let difference = PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
-        ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
+    if programs.verifies, outcome.interruption == nil,
+      let (second, others) = try run(plan, test, in: directory, again)
     {
-      outcome.reproducibility?.add(reason: difference)
+      let difference: String? =
+        PrintedLine.firstDifference(lines.output, others.output, nodes: plan.options.nodes)
+        ?? PrintedLine.firstDifference(lines.log, others.log, nodes: plan.options.nodes, in: "logs")
+      // A failure counts even if only the second run has it.
+      if outcome.symptom == nil, second.symptom != nil { outcome = second }
+      if let difference { outcome.reproducibility?.add(reason: difference) }
     }
+    outcome.reproducibility?.inputs = target.project?.dependencies ?? []
+    outcome.warn((test?.composition.warnings ?? []).map { .warning(.composeFile, $0, about: $0) })
+    guard outcome.interruption == nil else { return outcome }
     if outcome.symptom != nil || outcome.results.validity != .valid { settings.keptData?.take(directory) }
     return outcome
   }
