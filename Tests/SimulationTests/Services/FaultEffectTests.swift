@@ -106,6 +106,15 @@ import Testing
     #expect(late.isUnknown(because: "no check ran during or after it") && late.notVaried.contains("kill"))
   }
 
+  @Test(arguments: [true, false]) func aMonitorChecksForAsLongAsItRuns(isEvaluated: Bool) throws {
+    let assertion =
+      #"{"assert_type": "always", "id": "a", "message": "a", "condition": true, "hit": \#(isEvaluated)}"#
+    let monitor = FakeProgram(lines: [(1, #"{"antithesis_assert": \#(assertion)}"#)])
+    let project = FakeProject(services: ["client", "db"], ["db": [monitor], "first_a": [.exits()]])
+    #expect(try project.run(["fault": "pause db 5..6"]).results.validity == (isEvaluated ? .valid : .unknown))
+    #expect(try project.run(["long-pause": "3600"]).isUnknown(because: "was not tested"))
+  }
+
   @Test(arguments: [("partition,kill", true), ("partition", false)])
   func anOptionalFaultNeedsAnotherInItsPlace(kinds: String, isValid: Bool) throws {
     let project = FakeProject(services: ["client", "db"], ["anytime_a": [.exits()]])

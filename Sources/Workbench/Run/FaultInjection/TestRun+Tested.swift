@@ -38,7 +38,10 @@ extension TestRun {
 
   func tested(_ rows: [FaultTable.Row]) -> [FaultTable.Row] {
     guard let last = timeOfLastCheck else { return [] }
-    return rows.filter { row in row.firstEffect.map { $0 <= last } ?? false }
+    // A check that ends at the instant at which a fault starts may have come first, unless it has caused the fault.
+    return rows.filter { row in
+      (row.start < last || row.source == .test) && row.firstEffect.map { $0 <= last } == true
+    }
   }
 
   private var timeOfLastCheck: Instant? {

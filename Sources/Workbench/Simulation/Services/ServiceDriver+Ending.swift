@@ -38,6 +38,7 @@ extension ServiceDriver {
     guard run.phase == .running else { return }
     if now >= deadline { warnOfTimeLimit() }
     run.endFaults()
+    endOfFaults = now
   }
 
   func awaitSingleton(at now: Instant) -> Bool {

@@ -43,6 +43,7 @@ final class ServiceDriver {
   var unhealthyAtStart: [Int: (text: String, cause: String)] = [:]
   /// The restarted services that were still being watched when the final health checks ran out of time, and that time.
   var lastChance: (start: Instant, services: [Int])?
+  var endOfFaults: Instant?
   /// The length of the long pause, until its turn comes.
   var pendingPause: Duration?
   /// Nil if the services are the whole test.
@@ -329,10 +330,14 @@ extension ServiceDriver: LoadDriver {
     if checksOnlyHealth { return run.now }
     let record: TestRecord = run.testRecord
     let ended: [CommandRun] = record.commands + record.endedServices.filter { $0.node == test.until }
-    let assertion: Observation? = record.observations.last {
-      if case .assertion = $0.kind { true } else { false }
+    var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
+    // An SDK reports only the first pass of an assertion, so a program that has one checks as long as it runs under faults.
+    for observation in record.observations {
+      guard case .assertion(let assertion) = observation.kind, assertion.condition != nil else { continue }
+      times.append(
+        min(observation.command.map { record.commands[$0].end } ?? run.now, endOfFaults ?? run.now))
     }
-    return (ended.filter { $0.ending != .killed }.map(\.end) + [assertion?.time].compactMap(\.self)).max()
+    return times.max()
   }
 
   func discardsMessages(to destination: String) -> Bool { destination == Self.client }
