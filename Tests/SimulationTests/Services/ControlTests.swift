@@ -55,8 +55,9 @@ import Testing
     #expect(actions == ["eddy-ctl kill db", "eddy-ctl start db"])
   }
 
-  @Test func aFaultOnAStoppedServiceIsNoEvidence() throws {
-    let result = try run(makeProject("stop db"), faults: ["kill db 3..4"])
+  @Test(arguments: [("stop", "kill"), ("stop", "pause"), ("pause", "pause")])
+  func aFaultOnAStoppedServiceIsNoEvidence(verb: String, fault: String) throws {
+    let result = try run(makeProject("\(verb) db"), faults: ["\(fault) db 3..4"])
     #expect(result.outcome.isUnknown(because: "the test kept db stopped"))
   }
 

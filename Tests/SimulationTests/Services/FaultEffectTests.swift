@@ -48,6 +48,7 @@ import Testing
       ("partition db|client 3..4; partition cache|client 3..4", "no message tried to cross it"),
       ("hold db 3..4", nil), ("hold db 3..4; hold cache 3..4", "no message from another node arrived"),
       ("kill db 1..3; pause db 2..10", nil), ("kill db 1..10; pause db 2..3", "had already killed db"),
+      ("pause db 2..5; kill db 2..5", "had already killed db"),
       ("kill db 1..5; pause db 2..5", "had already killed db"), ("stop db 1..3; kill db 2..5", nil),
       ("stop db 1..5; kill db 2..5", "had already killed db"),
       ("kill db 1..3; stop db 2..5", "had already killed db"),

@@ -220,11 +220,14 @@ extension FaultTable {
     if hitsFiles { rows[row].hasHitFiles = true }
   }
 
-  /// The source of another fault that keeps a node down.
+  /// The source of another fault that keeps a node down, or paused if this fault is a pause.
   func otherHolder(of node: Int, than row: Int) -> FaultSource? {
-    let holders: [Int] = open.filter {
-      $0 != row && !rows[$0].isOmitted && rows[$0].state.stopped.contains(node)
+    let holder: Int? = open.first { other in
+      guard other != row, !rows[other].isOmitted else { return false }
+      let state: ClusterState = rows[other].state
+      return state.stopped.contains(node)
+        || rows[row].record.fault == .pause && state.nodes(.paused).contains(node)
     }
-    return holders.first.map { rows[$0].source }
+    return holder.map { rows[$0].source }
   }
 }

@@ -61,7 +61,8 @@ extension TestRun {
       return disk?.isUnused == true && !leavesConnections ? .noFiles : nil
     }
     // A stopped service gets its new container all the same.
-    guard network.isDown(node), faults.rows[row].state.nodes(.removed).isEmpty else { return nil }
+    let mayBeHeld: Bool = network.isDown(node) || fault == .pause && !isTerminating(node)
+    guard mayBeHeld, faults.rows[row].state.nodes(.removed).isEmpty else { return nil }
     return faults.otherHolder(of: node, than: row).map { $0 == .test ? .stoppedByTest : .alreadyDown }
   }
 

@@ -69,7 +69,11 @@ extension TestRun {
     case .links where options.nodes.count == 1: return Self.tooFewServices
     case .links where !row.record.isEffective:
       return .noEffect("not-separated", "it did not separate any nodes. Use more nodes or --partitions one")
-    case .links: return .noEffect("no-traffic", "no message tried to cross it while it was active")
+    case .links:
+      return .noEffect(
+        "no-traffic",
+        "no message tried to cross it while it was active. Add a load that makes the nodes talk to each other"
+      )
     case .messages where !options.canHit(fault): return Self.tooFewServices
     case .messages(.split): return .noEffect("no-traffic", "it met no TCP write of more than 1,448 bytes")
     case .messages(.reset):
