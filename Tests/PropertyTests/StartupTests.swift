@@ -28,6 +28,16 @@ import Testing
     #expect(restarts > 50)
   }
 
+  /// The node answers `init` after an fsync, which ends more than 10 s after its start.
+  @Test func aPauseDoesNotUseUpTheTimeForInit() throws {
+    let makeHandler = try #require(try HandlerRegistry.factory("lin-kv", arguments: []))
+    let plan = try SimulationPlan([
+      "workload": "lin-kv", "node-count": "3", "time-limit": "14", "disk-latency": "50",
+      "fault": "wipe n1 1..2; pause n1 1.5..11.99",
+    ])
+    #expect(try #require(plan.run { _ in makeHandler() }).failure == nil)
+  }
+
   /// The types of what nodes were handed between their start and their `init_ok`, or while they were down.
   private static func earlyMessages(of run: TestRun) -> [String] {
     let journal = run.network.journal

@@ -74,6 +74,11 @@ final class FaultTable {
 
   func omits(_ number: Int) -> Bool { omittedNumbers.contains(number) }
   func isPaused(_ node: Int) -> Bool { state.nodes(.paused).contains(node) }
+  func wasPaused(_ node: Int, after time: Instant) -> Bool {
+    rows.contains {
+      !$0.isOmitted && $0.state.nodes(.paused).contains(node) && $0.end.map { $0 > time } ?? true
+    }
+  }
   /// Whether a fault keeps a node down or paused.
   func holds(_ node: Int) -> Bool { isPaused(node) || state.stopped.contains(node) }
 

@@ -33,7 +33,7 @@ extension WorkloadDriver {
 
   private func timeOut(_ client: Int, _ run: TestRun) {
     switch run.context.clients.role(of: client) {
-    case .initializing(let node, _) where run.faults.isPaused(node):
+    case .initializing(let node, _) where run.faults.wasPaused(node, after: run.now - run.options.initTimeout):
       let timer = run.context.schedule(.requestTimeout(client: client), at: run.now + run.options.initTimeout)
       run.context.clients.assign(.initializing(node: node, timer: timer), to: client)
     case .initializing(let node, _):
