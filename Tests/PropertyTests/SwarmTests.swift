@@ -29,10 +29,24 @@ import Testing
   func anExcludedFaultIsInNoPlan(name: String, workload: String) throws {
     let fault = try #require(Fault(rawValue: name))
     func count(_ flags: [String: String]) throws -> Int {
-      try (1...100).count { try SimulationPlan.drawn(workload, flags, seed: $0).options.has(fault) }
+      try (UInt64(1)...100).count { seed in
+        let plan = try SimulationPlan.drawn(workload, flags, seed: seed)
+        return fault == .powerLoss ? plan.losesPower : plan.options.has(fault)
+      }
     }
     #expect(try count([:]) > 0)
     #expect(try count(["exclude-faults": name]) == 0)
+  }
+
+  @Test(arguments: ["broadcast", "lin-kv"]) func drawnFaultsStartWithinAGivenTimeLimit(workload: String)
+    throws
+  {
+    for seed in UInt64(1)...100 {
+      let options = try SimulationPlan.drawn(workload, ["time-limit": "5"], seed: seed).options
+      #expect(
+        options.timeLimit == .seconds(5) && options.script.allSatisfy { $0.start < .seconds(5) },
+        "seed \(seed)")
+    }
   }
 
   @Test func `some swarms wipe a node while the others are stale or paused`() throws {

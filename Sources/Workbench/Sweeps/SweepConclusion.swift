@@ -36,7 +36,9 @@ package struct SweepConclusion {
     var missing = tally.evidence.gaps(
       isWhole: scope.isWhole && scope.isComplete, needsCatalog: scope.requiresSeen
     ).map(\.text)
-    if missing.isEmpty, scope.needsMostSeeds, let shortage = tally.shortage(among: scope.seedCount) {
+    if missing.isEmpty, scope.needsMostSeeds, scope.isWhole,
+      let shortage = tally.shortage(among: scope.seedCount)
+    {
       missing = [shortage]
     }
     let ofSeeds = tally.verdict(on: scope.seedCount, areDrawn: scope.areDrawn)

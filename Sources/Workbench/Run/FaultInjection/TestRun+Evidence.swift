@@ -61,7 +61,8 @@ extension TestRun {
 
   /// Whether the run can be valid although a fault was not tested.
   private func isExcused(_ fault: OptionalFault, isAlways: Bool = false) -> Bool {
-    options.optionalFaults.contains(fault) && (isAlways || !testedFaults.isEmpty)
+    options.optionalFaults.contains(fault)
+      && (isAlways || !tested(rows { $0.isInjected && $0 != .rollout }).isEmpty)
   }
 
   // MARK: Scripted faults

@@ -84,7 +84,8 @@ extension PlanOption {
     switch name {
     case Self.nemesisInterval.name, Self.nemesisTarget.name: plan.options.faults.isEmpty ? "--nemesis" : nil
     case Self.excludeFaults.name:
-      plan.options.faults.isEmpty && plan.options.script.isEmpty && plan.options.longPause == nil
+      plan.options.faults.isEmpty && plan.options.longPause == nil
+        && plan.options.script.allSatisfy { $0.fault.hitsNodes || $0.fault == .partition }
         ? "--swarm" : nil
     case Self.partitions.name where plan.options.callFaultChance > 0: "--nemesis partition without --at-calls"
     case Self.partitions.name: plan.options.faults.contains(.partition) ? nil : "--nemesis partition"

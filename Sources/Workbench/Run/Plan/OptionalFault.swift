@@ -32,7 +32,7 @@ package enum OptionalFault: Hashable, Sendable {
   /// Whether being optional makes a difference to it in a plan.
   package func matters(to plan: SimulationPlan) -> Bool {
     let options: TestOptions = plan.options
-    let hasOthers: Bool = options.faults.count + options.script.count > 1
+    let hasOthers: Bool = options.faults.count + options.script.count > 1 || options.longPause != nil
     return switch self {
     case .random(let fault): options.faults.contains(fault) && (hasOthers || fault.has(.needsTCP))
     case .script: !options.script.isEmpty && hasOthers

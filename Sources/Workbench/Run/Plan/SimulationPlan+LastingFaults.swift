@@ -12,7 +12,7 @@ extension SimulationPlan {
   /// and `seq-kv` forgets restarted nodes.
   ///
   /// Only hardened nodes get a large cluster or a capacity, because it is not known how many messages others need.
-  mutating func drawLastingFaults(in swarm: Swarm) {
+  mutating func drawLastingFaults(in swarm: Swarm) throws(OptionError) {
     let isHardened: Bool = swarm.target.nodes.isHardened
     // A separate generator, so that the rest of the run does not depend on these choices.
     var random = SeededGenerator(seed: options.seed ^ 0x1A57_1116)
@@ -35,7 +35,7 @@ extension SimulationPlan {
       // Probes are updates too, and would repair what an idle cluster lacks.
       if random.chance(0.7) { options.livenessBound = nil }
     }
-    drawLoad(mayLimitCapacity: isHardened, &random)
+    try swarm.change(&self) { $0.drawLoad(mayLimitCapacity: isHardened, &random) }
     guard choosesFaults else { return }
     if rule.needsMajority, kills, disks == nil {
       // Nodes that have lost their disks are no part of a majority, so another lasting fault could leave none.

@@ -139,7 +139,9 @@ extension Swarm {
     case .clockJumps? where allowsClockJumps: return true
     case .longFaults? where !allowsLongFaults: return false
     case .longPause?:
-      guard let project, project.hasCommands, !project.isSuite || project.hasFinalCommand else {
+      guard let project, project.hasCommands,
+        project.hasFinalCommand || !project.isSuite && !project.endsWithService
+      else {
         return false
       }
       // A service that ran on would spend the hour on retries.

@@ -73,7 +73,7 @@ extension Swarm {
     }
     try change(&plan) { $0.options.concurrency = clientsPerNode * $0.options.nodes.count }
     if nodes.isHardened { plan.drawLongValues() }
-    if nodes.isHardened || options.keepsFaults { try change(&plan) { $0.drawLastingFaults(in: self) } }
+    if nodes.isHardened || options.keepsFaults { try plan.drawLastingFaults(in: self) }
     try change(&plan) { plan in
       let hasDisks: Bool = nodes.isDurable && plan.disks != nil
       if nodes.isHardened, choosesFaults {
@@ -107,6 +107,7 @@ extension SimulationPlan {
     if !options.script.allSatisfy({ options.canHit($0.fault) }) {
       (options.script, options.keepsFaults) = ([], false)
     }
+    if !options.canHit(.powerLoss) { conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear } }
     if !kills { options.hasStaleRestarts = false }
   }
 
